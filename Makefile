@@ -1,6 +1,6 @@
 # `make run` to play, `make test` before you send a change. CONTRIBUTING.md says more.
 
-SOURCES := Package.swift Sources Tests Examples $(wildcard Benchmarks)
+SOURCES := Package.swift Sources Tests Examples Tools
 # What every release build is made with, so that one folder serves them all. No path of this machine
 # gets into what is built, and nothing that nobody calls is kept for the sake of being exported. What
 # macros generate has the name of a file in TMPDIR, so that this is in the folder, too.
@@ -50,7 +50,7 @@ run: dependencies
 
 # What computes keeps a core from what waits for sockets and clocks, so each kind runs by itself, and
 # few tests at a time: else some wait for a turn until their own limits end them.
-COMPUTING := (Game|JSON|PlayerProtocol|Policy|Referee|Simulation|Text|Wire|YAML)Tests|RandomFailoverTests|StormTests
+COMPUTING := (Core|Game|JSON|PlayerProtocol|Policy|Referee|Simulation|Text|YAML)Tests|RandomFailoverTests|StormTests
 # Nothing is built here, so two may run beside each other.
 TEST := swift test --skip-build --ignore-lock --disable-xctest
 # The storms of `make test` are the same each time, those of `make simulate` are fresh.
@@ -132,7 +132,7 @@ computing:
 	nice -n 19 $(MAKE) build-fuzz
 	nice -n 19 Tests/SimulationTests/run $(BUILT)/hokmd-simulate 90 HEAD
 	nice -n 19 Tests/ClusterSimulationTests/run $(BUILT)/hokmd-simulate 60 HEAD
-	SECONDS_EACH=6 nice -n 19 Tests/Fuzz/run $(OPTIMISED)/release/hokmd-fuzz
+	SECONDS_EACH=6 nice -n 19 Tools/fuzz/run $(OPTIMISED)/release/hokmd-fuzz
 
 # Three core-minutes of fresh seeds in the simulator (90 s on two cores), every seed that ever failed,
 # and some twice: those must come out alike.
@@ -158,7 +158,7 @@ build-fuzz:
 
 # libFuzzer over every parser of bytes from outside: make fuzz SECONDS=60
 fuzz: dependencies build-fuzz
-	SECONDS_EACH=$(SECONDS) Tests/Fuzz/run $(OPTIMISED)/release/hokmd-fuzz
+	SECONDS_EACH=$(SECONDS) Tools/fuzz/run $(OPTIMISED)/release/hokmd-fuzz
 
 # The Autobahn test suite against our WebSocket and sslyze against our TLS: a part of `make test`.
 conformance: test-dependencies

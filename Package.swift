@@ -1,12 +1,13 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-/// Every target of ours is built alike. Warnings are errors where `CI` is set, so that a newer
-/// compiler's new warning stops a release, not somebody's afternoon.
-///
-/// With `HOKMD_FUZZ` set, everything is built for libFuzzer: see Tests/Fuzz/run.
+// MARK: How targets are built
+
+/// With `HOKMD_FUZZ` set, everything is built for libFuzzer: see Tools/fuzz/run.
 let isFuzzing = Context.environment["HOKMD_FUZZ"] != nil
-let swiftSettings: [SwiftSetting] =
+
+/// Warnings are errors only where `CI` is set, so that a newer compiler can still build a release.
+let commonSettings: [SwiftSetting] =
     [
         .enableExperimentalFeature("Lifetimes"),
         .enableUpcomingFeature("ExistentialAny"),
@@ -16,41 +17,163 @@ let swiftSettings: [SwiftSetting] =
     ] + (Context.environment["CI"] == nil ? [] : [.treatAllWarnings(as: .error)])
     + (isFuzzing ? [.unsafeFlags(["-sanitize=fuzzer"])] : [])
 
-/// What the program is made of does without Swift's regular expressions, a megabyte and a half of the
-/// 25 MB that it may have: the compiler imports them by itself, and a search for a text in a text is theirs.
-let productSettings =
-    swiftSettings
-    + [.unsafeFlags(["-Xfrontend", "-disable-implicit-string-processing-module-import"])]
-
-/// What the others call by the packet or by the move. It is `public` rather than `package`, since the compiler
-/// carries nothing else over a module's border: a tenth of the simulator's time.
-let sharedSettings =
-    productSettings + [.unsafeFlags(["-cross-module-optimization"], .when(configuration: .release))]
-
-/// What runs now and then is made small rather than fast.
-let smallSettings = productSettings + [.unsafeFlags(["-Osize"], .when(configuration: .release))]
-
-/// The simulator's own classes are looked into many times a step. Debug builds, and with them the tests,
-/// still see to it that nobody else changes them meanwhile.
-let simulationSettings =
-    swiftSettings
-    + [.unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release))]
-
-let nio: [Target.Dependency] = [
-    .product(name: "NIOCore", package: "swift-nio"),
-    .product(name: "NIOPosix", package: "swift-nio"),
+/// The package that each module of a dependency comes from.
+let packageOfModule: [String: String] = [
+    "ArgumentParser": "swift-argument-parser",
+    "CoreMetrics": "swift-metrics",
+    "DequeModule": "swift-collections",
+    "HeapModule": "swift-collections",
+    "Histogram": "hdrhistogram-swift",
+    "Logging": "swift-log",
+    "NIOCore": "swift-nio",
+    "NIOEmbedded": "swift-nio",
+    "NIOHTTP1": "swift-nio",
+    "NIOPosix": "swift-nio",
+    "NIOWebSocket": "swift-nio",
+    "ServiceLifecycle": "swift-service-lifecycle",
+    "UnixSignals": "swift-service-lifecycle",
 ]
-let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
-let collections: [Target.Dependency] = [
-    .product(name: "DequeModule", package: "swift-collections")
-]
-let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
 
-// The order is DESIGN's: a target may import only what stands above it.
+/// What a target needs for sockets and the log.
+let io = ["NIOCore", "NIOPosix", "Logging"]
+
+func dependency(_ module: String) -> Target.Dependency {
+    packageOfModule[module].map { .product(name: module, package: $0) } ?? .target(name: module)
+}
+
+@MainActor
+extension Target {
+    static func system(_ name: String, pkgConfig: String, apt: String) -> Target {
+        systemLibrary(
+            name: name, path: "Sources/System/\(name)", pkgConfig: pkgConfig,
+            providers: [.apt([apt])])
+    }
+
+    static func module(
+        _ name: String, _ path: String, _ uses: [String] = [], exclude: [String] = []
+    ) -> Target {
+        target(
+            name: name, dependencies: uses.map(dependency), path: path, exclude: exclude,
+            swiftSettings: commonSettings)
+    }
+
+    static func program(
+        _ name: String, _ path: String, _ uses: [String], exclude: [String] = []
+    ) -> Target {
+        executableTarget(
+            name: name, dependencies: uses.map(dependency), path: path, exclude: exclude,
+            swiftSettings: commonSettings)
+    }
+
+    static func tests(_ name: String, _ uses: [String], exclude: [String] = []) -> Target {
+        testTarget(
+            name: name, dependencies: uses.map(dependency), exclude: exclude,
+            swiftSettings: commonSettings)
+    }
+}
+
+// MARK: The program
+
+/// A target imports only targets above it. docs/architecture.md describes each.
+let sources: [Target] = [
+    .system("CSodium", pkgConfig: "libsodium", apt: "libsodium-dev"),
+    .system("CLZ4", pkgConfig: "liblz4", apt: "liblz4-dev"),
+    .system("COpenSSL", pkgConfig: "openssl", apt: "libssl-dev"),
+    .system("CYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
+    .target(name: "CKernel", path: "Sources/System/CKernel"),
+
+    .module("Core", "Sources/Core", ["CSodium"], exclude: ["JSON", "SVG", "Text", "YAML"]),
+    .module("JSON", "Sources/Core/JSON"),
+    .module("SVG", "Sources/Core/SVG"),
+    .module("Text", "Sources/Core/Text"),
+    .module("YAML", "Sources/Core/YAML", ["CYAML", "Text"]),
+
+    .module("Game", "Sources/Game", ["CSodium", "Core"], exclude: ["PlayerProtocol"]),
+    .module("PlayerProtocol", "Sources/Game/PlayerProtocol", ["CSodium", "Core", "Game", "JSON"]),
+
+    .module("Policy", "Sources/Policy", ["Core", "JSON", "SVG", "Text", "YAML"]),
+
+    .module("Gossip", "Sources/Gossip", ["CSodium", "Core"] + io),
+
+    // These three embed files in the program: the web client, the default policy, the dashboard.
+    .target(name: "CWebClient", path: "Sources/hokmd/Gateway/Web", exclude: ["client"]),
+    .target(name: "CPolicy", path: "Sources/hokmd/Scaler/Default"),
+    .target(name: "CDashboard", path: "Sources/hokmd/Admin/Dashboard", exclude: ["page"]),
+    .module("Link", "Sources/hokmd/Link", ["COpenSSL", "Gossip", "PlayerProtocol"] + io),
+    .module("Rooms", "Sources/hokmd/Rooms", ["CLZ4", "Link", "DequeModule", "HeapModule"] + io),
+    .module(
+        "Gateway", "Sources/hokmd/Gateway", ["CWebClient", "Link", "DequeModule", "NIOHTTP1"] + io,
+        exclude: ["Web"]),
+    .module(
+        "Scaler", "Sources/hokmd/Scaler", ["CPolicy", "Link", "Policy"] + io, exclude: ["Default"]),
+    .module(
+        "Admin", "Sources/hokmd/Admin",
+        ["CDashboard", "Gateway", "Rooms", "Text", "CoreMetrics"] + io, exclude: ["Dashboard"]),
+    .module("Referee", "Sources/hokmd/Referee", ["JSON"]),
+    .module("Load", "Sources/hokmd/Load", ["Core", "Referee", "SVG", "Histogram"] + io),
+    .program(
+        "hokmd", "Sources/hokmd/Command",
+        ["Admin", "CKernel", "Load", "Scaler", "ArgumentParser", "ServiceLifecycle", "UnixSignals"]),
+]
+
+// MARK: Tools, which are not in the Debian package
+
+var tools: [Target] = [
+    .systemLibrary(name: "CMalloc", path: "Tools/System/CMalloc"),
+    .target(name: "CAllocations", path: "Tools/System/CAllocations"),
+
+    .module("Simulation", "Tools/simulate/Simulation", ["Gossip"]),
+    .module(
+        "ClusterSimulation", "Tools/simulate/ClusterSimulation",
+        ["Gateway", "Referee", "Rooms", "Scaler", "Simulation"]),
+    .program(
+        "hokmd-simulate", "Tools/simulate/Command",
+        ["CAllocations", "CMalloc", "ClusterSimulation", "ArgumentParser"]),
+
+    .program(
+        "hokmd-bench", "Tools/bench",
+        ["CMalloc", "Gateway", "Load", "Policy", "ArgumentParser", "NIOWebSocket"],
+        exclude: ["Gossip/measure"]),
+
+    .module("FuzzTargets", "Tools/fuzz/Targets", ["Gateway", "Scaler", "Simulation"]),
+]
+
+if isFuzzing {
+    let driver = Target.program("hokmd-fuzz", "Tools/fuzz/Driver", ["FuzzTargets"])
+    driver.swiftSettings?.append(.unsafeFlags(["-parse-as-library"]))
+    driver.linkerSettings = [.unsafeFlags(["-sanitize=fuzzer"])]
+    tools.append(driver)
+}
+
+// MARK: Tests
+
+let tests: [Target] = [
+    .tests("CoreTests", ["Core"]),
+    .tests("JSONTests", ["Core", "JSON"]),
+    .tests("TextTests", ["Core", "Text"]),
+    .tests("YAMLTests", ["Core", "YAML"]),
+    .tests("GameTests", ["PlayerProtocol"]),
+    .tests("PlayerProtocolTests", ["PlayerProtocol"]),
+    .tests("PolicyTests", ["Policy"]),
+    .tests("GossipTests", ["Gossip"]),
+    .tests("LinkTests", ["Link", "hokmd-bench", "NIOEmbedded"]),
+    .tests("RoomsTests", ["Rooms"]),
+    .tests("GatewayTests", ["Gateway", "NIOEmbedded"]),
+    .tests("ScalerTests", ["Scaler"]),
+    .tests("AdminTests", ["Admin", "hokmd"]),
+    .tests("RefereeTests", ["Core", "Referee"]),
+    .tests("LoadTests", ["Load"]),
+    .tests("hokmdTests", ["hokmd"]),
+    .tests("SimulationTests", ["CAllocations", "Simulation"], exclude: ["failed-seeds", "run"]),
+    .tests("ClusterSimulationTests", ["ClusterSimulation"], exclude: ["failed-seeds", "run"]),
+    .tests("FuzzTests", ["FuzzTargets"]),
+    .tests("RepositoryTests", ["hokmd"]),
+    .tests("EndToEnd", ["Load", "NIOHTTP1", "NIOWebSocket"]),
+]
+
 let package = Package(
     name: "hokmd",
-    // For other packages; Examples/Bot uses both. Since tools version 6.2, SwiftPM accepts the unsafe
-    // flags of these targets in a dependency.
+    // Libraries for other packages; Examples/Bot uses both.
     products: [
         .library(name: "Game", targets: ["Game"]),
         .library(name: "PlayerProtocol", targets: ["PlayerProtocol"]),
@@ -62,256 +185,8 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-metrics", from: "2.13.0"),
         .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
         .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", from: "0.2.0"),
-        .package(
-            url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
+        .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
     ],
-    targets: [
-        .systemLibrary(
-            name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
-        .systemLibrary(name: "CLZ4", pkgConfig: "liblz4", providers: [.apt(["liblz4-dev"])]),
-        .systemLibrary(
-            name: "COpenSSL", pkgConfig: "openssl", providers: [.apt(["libssl-dev"])]),
-        .systemLibrary(name: "CYAML", pkgConfig: "yaml-0.1", providers: [.apt(["libyaml-dev"])]),
-        // Calls that Glibc's Swift module leaves out.
-        .target(name: "CKernel"),
-        // Instead of what swift-argument-parser fetches and our program never calls.
-        .target(
-            name: "CNoFoundation",
-            cSettings: [.define("HOKMD_WITHOUT_FOUNDATION", .when(configuration: .release))]),
-        // Inlined into what computes, so made fast.
-        .target(name: "Random", swiftSettings: productSettings),
-        .target(name: "Wire", swiftSettings: sharedSettings),
-        .target(name: "JSON", swiftSettings: sharedSettings),
-        .target(name: "SVG", swiftSettings: smallSettings),
-        .target(name: "Text", swiftSettings: productSettings),
-        .target(name: "YAML", dependencies: ["CYAML", "Text"], swiftSettings: smallSettings),
-        .target(name: "Referee", dependencies: ["JSON"], swiftSettings: sharedSettings),
-        .target(
-            name: "Game", dependencies: ["Random", "Wire", "CSodium"],
-            swiftSettings: sharedSettings),
-        .target(
-            name: "Policy", dependencies: ["Random", "JSON", "SVG", "Text", "YAML"],
-            swiftSettings: productSettings),
-        .target(
-            name: "Gossip", dependencies: ["Wire", "CSodium", logging] + nio,
-            swiftSettings: sharedSettings),
-        .target(
-            name: "PlayerProtocol", dependencies: ["Game", "JSON", "Wire", "CSodium"],
-            swiftSettings: sharedSettings),
-        .target(
-            name: "Link",
-            dependencies: [
-                "COpenSSL", "CSodium", "Game", "Gossip", "PlayerProtocol", "Wire", logging,
-            ] + nio,
-            path: "Sources/hokmd/Link", swiftSettings: sharedSettings),
-        .target(
-            name: "Rooms",
-            dependencies: [
-                "Random",
-                "Game", "Gossip", "Link", "PlayerProtocol", "Wire", "CLZ4", logging, heap,
-            ] + nio + collections,
-            path: "Sources/hokmd/Rooms", swiftSettings: sharedSettings),
-        .target(
-            name: "CWebClient", path: "Sources/hokmd/Gateway/Web", exclude: ["client"],
-            sources: ["web.c"]),
-        .target(
-            name: "Gateway",
-            dependencies: [
-                "Game", "Gossip", "Link", "PlayerProtocol", "CWebClient", logging,
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-            ] + nio + collections,
-            path: "Sources/hokmd/Gateway", exclude: ["Web"], swiftSettings: sharedSettings),
-        .target(
-            name: "CPolicy", path: "Sources/hokmd/Scaler/Default", sources: ["default.c"]),
-        .target(
-            name: "Scaler",
-            dependencies: ["CPolicy", "Gossip", "JSON", "Link", "Policy", "Wire", "YAML", logging]
-                + nio,
-            path: "Sources/hokmd/Scaler", exclude: ["Default"], swiftSettings: productSettings),
-        .target(
-            name: "CDashboard", path: "Sources/hokmd/Admin/Dashboard", exclude: ["page"],
-            sources: ["dashboard.c"]),
-        .target(
-            name: "Admin",
-            dependencies: [
-                "CDashboard", "CSodium", "Game", "Gateway", "Gossip", "JSON", "Rooms", "Text",
-                logging,
-                .product(name: "CoreMetrics", package: "swift-metrics"),
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-            ] + nio,
-            path: "Sources/hokmd/Admin", exclude: ["Dashboard"], swiftSettings: smallSettings),
-        .target(
-            name: "Load",
-            dependencies: [
-                "Random",
-                "JSON", "Referee", "SVG",
-                .product(name: "Histogram", package: "hdrhistogram-swift"),
-            ] + nio,
-            path: "Sources/hokmd/Load", swiftSettings: smallSettings),
-        .target(
-            name: "Simulation", dependencies: ["Gossip", "Wire"],
-            swiftSettings: simulationSettings),
-        .target(
-            name: "ClusterSimulation",
-            dependencies: [
-                "Random",
-                "Game", "Gateway", "Gossip", "JSON", "Link", "PlayerProtocol", "Policy", "Referee",
-                "Rooms", "Scaler", "Simulation", "Wire",
-            ], swiftSettings: simulationSettings),
-        .executableTarget(
-            name: "hokmd",
-            dependencies: [
-                "Admin", "CKernel", "CNoFoundation", "Game", "Gateway", "Gossip", "JSON", "Link",
-                "Load",
-                "PlayerProtocol", "Policy", "Rooms", "Scaler", "Text", "YAML",
-                logging,
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
-                .product(name: "CoreMetrics", package: "swift-metrics"),
-                .product(name: "ServiceLifecycle", package: "swift-service-lifecycle"),
-                .product(name: "UnixSignals", package: "swift-service-lifecycle"),
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-            ] + nio + collections,
-            path: "Sources/hokmd/Command",
-            swiftSettings: smallSettings),
-        .executableTarget(
-            name: "bench-bots", dependencies: ["Random", "Game"], path: "Benchmarks/Bots",
-            swiftSettings: swiftSettings),
-        .executableTarget(
-            name: "bench-echo",
-            dependencies: [
-                "Gateway", "Gossip", .product(name: "NIOHTTP1", package: "swift-nio"),
-                .product(name: "NIOWebSocket", package: "swift-nio"),
-            ] + nio, path: "Benchmarks/Echo", swiftSettings: swiftSettings),
-        .executableTarget(
-            name: "bench-game", dependencies: ["Random", "Game"], path: "Benchmarks/Game",
-            swiftSettings: swiftSettings),
-        .systemLibrary(name: "CMalloc", path: "Benchmarks/CMalloc"),
-        .executableTarget(
-            name: "bench-links", dependencies: ["CMalloc", "Gossip", "Link", logging] + nio,
-            path: "Benchmarks/Links", swiftSettings: swiftSettings),
-        .executableTarget(
-            name: "bench-failover", dependencies: ["Load"] + nio, path: "Benchmarks/Failover",
-            swiftSettings: swiftSettings),
-        .executableTarget(
-            name: "bench-placement", dependencies: ["Gossip"], path: "Benchmarks/Placement",
-            swiftSettings: swiftSettings),
-        // Counts what its thread allocates; only for measuring, never in the product.
-        .target(name: "CAllocations", path: "Benchmarks/CAllocations"),
-        .executableTarget(
-            name: "hokmd-simulate",
-            dependencies: [
-                "CAllocations", "CMalloc", "ClusterSimulation", "Gossip", "Simulation",
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
-            ],
-            path: "Benchmarks/Simulate", swiftSettings: swiftSettings),
-        .executableTarget(
-            name: "bench-policy", dependencies: ["Policy"], path: "Benchmarks/Policy",
-            swiftSettings: swiftSettings),
-        .testTarget(
-            name: "GameTests", dependencies: ["Random", "Game", "PlayerProtocol", "Wire"],
-            swiftSettings: swiftSettings),
-        .testTarget(name: "WireTests", dependencies: ["Wire"], swiftSettings: swiftSettings),
-        .testTarget(
-            name: "GossipTests", dependencies: ["Gossip", "Wire", logging] + nio,
-            swiftSettings: swiftSettings),
-        .testTarget(
-            name: "SimulationTests",
-            dependencies: ["CAllocations", "Gossip", "Simulation", "Wire"],
-            exclude: ["failed-seeds", "run"],
-            swiftSettings: swiftSettings),
-        .testTarget(
-            name: "ClusterSimulationTests", dependencies: ["ClusterSimulation", "Simulation"],
-            exclude: ["failed-seeds", "run"], swiftSettings: swiftSettings),
-        .target(
-            name: "FuzzTargets",
-            dependencies: [
-                "Game", "Gateway", "Gossip", "JSON", "Link", "Policy", "Scaler", "Simulation",
-                "Wire",
-            ],
-            path: "Tests/Fuzz", exclude: ["Driver", "corpus", "run"], sources: ["Targets"],
-            swiftSettings: swiftSettings),
-        .testTarget(
-            name: "FuzzTests", dependencies: ["FuzzTargets"], swiftSettings: swiftSettings),
-        .testTarget(
-            name: "PlayerProtocolTests",
-            dependencies: ["Random", "Game", "JSON", "PlayerProtocol"],
-            swiftSettings: swiftSettings),
-        .testTarget(
-            name: "LinkTests",
-            dependencies: [
-                "Random",
-                "COpenSSL", "Gossip", "Link", "Wire", "bench-links", logging,
-                .product(name: "NIOEmbedded", package: "swift-nio"),
-            ] + nio,
-            swiftSettings: swiftSettings),
-        .testTarget(
-            name: "RoomsTests",
-            dependencies: [
-                "Random", "Game", "Gossip", "JSON", "Link", "PlayerProtocol", "Rooms", "Wire",
-            ],
-            swiftSettings: swiftSettings),
-        .testTarget(
-            name: "GatewayTests",
-            dependencies: [
-                "Random",
-                "Game", "Gateway", "Gossip", "JSON", "Link", "PlayerProtocol",
-                .product(name: "NIOEmbedded", package: "swift-nio"),
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-            ] + nio,
-            swiftSettings: swiftSettings),
-        .testTarget(
-            name: "AdminTests",
-            dependencies: [
-                "Admin", "Gateway", "Gossip", "JSON", "Policy", "Rooms", "Scaler", "hokmd", logging,
-                .product(name: "CoreMetrics", package: "swift-metrics"),
-            ] + nio,
-            swiftSettings: swiftSettings),
-        .testTarget(
-            name: "LoadTests", dependencies: ["JSON", "Load"] + nio, swiftSettings: swiftSettings),
-        .testTarget(
-            name: "JSONTests", dependencies: ["Random", "JSON"], swiftSettings: swiftSettings),
-        .testTarget(
-            name: "TextTests", dependencies: ["Random", "Text"], swiftSettings: swiftSettings),
-        .testTarget(
-            name: "YAMLTests", dependencies: ["Random", "YAML"], swiftSettings: swiftSettings),
-        .testTarget(
-            name: "PolicyTests", dependencies: ["Random", "JSON", "Policy", "YAML"],
-            swiftSettings: swiftSettings),
-        .testTarget(
-            name: "ScalerTests",
-            dependencies: ["Random", "Gossip", "JSON", "Policy", "Scaler", "YAML", logging] + nio,
-            swiftSettings: swiftSettings),
-        .testTarget(
-            name: "RefereeTests", dependencies: ["Random", "Referee", "JSON"],
-            swiftSettings: swiftSettings),
-        .testTarget(
-            name: "hokmdTests",
-            dependencies: [
-                "Random",
-                "hokmd", "Game", "Gateway", "Gossip", "JSON", "PlayerProtocol", "Policy", "Rooms",
-                "Scaler", "YAML", logging,
-                .product(name: "ArgumentParser", package: "swift-argument-parser"),
-            ] + nio,
-            swiftSettings: swiftSettings),
-        .testTarget(
-            name: "RepositoryTests", dependencies: ["hokmd"], swiftSettings: swiftSettings),
-        .testTarget(
-            name: "EndToEnd",
-            dependencies: [
-                "Random",
-                "Load", "Referee", "JSON",
-                .product(name: "NIOHTTP1", package: "swift-nio"),
-                .product(name: "NIOWebSocket", package: "swift-nio"),
-            ] + nio,
-            swiftSettings: swiftSettings),
-    ],
+    targets: sources + tools + tests,
     swiftLanguageModes: [.v6]
 )
-
-if isFuzzing {
-    package.targets.append(
-        .executableTarget(
-            name: "hokmd-fuzz", dependencies: ["FuzzTargets"], path: "Tests/Fuzz/Driver",
-            swiftSettings: swiftSettings + [.unsafeFlags(["-parse-as-library"])],
-            linkerSettings: [.unsafeFlags(["-sanitize=fuzzer"])]))
-}

@@ -13,16 +13,16 @@ public struct Gauges: Equatable, Sendable {
 
     /// The name of a store that exceeds its limit, or nil if none does.
     public var exceeded: String? {
-        if members > Limits.membersMax { return "members" }
-        if peers > Limits.membersMax { return "peers" }
-        if outbox > Limits.outboxMax { return "outbox" }
-        if events > Limits.eventsMax { return "events" }
-        if outstanding > Limits.outstandingMax { return "outstanding" }
-        if probes > Limits.probesMax { return "probes" }
-        if relays > Limits.relaysMax { return "relays" }
-        if requests > Limits.requestsMax { return "requests" }
-        if news > Limits.newsMax { return "news" }
-        if announcements > Limits.announcementsQueuedMax { return "announcements" }
+        if members > GossipLimits.membersMax { return "members" }
+        if peers > GossipLimits.membersMax { return "peers" }
+        if outbox > GossipLimits.outboxMax { return "outbox" }
+        if events > GossipLimits.eventsMax { return "events" }
+        if outstanding > GossipLimits.outstandingMax { return "outstanding" }
+        if probes > GossipLimits.probesMax { return "probes" }
+        if relays > GossipLimits.relaysMax { return "relays" }
+        if requests > GossipLimits.requestsMax { return "requests" }
+        if news > GossipLimits.newsMax { return "news" }
+        if announcements > GossipLimits.announcementsQueuedMax { return "announcements" }
         return nil
     }
 }

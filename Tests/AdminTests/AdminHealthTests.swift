@@ -20,7 +20,7 @@ import Testing
             #expect(answer.status == 200)
             #expect(answer.body.isEmpty == request.hasPrefix("HEAD"))
             guard !request.contains("/healthz") else { return }
-            source.set { $0.unreadiness = "no quorum" }
+            source.set { $0.notReadyReason = "no quorum" }
             let refused = try await exchange(request, port: port)
             #expect(refused.status == 503 && refused.body == "no quorum\n")
         }

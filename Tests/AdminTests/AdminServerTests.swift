@@ -65,7 +65,7 @@ import Testing
     @Test func `readiness has its reason`() async throws {
         try await withAdmin { source, port in
             #expect(try await get("/readyz", port: port).status == 200)
-            source.set { $0.unreadiness = "no quorum" }
+            source.set { $0.notReadyReason = "no quorum" }
             let answer = try await get("/readyz", port: port)
             #expect(answer.status == 503 && answer.body == "no quorum\n")
             #expect(try await get("/healthz", port: port).status == 200)

@@ -9,7 +9,7 @@ import Synchronization
 /// A source whose answers a test sets, and that remembers what was asked of it.
 final class FakeSource: AdminSource {
     struct State: Sendable {
-        var unreadiness: String?
+        var notReadyReason: String?
         var status = Sample.status
         var members = Sample.members
         var rooms = Sample.rooms
@@ -28,7 +28,7 @@ final class FakeSource: AdminSource {
     var actions: [AdminAction] { state.withLock { $0.actions } }
     var limits: [Int] { state.withLock { $0.limits } }
 
-    func unreadiness() async -> String? { state.withLock { $0.unreadiness } }
+    func notReadyReason() async -> String? { state.withLock { $0.notReadyReason } }
     func status() async -> StatusReport { state.withLock { $0.status } }
     func members() async -> MembersReport { state.withLock { $0.members } }
     func rooms(limit: Int) async -> RoomsReport {
@@ -61,7 +61,7 @@ enum Sample {
     static var status: StatusReport {
         var status = StatusReport(
             cluster: "hokm", node: "b1", version: "0.4.0", mode: "balancer", uptimeSeconds: 11_525,
-            unreadiness: nil, hasQuorum: true,
+            notReadyReason: nil, hasQuorum: true,
             addresses: Addresses(
                 players: "0.0.0.0:8080", gossip: "0.0.0.0:7946", link: "0.0.0.0:7947",
                 admin: "127.0.0.1:7801"))
@@ -96,7 +96,7 @@ enum Sample {
     static let decision = DecisionReport(
         at: "2026-11-25T13:00:00.000Z", ageSeconds: 12, action: "add", count: 1,
         rule: "busy-servers", reason: "players 431 above 400",
-        figures: [DecisionReport.Figure("players", 431)])
+        figures: [DecisionReport.Metric("players", 431)])
 
     static let members = MembersReport(
         cluster: "hokm", node: "b1", hasQuorum: true,

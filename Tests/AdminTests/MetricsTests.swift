@@ -132,10 +132,10 @@ import Testing
     @Test func `every part's counters have names after the conventions`() async throws {
         let registry = MetricsRegistry()
         registry.collect {
-            Collectors.gateway([Gateway.Counters(), Gateway.Counters()], connections: 3)
-                + Collectors.rooms(RoomsFigures(unreplicatedRooms: 3, pausedRooms: 4, capacity: 5))
-                + Collectors.gossip(Gossip.Counters()) + Collectors.cluster(Sample.status)
-                + ProcessFigures.current.families
+            Collectors.gateway([GatewayCounters(), GatewayCounters()], connections: 3)
+                + Collectors.rooms(RoomsTotals(unreplicatedRooms: 3, pausedRooms: 4, capacity: 5))
+                + Collectors.gossip(GossipCounters()) + Collectors.cluster(Sample.status)
+                + ProcessMetrics.current.families
         }
         let parsed = try ExpositionParser(await text(registry))
         for name in parsed.families.keys {
@@ -145,7 +145,7 @@ import Testing
         let flow = ["connections", "requests", "upgrades", "messages", "lost", "loss_notices"]
         #expect(
             Set(refusals.compactMap { $0.labels["reason"] })
-                == Set(Gateway.Counters.Event.allCases.map(\.name)).subtracting(flow))
+                == Set(GatewayCounters.Event.allCases.map(\.name)).subtracting(flow))
         // A node tells of its own rooms, so that an alert names the right one; the cluster has others.
         #expect(parsed.families["hokmd_rooms_unreplicated"]?.samples.map(\.value) == [3])
         #expect(parsed.families["hokmd_rooms_paused"]?.samples.map(\.value) == [4])

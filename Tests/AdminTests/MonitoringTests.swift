@@ -39,10 +39,10 @@ import Testing
         let registry = MetricsRegistry()
         NodeMetrics(registry).certificateExpires(at: 1)
         registry.collect {
-            Collectors.gateway([Gateway.Counters()], connections: 0)
-                + Collectors.rooms(RoomsFigures(capacity: 1))
-                + Collectors.gossip(Gossip.Counters()) + Collectors.cluster(Sample.status)
-                + ProcessFigures.current.families + Self.scaler
+            Collectors.gateway([GatewayCounters()], connections: 0)
+                + Collectors.rooms(RoomsTotals(capacity: 1))
+                + Collectors.gossip(GossipCounters()) + Collectors.cluster(Sample.status)
+                + ProcessMetrics.current.families + Self.scaler
         }
         let folder = try TemporaryFolder()
         let log = try AuditLog(path: "\(folder.path)/audit.log", node: "s1", log: quiet)
@@ -61,9 +61,9 @@ import Testing
         let text = String(decoding: await registry.exposition(), as: UTF8.self)
         let counted = try ExpositionParser(text).families.keys
         let collected =
-            Collectors.gateway([Gateway.Counters()], connections: 0)
-            + Collectors.rooms(RoomsFigures(capacity: 1)) + Collectors.gossip(Gossip.Counters())
-            + Collectors.cluster(Sample.status) + ProcessFigures.current.families + Self.scaler
+            Collectors.gateway([GatewayCounters()], connections: 0)
+            + Collectors.rooms(RoomsTotals(capacity: 1)) + Collectors.gossip(GossipCounters())
+            + Collectors.cluster(Sample.status) + ProcessMetrics.current.families + Self.scaler
         let names = collected.map(\.name)
         #expect(Set(names).count == names.count)
         #expect(Set(names).isDisjoint(with: counted))

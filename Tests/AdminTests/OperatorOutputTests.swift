@@ -42,7 +42,7 @@ import Testing
 
     @Test func `what is wrong is said on the screen`() throws {
         var status = Sample.status
-        status.unreadiness = "no quorum"
+        status.notReadyReason = "no quorum"
         status.hasQuorum = false
         status.view = nil
         status.scaler = nil

@@ -33,14 +33,14 @@ import Testing
 
     @Test(arguments: [false, true])
     func `nothing of a run is left once it is over`(scales: Bool) {
-        weak var hall: Hall?
+        weak var clients: SimulatedPlayers?
         do {
             var run = ClusterRun(seed: 1, minutes: 0.1, scales: scales)
-            hall = run.hall
+            clients = run.clients
             _ = run.go()
-            #expect(hall != nil)
+            #expect(clients != nil)
         }
-        #expect(hall == nil)
+        #expect(clients == nil)
     }
 
     @Test func `each seed that failed once has a line that can be run again`() {

@@ -22,12 +22,12 @@ import Testing
 
     /// The injected bugs that show soon. Tests/ClusterSimulationTests/run looks for all of them,
     /// with an optimised build.
-    @Test(arguments: [ClusterMistake.everyScalerActs])
-    func `scalers that make a mistake are found out`(mistake: ClusterMistake) {
+    @Test(arguments: [InjectedClusterBug.everyScalerActs])
+    func `scalers that make a mistake are found out`(bug: InjectedClusterBug) {
         for seed in first..<first + 20 {
-            var run = ClusterRun(seed: seed, mistake: mistake)
+            var run = ClusterRun(seed: seed, bug: bug)
             if run.go().violation != nil { return }
         }
-        Issue.record("nobody noticed \(mistake)")
+        Issue.record("nobody noticed \(bug)")
     }
 }

@@ -1,6 +1,6 @@
+import Core
 import Glibc
 import JSON
-import Random
 import Referee
 import Testing
 

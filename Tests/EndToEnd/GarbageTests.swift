@@ -1,5 +1,5 @@
+import Core
 import JSON
-import Random
 import Referee
 import Testing
 

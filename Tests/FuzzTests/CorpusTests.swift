@@ -5,7 +5,7 @@ import Testing
 /// Runs what fuzzing found worth keeping, and every input that ever crashed.
 @Suite struct CorpusTests {
     private static let folder =
-        #filePath.split(separator: "/").dropLast(2).map { "/\($0)" }.joined() + "/Fuzz/corpus"
+        #filePath.split(separator: "/").dropLast(3).map { "/\($0)" }.joined() + "/Tools/fuzz/corpus"
 
     private func inputs(_ target: FuzzTarget) -> [[UInt8]] {
         let folder = "\(Self.folder)/\(target.rawValue)"

@@ -1,6 +1,6 @@
+import Core
 import Glibc
 import PlayerProtocol
-import Random
 import Testing
 
 @testable import Game

@@ -1,6 +1,5 @@
-import Random
+import Core
 import Testing
-import Wire
 
 @testable import Game
 

@@ -6,7 +6,7 @@ import Testing
 @Suite struct AdmissionTests {
     private func origin(_ address: String, countsLoopback: Bool = false) throws -> Admission.Origin?
     {
-        var limits = Limits()
+        var limits = GatewayLimits()
         limits.countsLoopback = countsLoopback
         return Admission.origin(of: try SocketAddress(ipAddress: address, port: 1), limits: limits)
     }
@@ -25,7 +25,7 @@ import Testing
     }
 
     @Test func `limits refuse and room comes back`() throws {
-        var limits = Limits()
+        var limits = GatewayLimits()
         limits.connectionsMax = 3
         limits.connectionsPerAddressMax = 2
         limits.refusalsMax = 1

@@ -18,7 +18,9 @@ import Testing
         async throws
     {
         let isDraining = Atomic<Bool>(false)
-        let routes = Routes(unreadiness: { isDraining.load(ordering: .relaxed) ? "draining" : nil })
+        let routes = Routes(notReadyReason: {
+            isDraining.load(ordering: .relaxed) ? "draining" : nil
+        })
         try await withListener(routes: routes) { listener in
             let player = try await RawClient.connect(to: listener.address)
             try await player.send(upgradeRequest("/v1/play"))

@@ -1,10 +1,10 @@
+import Core
 import Gateway
-import Random
 import Testing
 
 @Suite struct FrameParserTests {
     /// Bytes, and the frames that the parser must find in them.
-    static let table: [(name: String, bytes: [UInt8], frames: [Frame])] = [
+    static let table: [(name: String, bytes: [UInt8], frames: [WebSocketFrame])] = [
         ("empty text", textFrame(""), [.message(.text)]),
         ("125 bytes", textFrame(String(repeating: "a", count: 125)), [.message(.text)]),
         ("126 bytes", textFrame(String(repeating: "a", count: 126)), [.message(.text)]),
@@ -63,7 +63,7 @@ import Testing
         ("nothing after a failure", frame(0x3) + textFrame("a"), [protocolError]),
         ("two messages", textFrame("a") + textFrame("b"), [.message(.text), .message(.text)]),
     ]
-    static let protocolError = Frame.fail(.protocolError)
+    static let protocolError = WebSocketFrame.fail(.protocolError)
 
     @Test(arguments: table.map(\.name))
     func `each sequence of frames has its decisions`(name: String) throws {
@@ -87,7 +87,10 @@ import Testing
             textFrame("سل", isFinal: false) + frame(0x9, [7, 8]) + frame(0x0, Array("ام".utf8))
             + closeFrame(4321, "تمام")
         let transcript = Transcript(bytes)
-        #expect(transcript.frames == [.ping, .message(.text), .close(CloseCode(rawValue: 4321))])
+        #expect(
+            transcript.frames == [
+                .ping, .message(.text), .close(WebSocketCloseCode(rawValue: 4321)),
+            ])
         #expect(transcript.lines[0].payload == [7, 8])
         #expect(transcript.lines[1].payload == Array("سلام".utf8))
     }
@@ -115,7 +118,7 @@ import Testing
             4999,
         ] as [UInt16])
     func `a close code that may be sent is taken`(code: UInt16) {
-        #expect(Transcript(closeFrame(code)).frames == [.close(CloseCode(rawValue: code))])
+        #expect(Transcript(closeFrame(code)).frames == [.close(WebSocketCloseCode(rawValue: code))])
     }
 
     @Test(

@@ -44,12 +44,12 @@ func bigEndian(_ value: some FixedWidthInteger) -> [UInt8] {
 /// The frames that a parser found in some bytes, each with its payload.
 struct Transcript: Equatable, CustomStringConvertible {
     struct Line: Equatable {
-        var frame: Frame
+        var frame: WebSocketFrame
         var payload: [UInt8]
     }
     var lines: [Line] = []
 
-    var frames: [Frame] { lines.map(\.frame) }
+    var frames: [WebSocketFrame] { lines.map(\.frame) }
     var description: String {
         lines.map { "\($0.frame) \(String(decoding: $0.payload, as: UTF8.self).prefix(40))" }
             .joined(separator: ", ")

@@ -10,7 +10,7 @@ import Testing
 
     /// Sends a request, and returns all that the server sends until the connection ends.
     private func exchange(
-        _ request: String, limits: Limits = .patient, routes: Routes = routes,
+        _ request: String, limits: GatewayLimits = .patient, routes: Routes = routes,
         log: LogRecorder = LogRecorder()
     ) async throws -> String {
         var answer = ""
@@ -43,7 +43,7 @@ import Testing
 
     @Test(arguments: ["OPTIONS / HTTP/1.0", "OPTIONS /readyz HTTP/1.0", "GET /readyz HTTP/1.0"])
     func `a gateway that is not ready fails its health checks`(line: String) async throws {
-        let routes = Routes(unreadiness: { "no quorum" })
+        let routes = Routes(notReadyReason: { "no quorum" })
         let answer = try await exchange("\(line)\r\n\r\n", routes: routes)
         #expect(answer.hasPrefix("HTTP/1.1 503 ") && answer.hasSuffix("\r\n\r\nno quorum\n"))
     }
@@ -86,7 +86,7 @@ import Testing
     }
 
     @Test func `a late request and one too many are answered alike`() async throws {
-        var limits = Limits.patient
+        var limits = GatewayLimits.patient
         limits.requestHeadTimeMax = .milliseconds(20)
         #expect(isDated(try await exchange("GET /", limits: limits)))
         limits = .patient

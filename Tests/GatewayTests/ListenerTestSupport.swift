@@ -1,3 +1,4 @@
+import Core
 import Gateway
 import Gossip
 import Logging
@@ -5,14 +6,13 @@ import NIOCore
 import NIOPosix
 import Synchronization
 
-/// Other imported targets declare a type `Limits` too.
-typealias Limits = Gateway.Limits
+/// Other imported targets declare a type `GatewayLimits` too.
 
 /// A session that acts on the text of its messages, so that tests can see when it is called.
 final class ScriptedSession: WebSocketSession {
     private var connection: WebSocketConnection?
 
-    static func acceptance(_ limits: Limits) -> FrameParser.Acceptance {
+    static func acceptance(_ limits: GatewayLimits) -> FrameParser.Acceptance {
         FrameParser.Acceptance(messageBytesMax: limits.gameMessageBytesMax, binary: false)
     }
 
@@ -58,11 +58,11 @@ final class ScriptedSource: SessionSource {
     }
 }
 
-extension Limits {
+extension GatewayLimits {
     /// Limits for a machine that is busy with other tests: no timeout expires, and ticks are
     /// frequent.
-    static var patient: Limits {
-        var limits = Limits()
+    static var patient: GatewayLimits {
+        var limits = GatewayLimits()
         limits.requestHeadTimeMax = .seconds(600)
         limits.closeTimeMax = .seconds(600)
         limits.tickInterval = .milliseconds(5)
@@ -72,7 +72,7 @@ extension Limits {
 
 /// Runs a listener with the echo service on a free port while `body` runs.
 func withListener(
-    host: String = "127.0.0.1", loops: Int = 1, limits: Limits = .patient,
+    host: String = "127.0.0.1", loops: Int = 1, limits: GatewayLimits = .patient,
     routes: Routes = Routes(echo: true), log: LogRecorder = LogRecorder(),
     _ body: (PlayerListener) async throws -> Void
 ) async throws {

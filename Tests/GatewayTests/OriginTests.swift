@@ -1,4 +1,4 @@
-import Random
+import Core
 import Testing
 
 @testable import Gateway

@@ -113,7 +113,7 @@ final class RawClient {
         }
 
         static func text(_ text: String) -> Self { Self(1, Array(text.utf8)) }
-        static func close(_ code: CloseCode, _ reason: String = "") -> Self {
+        static func close(_ code: WebSocketCloseCode, _ reason: String = "") -> Self {
             Self(8, bigEndian(code.rawValue) + Array(reason.utf8))
         }
     }

@@ -23,7 +23,7 @@ import Testing
             #expect(await client.receiveFrame() == .init(2, [0xFF, 0]))
             #expect(await client.receiveFrame() == .init(0xA, [1]))
             try await client.send(closeFrame(4000))
-            #expect(await client.receiveFrame() == .close(CloseCode(rawValue: 4000)))
+            #expect(await client.receiveFrame() == .close(WebSocketCloseCode(rawValue: 4000)))
             #expect(await client.receiveFrame() == nil)
             #expect(client.isAtEnd)
         }
@@ -60,7 +60,7 @@ import Testing
     }
 
     @Test(arguments: [
-        (frame(0x2, [1]), CloseCode.unacceptableData, Counters.Event.binaryRefused),
+        (frame(0x2, [1]), WebSocketCloseCode.unacceptableData, GatewayCounters.Event.binaryRefused),
         (frame(0x1, [0xC0]), .invalidText, .invalidText),
         (frame(0x3), .protocolError, .protocolErrors),
         (
@@ -68,7 +68,7 @@ import Testing
         ),
     ])
     func `the game's socket closes with the code for what is wrong`(
-        bytes: [UInt8], code: CloseCode, event: Counters.Event
+        bytes: [UInt8], code: WebSocketCloseCode, event: GatewayCounters.Event
     ) async throws {
         try await withListener { listener in
             let client = try await upgraded(listener, "/v1/play")
@@ -95,7 +95,7 @@ import Testing
     }
 
     @Test func `who does not read is closed with 1013 and counted`() async throws {
-        var limits = Limits.patient
+        var limits = GatewayLimits.patient
         limits.closeTimeMax = .milliseconds(200)
         try await withListener(limits: limits) { listener in
             let client = try await upgraded(listener, "/v1/play", reading: false)
@@ -126,7 +126,7 @@ import Testing
     }
 
     @Test func `a stop tells everyone 1012 and ends when all are gone`() async throws {
-        var limits = Limits.patient
+        var limits = GatewayLimits.patient
         limits.closeTimeMax = .milliseconds(300)
         try await withListener(loops: 2, limits: limits) { listener in
             var clients: [RawClient] = []

@@ -1,8 +1,8 @@
+import Core
 import Game
 import Link
 import PlayerProtocol
 import Testing
-import Wire
 
 @Suite struct FrameBatchTests {
     @Test func `whatever is written reads back the same`() throws {
@@ -114,26 +114,30 @@ import Wire
     }
 }
 
-private func many<Frame>(_ draw: inout FrameDraw, _ next: (inout FrameDraw) -> Frame) -> [Frame] {
+private func many<LinkFrame>(_ draw: inout FrameDraw, _ next: (inout FrameDraw) -> LinkFrame)
+    -> [LinkFrame]
+{
     (0..<draw.number(1...6)).map { _ in next(&draw) }
 }
 
-private func decode<Frame: BatchedFrame>(
-    _ bytes: [UInt8], _: Frame.Type
-) throws(WireError) -> FrameBatch<Frame> {
+private func decode<LinkFrame: BatchedFrame>(
+    _ bytes: [UInt8], _: LinkFrame.Type
+) throws(WireError) -> FrameBatch<LinkFrame> {
     try FrameBatch(decoding: bytes.span.bytes)
 }
 
-private func check<Frame: BatchedFrame>(_ frames: [Frame], _ view: UInt64, _ round: Int) throws {
+private func check<LinkFrame: BatchedFrame>(_ frames: [LinkFrame], _ view: UInt64, _ round: Int)
+    throws
+{
     let batches = FrameBatch.encode(frames, view: view)
     try #require(batches.count == 1)
-    let read = try decode(batches[0], Frame.self)
+    let read = try decode(batches[0], LinkFrame.self)
     #expect(
         read == FrameBatch(view: view, frames: frames), "SEED=\(frameSeed) round \(round)")
 }
 
-private func check<Frame: BatchedFrame>(
-    taken batch: FrameBatch<Frame>?, _ bytes: [UInt8], _ round: Int
+private func check<LinkFrame: BatchedFrame>(
+    taken batch: FrameBatch<LinkFrame>?, _ bytes: [UInt8], _ round: Int
 ) {
     guard let batch, !batch.frames.isEmpty else { return }
     #expect(

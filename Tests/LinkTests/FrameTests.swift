@@ -1,7 +1,7 @@
+import Core
 import Gossip
 import NIOCore
 import Testing
-import Wire
 
 @testable import Link
 
@@ -13,9 +13,9 @@ import Wire
         for (index, text) in Self.texts.enumerated() {
             let type = FrameType(rawValue: UInt8(16 + index))
             if index.isMultiple(of: 2) {
-                Frame.append(type, ByteBuffer(string: text), to: &bytes)
+                LinkFrame.append(type, ByteBuffer(string: text), to: &bytes)
             } else {
-                Frame.append(type, text.utf8Span.span.bytes, to: &bytes)
+                LinkFrame.append(type, text.utf8Span.span.bytes, to: &bytes)
             }
         }
         return bytes
@@ -42,7 +42,7 @@ import Wire
     @Test func `what is kept of a frame does not change with the memory it came in`() throws {
         var reader = FrameReader(payloadBytesMax: 100)
         var shared = ByteBuffer()
-        Frame.append(.firstFree, ByteBuffer(string: "hello"), to: &shared)
+        LinkFrame.append(.firstFree, ByteBuffer(string: "hello"), to: &shared)
         reader.feed(shared.getSlice(at: 0, length: 7) ?? ByteBuffer())
         let early = try reader.next()
         #expect(early?.0 == nil)

@@ -1,6 +1,6 @@
+import Core
 import Gossip
 import Testing
-import Wire
 
 @testable import Link
 

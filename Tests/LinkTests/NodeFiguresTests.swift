@@ -1,6 +1,6 @@
+import Core
 import Gossip
 import Testing
-import Wire
 
 @testable import Link
 
@@ -17,8 +17,8 @@ import Wire
 
     @Test func `figures, words and weights come out as they went in`() throws {
         #expect(try NodeFigures(decoding: figures.encode().span.bytes) == figures)
-        let word = ScalerWord(scaler: NodeID(name: "s1"), bytes: Array("{}".utf8))
-        #expect(try ScalerWord(decoding: word.encode().span.bytes) == word)
+        let word = ScalerMessage(scaler: NodeID(name: "s1"), bytes: Array("{}".utf8))
+        #expect(try ScalerMessage(decoding: word.encode().span.bytes) == word)
         for weight in [0, 1, ServerWeight.max] as [UInt32] {
             let bytes = ServerWeight.encode(weight)
             #expect(try ServerWeight.decode(bytes.span.bytes) == weight)

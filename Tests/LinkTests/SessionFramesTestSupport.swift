@@ -1,8 +1,8 @@
+import Core
 import Game
 import Glibc
 import Link
 import PlayerProtocol
-import Random
 
 /// The seed of the random tests. `SEED=n` in the environment replays a failure.
 let frameSeed: UInt64 = {

@@ -1,5 +1,5 @@
+import Core
 import Game
-import Random
 import Testing
 
 @testable import PlayerProtocol

@@ -2,8 +2,8 @@ import Policy
 import Testing
 
 @Suite struct CollectorTests {
-    private func collect(_ collector: FigureCollector, _ names: [String], after seconds: Int)
-        -> Figures
+    private func collect(_ collector: MetricCollector, _ names: [String], after seconds: Int)
+        -> ClusterMetrics
     {
         collector.figures(
             serving: names, starting: 0, startTime: nil, at: monday + .seconds(seconds),
@@ -11,19 +11,19 @@ import Testing
     }
 
     @Test func `figures are summed over the servers that speak`() {
-        var collector = FigureCollector()
+        var collector = MetricCollector()
         for (name, players) in [("a", 10.0), ("b", 30), ("c", 20)] {
             collector.receive([.players: players], from: name, at: monday)
         }
         let players = collect(collector, ["a", "b", "c"], after: 1)[.players]
         #expect(
             players
-                == FigureSummary(fresh: 3, expected: 3, sum: 60, smallest: 10, largest: 30, p95: 30)
+                == MetricSummary(fresh: 3, expected: 3, sum: 60, smallest: 10, largest: 30, p95: 30)
         )
     }
 
     @Test func `an old number is no number, and the silent count as expected`() {
-        var collector = FigureCollector()
+        var collector = MetricCollector()
         collector.receive([.players: 10], from: "a", at: monday)
         collector.receive([.players: 30], from: "b", at: monday + .seconds(20))
         let some = collect(collector, ["a", "b", "new"], after: 40)[.players]
@@ -35,7 +35,7 @@ import Testing
     }
 
     @Test func `a server that has just joined has no players until it reports some`() {
-        var collector = FigureCollector()
+        var collector = MetricCollector()
         collector.noteServing(["a"], at: monday)
         for second in 0...60 {
             collector.receive([.players: 60], from: "a", at: monday + .seconds(second))
@@ -53,7 +53,7 @@ import Testing
     }
 
     @Test func `a counter becomes a rate`() {
-        var collector = FigureCollector()
+        var collector = MetricCollector()
         collector.receive([.roomsCreated: 100], from: "a", at: monday)
         #expect(collect(collector, ["a"], after: 1)[.roomsCreated].value(.rate) == nil)
         collector.receive([.roomsCreated: 130], from: "a", at: monday + .seconds(10))
@@ -61,7 +61,7 @@ import Testing
     }
 
     @Test func `a server that was restarted has a rate from its second report on`() {
-        var collector = FigureCollector()
+        var collector = MetricCollector()
         func report(_ total: Double, instance: UInt64, after seconds: Int) -> Double? {
             collector.receive(
                 [.networkOut: total], from: "a", instance: instance, at: monday + .seconds(seconds))
@@ -78,7 +78,7 @@ import Testing
 
     /// Servers of version 0.1 report the bytes of all writes without those of the disk.
     @Test func `a total that falls while the server lives counts as nothing sent`() {
-        var collector = FigureCollector()
+        var collector = MetricCollector()
         var rates: [Double] = []
         for (second, total) in [150_000_000, 149_996_000, 149_992_000, 149_993_000].enumerated() {
             collector.receive(
@@ -90,7 +90,7 @@ import Testing
     }
 
     @Test func `reports that were held up and arrive together make no burst`() {
-        var collector = FigureCollector()
+        var collector = MetricCollector()
         let times = [0, 3_000, 3_001, 3_002, 4_000]
         for (index, time) in times.enumerated() {
             collector.receive(
@@ -103,20 +103,20 @@ import Testing
 
     @Test(arguments: [Double.nan, .infinity, -1])
     func `what is no number says nothing`(value: Double) {
-        var collector = FigureCollector()
+        var collector = MetricCollector()
         collector.receive([.cpu: value], from: "a", at: monday)
         #expect(collect(collector, ["a"], after: 0)[.cpu].fresh == 0)
     }
 
     @Test func `who is gone is forgotten`() {
-        var collector = FigureCollector()
+        var collector = MetricCollector()
         collector.receive([.cpu: 0.5], from: "a", at: monday)
         collector.keep(["b"])
         #expect(collect(collector, ["a"], after: 0)[.cpu].fresh == 0)
     }
 
     @Test func `after a clock was put back a counter goes on from there`() {
-        var collector = FigureCollector()
+        var collector = MetricCollector()
         collector.receive([.roomsCreated: 100], from: "a", at: monday + .seconds(90_000))
         collector.receive([.roomsCreated: 110], from: "a", at: monday)
         collector.receive([.roomsCreated: 130], from: "a", at: monday + .seconds(10))

@@ -1,4 +1,4 @@
-import Random
+import Core
 import Testing
 
 @testable import Policy
@@ -9,7 +9,7 @@ import Testing
         given[.errors] = .even(1, servers: 4)
         given[.requests] = .even(10, servers: 4)
         given[.roomsCreated] = .even(0.1, servers: 4)
-        let surroundings = Surroundings(
+        let surroundings = EvaluationContext(
             figures: given, startTimeSeconds: 45, quorum: 0.6, whole: whole)
         return try ExpressionParser.expression(text).0.reading(in: surroundings).value
     }
@@ -74,7 +74,7 @@ import Testing
     @Test func `a missing figure is not zero, and a division by nothing is no number`() throws {
         var given = figures(players: 600, ready: 4)
         given[.cpu] = .missing
-        let surroundings = Surroundings(figures: given, startTimeSeconds: 45, quorum: 0.6)
+        let surroundings = EvaluationContext(figures: given, startTimeSeconds: 45, quorum: 0.6)
         for text in ["avg(cpu)", "max(avg(cpu), 50%)", "players / (instances - 4)"] {
             let reading = try ExpressionParser.expression(text).0.reading(in: surroundings)
             #expect(reading.value == nil && !reading.isWhole, "\(text)")
@@ -93,7 +93,7 @@ import Testing
                 .joined()
             do throws(ExpressionError) {
                 let expression = try ExpressionParser.expression(text).0
-                let surroundings = Surroundings(
+                let surroundings = EvaluationContext(
                     figures: figures(players: 1, ready: 1), startTimeSeconds: 1, quorum: 1)
                 let value = expression.reading(in: surroundings).value
                 #expect(value?.isFinite ?? true, "SEED=\(seed) \(text)")

@@ -91,9 +91,9 @@ let monday = Moment(text: "2027-03-01T00:00Z") ?? Moment(seconds: 0)
 func figures(
     players: Double, ready: Int, starting: Int = 0, cpu: Double = 0.5, memory: Double = 0.4,
     queue: Double = 0
-) -> Figures {
-    var figures = Figures(ready: ready, starting: starting)
-    for figure in Figure.allCases { figures[figure] = .even(0, servers: max(ready, 1)) }
+) -> ClusterMetrics {
+    var figures = ClusterMetrics(ready: ready, starting: starting)
+    for figure in Metric.allCases { figures[figure] = .even(0, servers: max(ready, 1)) }
     figures[.players] = .even(players / Double(max(ready, 1)), servers: max(ready, 1))
     figures[.players].sum = players
     figures[.cpu] = .even(cpu, servers: max(ready, 1))
@@ -118,7 +118,7 @@ struct Stage {
     @discardableResult
     mutating func run(
         _ span: Duration, players: Double, cpu: Double = 0.5,
-        change: (inout Figures) -> Void = { _ in }
+        change: (inout ClusterMetrics) -> Void = { _ in }
     ) -> Decision {
         let end = now + span
         var last: Decision?

@@ -1,5 +1,5 @@
+import Core
 import JSON
-import Random
 import Testing
 
 @testable import Policy
@@ -61,7 +61,7 @@ import Testing
         return try read(file(policies, active: active, limits: limits, more: more))
     }
 
-    private func random(using generator: inout SplitMix64, ready: Int) -> Figures {
+    private func random(using generator: inout SplitMix64, ready: Int) -> ClusterMetrics {
         var given = figures(
             players: .random(in: 0...3000, using: &generator), ready: ready,
             starting: .random(in: 0...2, using: &generator),
@@ -144,7 +144,7 @@ import Testing
                 now = now + .seconds(Int.random(in: 1...60, using: &generator))
                 let less = random(using: &generator, ready: ready)
                 var more = less
-                for figure in [Figure.players, .cpu, .memory, .queueLength] {
+                for figure in [Metric.players, .cpu, .memory, .queueLength] {
                     let factor = Double.random(in: 1...2, using: &generator)
                     more[figure].sum *= factor
                     more[figure].smallest *= factor

@@ -1,5 +1,5 @@
+import Core
 import Policy
-import Random
 import Testing
 
 /// Files with a load as programs export them and people save them.

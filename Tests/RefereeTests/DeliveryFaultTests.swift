@@ -1,5 +1,5 @@
+import Core
 import JSON
-import Random
 import Testing
 
 @testable import Referee

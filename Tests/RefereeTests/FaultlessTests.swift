@@ -1,5 +1,5 @@
+import Core
 import JSON
-import Random
 import Testing
 
 @testable import Referee
@@ -67,14 +67,14 @@ import Testing
         var chosen = 0
         for step in transcript(seed: 3) {
             if case .sent(let viewer, let message) = step, message["type"]?.string == "play",
-                let text = message["card"]?.string, let card = Card(text)
+                let text = message["card"]?.string, let card = RefereeCard(text)
             {
                 // `choose` returns a random legal move. A hundred calls miss one of 13 cards once
                 // in 3,000.
                 let options = (0..<100).compactMap { _ in
                     referee.choose(for: viewer, using: &generator)
                 }
-                let cards = options.compactMap { move -> Card? in
+                let cards = options.compactMap { move -> RefereeCard? in
                     guard case .play(let card, _, _) = move else { return nil }
                     return card
                 }
@@ -91,7 +91,7 @@ import Testing
     }
 
     @Test func `a chosen move is a message of the protocol`() throws {
-        let card = try #require(Card("TD"))
+        let card = try #require(RefereeCard("TD"))
         #expect(
             Move.play(card, hand: 3, ply: 7).message(id: 5).description
                 == #"{"type":"play","id":5,"card":"TD","hand":3,"ply":7}"#)

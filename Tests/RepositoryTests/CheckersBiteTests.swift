@@ -43,28 +43,29 @@ import Testing
     }
 
     @Test(arguments: [
-        ("Sources/Wire/A.swift", "import Game"), ("Sources/Game/A.swift", "package import JSON"),
+        ("Sources/Core/Wire/A.swift", "import Game"),
+        ("Sources/Game/A.swift", "package import JSON"),
         ("Sources/Game/A.swift", "internal import NIOCore"),
         ("Sources/Game/A.swift", "import Glibc"),
-        ("Sources/JSON/A.swift", "import Synchronization"),
+        ("Sources/Core/JSON/A.swift", "import Synchronization"),
         ("Sources/Gossip/A.swift", "@testable import Game"),
-        ("Sources/YAML/A.swift", "import CSodium"),
+        ("Sources/Core/YAML/A.swift", "import CSodium"),
         ("Sources/hokmd/Rooms/A.swift", "import struct Gateway.Session"),
         ("Sources/hokmd/Gateway/A.swift", "import Rooms"),
     ])
     func `a wall that is climbed is seen`(path: String, text: String) {
-        #expect(Walls.findings(in: file("// c\n\(text)\n", path: path)).map(\.line) == [2])
+        #expect(Layers.findings(in: file("// c\n\(text)\n", path: path)).map(\.line) == [2])
     }
 
     @Test(arguments: [
         ("Sources/Game/A.swift", "internal import CSodium"),
         ("Sources/Gossip/A.swift", "package import NIOCore"),
         ("Sources/hokmd/Command/A.swift", "import Gateway"),
-        ("Sources/Wire/A.swift", "// import Game"),
-        ("Sources/Wire/A.swift", "let x = \"import Game\""),
+        ("Sources/Core/Wire/A.swift", "// import Game"),
+        ("Sources/Core/Wire/A.swift", "let x = \"import Game\""),
     ])
     func `what may be imported is`(path: String, text: String) {
-        #expect(Walls.findings(in: file(text, path: path)).isEmpty)
+        #expect(Layers.findings(in: file(text, path: path)).isEmpty)
     }
 
     @Test func `a manifest that opens a wall is seen`() {
@@ -80,7 +81,7 @@ import Testing
             """)
         #expect(manifest.targets.map(\.name) == ["Wire", "Game", "GameTests"])
         #expect(
-            Walls.findings(inManifest: manifest)
+            Layers.findings(inManifest: manifest)
                 == [
                     Finding(path: "Package.swift", line: 3, reason: "Game may not depend on Gossip")
                 ])

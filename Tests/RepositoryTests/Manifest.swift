@@ -15,7 +15,7 @@ struct Manifest {
         for (index, line) in text.split(separator: "\n", omittingEmptySubsequences: false)
             .enumerated()
         {
-            let starts = [".target(", ".executableTarget(", ".testTarget(", ".systemLibrary("]
+            let starts = [".target(", ".module(", ".program(", ".tests(", ".system("]
             if current == nil, starts.contains(where: { line.drop { $0 == " " }.hasPrefix($0) }) {
                 current = (index + 1, 0, [])
             }

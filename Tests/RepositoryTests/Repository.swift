@@ -61,7 +61,7 @@ struct Repository {
     /// All Swift files of the repository, read once for all tests.
     private static let sources: [SourceFile] = {
         let repository = Repository()
-        return ["Sources", "Tests", "Benchmarks"].flatMap(repository.paths)
+        return ["Sources", "Tests", "Tools"].flatMap(repository.paths)
             .filter { $0.hasSuffix(".swift") }
             .compactMap { path in
                 repository.text(path).map { SourceFile(path: path, text: $0) }

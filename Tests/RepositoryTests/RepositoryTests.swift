@@ -9,7 +9,7 @@ import Testing
     private let repository = Repository()
 
     @Test func `files hold no call, note or length that has no place here`() {
-        let files = repository.sources(below: "Sources", "Tests", "Benchmarks")
+        let files = repository.sources(below: "Sources", "Tests", "Tools")
         #expect(files.count > 50, "the repository was not found at \(repository.root)")
         let findings = files.flatMap(Tidy.findings)
         #expect(findings.isEmpty, "\(findings.map(\.description).joined(separator: "\n"))")
@@ -17,7 +17,7 @@ import Testing
 
     @Test func `scripts, pages and headers are no longer than sources`() {
         let endings = [".js", ".css", ".html", ".py", ".sh", ".c", ".h"]
-        let long = ["Sources", "Tests", "Benchmarks", "packaging"].flatMap(repository.paths)
+        let long = ["Sources", "Tests", "Tools", "packaging"].flatMap(repository.paths)
             .filter { path in endings.contains { path.hasSuffix($0) } }
             .filter { path in
                 (repository.text(path) ?? "").utf8.count { $0 == 0x0A } > Tidy.linesMax
@@ -26,12 +26,12 @@ import Testing
     }
 
     @Test func `targets import only what stands above them`() throws {
-        let files = repository.sources(below: "Sources")
-        let findings = files.flatMap(Walls.findings)
+        let files = repository.sources(below: "Sources", "Tools")
+        let findings = files.flatMap(Layers.findings)
         #expect(findings.isEmpty, "\(findings.map(\.description).joined(separator: "\n"))")
         let manifest = Manifest(try #require(repository.text("Package.swift")))
         #expect(manifest.targets.contains { $0.name == "hokmd" })
-        let declared = Walls.findings(inManifest: manifest)
+        let declared = Layers.findings(inManifest: manifest)
         #expect(declared.isEmpty, "\(declared.map(\.description).joined(separator: "\n"))")
     }
 
@@ -40,7 +40,7 @@ import Testing
     {
         let manifest = Manifest(try #require(repository.text("Package.swift")))
         for path in repository.paths(below: "Sources") where path.hasSuffix(".swift") {
-            #expect(Walls.rows.contains { path.hasPrefix($0.path + "/") }, "\(path) is in no row")
+            #expect(Layers.rows.contains { path.hasPrefix($0.path + "/") }, "\(path) is in no row")
         }
         for path in repository.paths(below: "Tests") where path.hasSuffix(".swift") {
             let folder = path.split(separator: "/")[1]
@@ -53,8 +53,10 @@ import Testing
 
     @Test func `no file lies about that nobody uses`() {
         let findings = DeadFiles.findings(
-            in: repository.sources(below: "Sources"),
-            users: repository.sources(below: "Tests", "Benchmarks"))
+            in: repository.sources(
+                below: "Sources", "Tools/simulate/Simulation", "Tools/simulate/ClusterSimulation"),
+            users: repository.sources(
+                below: "Tests", "Tools/bench", "Tools/fuzz", "Tools/simulate/Command"))
         #expect(findings.isEmpty, "\(findings.map(\.description).joined(separator: "\n"))")
     }
 

@@ -29,8 +29,8 @@ enum Tidy {
         Rule(
             "fatalError(", "use a precondition with a message, or a typed error", where: isProduct),
         Rule("PacketSum", "packets are sealed with the cipher, but in simulations") {
-            !$0.hasPrefix("Sources/Gossip/") && !$0.hasPrefix("Sources/Simulation/")
-                || $0.hasPrefix("Sources/Gossip/Shell/")
+            !$0.hasPrefix("Sources/Gossip/") && !$0.hasPrefix("Tools/simulate/Simulation/")
+                || $0.hasPrefix("Sources/Gossip/Network/")
         },
         Rule("import Foundation", "it triples the binary; FoundationEssentials where needed") { _ in
             true
@@ -38,7 +38,7 @@ enum Tidy {
     ]
 
     private static func isProduct(_ path: String) -> Bool {
-        path.hasPrefix("Sources/") || path.hasPrefix("Benchmarks/")
+        path.hasPrefix("Sources/") || path.hasPrefix("Tools/")
     }
 
     static func findings(in file: SourceFile) -> [Finding] {

@@ -1,8 +1,8 @@
+import Core
 import Game
 import JSON
 import Link
 import PlayerProtocol
-import Random
 import Testing
 
 @testable import Rooms

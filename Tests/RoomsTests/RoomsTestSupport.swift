@@ -1,9 +1,9 @@
+import Core
 import Game
 import Glibc
 import JSON
 import Link
 import PlayerProtocol
-import Random
 import Synchronization
 import Testing
 
@@ -185,7 +185,7 @@ final class Stage {
             case .cancelBotMove(let room): stopped.append(room)
             case .vacancy(_, let free): vacancies.append(free)
             case .arrived: break
-            case .peer, .breakLink, .committed: Issue.record("there is no other server")
+            case .peer, .closeMisbehavingLink, .committed: Issue.record("there is no other server")
             }
         }
         // The counter always equals the number of players in the rooms.

@@ -1,15 +1,15 @@
+import Core
 import Glibc
 import Policy
-import Random
 import Testing
 
 @testable import Scaler
 
 @Suite struct HistoryTests {
-    private func figures(players: Double, ready: Int = 2) -> Figures {
-        var figures = Figures(ready: ready, startTime: .milliseconds(1500))
-        figures[.players] = FigureSummary([players / 2, players / 2], expected: 2)
-        figures[.cpu] = FigureSummary([0.25, 0.75], expected: 2)
+    private func figures(players: Double, ready: Int = 2) -> ClusterMetrics {
+        var figures = ClusterMetrics(ready: ready, startTime: .milliseconds(1500))
+        figures[.players] = MetricSummary([players / 2, players / 2], expected: 2)
+        figures[.cpu] = MetricSummary([0.25, 0.75], expected: 2)
         return figures
     }
 
@@ -140,8 +140,8 @@ import Testing
     }
 
     private func record(_ minute: Int64, players: Double = 100) -> MinuteRecord {
-        var figures = Figures(ready: 2)
-        figures[.players] = FigureSummary([players], expected: 1)
+        var figures = ClusterMetrics(ready: 2)
+        figures[.players] = MetricSummary([players], expected: 1)
         return MinuteRecord(minute: minute, figures: figures)
     }
 

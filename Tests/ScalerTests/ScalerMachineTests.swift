@@ -169,13 +169,13 @@ import Testing
     @Test func `so many calls are under way at a time, and the time of the others does not run`()
         throws
     {
-        let most = Scaler.Limits.callsAtOnce
+        let most = ScalerLimits.callsAtOnce
         var desk = Desk(try testPolicy(limits: "{min: \(most + 4), max: 40}"))
         (desk.becomesReady, desk.answersCalls) = (false, false)
         desk.run(15)
         #expect(desk.takeActions() == (1...most).map { "launch:auto-\($0)" })
         desk.answersCalls = true
-        for number in 1...most { desk.carryOut(Action.ID(.launch, "auto-\(number)")) }
+        for number in 1...most { desk.carryOut(ScalerAction.ID(.launch, "auto-\(number)")) }
         desk.turn()
         #expect(desk.takeActions() == (1...4).map { "launch:auto-\(most + $0)" })
         desk.answersCalls = false
@@ -184,7 +184,7 @@ import Testing
         desk.run(18)
         #expect(!desk.takeActions().contains { $0.hasPrefix("terminate") })
         desk.answersCalls = true
-        for number in 1...most { desk.carryOut(Action.ID(.terminate, "auto-\(number)")) }
+        for number in 1...most { desk.carryOut(ScalerAction.ID(.terminate, "auto-\(number)")) }
         desk.turn()
         #expect(
             desk.takeActions().filter { $0.hasPrefix("terminate") }

@@ -1,3 +1,4 @@
+import Core
 import Glibc
 import Gossip
 import Policy
@@ -34,8 +35,8 @@ func testPolicy(
 
 let monday = Moment(text: "2027-03-01T00:00Z") ?? Moment(seconds: 0)
 
-func scaler(_ number: UInt64) -> ClusterPicture.Scaler {
-    ClusterPicture.Scaler(id: NodeID(rawValue: number), name: "scaler-\(number)")
+func scaler(_ number: UInt64) -> ClusterState.Scaler {
+    ClusterState.Scaler(id: NodeID(rawValue: number), name: "scaler-\(number)")
 }
 
 /// One scaler in a simulated cluster, which carries out each request at once unless a test changes
@@ -43,7 +44,7 @@ func scaler(_ number: UInt64) -> ClusterPicture.Scaler {
 struct Desk {
     var machine: ScalerMachine
     var now = monday
-    var picture: ClusterPicture
+    var picture: ClusterState
     /// The instances that the provisioner has, with their launch times.
     var there: [String: Moment] = [:]
     var version = "1.0"
@@ -51,7 +52,7 @@ struct Desk {
     var listsVersions = false
     /// Whether a launched instance becomes a ready server.
     var becomesReady = true
-    var answer = Action.Answer.accepted()
+    var answer = ScalerAction.Answer.accepted()
     /// Whether the provisioner carries out the actions that it accepts.
     var keepsPromises = true
     var answersLists = true
@@ -62,7 +63,7 @@ struct Desk {
     var players = 0.0
     /// Servers that are ready, but have not reported any measurement yet.
     var silent: Set<String> = []
-    var performed: [Action] = []
+    var performed: [ScalerAction] = []
     /// The outcomes of actions in their order, such as `launch:auto-1 done`.
     var outcomes: [String] = []
     private(set) var all: [ScalerEffect] = []
@@ -71,7 +72,7 @@ struct Desk {
         _ policy: ScalingPolicy, settings: ScalerSettings = ScalerSettings(), number: UInt64 = 1
     ) {
         machine = ScalerMachine(policy, settings: settings, at: monday)
-        picture = ClusterPicture(
+        picture = ClusterState(
             own: scaler(number), seesMajority: true, scalers: [scaler(number)], servers: [])
     }
 
@@ -122,12 +123,12 @@ struct Desk {
     }
 
     /// Carries out an action that had got no answer before.
-    mutating func carryOut(_ id: Action.ID) {
-        perform(Action(id, reason: ""))
+    mutating func carryOut(_ id: ScalerAction.ID) {
+        perform(ScalerAction(id, reason: ""))
         machine.noteAnswer(to: id, answer)
     }
 
-    private mutating func perform(_ action: Action) {
+    private mutating func perform(_ action: ScalerAction) {
         guard answer == .accepted(), keepsPromises else { return }
         let name = action.id.subject
         switch action.id.kind {
@@ -146,7 +147,7 @@ struct Desk {
             .init(name: name, version: version, state: .ready, isInView: true, rooms: rooms))
     }
 
-    mutating func change(_ name: String, _ body: (inout ClusterPicture.Server) -> Void) {
+    mutating func change(_ name: String, _ body: (inout ClusterState.Server) -> Void) {
         guard let index = picture.servers.firstIndex(where: { $0.name == name }) else { return }
         body(&picture.servers[index])
     }

@@ -1,7 +1,7 @@
+import Core
 import Gossip
 import JSON
 import Policy
-import Random
 import Testing
 
 @testable import Scaler

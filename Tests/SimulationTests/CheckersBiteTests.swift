@@ -6,9 +6,9 @@ import Testing
 /// Tests that each check of the simulator finds the fault that a test injects.
 @Suite struct CheckersBiteTests {
     /// Runs seeds with an injected bug until a check reports a violation.
-    private func caught(_ mistake: Mistake, seeds: Range<UInt64>) -> Violation.Invariant? {
+    private func caught(_ bug: InjectedBug, seeds: Range<UInt64>) -> Violation.Invariant? {
         for seed in seeds {
-            var run = SeedRun(seed: seed, nodesMax: 5, minutes: 0.5, mistake: mistake)
+            var run = SeedRun(seed: seed, nodesMax: 5, minutes: 0.5, bug: bug)
             if let violation = run.run().violation { return violation.invariant }
         }
         return nil
@@ -17,7 +17,7 @@ import Testing
     @Test func `a voter that keeps no promise makes two documents of one number`() {
         // Two nodes that can't reach each other want different views at the same time.
         var world = Scenario.cluster(of: 5, seed: 2)
-        world.mistake = .voteTwice
+        world.bug = .voteTwice
         world.network.conditions.delay = .milliseconds(400)...(.milliseconds(500))
         let order = (0..<5).sorted { world.nodes[$0].id < world.nodes[$1].id }
         _ = world.network.cut(.between(order[0], order[1]))
@@ -51,7 +51,7 @@ import Testing
 
     @Test func `a machine that forgets a failure is noticed`() {
         var world = Scenario.cluster(of: 4, seed: 5)
-        world.mistake = .rollBack
+        world.bug = .rollBack
         world.run(for: .seconds(1))
         world.crash(3)
         world.run(for: .seconds(8))
@@ -60,7 +60,7 @@ import Testing
 
     @Test func `a leave that nobody was told of becomes a failure, and is noticed`() {
         var world = Scenario.cluster(of: 4, seed: 6)
-        world.mistake = .leaveUnsaid
+        world.bug = .leaveUnsaid
         world.leave(2)
         world.run(for: .seconds(8))
         #expect(world.violation?.invariant == .leaveIsNoFailure)
@@ -68,21 +68,21 @@ import Testing
 
     @Test func `a queue that is not emptied is noticed`() {
         var world = Scenario.cluster(of: 7, seed: 7)
-        world.mistake = .neverDrain
+        world.bug = .neverDrain
         world.run(for: .seconds(600))
         #expect(world.violation?.invariant == .bounds)
     }
 
     @Test func `a packet to an address that nobody named is noticed`() {
         var world = Scenario.cluster(of: 3, seed: 8)
-        world.mistake = .strayAddress
+        world.bug = .strayAddress
         world.run(for: .seconds(20))
         #expect(world.violation?.invariant == .thirdAddress)
     }
 
     @Test func `an answer that is larger than its question is noticed`() {
         var world = Scenario.cluster(of: 5, seed: 9)
-        world.mistake = .answerTwice
+        world.bug = .answerTwice
         world.network.conditions.replay = 0.5
         // A node that has just started asks each sender for proof, including the senders of
         // replayed packets.

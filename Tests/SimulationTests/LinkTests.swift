@@ -1,3 +1,4 @@
+import Core
 import Gossip
 import Testing
 
@@ -8,8 +9,8 @@ import Testing
     /// Sends rising numbers over each of its links, and counts those that arrive out of order.
     struct Counter: SimulatedActor {
         private var keeper = LinkKeeper()
-        private var sent: [LinkID: UInt32] = [:]
-        private(set) var got: [LinkID: UInt32] = [:]
+        private var sent: [WorldLinkID: UInt32] = [:]
+        private(set) var got: [WorldLinkID: UInt32] = [:]
         private(set) var faults = 0
         private(set) var closings = 0
         private var tick = Instant.origin
@@ -57,7 +58,7 @@ import Testing
         world.run(for: .seconds(1))
         world.network.mend(cut)
         world.run(for: .seconds(2))
-        _ = world.breakLink()
+        _ = world.closeMisbehavingLink()
         world.pause(2, for: .seconds(1))
         world.run(for: .seconds(4))
         let all = counters(world)

@@ -6,9 +6,9 @@ import Testing
 /// Tests of a single node with servers that joined it or that its scaler launched. However these
 /// servers end, the node must be able to continue.
 @Suite struct OutageTests {
-    private func cluster(_ mistake: Mistake, joining add: (inout World) -> Int) -> (World, [Int]) {
+    private func cluster(_ bug: InjectedBug, joining add: (inout World) -> Int) -> (World, [Int]) {
         var world = World(seed: 9)
-        world.mistake = mistake
+        world.bug = bug
         world.start(world.addNode(founders: 1))
         let others = [add(&world), add(&world)]
         for index in others { world.start(index) }
@@ -27,26 +27,26 @@ import Testing
         return time != nil
     }
 
-    @Test(arguments: [Mistake.none, .hastyVoters])
+    @Test(arguments: [InjectedBug.none, .hastyVoters])
     func `new servers that crash together take no majority along, unless they vote at once`(
-        mistake: Mistake
+        bug: InjectedBug
     ) {
-        var (world, newcomers) = cluster(mistake) { $0.addNode(founders: 0, modes: .server) }
+        var (world, newcomers) = cluster(bug) { $0.addNode(founders: 0, modes: .server) }
         world.run(for: .seconds(2))
         for index in newcomers { world.abandon(index) }
-        #expect(recovers(&world) == (mistake == .none))
+        #expect(recovers(&world) == (bug == .none))
     }
 
-    @Test(arguments: [Mistake.none, .launchedVoters])
+    @Test(arguments: [InjectedBug.none, .launchedVoters])
     func `a node starts alone after a power cut, unless servers that it launched had a vote`(
-        mistake: Mistake
+        bug: InjectedBug
     ) {
-        var (world, launched) = cluster(mistake) { $0.addLaunched() }
+        var (world, launched) = cluster(bug) { $0.addLaunched() }
         world.run(for: .seconds(8))
         for index in launched { world.abandon(index, isHostUp: false) }
         world.crash(0, isHostUp: false)
         world.start(0)
-        #expect(recovers(&world) == (mistake == .none))
+        #expect(recovers(&world) == (bug == .none))
     }
 
     @Test func `a node with a restored state directory comes back as a new voter`() throws {

@@ -1,3 +1,4 @@
+import Core
 import Gossip
 import Testing
 
@@ -41,7 +42,7 @@ import Testing
     }
 
     @Test func `the agenda is in the order of time, and of two at one time of arrival`() {
-        var agenda = Agenda<Int>()
+        var agenda = EventQueue<Int>()
         for (value, at) in [(1, 30), (2, 10), (3, 30), (4, 20), (5, 10)] as [(Int, Int64)] {
             agenda.add(value, at: Instant(nanoseconds: at))
         }

@@ -21,12 +21,12 @@ import Testing
     }
 
     @Test func `many that start at once see each other within a second`() throws {
-        #expect(try #require(Crowd.start(nodes: 20, loss: 0, seed: 3)) <= .seconds(1))
-        #expect(try #require(Crowd.start(nodes: 20, loss: 0.3, seed: 3)) <= .seconds(2))
+        #expect(try #require(MassJoin.start(nodes: 20, loss: 0, seed: 3)) <= .seconds(1))
+        #expect(try #require(MassJoin.start(nodes: 20, loss: 0.3, seed: 3)) <= .seconds(2))
     }
 
     @Test func `a leave is known to all within 0.3 s and is no failure`() {
-        let leave = Crowd.leave(nodes: 12, trials: 4, seed: 4)
+        let leave = MassJoin.leave(nodes: 12, trials: 4, seed: 4)
         #expect(leave.violation == nil)
         #expect(leave.known.quantile(1) <= .milliseconds(300))
         #expect(leave.failures == 0)

@@ -1,5 +1,5 @@
+import Core
 import Glibc
-import Random
 import Testing
 import YAML
 

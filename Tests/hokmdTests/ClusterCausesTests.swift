@@ -1,3 +1,4 @@
+import Core
 import Link
 import Testing
 
@@ -24,7 +25,7 @@ import Testing
         snapshot.seesMajority = quorum
         let servers = members.filter { $0.modes.contains(.server) }
         snapshot.view = View(
-            number: 1, lineage: Limits.lineageMin,
+            number: 1, lineage: GossipLimits.lineageMin,
             servers: servers.map { .init(id: $0.id, instance: 1) },
             voters: Voters(servers.map { VoterID(node: $0.id, disk: 1) }))
         return snapshot

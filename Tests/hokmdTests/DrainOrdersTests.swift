@@ -1,3 +1,4 @@
+import Core
 import Testing
 
 @testable import Gossip
@@ -23,7 +24,7 @@ import Testing
         var snapshot = ClusterSnapshot(cluster: "c", own: members[0], members: members)
         snapshot.seesMajority = seesMajority
         snapshot.view = View(
-            number: 1, lineage: Limits.lineageMin,
+            number: 1, lineage: GossipLimits.lineageMin,
             servers: servers.map { .init(id: $0.id, instance: 1) }, voters: Voters([]))
         return snapshot
     }

@@ -1,4 +1,4 @@
-import Random
+internal import Core
 
 /// The strong bot's search (flat Monte Carlo). It plays every candidate card in the same random
 /// worlds, finishes each hand with `RuleOfThumb`, and chooses the card with the best total.

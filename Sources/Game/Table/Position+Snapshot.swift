@@ -1,4 +1,4 @@
-internal import Wire
+internal import Core
 
 extension Position {
     private enum Code {

@@ -1,4 +1,4 @@
-public import Wire
+public import Core
 
 /// The reason why a table could not be restored from a snapshot.
 public enum SnapshotError: Error, Equatable {

@@ -1,5 +1,5 @@
 internal import CSodium
-internal import Wire
+internal import Core
 
 /// The table as bytes, so that another server can continue the match from this moment.
 ///

@@ -1,4 +1,4 @@
-internal import Wire
+internal import Core
 
 extension TableIdentity {
     func encode(into writer: inout WireWriter) {

@@ -1,3 +1,5 @@
+public import Core
+
 /// The servers that hold a room: the owner runs it, the successors store a copy.
 public struct Placement: Equatable, Sendable {
     public let owner: NodeID

@@ -1,4 +1,5 @@
 internal import CSodium
+public import Core
 
 /// Creates and checks the cookies with which a sender proves that it is running now and receives
 /// packets at its address.

@@ -1,3 +1,5 @@
+internal import Core
+
 /// The cookies that this node received from nodes that did not know its instance. Such a node may
 /// request one again. If the packet already contains the cookie, a lost packet during joining costs
 /// one round trip instead of two.
@@ -6,7 +8,7 @@ struct Cookies: Sendable {
 
     mutating func add(_ cookie: UInt64, from address: Address, now: Instant) {
         kept.removeAll { $0.address == address || $0.until <= now }
-        if kept.count == Limits.cookiesMax { kept.removeFirst() }
+        if kept.count == GossipLimits.cookiesMax { kept.removeFirst() }
         kept.append((address, cookie, now.advanced(by: Challenge.epoch)))
     }
 

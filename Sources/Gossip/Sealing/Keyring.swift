@@ -1,4 +1,5 @@
 internal import CSodium
+internal import Core
 
 /// A cluster key: 32 bytes that every member has. It is stored in locked memory and wiped when it
 /// is released.

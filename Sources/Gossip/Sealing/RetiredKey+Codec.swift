@@ -1,4 +1,4 @@
-internal import Wire
+internal import Core
 
 extension [RetiredKey] {
     /// The greatest number of entries in a message: the removed keys that a member stores, and the

@@ -1,5 +1,5 @@
 internal import CSodium
-internal import Wire
+public import Core
 
 /// The unencrypted part of a sealed packet. It is authenticated together with the cluster's name.
 ///

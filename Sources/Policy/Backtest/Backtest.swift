@@ -62,8 +62,8 @@ package struct Backtest: Sendable {
         return result
     }
 
-    private func figures(_ load: Double, servers: Servers) -> Figures {
-        var figures = Figures(ready: servers.ready, starting: servers.count - servers.ready)
+    private func figures(_ load: Double, servers: Servers) -> ClusterMetrics {
+        var figures = ClusterMetrics(ready: servers.ready, starting: servers.count - servers.ready)
         guard servers.ready > 0 else { return figures }
         let share = load / Double(servers.ready)
         let cpu = min(share / policy.capacity.playersPerInstance * fullCPU, 1)
@@ -74,7 +74,7 @@ package struct Backtest: Sendable {
         // Four players per room, and half an hour per room.
         figures[.rooms] = .even(share / 4, servers: servers.ready)
         figures[.roomsCreated] = .even(share / 4 / 1800, servers: servers.ready)
-        for figure in [Figure.errors, .requests, .queueLength] {
+        for figure in [Metric.errors, .requests, .queueLength] {
             figures[figure] = .even(0, servers: servers.ready)
         }
         return figures

@@ -1,4 +1,4 @@
-import Random
+internal import Core
 
 /// Adds the random arrivals and departures of players to a trace.
 ///

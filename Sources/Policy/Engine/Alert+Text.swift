@@ -54,7 +54,7 @@ extension Decision {
     var lackOfFigures: String {
         let figures = input.figures
         guard figures.serving > 0 else { return "no server serves" }
-        let ordered = [Figure.players] + Figure.allCases.filter { $0 != .players }
+        let ordered = [Metric.players] + Metric.allCases.filter { $0 != .players }
         let silent = ordered.first {
             figures[$0].fresh < figures[$0].expected - figures[$0].joining
         }

@@ -22,7 +22,7 @@ extension Decision {
     /// - Returns: `nil` if the JSON is not a record of a decision with this policy.
     package init?(json: JSONValue, policy: ScalingPolicy) {
         guard let time = json["time"]?.string.flatMap({ Moment(record: $0) }),
-            let figures = json["figures"].flatMap({ Figures(json: $0) }),
+            let figures = json["figures"].flatMap({ ClusterMetrics(json: $0) }),
             let state = json["state"].flatMap({ EngineState(json: $0) }),
             let links = json["links"]?.array
         else { return nil }
@@ -93,14 +93,14 @@ extension Forecast {
     }
 }
 
-extension Figures {
+extension ClusterMetrics {
     fileprivate var json: JSONValue {
         var members: [(String, JSONValue?)] = [
             ("ready", .whole(ready)), ("starting", .whole(starting)),
             ("startMilliseconds", startTime.map { .int($0.wholeMilliseconds) }),
         ]
         if external != ExternalServers.none { members.append(("external", external.json)) }
-        for figure in Figure.allCases {
+        for figure in Metric.allCases {
             let summary = self[figure]
             guard summary != .missing else { continue }
             members.append((figure.name, summary.json))
@@ -110,7 +110,8 @@ extension Figures {
 
     fileprivate init?(json: JSONValue) {
         guard let ready = json["ready"]?.int, let starting = json["starting"]?.int,
-            (0...Limits.instancesMax).contains(ready), (0...Limits.instancesMax).contains(starting)
+            (0...PolicyLimits.instancesMax).contains(ready),
+            (0...PolicyLimits.instancesMax).contains(starting)
         else { return nil }
         self.init(
             ready: ready, starting: starting,
@@ -119,9 +120,9 @@ extension Figures {
             guard let external = ExternalServers(json: value) else { return nil }
             self.external = external
         }
-        for figure in Figure.allCases {
+        for figure in Metric.allCases {
             guard let value = json[figure.name] else { continue }
-            guard let summary = FigureSummary(json: value) else { return nil }
+            guard let summary = MetricSummary(json: value) else { return nil }
             self[figure] = summary
         }
     }
@@ -137,14 +138,15 @@ extension ExternalServers {
 
     fileprivate init?(json: JSONValue) {
         guard let count = json["count"]?.int, let withinLimits = json["withinLimits"]?.int,
-            let capacity = json["capacity"]?.double, (0...Limits.instancesMax).contains(count),
+            let capacity = json["capacity"]?.double,
+            (0...PolicyLimits.instancesMax).contains(count),
             (0...count).contains(withinLimits), capacity >= 0, capacity.isFinite
         else { return nil }
         self.init(count: count, withinLimits: withinLimits, capacity: capacity)
     }
 }
 
-extension FigureSummary {
+extension MetricSummary {
     fileprivate var json: JSONValue {
         var members: [(String, JSONValue?)] = [
             ("fresh", .whole(fresh)), ("expected", .whole(expected)), ("sum", .double(sum)),

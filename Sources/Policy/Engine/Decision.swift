@@ -17,7 +17,7 @@ package struct Decision: Equatable, Sendable {
 /// The complete input of a scaling decision.
 package struct DecisionInput: Equatable, Sendable {
     package var time: Moment
-    package var figures: Figures
+    package var figures: ClusterMetrics
     /// The active links of the policy's chains.
     package var links: [String]
     package var forecast: Forecast?
@@ -36,7 +36,7 @@ package struct DecisionOutcome: Equatable, Sendable {
     /// Whether the policy's mode allows the scaler to carry out the decision.
     package var acts: Bool
     /// How many servers the scaler itself may run, according to `min` and `max` of the policy.
-    var range = 0...Limits.instancesMax
+    var range = 0...PolicyLimits.instancesMax
     /// The budget for a day, and the daily cost of the minimum number of servers.
     var budgetPerDay: Double?
     var leastCostPerDay = 0.0

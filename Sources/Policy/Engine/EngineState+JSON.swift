@@ -22,14 +22,16 @@ extension EngineState {
     }
 
     package init?(json: JSONValue) {
-        guard let timers = json["timers"]?.array, let highs = WishWindow(json: json["highs"]),
-            let lows = WishWindow(json: json["lows"]),
-            let players = WishWindow(json: json["players"]), let failures = json["failures"]?.int,
+        guard let timers = json["timers"]?.array,
+            let highs = StabilizationWindow(json: json["highs"]),
+            let lows = StabilizationWindow(json: json["lows"]),
+            let players = StabilizationWindow(json: json["players"]),
+            let failures = json["failures"]?.int,
             let day = json["day"]?.int, let spent = json["spent"]?.double,
             // Limit the values of foreign input, so that later calculations cannot overflow.
             (0...1_000_000).contains(failures),
             abs(max(day, -.max)) <= Moment.millisecondsMax / 86_400_000,
-            spent.isFinite, (0...Limits.instancesMax).contains(json["target"]?.int ?? 0)
+            spent.isFinite, (0...PolicyLimits.instancesMax).contains(json["target"]?.int ?? 0)
         else { return nil }
         self.init(ruleCount: timers.count)
         self.timers = timers.map {
@@ -64,7 +66,7 @@ extension Moment {
     }
 }
 
-extension WishWindow {
+extension StabilizationWindow {
     fileprivate var json: JSONValue {
         .array(entries.map { .array([.int($0.at.milliseconds), .double($0.wish)]) })
     }

@@ -8,10 +8,10 @@ package struct EngineState: Equatable, Sendable {
     package var timers: [RuleTimer]
     /// The recent maxima of the desired number. The scaler removes instances only if fewer were
     /// enough during the whole hold time.
-    package var highs = WishWindow()
+    package var highs = StabilizationWindow()
     /// The recent minima of the desired number, for policies that also wait before they add
     /// instances.
-    package var lows = WishWindow()
+    package var lows = StabilizationWindow()
     /// The time since which desired numbers have been recorded.
     package var watchedSince: Moment?
     package var lastOut: Moment?
@@ -19,7 +19,7 @@ package struct EngineState: Equatable, Sendable {
     /// When the direction of scaling changed, as far back as the flap guard looks.
     package var reversals: [Moment] = []
     /// The recent number of players, for the collapse guard.
-    package var players = WishWindow()
+    package var players = StabilizationWindow()
     /// No instance is removed before this time, because players collapsed.
     package var frozenUntil: Moment?
     /// When players collapsed recently.

@@ -17,7 +17,7 @@ package struct PolicyEngine: Sendable {
         forecasters = plan.predictives.map(Forecaster.init)
     }
 
-    package mutating func decide(figures: Figures, at now: Moment) -> Decision {
+    package mutating func decide(figures: ClusterMetrics, at now: Moment) -> Decision {
         let (step, links) = route(at: now)
         var forecast: Forecast?
         for (index, level) in observe(figures, at: now) {
@@ -27,14 +27,14 @@ package struct PolicyEngine: Sendable {
         }
         let input = DecisionInput(
             time: now, figures: figures, links: links, forecast: forecast, state: state)
-        let (outcome, after) = Judge.judge(plan, input, step: step)
+        let (outcome, after) = PolicyEvaluator.judge(plan, input, step: step)
         state = after
         return Decision(input: input, outcome: outcome)
     }
 
     /// Records metrics without a decision, for example those that another scaler decided on. The
     /// calls must be in the order of time.
-    package mutating func learn(figures: Figures, at moment: Moment) {
+    package mutating func learn(figures: ClusterMetrics, at moment: Moment) {
         _ = observe(figures, at: moment)
         state.watch(
             players: figures[.players].value(.sum), at: moment, by: policy.guards.collapse)
@@ -43,7 +43,7 @@ package struct PolicyEngine: Sendable {
     /// Passes the metrics to the forecasters and returns the value for each forecaster whose metric
     /// is known.
     private mutating func observe(
-        _ figures: Figures, at now: Moment
+        _ figures: ClusterMetrics, at now: Moment
     ) -> [(index: Int, level: Double)] {
         let surroundings = surroundings(figures)
         var levels: [(index: Int, level: Double)] = []
@@ -111,8 +111,8 @@ package struct PolicyEngine: Sendable {
         }
         if old.active != plan.active {
             // The records of another policy must neither delay a change nor allow one.
-            state.highs = WishWindow()
-            state.lows = WishWindow()
+            state.highs = StabilizationWindow()
+            state.lows = StabilizationWindow()
             state.watchedSince = nil
         }
     }
@@ -133,8 +133,8 @@ package struct PolicyEngine: Sendable {
         if known.timers.count != plan.rules.count { state.timers = timers }
     }
 
-    private func surroundings(_ figures: Figures) -> Surroundings {
-        Surroundings(
+    private func surroundings(_ figures: ClusterMetrics) -> EvaluationContext {
+        EvaluationContext(
             figures: figures,
             startTimeSeconds: policy.capacity.startTime(learned: figures.startTime).inSeconds,
             quorum: policy.guards.missing.quorum)
@@ -164,7 +164,8 @@ extension Decision {
     package func remade(by policy: ScalingPolicy) -> (decision: Decision, state: EngineState)? {
         let plan = Plan(policy)
         guard input.state.timers.count == plan.rules.count else { return nil }
-        let (outcome, state) = Judge.judge(plan, input, step: plan.route(at: input.time).step)
+        let (outcome, state) = PolicyEvaluator.judge(
+            plan, input, step: plan.route(at: input.time).step)
         return (Decision(input: input, outcome: outcome), state)
     }
 }

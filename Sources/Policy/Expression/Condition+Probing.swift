@@ -1,8 +1,8 @@
 // Evaluates a rule's condition with invented metrics, to test the rule.
 extension Condition {
     /// Whether the condition holds; `nil` if it needs a metric that is missing.
-    package func holds(for figures: Figures, startTime: Duration) -> Bool? {
-        let surroundings = Surroundings(
+    package func holds(for figures: ClusterMetrics, startTime: Duration) -> Bool? {
+        let surroundings = EvaluationContext(
             figures: figures, startTimeSeconds: startTime.inSeconds, quorum: 0)
         guard let left = left.reading(in: surroundings).value,
             let right = right.reading(in: surroundings).value
@@ -11,9 +11,9 @@ extension Condition {
     }
 
     /// The metrics that the condition uses.
-    package var figures: Set<Figure> {
+    package var figures: Set<Metric> {
         Set(
-            Figure.allCases.filter { figure in
+            Metric.allCases.filter { figure in
                 [left, right].contains { side in
                     side.contains {
                         if case .figure(figure, _) = $0 { true } else { false }

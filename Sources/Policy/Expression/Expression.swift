@@ -18,7 +18,7 @@ package indirect enum Expression: Hashable, Sendable {
     case time(Double)
     /// A rate per second.
     case speed(Double)
-    case figure(Figure, Aggregate)
+    case figure(Metric, Aggregate)
     /// The number of active servers, including those that the scaler did not launch.
     case instances
     /// The time from launch to readiness, in seconds.
@@ -82,14 +82,14 @@ package struct Reading: Hashable, Sendable {
 }
 
 /// The values that expressions are calculated from.
-struct Surroundings {
-    let figures: Figures
+struct EvaluationContext {
+    let figures: ClusterMetrics
     let startTimeSeconds: Double
     let quorum: Double
     /// What percentages refer to. With 1 they are plain fractions.
     var whole = 1.0
 
-    func coverage(of figure: Figure) -> Coverage {
+    func coverage(of figure: Metric) -> Coverage {
         let coverage = figures[figure].coverage(quorum)
         // If no server is active, no report is missing.
         return figures.serving == 0 ? min(coverage, .awaited) : coverage
@@ -97,7 +97,7 @@ struct Surroundings {
 }
 
 extension Expression {
-    func reading(in surroundings: Surroundings) -> Reading {
+    func reading(in surroundings: EvaluationContext) -> Reading {
         var coverage = Coverage.complete
         let value = evaluate(surroundings, &coverage)
         guard let value, value.isFinite else {
@@ -107,7 +107,8 @@ extension Expression {
         return Reading(value: value, coverage: coverage)
     }
 
-    private func evaluate(_ surroundings: Surroundings, _ coverage: inout Coverage) -> Double? {
+    private func evaluate(_ surroundings: EvaluationContext, _ coverage: inout Coverage) -> Double?
+    {
         switch self {
         case .number(let value), .time(let value), .speed(let value): return value
         case .share(let value): return value * surroundings.whole
@@ -164,14 +165,16 @@ extension Expression {
             }
         }
         guard !hasFigure else { return nil }
-        let nothing = Surroundings(figures: Figures(ready: 0), startTimeSeconds: 0, quorum: 1)
+        let nothing = EvaluationContext(
+            figures: ClusterMetrics(ready: 0), startTimeSeconds: 0, quorum: 1)
         return reading(in: nothing).value
     }
 }
 
 extension [Expression] {
     fileprivate func fold(
-        _ surroundings: Surroundings, _ coverage: inout Coverage, _ pick: (Double, Double) -> Double
+        _ surroundings: EvaluationContext, _ coverage: inout Coverage,
+        _ pick: (Double, Double) -> Double
     ) -> Double? {
         var result: Double?
         for operand in self {

@@ -31,9 +31,9 @@ struct ExpressionLexer {
     ]
 
     init(_ text: String) throws(ExpressionError) {
-        guard text.utf8.count <= Limits.expressionBytesMax else {
+        guard text.utf8.count <= PolicyLimits.expressionBytesMax else {
             throw ExpressionError(
-                offset: 0, reason: "longer than \(Limits.expressionBytesMax) bytes")
+                offset: 0, reason: "longer than \(PolicyLimits.expressionBytesMax) bytes")
         }
         scalars = Array(text.unicodeScalars)
     }

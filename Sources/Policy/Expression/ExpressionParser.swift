@@ -57,9 +57,10 @@ struct ExpressionParser {
     private mutating func factor() throws(ExpressionError) -> Expression {
         depth += 1
         defer { depth -= 1 }
-        guard depth <= Limits.expressionDepthMax else {
+        guard depth <= PolicyLimits.expressionDepthMax else {
             throw ExpressionError(
-                offset: token.offset, reason: "nested deeper than \(Limits.expressionDepthMax)")
+                offset: token.offset,
+                reason: "nested deeper than \(PolicyLimits.expressionDepthMax)")
         }
         let place = token.offset
         switch token.kind {
@@ -100,7 +101,7 @@ struct ExpressionParser {
     private func bare(_ name: String, at place: Int) throws(ExpressionError) -> Expression {
         if name == "instances" { return .instances }
         if name == "start" { return .startTime }
-        guard let figure = Figure(name: name) else { throw unknown(name, at: place) }
+        guard let figure = Metric(name: name) else { throw unknown(name, at: place) }
         switch figure.kind {
         case .amount: return .figure(figure, .sum)
         case .counter:
@@ -122,7 +123,7 @@ struct ExpressionParser {
                 offset: place,
                 reason: "unknown function \(quoted(name)); known: \(known.joined(separator: ", "))")
         }
-        if case .name(let figureName) = token.kind, let figure = Figure(name: figureName) {
+        if case .name(let figureName) = token.kind, let figure = Metric(name: figureName) {
             let figurePlace = token.offset
             let before = (lexer, token)
             try advance()
@@ -146,7 +147,7 @@ struct ExpressionParser {
     }
 
     private static func check(
-        _ aggregate: Aggregate, of figure: Figure, at place: Int
+        _ aggregate: Aggregate, of figure: Metric, at place: Int
     ) throws(ExpressionError) {
         let name = figure.name
         switch figure.kind {
@@ -165,7 +166,7 @@ struct ExpressionParser {
     }
 
     private func unknown(_ name: String, at place: Int) -> ExpressionError {
-        let known = Figure.allCases.map(\.name) + ["instances", "start"]
+        let known = Metric.allCases.map(\.name) + ["instances", "start"]
         let hint =
             nearest(to: name, in: known).map { "did you mean \($0)?" }
             ?? "known: \(known.joined(separator: ", "))"

@@ -134,8 +134,8 @@ struct Lint {
         _ predictive: Predictive, at mark: Mark, node: YAMLNode?
     ) -> [PolicyWarning] {
         var found: [PolicyWarning] = []
-        let surroundings = Surroundings(
-            figures: Figures(ready: 1), startTimeSeconds: startTime.inSeconds, quorum: 1)
+        let surroundings = EvaluationContext(
+            figures: ClusterMetrics(ready: 1), startTimeSeconds: startTime.inSeconds, quorum: 1)
         if let lead = predictive.leadOut.reading(in: surroundings).value,
             lead < startTime.inSeconds
         {

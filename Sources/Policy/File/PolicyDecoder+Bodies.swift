@@ -52,8 +52,8 @@ extension PolicyDecoder {
         _ = try node["cooldown"]?.mapping(knowing: ["up", "down"])
         let rulesNode = try node.required("rules")
         let nodes = try rulesNode.sequence()
-        guard (1...Limits.rulesMax).contains(nodes.count) else {
-            throw YAMLError(at: rulesNode.mark, "not from 1 to \(Limits.rulesMax) rules")
+        guard (1...PolicyLimits.rulesMax).contains(nodes.count) else {
+            throw YAMLError(at: rulesNode.mark, "not from 1 to \(PolicyLimits.rulesMax) rules")
         }
         var rules: [Rule] = []
         for node in nodes { rules.append(try rule(node, path: path)) }
@@ -74,8 +74,11 @@ extension PolicyDecoder {
         let action = try node.required("do")
         let words = try action.string().split(separator: " ")
         guard words.count == 2, words[0] == "up" || words[0] == "down", let count = Int(words[1]),
-            (1...Limits.instancesMax).contains(count)
-        else { throw action.wanted("'up' or 'down' and a number from 1 to \(Limits.instancesMax)") }
+            (1...PolicyLimits.instancesMax).contains(count)
+        else {
+            throw action.wanted(
+                "'up' or 'down' and a number from 1 to \(PolicyLimits.instancesMax)")
+        }
         let emergency = try node["ignoreCooldown"]?.bool() ?? false
         guard !emergency || words[0] == "up" else {
             throw YAMLError(
@@ -92,8 +95,8 @@ extension PolicyDecoder {
         _ = try node["stabilise"]?.mapping(knowing: ["up", "down"])
         let list = try node.required("targets")
         let nodes = try list.sequence()
-        guard (1...Limits.rulesMax).contains(nodes.count) else {
-            throw YAMLError(at: list.mark, "not from 1 to \(Limits.rulesMax) targets")
+        guard (1...PolicyLimits.rulesMax).contains(nodes.count) else {
+            throw YAMLError(at: list.mark, "not from 1 to \(PolicyLimits.rulesMax) targets")
         }
         var targets: [TargetTracking.Target] = []
         for node in nodes {
@@ -134,8 +137,8 @@ extension PolicyDecoder {
         _ node: YAMLNode, path: String, _ limits: InstanceLimits
     ) throws(YAMLError) -> [ChainLink] {
         let nodes = try node.sequence()
-        guard (1...Limits.chainMax).contains(nodes.count) else {
-            throw YAMLError(at: node.mark, "not from 1 to \(Limits.chainMax) links")
+        guard (1...PolicyLimits.chainMax).contains(nodes.count) else {
+            throw YAMLError(at: node.mark, "not from 1 to \(PolicyLimits.chainMax) links")
         }
         var links: [ChainLink] = []
         for node in nodes {

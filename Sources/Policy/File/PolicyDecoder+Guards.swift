@@ -71,7 +71,7 @@ extension PolicyDecoder {
             let ends = try backoff.string().split(separator: ".", omittingEmptySubsequences: false)
             guard ends.count == 3, ends[1].isEmpty,
                 let first = Duration(text: ends[0]), let last = Duration(text: ends[2]),
-                first > .zero, first <= last, last <= Limits.durationMax
+                first > .zero, first <= last, last <= PolicyLimits.durationMax
             else { throw backoff.wanted("two times with .. between, such as 1m..15m,") }
             (failed.backoffFirst, failed.backoffMax) = (first, last)
         }

@@ -53,8 +53,8 @@ struct PolicyDecoder {
             guard try node.string() == word else { throw node.wanted(word) }
         }
         let entries = try root.required("policies").mapping()
-        guard entries.count <= Limits.rulesMax else {
-            throw YAMLError(at: entries[0].keyMark, "more than \(Limits.rulesMax) policies")
+        guard entries.count <= PolicyLimits.rulesMax else {
+            throw YAMLError(at: entries[0].keyMark, "more than \(PolicyLimits.rulesMax) policies")
         }
         names = entries.map(\.key)
         let limits = try instanceLimits(root["limits"])
@@ -90,7 +90,7 @@ struct PolicyDecoder {
         var limits = InstanceLimits(min: 2, max: 20, maxUp: 3, maxDown: 2)
         guard let node else { return limits }
         _ = try node.mapping(knowing: ["min", "max", "maxUp", "maxDown"])
-        let range = 1...Limits.instancesMax
+        let range = 1...PolicyLimits.instancesMax
         if let value = node["min"] { limits.min = try value.int(in: range) }
         if let value = node["max"] { limits.max = try value.int(in: range) }
         if let value = node["maxUp"] { limits.maxUp = try value.int(in: range) }

@@ -2,12 +2,13 @@ import YAML
 
 /// Readers for the kinds of values that only policy files have.
 extension YAMLNode {
-    /// Reads a time of at most `Limits.durationMax`.
+    /// Reads a time of at most `PolicyLimits.durationMax`.
     func span(min: Duration = .zero) throws(YAMLError) -> Duration {
         let value = try duration()
-        guard value >= min, value <= Limits.durationMax else {
+        guard value >= min, value <= PolicyLimits.durationMax else {
             throw YAMLError(
-                at: mark, "\(value.text) is not from \(min.text) to \(Limits.durationMax.text)")
+                at: mark,
+                "\(value.text) is not from \(min.text) to \(PolicyLimits.durationMax.text)")
         }
         return value
     }

@@ -23,7 +23,8 @@ package struct Cron: Equatable, Sendable {
     /// Returns `nil` unless the text consists of five valid fields.
     package init?(text: String) {
         let fields = text.split(separator: " ", omittingEmptySubsequences: true)
-        guard text.utf8.count <= Limits.expressionBytesMax, fields.count == CronField.all.count
+        guard text.utf8.count <= PolicyLimits.expressionBytesMax,
+            fields.count == CronField.all.count
         else { return nil }
         let values = zip(CronField.all, fields).compactMap { $0.values(of: $1) }
         guard values.count == fields.count else { return nil }

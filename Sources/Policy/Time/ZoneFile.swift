@@ -4,7 +4,8 @@ extension Zone {
     /// - Returns: `nil` if the file is invalid. Each count is compared with the size of the file
     ///   before it is used.
     package init?(name: String, file bytes: [UInt8]) {
-        guard bytes.count <= Limits.zoneBytesMax, let first = ZoneFile.Header(bytes, at: 0) else {
+        guard bytes.count <= PolicyLimits.zoneBytesMax, let first = ZoneFile.Header(bytes, at: 0)
+        else {
             return nil
         }
         let firstBody = ZoneFile.Header.byteCount

@@ -16,7 +16,7 @@ package enum AdminLimits {
     /// Rooms in one response: 2 MB at 200 bytes each.
     package static let roomsMax = 10_000
     /// Bytes of an announcement, which gossip carries: 256 Persian letters.
-    package static let announcementBytesMax = Gossip.Limits.announcementBytesMax
+    package static let announcementBytesMax = GossipLimits.announcementBytesMax
     /// Bytes of the token in a token file.
     package static let tokenBytes = 16...512
 }

@@ -4,7 +4,7 @@
 /// `AdminLimits.answerTimeMax`. Reports contain no card, token or key.
 package protocol AdminSource: Sendable {
     /// Why this node is not ready to do its work; nil if it is ready.
-    func unreadiness() async -> String?
+    func notReadyReason() async -> String?
     func status() async -> StatusReport
     func members() async -> MembersReport
     /// The rooms in the order of their codes, at most `limit` of them.

@@ -16,7 +16,7 @@ struct Daemon: Sendable {
         Signals.prepare()
         ProcessName.set("hokmd")
         let manager = ServiceManager.fromEnvironment()
-        _ = MachineFigures.ownIO
+        _ = MachineMetrics.ownIO
         let isHidden = CoreDumps.forbid()
         let output = LogOutput(format: settings.logFormat, level: settings.logLevel)
         let log = output.logger(label: "hokmd")
@@ -53,7 +53,7 @@ struct Daemon: Sendable {
         if !isHidden { log.warning("core dumps", metadata: ["reason": "the kernel allows them"]) }
         let connectionsMax = raiseDescriptors(log)
         let keyring = try KeyFile.keyring(of: settings)
-        let policy = settings.mode.hasScaler ? try ScalerPart.FirstPolicy(settings) : nil
+        let policy = settings.mode.hasScaler ? try ScalerRuntime.FirstPolicy(settings) : nil
         try FilesCheck(settings: settings).requireUsable()
         let gossip = try await startGossip(keyring, log: log)
         let node = LocalNode(name: settings.nodeName)
@@ -64,7 +64,7 @@ struct Daemon: Sendable {
             Supervisor(manager: $0, node: node, gossip: gossip, mode: settings.mode.text)
         }
         let scaler = policy.map { policy in
-            ScalerPart(
+            ScalerRuntime(
                 settings, policy: policy, node: node, gossip: gossip, keyring: keyring, log: log)
         }
         let signals = await Signals(log: log) {

@@ -1,3 +1,4 @@
+internal import Core
 import Gossip
 import NIOCore
 import Synchronization
@@ -32,10 +33,10 @@ final class Admission: Sendable {
         var byOrigin: [Origin: Int] = [:]
     }
 
-    private let limits: Limits
+    private let limits: GatewayLimits
     private let state = Mutex(State())
 
-    init(limits: Limits) {
+    init(limits: GatewayLimits) {
         self.limits = limits
     }
 
@@ -104,11 +105,11 @@ final class Admission: Sendable {
 
 extension Admission {
     /// Returns the unit that an address counts for, or `nil` if it is not counted.
-    static func origin(of address: SocketAddress?, limits: Limits) -> Origin? {
+    static func origin(of address: SocketAddress?, limits: GatewayLimits) -> Origin? {
         origin(of: address.flatMap { Address($0) }, limits: limits)
     }
 
-    static func origin(of address: Address?, limits: Limits) -> Origin? {
+    static func origin(of address: Address?, limits: GatewayLimits) -> Origin? {
         guard let address, !address.isLoopback || limits.countsLoopback else { return nil }
         return address.isIPv4
             ? Origin(isIPv6: false, bits: UInt64(UInt32(truncatingIfNeeded: address.low)))

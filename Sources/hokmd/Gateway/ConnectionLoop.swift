@@ -1,12 +1,13 @@
-public import Gossip
+public import Core
+internal import Gossip
 public import NIOCore
 
 /// The state that the connections of one event loop share: clock, timer, counters, and the list of
 /// connections with unflushed data. Used on that loop only.
 public final class ConnectionLoop {
     public let eventLoop: any EventLoop
-    public let limits: Limits
-    public let counters: Counters
+    public let limits: GatewayLimits
+    public let counters: GatewayCounters
     let refusals: RefusalLog
     let timeScale: TimeScale
 
@@ -23,10 +24,11 @@ public final class ConnectionLoop {
     private var whenEmpty: [EventLoopPromise<Void>] = []
     /// Set when the gateway begins to stop: the close code for the players, and the time until
     /// which the gateway still answers HTTP requests.
-    private var departure: (code: CloseCode, end: Instant)?
+    private var departure: (code: WebSocketCloseCode, end: Instant)?
 
     init(
-        eventLoop: any EventLoop, limits: Limits, counters: Counters, refusals: RefusalLog,
+        eventLoop: any EventLoop, limits: GatewayLimits, counters: GatewayCounters,
+        refusals: RefusalLog,
         timeScale: TimeScale = .real
     ) {
         self.refusals = refusals
@@ -56,7 +58,7 @@ protocol LoopMember: AnyObject {
     func deadlineReached(now: Instant)
     /// Called when the gateway stops: close the connection at `time`. A later call replaces an
     /// earlier one.
-    func leave(_ code: CloseCode, at time: Instant, now: Instant)
+    func leave(_ code: WebSocketCloseCode, at time: Instant, now: Instant)
 }
 
 extension ConnectionLoop {
@@ -136,7 +138,7 @@ extension ConnectionLoop {
 
     /// Asks all connections to close, players evenly over `spread`, and completes the promise when
     /// all have closed.
-    func leaveAll(_ code: CloseCode, spread: Duration, promise: EventLoopPromise<Void>) {
+    func leaveAll(_ code: WebSocketCloseCode, spread: Duration, promise: EventLoopPromise<Void>) {
         let start = now
         let players = members.filter(\.isPlayer)
         let others = members.filter { !$0.isPlayer }

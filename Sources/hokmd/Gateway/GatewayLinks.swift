@@ -1,8 +1,8 @@
+public import Core
 public import Gossip
 public import Link
 public import Logging
 public import NIOCore
-internal import Wire
 
 /// Connects one event loop of a gateway to all servers: by a link to each server on another node,
 /// and directly to the rooms of this process, if it has any. Used on that loop only.
@@ -122,7 +122,7 @@ public final class GatewayLinks: ServerPort {
             default: break
             }
         } catch {
-            hub.breakLink(link, "\(error)")
+            hub.closeMisbehavingLink(link, "\(error)")
         }
     }
 }

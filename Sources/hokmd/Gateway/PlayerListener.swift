@@ -21,7 +21,7 @@ public final class PlayerListener: Sendable {
     fileprivate struct Port: Sendable {
         var channel: any Channel
         var loop: NIOLoopBound<ConnectionLoop>
-        var counters: Counters
+        var counters: GatewayCounters
     }
 
     private init(
@@ -45,7 +45,7 @@ public final class PlayerListener: Sendable {
     ///   - makeSource: called once on each event loop; the source stays on that loop.
     /// - Throws: `ListenError`.
     public static func start<Source: SessionSource>(
-        host: String, port: Int, group: any EventLoopGroup, limits: Limits = Limits(),
+        host: String, port: Int, group: any EventLoopGroup, limits: GatewayLimits = GatewayLimits(),
         routes: Routes, timeScale: TimeScale = .real, secure: Secure? = nil,
         log: Logger = Logger(label: "gateway") { _ in SwiftLogNoOpLogHandler() },
         makeSource: @escaping @Sendable (ConnectionLoop) throws -> Source
@@ -77,14 +77,14 @@ public final class PlayerListener: Sendable {
     }
 
     /// The counters of each event loop.
-    public var counters: [Counters] { ports.map(\.counters) }
+    public var counters: [GatewayCounters] { ports.map(\.counters) }
 
     /// The count of an event over all loops.
-    public func total(_ event: Counters.Event) -> UInt64 {
+    public func total(_ event: GatewayCounters.Event) -> UInt64 {
         ports.reduce(0) { $0 + $1.counters[event] }
     }
 
-    /// The number of open connections, which `Limits.connectionsMax` limits.
+    /// The number of open connections, which `GatewayLimits.connectionsMax` limits.
     public var connections: Int { admission.connections }
 
     /// Stops accepting connections.
@@ -93,11 +93,11 @@ public final class PlayerListener: Sendable {
     }
 
     /// Disconnects all players, evenly over `spread`, and returns when the last one has gone: at
-    /// most twice `Limits.closeTimeMax` after the spread.
+    /// most twice `GatewayLimits.closeTimeMax` after the spread.
     ///
     /// Until the spread ends, the port still accepts connections, so that health checks get an
     /// answer. New players are refused.
-    public func closeAll(_ code: CloseCode, spread: Duration) async {
+    public func closeAll(_ code: WebSocketCloseCode, spread: Duration) async {
         let departures = ports.map { port in
             let eventLoop = port.channel.eventLoop
             let promise = eventLoop.makePromise(of: Void.self)
@@ -116,12 +116,12 @@ public final class PlayerListener: Sendable {
 
 extension PlayerListener.Port {
     fileprivate static func open<Source: SessionSource>(
-        _ socket: BoundSocket, on eventLoop: any EventLoop, limits: Limits, routes: Routes,
+        _ socket: BoundSocket, on eventLoop: any EventLoop, limits: GatewayLimits, routes: Routes,
         admission: Admission, refusals: RefusalLog, timeScale: TimeScale,
         secure: PlayerListener.Secure?,
         makeSource: @escaping @Sendable (ConnectionLoop) throws -> Source
     ) async throws -> Self {
-        let counters = Counters()
+        let counters = GatewayCounters()
         let (loop, source) = try await eventLoop.submit {
             let loop = ConnectionLoop(
                 eventLoop: eventLoop, limits: limits, counters: counters, refusals: refusals,

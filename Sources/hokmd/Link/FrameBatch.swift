@@ -1,4 +1,4 @@
-public import Wire
+public import Core
 
 /// The frames that a gateway and a server, or two servers, exchange in one event-loop tick, as
 /// encoded on a link.
@@ -7,12 +7,12 @@ public import Wire
 /// frame begins with a byte. Its low four bits are the kind of the frame, and the high bits tell
 /// which optional parts are present. Each batch has exactly one valid encoding, and any other is
 /// refused.
-public struct FrameBatch<Frame: BatchedFrame>: Equatable, Sendable {
+public struct FrameBatch<LinkFrame: BatchedFrame>: Equatable, Sendable {
     /// The number of the sender's newest view; 0 if it has none.
     public var view: UInt64
-    public var frames: [Frame]
+    public var frames: [LinkFrame]
 
-    public init(view: UInt64, frames: [Frame]) {
+    public init(view: UInt64, frames: [LinkFrame]) {
         self.view = view
         self.frames = frames
     }
@@ -46,10 +46,10 @@ public enum SessionLimits {
 
 extension FrameBatch {
     /// Encodes frames in batches of at most `SessionLimits.batchBytesMax` bytes, in order.
-    @_specialize(where Frame == GatewayFrame)
-    @_specialize(where Frame == RoomFrame)
-    @_specialize(where Frame == PeerFrame)
-    public static func encode(_ frames: [Frame], view: UInt64) -> [[UInt8]] {
+    @_specialize(where LinkFrame == GatewayFrame)
+    @_specialize(where LinkFrame == RoomFrame)
+    @_specialize(where LinkFrame == PeerFrame)
+    public static func encode(_ frames: [LinkFrame], view: UInt64) -> [[UInt8]] {
         var batches: [[UInt8]] = []
         var writer = header(view)
         let headerBytes = writer.bytes.count
@@ -71,15 +71,15 @@ extension FrameBatch {
         return batches
     }
 
-    @_specialize(where Frame == GatewayFrame)
-    @_specialize(where Frame == RoomFrame)
-    @_specialize(where Frame == PeerFrame)
+    @_specialize(where LinkFrame == GatewayFrame)
+    @_specialize(where LinkFrame == RoomFrame)
+    @_specialize(where LinkFrame == PeerFrame)
     public init(decoding bytes: RawSpan) throws(WireError) {
         guard bytes.byteCount <= SessionLimits.batchBytesMax else { throw .tooLong }
         var reader = WireReader(bytes)
         view = try reader.varint()
         frames = []
-        while reader.remaining > 0 { frames.append(try Frame(from: &reader)) }
+        while reader.remaining > 0 { frames.append(try LinkFrame(from: &reader)) }
     }
 
     private static func header(_ view: UInt64) -> WireWriter {

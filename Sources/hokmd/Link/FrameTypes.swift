@@ -10,7 +10,7 @@ extension FrameType {
     public static let load = FrameType(rawValue: 19)
     /// From a balancer to a server, and from a server to the scalers: a node's `NodeFigures`.
     public static let figures = FrameType(rawValue: 20)
-    /// From a scaler through servers to the other scalers: a `ScalerWord`.
+    /// From a scaler through servers to the other scalers: a `ScalerMessage`.
     public static let scaler = FrameType(rawValue: 21)
     /// From a scaler to a server: its `ServerWeight`.
     public static let weight = FrameType(rawValue: 22)

@@ -1,6 +1,6 @@
+public import Core
 internal import Game
 internal import PlayerProtocol
-public import Wire
 
 extension GatewayFrame: BatchedFrame {
     private enum Kind: UInt8 {

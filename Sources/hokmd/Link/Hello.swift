@@ -1,5 +1,5 @@
-public import Gossip
-public import Wire
+public import Core
+internal import Gossip
 
 /// The versions of the link protocol that a node supports.
 public struct ProtocolRange: Equatable, Sendable, CustomStringConvertible {
@@ -61,7 +61,7 @@ public struct Hello: Equatable, Sendable {
         protocols: ProtocolRange = .ours, cluster: String, name: String, instance: UInt64,
         view: UInt64 = 0, purpose: LinkPurpose = .node, loop: UInt16 = 0
     ) {
-        precondition(name.utf8.count <= Limits.nameBytesMax, "a name has at most 63 bytes")
+        precondition(name.utf8.count <= GossipLimits.nameBytesMax, "a name has at most 63 bytes")
         precondition(cluster.utf8.count <= Hello.clusterBytesMax, "a cluster's name is too long")
         self.protocols = protocols
         self.cluster = cluster
@@ -94,7 +94,8 @@ public struct Hello: Equatable, Sendable {
         self.init(
             protocols: ProtocolRange(oldest...newest),
             cluster: try reader.text(maxBytes: Hello.clusterBytesMax),
-            name: try reader.text(maxBytes: Limits.nameBytesMax), instance: try reader.fixed(),
+            name: try reader.text(maxBytes: GossipLimits.nameBytesMax),
+            instance: try reader.fixed(),
             view: try reader.fixed(), purpose: LinkPurpose(rawValue: try reader.byte()),
             loop: try reader.fixed())
     }

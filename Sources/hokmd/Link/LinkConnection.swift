@@ -1,6 +1,6 @@
+internal import Core
 import Gossip
 import NIOCore
-import Wire
 
 /// The NIO handler of one link, above TLS. It passes received frames to its `LinkMachine` and
 /// writes all frames of an event-loop tick at once.
@@ -152,7 +152,7 @@ extension LinkConnection {
 
     /// Sends one of the link's own frames.
     private func say(_ type: FrameType, _ payload: ByteBuffer) {
-        Frame.append(type, payload, to: &outbound)
+        LinkFrame.append(type, payload, to: &outbound)
         flushLater()
     }
 
@@ -163,7 +163,7 @@ extension LinkConnection {
         if let context {
             if !ending.isOrderly { outbound = ByteBuffer() }
             if let goodbye = ending.goodbye {
-                Frame.append(.goodbye, ByteBuffer(bytes: [goodbye.rawValue]), to: &outbound)
+                LinkFrame.append(.goodbye, ByteBuffer(bytes: [goodbye.rawValue]), to: &outbound)
             }
             close(context, linger: ending.isOrderly)
         }
@@ -202,7 +202,7 @@ extension LinkConnection {
         precondition(type.isFree, "frame types below 16 are the links' own")
         precondition(payloadBytes <= hub.limits.frameBytesMax, "a frame above the limit")
         guard machine.isUp else { return false }
-        let bytes = Frame.headerBytes + payloadBytes
+        let bytes = LinkFrame.headerBytes + payloadBytes
         let effect = machine.queued(bytes: bytes, now: hub.now)
         if case .end(let ending, _) = effect {
             // The owner is told later, because it is the caller of this method.
@@ -215,12 +215,12 @@ extension LinkConnection {
     }
 
     func append(_ type: FrameType, _ payload: RawSpan) {
-        Frame.append(type, payload, to: &outbound)
+        LinkFrame.append(type, payload, to: &outbound)
         flushLater()
     }
 
     func append(_ type: FrameType, _ payload: ByteBuffer) {
-        Frame.append(type, payload, to: &outbound)
+        LinkFrame.append(type, payload, to: &outbound)
         flushLater()
     }
 

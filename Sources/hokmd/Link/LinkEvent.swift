@@ -1,4 +1,5 @@
-public import Gossip
+public import Core
+internal import Gossip
 public import NIOCore
 
 /// Identifies one link of a hub. A hub never uses an ID twice.

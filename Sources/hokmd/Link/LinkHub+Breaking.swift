@@ -1,7 +1,7 @@
 extension LinkHub {
     /// Ends a link whose peer sent invalid data, or more than can be stored. Both nodes notice the
     /// end and start again with a new link.
-    public func breakLink(_ id: LinkID, _ reason: String) {
+    public func closeMisbehavingLink(_ id: LinkID, _ reason: String) {
         connections[id]?.end(.malformed(reason))
     }
 }

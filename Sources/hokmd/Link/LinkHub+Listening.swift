@@ -1,4 +1,5 @@
-public import Gossip
+public import Core
+internal import Gossip
 internal import Logging
 public import NIOCore
 internal import NIOPosix

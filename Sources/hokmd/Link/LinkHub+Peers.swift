@@ -1,5 +1,6 @@
+public import Core
 internal import Glibc
-public import Gossip
+internal import Gossip
 internal import NIOCore
 internal import NIOPosix
 

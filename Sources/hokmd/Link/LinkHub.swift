@@ -1,3 +1,4 @@
+public import Core
 public import Gossip
 public import Logging
 public import NIOCore

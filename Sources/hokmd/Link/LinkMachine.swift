@@ -1,5 +1,5 @@
-public import Gossip
-internal import Wire
+public import Core
+internal import Gossip
 
 /// The state of one link between two nodes, from the end of its TLS handshake until it closes.
 ///

@@ -1,4 +1,5 @@
-public import Gossip
+public import Core
+internal import Gossip
 
 /// Limits repeated log lines: one line of each kind per interval. The others are counted.
 public struct LogThrottle: Sendable {

@@ -1,6 +1,6 @@
+public import Core
 internal import Game
 internal import Gossip
-public import Wire
 
 extension PeerFrame: BatchedFrame {
     public var parts: [PeerFrame] { [self] }

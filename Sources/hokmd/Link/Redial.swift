@@ -1,4 +1,5 @@
-public import Gossip
+public import Core
+internal import Gossip
 
 /// Decides when to dial a node. The first attempt is immediate. The waits after failures double and
 /// are partly random, so that nodes which lost the same peer do not all dial it at the same moment.

@@ -1,5 +1,5 @@
+public import Core
 internal import PlayerProtocol
-public import Wire
 
 extension RoomFrame: BatchedFrame {
     private enum Kind: UInt8 {

@@ -1,3 +1,4 @@
+public import Core
 public import Gossip
 
 /// One run of a server. A restarted server has lost its rooms, so it counts as another one.

@@ -1,6 +1,6 @@
+internal import Core
 internal import Game
 internal import PlayerProtocol
-internal import Wire
 
 /// The first byte of a frame, with the kind in the low four bits and flags in the high ones.
 struct FrameHead: Equatable {

@@ -1,3 +1,4 @@
+internal import Core
 public import Game
 internal import Gossip
 public import PlayerProtocol

@@ -1,7 +1,7 @@
+internal import Core
 internal import Game
 internal import NIOCore
 public import NIOPosix
-import Random
 internal import Synchronization
 
 /// Threads that find the moves of strong bots.

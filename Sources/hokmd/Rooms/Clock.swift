@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import Glibc
 internal import Gossip

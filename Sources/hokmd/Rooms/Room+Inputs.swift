@@ -7,7 +7,7 @@ extension Room {
     ///
     /// The answer follows the events of its version, because both go through the outbox.
     mutating func handle(
-        _ input: PlayerInput, id: Int64?, index: UInt64, of member: Member, now: Milliseconds
+        _ input: PlayerInput, id: Int64?, index: UInt64, of member: RoomMember, now: Milliseconds
     ) {
         let seatSession = member.seat.flatMap { seatSessions[$0.index] }
         if let wasRefused = seatSession?.verdict(on: index) {
@@ -31,7 +31,7 @@ extension Room {
 
     /// Answers an input that was handled before and whose answer was lost with a connection.
     private mutating func repeatAnswer(
-        to input: PlayerInput, id: Int64?, index: UInt64, of member: Member, _ wasRefused: Bool
+        to input: PlayerInput, id: Int64?, index: UInt64, of member: RoomMember, _ wasRefused: Bool
     ) {
         let answer =
             wasRefused
@@ -45,7 +45,7 @@ extension Room {
     }
 
     private mutating func perform(
-        _ input: PlayerInput, of member: Member, now: Milliseconds
+        _ input: PlayerInput, of member: RoomMember, now: Milliseconds
     ) throws(ErrorCode) {
         guard let seat = member.seat else {
             guard input == .leave else { throw .notJoined }

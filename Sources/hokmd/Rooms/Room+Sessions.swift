@@ -101,7 +101,7 @@ extension Room {
                 message: nil), to: arrival.gateway)
         tell(arrival, rejoin.viewer, missed, now: now)
         members.append(
-            Member(gateway: arrival.gateway, session: arrival.session, viewer: rejoin.viewer))
+            RoomMember(gateway: arrival.gateway, session: arrival.session, viewer: rejoin.viewer))
         if let seat { try? commit(.presence(online: true), by: seat, now: now) }
     }
 
@@ -193,7 +193,7 @@ extension Room {
         put(
             .attached(arrival.session, attached, message: answer.json()), to: arrival.gateway)
         members.append(
-            Member(gateway: arrival.gateway, session: arrival.session, viewer: viewer))
+            RoomMember(gateway: arrival.gateway, session: arrival.session, viewer: viewer))
     }
 
     /// The answer with the present state of the table.

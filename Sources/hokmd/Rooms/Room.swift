@@ -12,7 +12,7 @@ struct Room {
     /// Distinguishes this room from a later one with the same code.
     let instance: UInt64
     var table: Table
-    var members: [Member] = []
+    var members: [RoomMember] = []
     var tokens = InlineArray<4, SeatTokensIssued>(repeating: SeatTokensIssued())
     /// The session that has each seat, or had it last.
     var seatSessions = InlineArray<4, SeatSession?>(repeating: nil)
@@ -52,7 +52,7 @@ struct Room {
     }
 
     /// The member with this session.
-    func member(_ gateway: GatewayID, _ session: SessionID) -> Member? {
+    func member(_ gateway: GatewayID, _ session: SessionID) -> RoomMember? {
         members.first { $0.session == session && $0.gateway == gateway }
     }
 
@@ -72,7 +72,7 @@ struct Room {
     /// Encodes the events once for each distinct audience, with one frame for each gateway.
     private mutating func broadcast(_ events: [Event]) {
         let version = table.version
-        var publicAudience: [Member] = []
+        var publicAudience: [RoomMember] = []
         for member in members {
             guard let seat = member.seat, events.contains(where: { $0.isPrivate(to: seat) }) else {
                 publicAudience.append(member)
@@ -93,7 +93,7 @@ struct Room {
     /// Sends a message to these members, with one frame for each gateway.
     ///
     /// - Parameter version: the table's version after the events in the message.
-    mutating func send(_ message: [UInt8], version: UInt64? = nil, to members: [Member]) {
+    mutating func send(_ message: [UInt8], version: UInt64? = nil, to members: [RoomMember]) {
         var rest = members[...]
         while let gateway = rest.first?.gateway {
             let sessions = rest.filter { $0.gateway == gateway }.map(\.session)

@@ -8,7 +8,7 @@ public enum RoomEffect: Equatable, Sendable {
     case peer(ServerInstance, PeerFrame)
     /// There is no space for the frames of that server: break the link, so that it sends them
     /// again.
-    case breakLink(ServerInstance)
+    case closeMisbehavingLink(ServerInstance)
     /// A revision was committed this long after the change. If the players were told of a pause, it
     /// ends now.
     case committed(after: Milliseconds, endsPause: Bool)

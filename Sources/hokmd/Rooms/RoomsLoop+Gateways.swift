@@ -4,7 +4,7 @@ internal import Link
 internal import NIOCore
 
 /// An event of a gateway.
-enum GatewayWord {
+enum GatewayEvent {
     case frame(GatewayFrame, from: GatewayID, view: UInt64)
     case loss(of: GatewayID)
 }

@@ -1,8 +1,8 @@
+internal import Core
 internal import Gossip
 internal import Link
 internal import Logging
 internal import NIOCore
-internal import Wire
 
 /// The event loop of a gateway on another node.
 struct LinkedGateway: GatewayPort {
@@ -81,7 +81,7 @@ extension RoomsLoop {
     func breakLinks(to peer: ServerInstance) {
         guard let links = peers[peer.id], links.server == peer else { return }
         for link in [links.dialled, links.accepted] {
-            if let link { hub.breakLink(link, "too many frames at once") }
+            if let link { hub.closeMisbehavingLink(link, "too many frames at once") }
         }
     }
 
@@ -103,7 +103,8 @@ extension RoomsLoop {
                 }
                 switch peers[node]?.receive(batch) {
                 case .handle: receive(batch.frames, from: server, view: batch.view)
-                case .overflow: hub.breakLink(link, "too many frames before an answer was possible")
+                case .overflow:
+                    hub.closeMisbehavingLink(link, "too many frames before an answer was possible")
                 case .kept, nil: break
                 }
             case .load:
@@ -117,13 +118,13 @@ extension RoomsLoop {
                 board.figures.heard(.figures(figures))
                 tellScalers(.figures, bytes, except: link)
             case .scaler:
-                board.figures.heard(.scaler(try ScalerWord(decoding: bytes)))
+                board.figures.heard(.scaler(try ScalerMessage(decoding: bytes)))
                 tellScalers(.scaler, bytes, except: link)
             case .weight: weightFactor = try ServerWeight.decode(bytes)
             default: break
             }
         } catch {
-            hub.breakLink(link, "\(error)")
+            hub.closeMisbehavingLink(link, "\(error)")
         }
     }
 

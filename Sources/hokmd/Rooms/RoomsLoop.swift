@@ -1,3 +1,4 @@
+internal import Core
 internal import DequeModule
 internal import Game
 internal import Gossip
@@ -5,7 +6,6 @@ internal import Link
 internal import Logging
 internal import NIOCore
 internal import PlayerProtocol
-import Random
 
 /// Runs the rooms and the lobby on an event loop: passes events to them, carries out their effects
 /// and manages the links. Confined to that loop.
@@ -28,7 +28,7 @@ final class RoomsLoop {
     private var generator: SplitMix64
     var gateways: [GatewayID: any GatewayPort] = [:]
     /// The events of gateways that no turn has had time for yet, in order.
-    var backlog: Deque<GatewayWord> = []
+    var backlog: Deque<GatewayEvent> = []
     var isBehind = false
     /// The frames for each gateway, which are sent at the end of the turn.
     var outgoing: [GatewayID: [RoomFrame]] = [:]
@@ -79,8 +79,8 @@ final class RoomsLoop {
         ) { [bound = NIOLoopBound(self, eventLoop: loop)] _ in bound.value.reportLoad() }
     }
 
-    var figures: RoomsFigures {
-        RoomsFigures(
+    var figures: RoomsTotals {
+        RoomsTotals(
             counters: host.counters, rooms: host.roomCount,
             unreplicatedRooms: host.unreplicatedCount, pausedRooms: host.pausedCount,
             copies: host.copyCount, capacity: capacity, queueLength: lobby.queueLength,
@@ -280,7 +280,7 @@ final class RoomsLoop {
             outgoing[gateway, default: []].append(frame)
         case .peer(let peer, let frame):
             outgoingToPeers[peer, default: []].append(frame)
-        case .breakLink(let peer):
+        case .closeMisbehavingLink(let peer):
             logger.error("peer sent too many frames at once", metadata: ["peer": "\(peer.id)"])
             breaks.append(peer)
         case .committed(let time, let endsPause):

@@ -1,3 +1,4 @@
+public import Core
 public import Game
 public import Gossip
 public import Link
@@ -102,7 +103,7 @@ public final class RoomsService: RoomsPort {
     }
 
     /// The present figures, for metrics.
-    public func figures() -> EventLoopFuture<RoomsFigures> {
+    public func figures() -> EventLoopFuture<RoomsTotals> {
         loop.submit { self.state.value.figures }
     }
 
@@ -139,7 +140,7 @@ public final class RoomsService: RoomsPort {
 }
 
 /// The figures of a server's rooms.
-public struct RoomsFigures: Sendable {
+public struct RoomsTotals: Sendable {
     public var counters: RoomCounters
     public var rooms: Int
     /// Rooms that no other server has a copy of.

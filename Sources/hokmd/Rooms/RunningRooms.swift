@@ -1,7 +1,7 @@
+internal import Core
 internal import Game
 internal import Link
 internal import PlayerProtocol
-import Random
 
 /// The rooms that run on this server: changes them, runs their timers and replicates their changes.
 struct RunningRooms {
@@ -129,7 +129,7 @@ struct RunningRooms {
 
     /// Does everything that follows from a change of a room.
     private mutating func finishChange(
-        of running: ReplicatedRoom, since before: RoomFigures?, in turn: inout HostTurn
+        of running: ReplicatedRoom, since before: RoomMetrics?, in turn: inout HostTurn
     ) {
         running.room.settle(now: turn.now, using: &generator, effects: &turn.effects)
         let after = running.room.figures()

@@ -15,7 +15,7 @@ extension ScalerMachine {
         // present servers were its own.
         if policy.mode == .act { (figures.ready, figures.external) = (readyCount, external) }
         if let minute = history.observe(figures, at: now) { effects.append(.keep(minute)) }
-        guard duty == .acting else {
+        guard leadership == .acting else {
             engine.learn(figures: figures, at: now)
             return
         }
@@ -40,7 +40,7 @@ extension ScalerMachine {
             return
         }
         recordedAt = now
-        if decisions.count == Limits.decisionsMax { decisions.removeFirst() }
+        if decisions.count == ScalerLimits.decisionsMax { decisions.removeFirst() }
         decisions.append(decision)
         effects.append(.record(decision))
     }

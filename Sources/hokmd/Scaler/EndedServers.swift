@@ -1,3 +1,4 @@
+internal import Core
 internal import Gossip
 
 /// Finds servers that no longer run although the view still contains them: gossip does not see

@@ -13,7 +13,8 @@ struct FailedServers: Equatable, Sendable {
         let before = seenSince
         seenSince = [:]
         for name in names { seenSince[name] = before[name] ?? now }
-        let due = names.filter { now - (seenSince[$0] ?? now) >= Limits.failureShownFor }.sorted()
+        let due = names.filter { now - (seenSince[$0] ?? now) >= ScalerLimits.failureShownFor }
+            .sorted()
         for name in due { seenSince[name] = now }
         return due
     }

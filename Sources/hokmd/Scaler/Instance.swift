@@ -57,9 +57,9 @@ package struct Instance: Equatable, Sendable {
         (since, launchedAt) = (map(since), map(launchedAt))
     }
 
-    /// Shortens a provisioner's message to `Limits.reasonBytesMax`.
+    /// Shortens a provisioner's message to `ScalerLimits.reasonBytesMax`.
     static func bounded(_ text: String) -> String {
-        guard text.utf8.count > Limits.reasonBytesMax else { return text }
-        return String(decoding: Array(text.utf8.prefix(Limits.reasonBytesMax)), as: UTF8.self)
+        guard text.utf8.count > ScalerLimits.reasonBytesMax else { return text }
+        return String(decoding: Array(text.utf8.prefix(ScalerLimits.reasonBytesMax)), as: UTF8.self)
     }
 }

@@ -13,7 +13,9 @@ package struct InstanceID: Hashable, Comparable, Sendable, CustomStringConvertib
 
     /// The number in a name that a scaler gave; nil for any other name.
     package func serial(prefix: String) -> UInt64? {
-        guard name.utf8.count <= Limits.nameBytesMax, name.hasPrefix(prefix) else { return nil }
+        guard name.utf8.count <= ScalerLimits.nameBytesMax, name.hasPrefix(prefix) else {
+            return nil
+        }
         let digits = name.dropFirst(prefix.count)
         guard let first = digits.utf8.first, digits.utf8.allSatisfy({ (48...57).contains($0) }),
             first != 48, let serial = UInt64(digits), serial < UInt64(Int64.max)

@@ -56,7 +56,7 @@ extension ScalerMachine {
         }
     }
 
-    private mutating func noteMember(_ member: ClusterPicture.Server, at index: Int) {
+    private mutating func noteMember(_ member: ClusterState.Server, at index: Int) {
         let before = state.instances[index]
         state.instances[index].hasJoined = true
         if member.isInView { state.instances[index].wasInView = true }
@@ -64,7 +64,7 @@ extension ScalerMachine {
         if state.instances[index] != before { isDirty = true }
     }
 
-    private mutating func observeLaunching(_ index: Int, _ member: ClusterPicture.Server?) {
+    private mutating func observeLaunching(_ index: Int, _ member: ClusterState.Server?) {
         let instance = state.instances[index]
         if member?.state == .ready { return becomeReady(index) }
         if member?.state == .draining {
@@ -101,7 +101,7 @@ extension ScalerMachine {
             return
         }
         engine.launchSucceeded()
-        if state.starts.count == Limits.startsMax { state.starts.removeFirst() }
+        if state.starts.count == ScalerLimits.startsMax { state.starts.removeFirst() }
         state.starts.append(now - instance.launchedAt)
     }
 
@@ -132,7 +132,7 @@ extension ScalerMachine {
             index, isPresent ? .draining : isLost ? .lost : .stopping, "taken back: \(reason)")
     }
 
-    private mutating func observeReady(_ index: Int, _ member: ClusterPicture.Server?) {
+    private mutating func observeReady(_ index: Int, _ member: ClusterState.Server?) {
         let instance = state.instances[index]
         switch member?.state {
         case .ready:
@@ -170,7 +170,7 @@ extension ScalerMachine {
         replacements.append("replaces \(state.instances[index].id), \(why)")
     }
 
-    private mutating func observeLost(_ index: Int, _ member: ClusterPicture.Server?) {
+    private mutating func observeLost(_ index: Int, _ member: ClusterState.Server?) {
         let instance = state.instances[index]
         switch member?.state {
         case .ready: enter(index, .ready, "it came back")
@@ -191,7 +191,7 @@ extension ScalerMachine {
         }
     }
 
-    private mutating func observeDraining(_ index: Int, _ member: ClusterPicture.Server?) {
+    private mutating func observeDraining(_ index: Int, _ member: ClusterState.Server?) {
         let instance = state.instances[index]
         guard let member, member.state != .failed else {
             // It may be unreachable, with rooms that it still runs together with their successors.
@@ -220,22 +220,23 @@ extension ScalerMachine {
 
     /// Whether a draining member has no rooms left and has received the order to drain, so that it
     /// accepts no new ones.
-    private func isEmpty(_ instance: Instance, _ member: ClusterPicture.Server) -> Bool {
+    private func isEmpty(_ instance: Instance, _ member: ClusterState.Server) -> Bool {
         guard isSafeToEnd(instance), member.rooms != nil || !instance.wasInView else {
             return false
         }
         if member.state == .draining || instance.isTold { return true }
-        switch works[Action.ID(.drain, instance.id.name)]?.stage {
+        switch works[ScalerAction.ID(.drain, instance.id.name)]?.stage {
         case .accepted: return true
-        case .performing(let since): return now - since >= Limits.drainHeard
+        case .performing(let since): return now - since >= ScalerLimits.drainHeard
         default: return false
         }
     }
 
-    private mutating func observeStopping(_ index: Int, _ member: ClusterPicture.Server?) {
+    private mutating func observeStopping(_ index: Int, _ member: ClusterState.Server?) {
         let instance = state.instances[index]
         if let member, member.state.isPresent {
-            let isAsked = works[Action.ID(.terminate, instance.id.name)]?.wasPerformed ?? false
+            let isAsked =
+                works[ScalerAction.ID(.terminate, instance.id.name)]?.wasPerformed ?? false
             if !isAsked, !instance.isTold, member.state == .ready {
                 return enter(index, .ready, "it came after all")
             }

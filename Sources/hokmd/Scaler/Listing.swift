@@ -68,7 +68,7 @@ extension ScalerMachine {
 
     /// Requests a list regularly, and again if no answer arrives.
     mutating func keepListing() {
-        guard duty != .watching || lacksMajority else { return }
+        guard leadership != .watching || lacksMajority else { return }
         if let open = openList {
             guard now - open.askedAt >= settings.outcomeWithin else { return }
             askForList()
@@ -113,9 +113,9 @@ extension ScalerMachine {
     private func isTold(_ instance: Instance, by listing: Listing) -> Bool {
         guard listing.askedAt >= instance.since else { return false }
         if instance.phase == .stopping {
-            return works[Action.ID(.terminate, instance.id.name)]?.wasPerformed ?? false
+            return works[ScalerAction.ID(.terminate, instance.id.name)]?.wasPerformed ?? false
         }
-        guard let work = works[Action.ID(.launch, instance.id.name)] else { return true }
+        guard let work = works[ScalerAction.ID(.launch, instance.id.name)] else { return true }
         guard case .accepted(let since) = work.stage else { return false }
         return listing.askedAt >= since
     }

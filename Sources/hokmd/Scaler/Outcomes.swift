@@ -3,13 +3,13 @@ import Policy
 /// Determines the outcome of each action from the cluster and the provisioner's lists. The answer
 /// to a call proves nothing.
 extension ScalerMachine {
-    private static let kinds = [Action.Kind.launch, .drain, .terminate]
+    private static let kinds = [ScalerAction.Kind.launch, .drain, .terminate]
 
     /// Reports the actions whose effect is visible.
     mutating func concludeVisible() {
         for instance in state.instances {
             for kind in Self.kinds {
-                let id = Action.ID(kind, instance.id.name)
+                let id = ScalerAction.ID(kind, instance.id.name)
                 guard var work = works[id], work.outcome != .done, isVisible(work) else { continue }
                 conclude(&work, .done)
                 works[id] = work
@@ -20,7 +20,9 @@ extension ScalerMachine {
     /// Reports the actions of an instance that enters its next phase, and removes them.
     mutating func concludePhase(of id: InstanceID, _ reason: String) {
         for kind in Self.kinds {
-            guard var work = works.removeValue(forKey: Action.ID(kind, id.name)) else { continue }
+            guard var work = works.removeValue(forKey: ScalerAction.ID(kind, id.name)) else {
+                continue
+            }
             if isVisible(work) {
                 conclude(&work, .done)
             } else if kind == .launch, case .accepted = work.stage {
@@ -44,7 +46,7 @@ extension ScalerMachine {
     }
 
     /// Reports an attempt once, and a second time if its effect becomes visible later.
-    mutating func conclude(_ work: inout Work, _ outcome: Action.Outcome) {
+    mutating func conclude(_ work: inout PendingAction, _ outcome: ScalerAction.Outcome) {
         guard work.wasPerformed, work.action.id.kind != .rollBack,
             work.outcome == nil || outcome == .done && work.outcome != .done
         else { return }
@@ -54,7 +56,7 @@ extension ScalerMachine {
     }
 
     /// Whether the cluster or the provisioner's list shows that the action was carried out.
-    private func isVisible(_ work: Work) -> Bool {
+    private func isVisible(_ work: PendingAction) -> Bool {
         let id = InstanceID(work.action.id.subject)
         let member = members[id.name]
         switch work.action.id.kind {
@@ -75,7 +77,7 @@ extension ScalerMachine {
     }
 
     /// The reason why the scaler can't tell how an action ended.
-    func missingProof(of id: Action.ID) -> String {
+    func missingProof(of id: ScalerAction.ID) -> String {
         let isPresent = members[id.subject]?.state.isPresent ?? false
         let isListed = listing?.has(InstanceID(id.subject)) ?? false
         return switch id.kind {

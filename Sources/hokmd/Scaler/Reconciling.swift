@@ -3,7 +3,7 @@ import Policy
 /// Launches and ends servers until as many run as the last decision asked for.
 extension ScalerMachine {
     /// Whether the scaler may launch, drain and end servers now.
-    var mayAct: Bool { duty == .acting && policy.mode == .act && hasFreshList }
+    var mayAct: Bool { leadership == .acting && policy.mode == .act && hasFreshList }
 
     mutating func reconcile() {
         guard mayAct else { return }
@@ -80,11 +80,11 @@ extension ScalerMachine {
                 // received the first.
                 if members[instance.id.name]?.state == .draining { continue }
                 pursue(
-                    Action.ID(.drain, instance.id.name), reason: instance.reason,
-                    repeats: Limits.drainHeard)
+                    ScalerAction.ID(.drain, instance.id.name), reason: instance.reason,
+                    repeats: ScalerLimits.drainHeard)
             case .stopping:
                 pursue(
-                    Action.ID(.terminate, instance.id.name), reason: instance.reason,
+                    ScalerAction.ID(.terminate, instance.id.name), reason: instance.reason,
                     repeats: settings.outcomeWithin, maySend: isSafeToEnd(instance))
             }
         }
@@ -92,7 +92,7 @@ extension ScalerMachine {
 
     private mutating func pursueLaunch(_ index: Int) {
         let instance = state.instances[index]
-        let id = Action.ID(.launch, instance.id.name)
+        let id = ScalerAction.ID(.launch, instance.id.name)
         // If an earlier scaler launched the instance and it exists, the launch is not repeated.
         let isThere = instance.hasJoined || listing?.has(instance.id) ?? false
         if works[id] != nil || !isThere {

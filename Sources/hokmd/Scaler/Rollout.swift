@@ -15,16 +15,16 @@ extension ScalerMachine {
     /// launches in a row: a server that ends during its start may never report its version.
     var launchVersion: String? {
         let isWarned = state.versions.contains {
-            $0.standing == .bad && now - $0.since < Limits.rollBackFor
+            $0.standing == .bad && now - $0.since < ScalerLimits.rollBackFor
         }
-        let failsInRow = engine.state.failures >= Limits.releaseFailures
+        let failsInRow = engine.state.failures >= ScalerLimits.releaseFailures
         guard settings.choosesVersion, isWarned || failsInRow else { return nil }
         return state.versions.last { $0.standing == .trusted }?.version
     }
 
     private mutating func record(of version: String) -> Int {
         if let index = state.versions.firstIndex(where: { $0.version == version }) { return index }
-        if state.versions.count == Limits.versionsMax {
+        if state.versions.count == ScalerLimits.versionsMax {
             let running = Set(state.instances.compactMap(\.version))
             let last = state.versions.last { $0.standing == .trusted }?.version
             let oldest = state.versions.firstIndex {
@@ -57,7 +57,7 @@ extension ScalerMachine {
         guard let guarding = policy.guards.release else { return }
         for index in state.versions.indices where state.versions[index].standing == .watched {
             let trial = state.versions[index]
-            if trial.failures >= Limits.releaseFailures, trial.failures > trial.successes {
+            if trial.failures >= ScalerLimits.releaseFailures, trial.failures > trial.successes {
                 giveUp(index, "\(trial.failures) of its servers did not become ready")
                 continue
             }
@@ -66,7 +66,7 @@ extension ScalerMachine {
             if let rate, rate > guarding.errorsMax, rate > 2 * (usual ?? 0) {
                 let since = trial.erringSince ?? now
                 state.versions[index].erringSince = since
-                if now - since >= Limits.releaseErrorsFor {
+                if now - since >= ScalerLimits.releaseErrorsFor {
                     giveUp(index, "\(Int((min(rate, 1) * 100).rounded())) % of its requests fail")
                 }
                 continue
@@ -114,7 +114,8 @@ extension ScalerMachine {
             serving: instances.map(\.id.name), starting: 0, startTime: nil, at: now,
             staleAfter: policy.guards.missing.staleAfter)
         guard let errors = figures[.errors].value(.rate),
-            let requests = figures[.requests].value(.rate), requests >= Limits.releaseRequestsMin
+            let requests = figures[.requests].value(.rate),
+            requests >= ScalerLimits.releaseRequestsMin
         else { return nil }
         return errors / requests
     }
@@ -125,7 +126,7 @@ extension ScalerMachine {
     /// ready, and are drained as their replacements become ready, so that enough servers remain.
     mutating func rollBack() {
         for version in state.versions where version.standing == .bad {
-            let id = Action.ID(.rollBack, version.version)
+            let id = ScalerAction.ID(.rollBack, version.version)
             pursue(id, reason: version.reason, repeats: nil)
             guard case .accepted = works[id]?.stage else { continue }
             let bad = state.instances.filter { $0.version == version.version }

@@ -1,15 +1,16 @@
-package import Gossip
+package import Core
+internal import Gossip
 package import Policy
 
 /// A task that `ScalerMachine` gives to its shell.
 package enum ScalerEffect: Equatable, Sendable {
     /// MUST be written to the audit log. The shell answers with `noteAudited`.
-    case audit(Action)
+    case audit(ScalerAction)
     /// MUST be carried out once, idempotently. The shell answers with `noteAnswer`. The action is
     /// in the audit log by then.
-    case perform(Action)
+    case perform(ScalerAction)
     /// The outcome of an action, once for each attempt, for the audit log and the metrics.
-    case conclude(Action, Action.Outcome, place: String)
+    case conclude(ScalerAction, ScalerAction.Outcome, place: String)
     /// Reports that the scaler no longer manages this server: it serves, but the provisioner does
     /// not list it.
     case release(InstanceID)

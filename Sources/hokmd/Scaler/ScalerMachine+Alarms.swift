@@ -4,16 +4,17 @@ import Policy
 extension ScalerMachine {
     mutating func updateAlarms() {
         var causes: [ScalerAlarm: String] = [:]
-        if duty != .watching, let since = silentSince, now - since >= settings.listStaleAfter {
+        if leadership != .watching, let since = silentSince, now - since >= settings.listStaleAfter
+        {
             causes[.provisionerSilent] =
                 "The provisioner has not listed its servers for \(seconds(since: since)) s, so the "
                 + "scaler changes nothing."
         }
-        if duty == .acting {
+        if leadership == .acting {
             addCausesOfDecision(to: &causes)
             addCausesOfInstances(to: &causes)
         }
-        for (alarm, isRaised) in alarms.update(causes, at: now, isActing: duty == .acting) {
+        for (alarm, isRaised) in alarms.update(causes, at: now, isActing: leadership == .acting) {
             effects.append(.alarm(alarm, isRaised: isRaised))
         }
     }
@@ -52,7 +53,7 @@ extension ScalerMachine {
                 + "scaler leaves them alone."
         }
         let stuck = state.instances.filter {
-            works[Action.ID(.terminate, $0.id.name)]?.action.attempt ?? 0 > 3
+            works[ScalerAction.ID(.terminate, $0.id.name)]?.action.attempt ?? 0 > 3
         }
         if !stuck.isEmpty {
             causes[.terminationsFail] = "Ended three times and still there: \(names(of: stuck))."
@@ -67,7 +68,7 @@ extension ScalerMachine {
                 + "\(names(of: slow)), with \(rooms) rooms left."
         }
         let bad = state.versions.filter {
-            $0.standing == .bad && now - $0.since < Limits.rollBackFor
+            $0.standing == .bad && now - $0.since < ScalerLimits.rollBackFor
         }
         if !bad.isEmpty {
             causes[.badRelease] = bad.map {

@@ -4,7 +4,7 @@ package import Policy
 /// for.
 ///
 /// Each call of `advance` does these steps:
-/// 1. `updateDuty` (`Duty.swift`): checks whether this scaler is the active one.
+/// 1. `updateLeadership` (`Leadership.swift`): checks whether this scaler is the active one.
 /// 2. `observe` (`Ledger.swift`): updates the phase of each launched server, from what the cluster
 ///    and the provisioner's list show.
 /// 3. `look` (`Deciding.swift`): passes the load to the policy, which returns the target number of
@@ -17,23 +17,23 @@ package import Policy
 /// the results of its actions. It calls `advance` after each of them and at `nextDeadline`, and
 /// carries out the returned effects in their order.
 ///
-/// Every scaler of the cluster runs one with the same reports, and one of them acts; see `Duty`.
+/// Every scaler of the cluster runs one with the same reports, and one of them acts; see `Leadership`.
 /// docs/decisions/scaler.md gives the reasons for its rules.
 package struct ScalerMachine: Sendable {
     var settings: ScalerSettings
     var engine: PolicyEngine
-    var collector = FigureCollector()
+    var collector = MetricCollector()
     package var history = History()
-    var picture: ClusterPicture?
+    var picture: ClusterState?
     /// The servers of `picture` by name.
-    var members: [String: ClusterPicture.Server] = [:]
+    var members: [String: ClusterState.Server] = [:]
     /// The state from which another scaler continues. `state.engine` is updated only when the state
     /// is shared.
     var state: ScalerState
     var now: Moment
     var effects: [ScalerEffect] = []
 
-    var duty = Duty.watching
+    var leadership = Leadership.watching
     var actingSince: Moment?
     /// When a scaler with a lower id last shared its state, and whether any other scaler ever did.
     var lowerHeardAt: Moment?
@@ -43,9 +43,9 @@ package struct ScalerMachine: Sendable {
     /// Whether the state has a change that the other scalers must receive immediately.
     var isDirty = false
 
-    var works: [Action.ID: Work] = [:]
+    var works: [ScalerAction.ID: PendingAction] = [:]
     /// Number of calls that wait for an answer, by kind. Recounted in each turn.
-    var underWay: [Action.Kind: Int] = [:]
+    var underWay: [ScalerAction.Kind: Int] = [:]
     var auditFails = false
     /// Why the provisioner refused to launch.
     var refusals: [InstanceID: String] = [:]
@@ -114,13 +114,13 @@ package struct ScalerMachine: Sendable {
     ///
     /// - Parameter instance: a number that changes with each start of the node.
     package mutating func receive(
-        _ values: [Figure: Double], from node: String, instance: UInt64 = 0, at moment: Moment
+        _ values: [Metric: Double], from node: String, instance: UInt64 = 0, at moment: Moment
     ) {
         counters.figuresRefused += values.values.count { !($0.isFinite && $0 >= 0) }
         collector.receive(values, from: node, instance: instance, at: moment)
     }
 
-    package mutating func note(_ cluster: ClusterPicture) {
+    package mutating func note(_ cluster: ClusterState) {
         picture = cluster
         members = Dictionary(
             cluster.servers.map { ($0.name, $0) }, uniquingKeysWith: { one, _ in one })
@@ -145,20 +145,20 @@ package struct ScalerMachine: Sendable {
         if gap < .zero {
             counters.clockSteps += 1
             forgetFuture()
-        } else if gap > Limits.gapMax {
+        } else if gap > ScalerLimits.gapMax {
             counters.clockSteps += 1
             skip(gap)
         }
-        updateDuty()
+        updateLeadership()
         keepListing()
-        if duty == .acting {
+        if leadership == .acting {
             raiseSerial()
             absorbList()
             concludeVisible()
             observe()
         }
         look()
-        if duty == .acting {
+        if leadership == .acting {
             judgeVersions()
             reconcile()
             forgetFailedServers()

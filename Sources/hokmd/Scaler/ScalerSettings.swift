@@ -10,7 +10,7 @@ package struct ScalerSettings: Equatable, Sendable {
     /// Whether the provisioner can launch a given version. If it can't, a rollback launches the
     /// provisioner's default, which the operator should have set back to the former version.
     package var choosesVersion = false
-    /// The share of the players that a launched server takes, as in `ClusterPicture.Server.share`.
+    /// The share of the players that a launched server takes, as in `ClusterState.Server.share`.
     /// Used until a launched server has reported its own.
     package var launchedShare = 500_000.0
     /// Interval between two decisions.

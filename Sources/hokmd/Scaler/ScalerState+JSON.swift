@@ -9,9 +9,10 @@ extension ScalerState {
     package func encode() -> [UInt8] { Array(json.description.utf8) }
 
     /// Returns nil if the bytes are not a state, have another format, or are more than
-    /// `Limits.stateBytesMax`.
+    /// `ScalerLimits.stateBytesMax`.
     package init?(decoding bytes: [UInt8]) {
-        guard bytes.count <= Limits.stateBytesMax, let json = try? JSONValue.parse(bytes) else {
+        guard bytes.count <= ScalerLimits.stateBytesMax, let json = try? JSONValue.parse(bytes)
+        else {
             return nil
         }
         self.init(json: json)
@@ -39,9 +40,9 @@ extension ScalerState {
             revision < UInt64(Int64.max), serial < UInt64(Int64.max),
             let at = Moment(json: json["at"]),
             let engine = json["engine"].flatMap({ EngineState(json: $0) }),
-            let instances = json["instances"]?.array, instances.count <= Limits.instancesMax,
-            let starts = json["starts"]?.array, starts.count <= Limits.startsMax,
-            let versions = json["versions"]?.array, versions.count <= Limits.versionsMax
+            let instances = json["instances"]?.array, instances.count <= ScalerLimits.instancesMax,
+            let starts = json["starts"]?.array, starts.count <= ScalerLimits.startsMax,
+            let versions = json["versions"]?.array, versions.count <= ScalerLimits.versionsMax
         else { return nil }
         self.init(at: at, engine: engine)
         (self.revision, self.serial) = (revision, serial)
@@ -79,7 +80,7 @@ extension Instance {
     }
 
     fileprivate init?(json: JSONValue) {
-        guard let name = json["id"]?.string, name.utf8.count <= Limits.nameBytesMax,
+        guard let name = json["id"]?.string, name.utf8.count <= ScalerLimits.nameBytesMax,
             let phase = json["phase"]?.string.flatMap(Phase.init),
             let since = Moment(json: json["since"]), let reason = json["reason"]?.string,
             let launchedAt = Moment(json: json["launchedAt"]),
@@ -112,7 +113,7 @@ extension VersionRecord {
 
     fileprivate init?(json: JSONValue) {
         guard let version = json["version"]?.string,
-            version.utf8.count <= Limits.reasonBytesMax,
+            version.utf8.count <= ScalerLimits.reasonBytesMax,
             let standing = json["standing"]?.string.flatMap(Standing.init),
             let since = Moment(json: json["since"]), let successes = json["successes"]?.int,
             let failures = json["failures"]?.int, successes >= 0, failures >= 0

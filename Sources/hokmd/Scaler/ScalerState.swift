@@ -27,7 +27,7 @@ package struct ScalerState: Equatable, Sendable {
 
     /// The 95th percentile of the measured start times; nil until there are enough.
     var startTime: Duration? {
-        guard starts.count >= Limits.startsMin else { return nil }
+        guard starts.count >= ScalerLimits.startsMin else { return nil }
         return starts.sorted()[(starts.count * 95 + 99) / 100 - 1]
     }
 }

@@ -1,7 +1,7 @@
+import Core
 import Glibc
 import JSON
 import NIOCore
-import Random
 import Referee
 import Testing
 

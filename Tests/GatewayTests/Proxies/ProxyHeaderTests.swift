@@ -1,6 +1,6 @@
+import Core
 import Gossip
 import NIOHTTP1
-import Random
 import Testing
 
 @testable import Gateway

@@ -5,8 +5,8 @@ import Testing
 /// Tests of a trusted proxy in front of the gateway, over real sockets: the gateway uses the
 /// client's address that the proxy names.
 @Suite(.timeLimit(.minutes(1))) struct ProxySocketTests {
-    private func limits(from network: String) throws -> Limits {
-        var limits = Limits.patient
+    private func limits(from network: String) throws -> GatewayLimits {
+        var limits = GatewayLimits.patient
         limits.proxies = [try #require(AddressNetwork(network))]
         limits.connectionsPerAddressMax = 1
         limits.countsLoopback = true

@@ -1,3 +1,4 @@
+import Core
 import Game
 import Gossip
 import Link
@@ -150,11 +151,11 @@ import Testing
     }
 
     @Test(arguments: [
-        (RoomFrame.refused(SessionID(0), .badToken), PlayerProtocol.CloseCode.takenOver),
+        (RoomFrame.refused(SessionID(0), .badToken), CloseCode.takenOver),
         (.close(SessionID(0), .left), .left),
     ])
     func `the answer to a rejoin may be an end`(
-        answer: RoomFrame, code: PlayerProtocol.CloseCode
+        answer: RoomFrame, code: CloseCode
     ) {
         var bench = TableBench()
         bench.join()

@@ -1,8 +1,8 @@
+import Core
 import Game
 import Gossip
 import Link
 import PlayerProtocol
-import Random
 import Testing
 
 @testable import Gateway
@@ -103,10 +103,10 @@ private struct FailoverRun {
 
     private mutating func disturb() {
         for node in Self.nodes {
-            if chance(120) { breakLink(node) }
+            if chance(120) { closeMisbehavingLink(node) }
             if chance(300), servers.servers[node]!.isUp {
                 faults += 1
-                breakLink(node)
+                closeMisbehavingLink(node)
                 servers.servers[node]!.isUp = false
             }
             if !servers.servers[node]!.isUp, chance(40) { servers.servers[node]!.isUp = true }
@@ -119,11 +119,11 @@ private struct FailoverRun {
         if chance(20) { table.install(newest, now: now) }
     }
 
-    private mutating func breakLink(_ node: NodeID) {
+    private mutating func closeMisbehavingLink(_ node: NodeID) {
         guard servers.servers[node]!.isLinked else { return }
         faults += 1
         // The link is down already, so the table's answers to these last frames are lost.
-        let last = servers.breakLink(of: node)
+        let last = servers.closeMisbehavingLink(of: node)
         table.receive(last, from: node, now: now, using: &generator)
         table.linkDown(node, now: now)
         settle()

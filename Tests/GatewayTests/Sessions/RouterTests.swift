@@ -1,7 +1,7 @@
+import Core
 import Game
 import Gossip
 import Link
-import Random
 import Testing
 
 @testable import Gateway

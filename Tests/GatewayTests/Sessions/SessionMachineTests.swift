@@ -1,9 +1,9 @@
+import Core
 import Game
 import Gossip
 import JSON
 import Link
 import PlayerProtocol
-import Random
 import Testing
 
 @testable import Gateway

@@ -47,7 +47,7 @@ import Testing
         #expect(tls - plain <= 16 << 10, "plain \(plain) bytes, TLS \(tls)")
     }
 
-    /// The program `bench-links`, which SwiftPM puts beside the test program.
+    /// The program `hokmd-bench`, which SwiftPM puts beside the test program.
     private static let binary: String = {
         var buffer = [CChar](repeating: 0, count: 4_096)
         let count = readlink("/proc/self/exe", &buffer, buffer.count - 1)
@@ -55,6 +55,6 @@ import Testing
             decoding: buffer[..<max(0, count)].map { UInt8(bitPattern: $0) }, as: UTF8.self)
         let named = CommandLine.arguments.drop { $0 != "--test-bundle-path" }.dropFirst().first
         let folder = (named ?? own).split(separator: "/").dropLast().joined(separator: "/")
-        return "/\(folder)/bench-links"
+        return "/\(folder)/hokmd-bench"
     }()
 }

@@ -1,8 +1,8 @@
+import Core
 import Game
 import Gossip
 import Link
 import PlayerProtocol
-import Random
 import Synchronization
 import Testing
 
@@ -75,7 +75,7 @@ final class ClusterStage {
         settings.botStrength = .easy
         self.settings = settings
         secrets = SplitMix64(seed: seed)
-        view = View(number: 0, lineage: Limits.lineageMin, servers: [], voters: Voters([]))
+        view = View(number: 0, lineage: GossipLimits.lineageMin, servers: [], voters: Voters([]))
         for number in 1...count { add(UInt64(number)) }
         agree(on: servers.keys.map { View.Server(id: $0.id, instance: $0.instance) })
         for instance in instances { install(at: instance) }
@@ -167,7 +167,7 @@ final class ClusterStage {
 
     func agree(on servers: [View.Server]) {
         view = View(
-            number: view.number + 1, lineage: Limits.lineageMin, servers: servers,
+            number: view.number + 1, lineage: GossipLimits.lineageMin, servers: servers,
             voters: Voters([]))
         oracle.agreed(view)
     }
@@ -279,7 +279,7 @@ final class ClusterStage {
                 mistake?.sent(frame, by: server, to: target, in: self)
                 post(
                     .peer(frame, view: server.host.map.number), from: server.instance, to: target)
-            case .breakLink(let target):
+            case .closeMisbehavingLink(let target):
                 disconnect(server.instance, target)
                 connect(server.instance, target)
             case .vacancy(let room, let freeSeats): vacancies.append((room, freeSeats))

@@ -1,3 +1,4 @@
+import Core
 import Game
 import Gossip
 import Link
@@ -31,7 +32,7 @@ import Testing
             var map = ServerMap()
             map.learn(
                 View(
-                    number: number + 1, lineage: Limits.lineageMin,
+                    number: number + 1, lineage: GossipLimits.lineageMin,
                     servers: serving(instances) + [.init(id: NodeID(rawValue: id), instance: 1)],
                     voters: Voters([])))
             return map.holders(of: code).first?.id.rawValue == id

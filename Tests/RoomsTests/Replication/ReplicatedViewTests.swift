@@ -1,3 +1,4 @@
+import Core
 import Game
 import Gossip
 import Link
@@ -74,7 +75,7 @@ import Testing
         var map = ServerMap()
         map.learn(
             View(
-                number: 9, lineage: Limits.lineageMin,
+                number: 9, lineage: GossipLimits.lineageMin,
                 servers: next.map { .init(id: $0.id, instance: $0.instance) }, voters: Voters([])))
         let holders = map.holders(of: code)
         // The owner is not connected to its new successor.

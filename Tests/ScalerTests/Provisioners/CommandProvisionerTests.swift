@@ -98,12 +98,12 @@ import Testing
             esac
             """)
         try await withThrowingTaskGroup(of: Void.self) { tasks in
-            for number in 1...Scaler.Limits.callsAtOnce {
+            for number in 1...ScalerLimits.callsAtOnce {
                 tasks.addTask {
                     _ = try await provisioner.launch(LaunchRequest(InstanceID("auto-\(number)")))
                 }
             }
-            while try await provisioner.list().count < Scaler.Limits.callsAtOnce {}
+            while try await provisioner.list().count < ScalerLimits.callsAtOnce {}
             try folder.get().write("", to: "\(folder.get().path)/go")
             try await tasks.waitForAll()
         }

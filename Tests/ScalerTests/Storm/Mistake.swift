@@ -30,7 +30,7 @@ enum Mistake: CaseIterable {
     /// An action counts as done as soon as the provisioner has accepted it.
     case answerBelieved
 
-    func changed(_ picture: ClusterPicture, at stage: Stage) -> ClusterPicture {
+    func changed(_ picture: ClusterState, at stage: Stage) -> ClusterState {
         var picture = picture
         switch self {
         case .roomsNotLookedAt:
@@ -51,10 +51,10 @@ enum Mistake: CaseIterable {
         switch self {
         case .noBackoff: machine.engine.launchSucceeded()
         case .listNotAwaited:
-            if case .preparing = machine.duty {
+            if case .preparing = machine.leadership {
                 machine.state.instances.removeAll()
                 machine.listing = Listing(askedAt: machine.now, instances: [:])
-                machine.duty = .acting
+                machine.leadership = .acting
                 machine.actingSince = machine.now
             }
         case .minimumIgnored:
@@ -69,15 +69,15 @@ enum Mistake: CaseIterable {
         case .noCooldown:
             var state = machine.engine.state
             state.lastOut = nil
-            state.highs = WishWindow()
+            state.highs = StabilizationWindow()
             state.watchedSince = monday
             machine.engine.resume(state)
         default: break
         }
     }
 
-    func changed(_ action: Action) -> Action {
+    func changed(_ action: ScalerAction) -> ScalerAction {
         guard self == .endedInsteadOfDrained, action.id.kind == .drain else { return action }
-        return Action(.init(.terminate, action.id.subject), reason: action.reason)
+        return ScalerAction(.init(.terminate, action.id.subject), reason: action.reason)
     }
 }

@@ -8,8 +8,8 @@ struct Oracle {
     private(set) var faults: [String] = []
     private let policy: ScalingPolicy
     /// When each action was last requested.
-    private var asked: [Action.ID: Moment] = [:]
-    private var chosen: Set<Action.ID> = []
+    private var asked: [ScalerAction.ID: Moment] = [:]
+    private var chosen: Set<ScalerAction.ID> = []
     private var launches: [Moment] = []
     private var lastOut: Moment?
     /// When an instance last became ready. Instances that have failed since count too.
@@ -30,7 +30,7 @@ struct Oracle {
         faults.append("\((now - monday).inSeconds) s: \(what)")
     }
 
-    mutating func note(_ action: Action, by node: Stage.Node, at stage: Stage) {
+    mutating func note(_ action: ScalerAction, by node: Stage.Node, at stage: Stage) {
         let now = stage.now
         counts[action.id.kind.rawValue, default: 0] += 1
         expect(node.audited.contains(action.id), "\(action.id) is not in the audit log", now)
@@ -64,7 +64,7 @@ struct Oracle {
     }
 
     /// Checks an action against what the scaler saw when it chose the action.
-    mutating func noteAudit(_ action: Action, by node: Stage.Node, at stage: Stage) {
+    mutating func noteAudit(_ action: ScalerAction, by node: Stage.Node, at stage: Stage) {
         guard chosen.insert(action.id).inserted else { return }
         if action.id.kind == .launch { checkBackoff(action, node.machine, at: stage) }
         // Servers that the scaler had given up were no part of the count before.
@@ -81,7 +81,7 @@ struct Oracle {
     /// Expects no launch within the first backoff time after a failed one. An exception is a launch
     /// after an instance became ready, or after a version was found to be bad.
     private mutating func checkBackoff(
-        _ action: Action, _ machine: ScalerMachine, at stage: Stage
+        _ action: ScalerAction, _ machine: ScalerMachine, at stage: Stage
     ) {
         guard !scalersChange, let failedAt = machine.state.failedAt else { return }
         let isHeartened =
@@ -95,7 +95,9 @@ struct Oracle {
     }
 
     /// Expects that an action that is reported as done has really been done.
-    mutating func noteOutcome(of action: Action, _ outcome: Action.Outcome, at stage: Stage) {
+    mutating func noteOutcome(
+        of action: ScalerAction, _ outcome: ScalerAction.Outcome, at stage: Stage
+    ) {
         guard outcome == .done else { return }
         counts["\(action.id.kind.rawValue) done", default: 0] += 1
         let server = stage.plant.servers[action.id.subject]
@@ -109,7 +111,7 @@ struct Oracle {
         expect(isSo, "\(action.id) is reported as done, and is not", stage.now)
     }
 
-    mutating func noteEnd(by action: Action, of server: Plant.Server?, at stage: Stage) {
+    mutating func noteEnd(by action: ScalerAction, of server: Plant.Server?, at stage: Stage) {
         guard let server else { return }
         counts["ended", default: 0] += 1
         // The provisioner can't know that a server became ready again while the call was on its

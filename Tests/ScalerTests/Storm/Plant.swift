@@ -1,5 +1,5 @@
+import Core
 import Policy
-import Random
 import Scaler
 
 /// The true state of the simulated servers, from which follows what the provisioner lists and what
@@ -134,12 +134,12 @@ struct Plant {
     }
 
     /// The servers as a node of the majority sees them.
-    func picture(at now: Moment) -> [ClusterPicture.Server] {
+    func picture(at now: Moment) -> [ClusterState.Server] {
         sorted.compactMap { server in
             if server.phase == .booting { return nil }
             let unseen = [server.cutSince, server.deadSince].compactMap { $0 }.min()
             let isNoticed = unseen.map { now - $0 >= Self.noticed } ?? false
-            let state: ClusterPicture.Server.State =
+            let state: ClusterState.Server.State =
                 switch server.phase {
                 case .left: .left
                 case _ where isNoticed: .failed

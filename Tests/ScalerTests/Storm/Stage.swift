@@ -1,6 +1,6 @@
+import Core
 import Gossip
 import Policy
-import Random
 
 @testable import Scaler
 
@@ -17,7 +17,7 @@ final class Stage {
         var goneSince: Moment?
         var isCut = false
         var disk: ScalerState?
-        var audited: Set<Action.ID> = []
+        var audited: Set<ScalerAction.ID> = []
         var auditWorks = true
         /// How far the node's clock is ahead.
         var skew = Duration.zero
@@ -25,9 +25,9 @@ final class Stage {
     }
 
     enum Event {
-        case audited(Action.ID, Bool)
-        case call(Action, Call)
-        case answer(Action, Action.Answer)
+        case audited(ScalerAction.ID, Bool)
+        case call(ScalerAction, Call)
+        case answer(ScalerAction, ScalerAction.Answer)
         case listed(request: UInt64, works: Bool)
         case shared(ScalerState, from: NodeID)
     }
@@ -113,7 +113,7 @@ final class Stage {
         for effect in effects { carryOut(effect, of: index) }
     }
 
-    private func picture(for node: Node) -> ClusterPicture {
+    private func picture(for node: Node) -> ClusterState {
         let own = scaler(node.number)
         let isAlone = node.isCut && node.goneSince.map { now - $0 >= Plant.noticed } ?? false
         guard !isAlone else {
@@ -121,12 +121,12 @@ final class Stage {
             for index in servers.indices {
                 (servers[index].state, servers[index].isInView) = (.failed, false)
             }
-            return ClusterPicture(own: own, seesMajority: false, scalers: [own], servers: servers)
+            return ClusterState(own: own, seesMajority: false, scalers: [own], servers: servers)
         }
         let scalers = nodes.filter { other in
             other.number == node.number || other.goneSince.map { now - $0 < Plant.noticed } ?? true
         }
-        return ClusterPicture(
+        return ClusterState(
             own: own, seesMajority: true, scalers: scalers.map { scaler($0.number) },
             servers: plant.picture(at: now))
     }
@@ -159,7 +159,7 @@ final class Stage {
         }
     }
 
-    private func perform(_ action: Action, of index: Int) {
+    private func perform(_ action: ScalerAction, of index: Int) {
         oracle.note(action, by: nodes[index], at: self)
         if action.id.kind == .drain {
             // The request is sent by gossip. If it gets lost, no node notices.
@@ -194,7 +194,7 @@ final class Stage {
         }
     }
 
-    private func execute(_ action: Action, _ call: Call, of message: Message) {
+    private func execute(_ action: ScalerAction, _ call: Call, of message: Message) {
         if call != .fails, call != .lies, call != .hangs {
             if action.id.kind == .terminate {
                 oracle.noteEnd(by: action, of: plant.servers[action.id.subject], at: self)

@@ -1,5 +1,5 @@
+import Core
 import Policy
-import Random
 import Synchronization
 import Testing
 

@@ -28,7 +28,7 @@ import Testing
         throws
     {
         let disk = try #require(
-            MachineFigures.DiskTraffic(
+            MachineMetrics.DiskTraffic(
                 """
                 rchar: 1000
                 wchar: 500
@@ -40,13 +40,13 @@ import Testing
 
                 """))
         #expect(disk.read == 400 && disk.written == 600)
-        #expect(MachineFigures.DiskTraffic("read_bytes: x") == nil)
+        #expect(MachineMetrics.DiskTraffic("read_bytes: x") == nil)
     }
 
     @Test func `this machine says what it has`() throws {
         let machine = Machine()
         #expect(machine.cores > 0 && machine.threads >= 1)
         #expect(try #require(machine.memoryBytes) > 1_000_000)
-        #expect(!MachineFigures.threadTimes.isEmpty)
+        #expect(!MachineMetrics.threadTimes.isEmpty)
     }
 }

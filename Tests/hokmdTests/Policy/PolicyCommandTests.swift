@@ -94,7 +94,7 @@ import Testing
             let store = HistoryStore(directory: "\(folder)/history")
             let now = Moment.now
             for minute in 0..<3 {
-                var figures = Figures(ready: 2)
+                var figures = ClusterMetrics(ready: 2)
                 figures[.players] = .even(50, servers: 2)
                 try store.append(
                     MinuteRecord(minute: now.seconds / 60 - 3 + Int64(minute), figures: figures))

@@ -1,7 +1,7 @@
+import Core
 import Game
 import JSON
 import PlayerProtocol
-import Random
 import Testing
 
 @testable import hokmd

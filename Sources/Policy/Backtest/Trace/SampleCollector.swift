@@ -16,8 +16,8 @@ struct SampleCollector {
                 )
             }
         }
-        guard samples.count < Limits.traceSamplesMax else {
-            throw Trace.Fault(line: line, reason: "more than \(Limits.traceSamplesMax) lines")
+        guard samples.count < PolicyLimits.traceSamplesMax else {
+            throw Trace.Fault(line: line, reason: "more than \(PolicyLimits.traceSamplesMax) lines")
         }
         samples.append(Trace.Sample(at: moment, value: value))
     }

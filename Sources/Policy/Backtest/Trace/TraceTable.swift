@@ -87,8 +87,8 @@ struct TraceTable {
     /// decimal mark. Throws an error if lines contradict each other or if the format stays
     /// ambiguous.
     private mutating func findForms() throws(Trace.Fault) {
-        var order = Finding<DateOrder>()
-        var decimal = Finding<DecimalMark>()
+        var order = RowProblem<DateOrder>()
+        var decimal = RowProblem<DecimalMark>()
         _ = try forEachRow { row throws(Trace.Fault) in
             let value = row[columns.value]
             switch DecimalMark.evidence(of: value) {
@@ -122,7 +122,7 @@ struct TraceTable {
 }
 
 /// What the lines of a file reveal about one aspect of its format.
-private struct Finding<Form: Equatable> {
+private struct RowProblem<Form: Equatable> {
     private var form: (value: Form, line: Int)?
     private var open: (text: String, line: Int)?
 

@@ -100,7 +100,7 @@ package final class AuditLog: Sendable {
     }
 
     private func append(_ event: AuditEvent?, syncs: Bool) throws(AuditFault) {
-        let time = RFC3339.text(nanoseconds: WallClock.nanoseconds)
+        let time = RFC3339.text(nanoseconds: AuditClock.nanoseconds)
         let (fault, wasAlarmed, head) = state.withLock { state -> (AuditFault?, Bool, AuditHead) in
             let wasAlarmed = state.fault != nil
             do throws(AuditFault) {
@@ -126,7 +126,7 @@ package final class AuditLog: Sendable {
 }
 
 /// The system's time of day, for display to people.
-package enum WallClock {
+package enum AuditClock {
     /// Since 1970, UTC.
     package static var nanoseconds: Int64 {
         var time = timespec()

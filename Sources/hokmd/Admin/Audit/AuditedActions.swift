@@ -42,7 +42,7 @@ struct AuditedActions: Sendable {
 
     /// Records a request that the admin port refused.
     func refused(_ status: Int, path: String, peer: String) {
-        guard let suppressed = denials.next(at: WallClock.nanoseconds) else { return }
+        guard let suppressed = denials.next(at: AuditClock.nanoseconds) else { return }
         let fields = [
             ("status", "\(status)"), ("path", String(path.prefix(100))), ("from", peer),
             ("suppressed", "\(suppressed)"),

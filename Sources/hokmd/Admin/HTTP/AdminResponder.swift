@@ -36,7 +36,7 @@ struct AdminResponder: Sendable {
                 200, contentType: "text/plain; version=0.0.4; charset=utf-8", body: await metrics())
         case .health: return AdminResponse(200, text: "ok")
         case .readiness:
-            guard let reason = await source.unreadiness() else {
+            guard let reason = await source.notReadyReason() else {
                 return AdminResponse(200, text: "ready")
             }
             return AdminResponse(503, text: reason)

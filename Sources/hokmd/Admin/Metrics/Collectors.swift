@@ -7,14 +7,14 @@ package import Rooms
 /// each scrape.
 package enum Collectors {
     /// Metrics of the player port. The counters are summed over its event loops.
-    package static func gateway(_ loops: [Gateway.Counters], connections: Int) -> [MetricFamily] {
-        func total(_ event: Gateway.Counters.Event) -> Double {
+    package static func gateway(_ loops: [GatewayCounters], connections: Int) -> [MetricFamily] {
+        func total(_ event: GatewayCounters.Event) -> Double {
             Double(loops.reduce(0) { $0 + $1[event] })
         }
-        let flow: Set<Gateway.Counters.Event> = [
+        let flow: Set<GatewayCounters.Event> = [
             .connections, .requests, .upgrades, .messages, .lost, .lossNotices,
         ]
-        let refusals = Gateway.Counters.Event.allCases.filter { !flow.contains($0) }
+        let refusals = GatewayCounters.Event.allCases.filter { !flow.contains($0) }
         return [
             MetricFamily(
                 "hokmd_gateway_connections", .gauge, "Connections to the player port now.",
@@ -46,7 +46,7 @@ package enum Collectors {
     }
 
     /// Metrics of this node's rooms and of their replication.
-    package static func rooms(_ figures: RoomsFigures) -> [MetricFamily] {
+    package static func rooms(_ figures: RoomsTotals) -> [MetricFamily] {
         let counters = figures.counters
         let gauges: [(String, String, Int)] = [
             ("hokmd_players", "People with a seat.", counters.players),
@@ -113,7 +113,7 @@ package enum Collectors {
     }
 
     /// Metrics of gossip's packets, probes and members.
-    package static func gossip(_ counters: Gossip.Counters) -> [MetricFamily] {
+    package static func gossip(_ counters: GossipCounters) -> [MetricFamily] {
         let single: [(String, String, UInt64)] = [
             ("packets_sent", "Packets that were sent.", counters.packetsSent),
             ("sent_bytes", "Bytes of packets that were sent.", counters.bytesSent),
@@ -164,7 +164,7 @@ package enum Collectors {
         return [
             MetricFamily(
                 "hokmd_ready", .gauge, "Whether the node can do its work.",
-                status.unreadiness == nil ? 1 : 0),
+                status.notReadyReason == nil ? 1 : 0),
             MetricFamily(
                 "hokmd_quorum", .gauge, "Whether the node sees a majority of the voters.",
                 status.hasQuorum ? 1 : 0),

@@ -35,7 +35,7 @@ package struct MetricsBackend: MetricsFactory {
         }
         let bounds =
             name.hasSuffix("_bytes") ? HistogramCell.bytesBounds : HistogramCell.secondsBounds
-        return Spread(
+        return HistogramRecorder(
             name, labels, registry.histogram(name, Self.help(label), bounds: bounds, labels: labels)
         )
     }
@@ -43,16 +43,17 @@ package struct MetricsBackend: MetricsFactory {
     package func makeTimer(label: String, dimensions: [(String, String)]) -> any TimerHandler {
         let name = Self.name(label, suffix: "_seconds")
         let labels = Self.labels(dimensions)
-        return Spread(name, labels, registry.histogram(name, Self.help(label), labels: labels))
+        return HistogramRecorder(
+            name, labels, registry.histogram(name, Self.help(label), labels: labels))
     }
 
     package func destroyCounter(_ handler: any CounterHandler) { forget(handler as? Counting) }
     package func destroyMeter(_ handler: any MeterHandler) { forget(handler as? Level) }
     package func destroyRecorder(_ handler: any RecorderHandler) {
         forget(handler as? Level)
-        forget(handler as? Spread)
+        forget(handler as? HistogramRecorder)
     }
-    package func destroyTimer(_ handler: any TimerHandler) { forget(handler as? Spread) }
+    package func destroyTimer(_ handler: any TimerHandler) { forget(handler as? HistogramRecorder) }
 
     private func forget(_ series: (some Named)?) {
         if let series { registry.remove(series.name, labels: series.labels) }
@@ -128,7 +129,7 @@ private final class Level: MeterHandler, RecorderHandler, Named {
 }
 
 /// A swift-metrics recorder or timer, backed by a histogram.
-private final class Spread: RecorderHandler, TimerHandler, Named {
+private final class HistogramRecorder: RecorderHandler, TimerHandler, Named {
     let name: String
     let labels: [MetricFamily.Label]
     private let cell: HistogramCell

@@ -88,7 +88,7 @@ package struct InstanceReport: AdminReport {
 
 /// A decision of the scaler, including decisions to change nothing.
 package struct DecisionReport: AdminReport {
-    package struct Figure: Equatable, Sendable {
+    package struct Metric: Equatable, Sendable {
         package var name: String
         package var value: Double
 
@@ -106,11 +106,11 @@ package struct DecisionReport: AdminReport {
     package var count: Int
     package var rule: String?
     package var reason: String
-    package var figures: [Figure]
+    package var figures: [Metric]
 
     package init(
         at: String, ageSeconds: Int, action: String, count: Int, rule: String?, reason: String,
-        figures: [Figure] = []
+        figures: [Metric] = []
     ) {
         self.at = at
         self.ageSeconds = ageSeconds

@@ -9,7 +9,7 @@ package struct StatusReport: AdminReport {
     package var mode: String
     package var uptimeSeconds: Int
     /// Why the node is not ready; nil if it is.
-    package var unreadiness: String?
+    package var notReadyReason: String?
     /// Whether this node sees a majority of the voters.
     package var hasQuorum: Bool
     package var view: ViewSummary?
@@ -30,14 +30,14 @@ package struct StatusReport: AdminReport {
 
     package init(
         cluster: String, node: String, version: String, mode: String, uptimeSeconds: Int,
-        unreadiness: String?, hasQuorum: Bool, addresses: Addresses
+        notReadyReason: String?, hasQuorum: Bool, addresses: Addresses
     ) {
         self.cluster = cluster
         self.node = node
         self.version = version
         self.mode = mode
         self.uptimeSeconds = uptimeSeconds
-        self.unreadiness = unreadiness
+        self.notReadyReason = notReadyReason
         self.hasQuorum = hasQuorum
         self.addresses = addresses
     }
@@ -49,8 +49,8 @@ package struct StatusReport: AdminReport {
         writer.member("version", version)
         writer.member("mode", mode)
         writer.member("uptime_seconds", uptimeSeconds)
-        writer.member("ready", flag: unreadiness == nil)
-        writer.member("unready_reason", unreadiness)
+        writer.member("ready", flag: notReadyReason == nil)
+        writer.member("unready_reason", notReadyReason)
         writer.member("quorum", flag: hasQuorum)
         writer.member("view", report: view)
         writer.member("nodes", reports: nodes)

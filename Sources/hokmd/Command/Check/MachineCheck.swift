@@ -1,5 +1,6 @@
 import Admin
 import CKernel
+internal import Core
 import Gateway
 import Glibc
 import Gossip
@@ -103,7 +104,7 @@ struct MachineCheck {
         guard let host = settings.advertise?.text else { return [] }
         let subject = "advertise"
         do throws(GossipError) {
-            let address = try Seed(host: host, port: UInt16(clamping: settings.gossip.port))
+            let address = try SeedAddress(host: host, port: UInt16(clamping: settings.gossip.port))
                 .ownAddress()
             return [
                 address.isUnspecified

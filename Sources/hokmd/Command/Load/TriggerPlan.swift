@@ -12,7 +12,7 @@ struct TriggerPlan: Equatable {
         case waiting(Int)
         /// Players are added until these metrics exceed the threshold. The number depends on the
         /// machine.
-        case growing([Figure])
+        case growing([Metric])
         /// Players play while servers are suspended now and then.
         case faults
         /// The test can't create this load, for the given reason.
@@ -35,7 +35,7 @@ struct TriggerPlan: Equatable {
     /// The highest rate of new rooms that the test creates.
     private static let roomsPerMinuteMax = 6_000
     /// Metrics that follow directly from the number of players and the players per table.
-    private static let byPlayers: Set<Figure> = [.players, .rooms, .connections]
+    private static let byPlayers: Set<Metric> = [.players, .rooms, .connections]
     /// The assumed start time of a server, if the policy does not state one.
     private static let startTime = Duration.seconds(45)
 
@@ -120,13 +120,13 @@ struct TriggerPlan: Equatable {
     }
 }
 
-extension Figures {
+extension ClusterMetrics {
     /// The metrics that servers would report if this load were spread evenly.
     fileprivate static func estimate(
         players: Int, playersAtATable: Int, roomsPerMinute: Int, waiting: Int, servers: Int
-    ) -> Figures {
-        var figures = Figures(ready: servers)
-        func set(_ figure: Figure, _ total: Double) {
+    ) -> ClusterMetrics {
+        var figures = ClusterMetrics(ready: servers)
+        func set(_ figure: Metric, _ total: Double) {
             figures[figure] = .even(total / Double(servers), servers: servers)
         }
         set(.players, Double(players))

@@ -3,15 +3,15 @@ import Policy
 
 /// The scaler's latest measurements, taken from its newest decision.
 struct TriggerReading {
-    private let figures: [Figure: Double]
+    private let figures: [Metric: Double]
     let servers: Int
 
     init(_ report: JSONValue) {
         let shown = report["decisions"]?[0]?["figures"]
         let ready = report["instances"]?.array?.count { $0["state"]?.string == "ready" }
         servers = max(1, shown?["instances"]?.double.map { Int($0) } ?? ready ?? 1)
-        var figures: [Figure: Double] = [:]
-        for figure in Figure.allCases { figures[figure] = shown?[figure.name]?.double }
+        var figures: [Metric: Double] = [:]
+        for figure in Metric.allCases { figures[figure] = shown?[figure.name]?.double }
         self.figures = figures
     }
 
@@ -22,7 +22,7 @@ struct TriggerReading {
     /// servers for shares and times, and the sum for other metrics. So averages of shares and times
     /// are overestimated.
     func holds(_ condition: Condition) -> Bool {
-        var all = Figures(ready: servers)
+        var all = ClusterMetrics(ready: servers)
         for (figure, value) in figures {
             let isLevel = figure.kind == .share || figure.kind == .time
             all[figure] = .even(isLevel ? value : value / Double(servers), servers: servers)
@@ -31,7 +31,7 @@ struct TriggerReading {
     }
 
     /// The values of these metrics: `cpu 12.3 %, players 40`.
-    func text(_ wanted: Set<Figure>) -> String {
+    func text(_ wanted: Set<Metric>) -> String {
         let known = wanted.sorted { $0.rawValue < $1.rawValue }.map { figure in
             guard let value = figures[figure] else { return "\(figure.name) unknown" }
             let isShare = figure.kind == .share

@@ -79,10 +79,10 @@ struct StatusScreen {
         guard let decision = scaler["last_decision"], !decision.isNull else {
             return "\(acting), \(instances), no decision yet"
         }
-        let now = "\(acting), \(instances), last: \(Decision(decision).text)"
+        let now = "\(acting), \(instances), last: \(DecisionLine(decision).text)"
         guard decision["action"] == "none", let action = scaler["last_action"], !action.isNull
         else { return now }
-        return "\(now); before that \(Decision(action).text)"
+        return "\(now); before that \(DecisionLine(action).text)"
     }
 
     private var addresses: String {
@@ -107,7 +107,7 @@ struct StatusScreen {
 }
 
 /// A decision of the scaler, summarized in one line.
-struct Decision {
+struct DecisionLine {
     let text: String
 
     init(_ value: JSONValue) {

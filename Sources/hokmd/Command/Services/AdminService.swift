@@ -1,4 +1,5 @@
 import Admin
+internal import Core
 import CoreMetrics
 import Gossip
 import Logging
@@ -19,7 +20,7 @@ struct AdminService: Service {
         let metrics = node.metrics
         MetricsSystem.bootstrap(MetricsBackend(metrics))
         metrics.collect { await source.families() }
-        metrics.collect { ProcessFigures.current.families }
+        metrics.collect { ProcessMetrics.current.families }
         let audit = try settings.auditLog.map { file in
             try AuditLog(
                 path: file.text, node: node.name, log: log, filesMax: settings.auditFiles)

@@ -7,7 +7,7 @@ import Synchronization
 final class CounterReport: Sendable {
     private let listener: PlayerListener
     private let logger: Logger
-    private let reported = Mutex<[Counters.Event: UInt64]>([:])
+    private let reported = Mutex<[GatewayCounters.Event: UInt64]>([:])
 
     init(listener: PlayerListener, log: Logger) {
         self.listener = listener
@@ -18,7 +18,7 @@ final class CounterReport: Sendable {
     func log() {
         let news = reported.withLock { reported in
             var news: Logger.Metadata = [:]
-            for event in Counters.Event.allCases where event.isRefusal {
+            for event in GatewayCounters.Event.allCases where event.isRefusal {
                 let total = listener.total(event)
                 let since = total - (reported[event] ?? 0)
                 reported[event] = total
@@ -30,7 +30,7 @@ final class CounterReport: Sendable {
     }
 }
 
-extension Counters.Event {
+extension GatewayCounters.Event {
     /// Whether the event is a refusal that an operator should know about, and not ordinary traffic.
     fileprivate var isRefusal: Bool {
         switch self {

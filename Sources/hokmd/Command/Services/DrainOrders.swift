@@ -1,3 +1,4 @@
+internal import Core
 import Gossip
 
 /// The drains that operators ordered on this node within the last seconds. Until gossip reports

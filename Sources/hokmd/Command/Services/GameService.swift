@@ -24,7 +24,7 @@ struct GameService: Service {
         await gossip.settled(within: Self.settlingMax)
         let rooms =
             settings.mode.hasRooms
-            ? try await RoomsPart.start(
+            ? try await RoomsRuntime.start(
                 settings, tokens: tokens, keyring: keyring, gossip: gossip, node: node,
                 log: log) : nil
         do {
@@ -44,10 +44,10 @@ struct GameService: Service {
     }
 
     private func startPlayers(
-        _ rooms: RoomsPart?, _ tokens: SeatTokens
-    ) async throws -> PlayersPart? {
+        _ rooms: RoomsRuntime?, _ tokens: SeatTokens
+    ) async throws -> PlayersRuntime? {
         guard let address = settings.playersAddress else { return nil }
-        return try await PlayersPart.start(
+        return try await PlayersRuntime.start(
             settings, at: address, rooms: rooms?.service, tokens: tokens, keyring: keyring,
             gossip: gossip, node: node, log: log)
     }

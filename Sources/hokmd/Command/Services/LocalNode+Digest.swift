@@ -10,7 +10,7 @@ extension LocalNode {
     ///   - cpu: the share of the available CPU time, from 0 to 1; nil if it was not measured.
     ///   - alarms: alarms about this node, which the others can't detect themselves.
     func digest(
-        cpu: Double?, process: ProcessFigures = .current, alarms: [Alarm] = []
+        cpu: Double?, process: ProcessMetrics = .current, alarms: [Alarm] = []
     ) -> NodeDigest {
         NodeDigest(
             connections: game?.listener?.connections ?? 0,

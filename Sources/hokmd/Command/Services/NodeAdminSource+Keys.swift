@@ -1,4 +1,5 @@
 import Admin
+internal import Core
 import Gossip
 import YAML
 

@@ -1,4 +1,5 @@
 import Admin
+internal import Core
 import Game
 import Gateway
 import Gossip
@@ -17,13 +18,13 @@ struct NodeAdminSource: AdminSource {
     let output: LogOutput
     let alarms: AlarmWatch
 
-    func unreadiness() async -> String? {
+    func notReadyReason() async -> String? {
         switch node.phase {
         case .starting: gossip.snapshot.refusal ?? "starting"
         case .stopping: "stopping"
         case .running:
             await UnlinkedServer(gossip.snapshot, ownFigures())?.reason
-                ?? gossip.snapshot.unreadiness
+                ?? gossip.snapshot.notReadyReason
         }
     }
 
@@ -32,7 +33,7 @@ struct NodeAdminSource: AdminSource {
         var status = StatusReport(
             cluster: snapshot.cluster, node: node.name, version: Hokmd.version,
             mode: settings.mode.text, uptimeSeconds: Int(node.uptime / .seconds(1)),
-            unreadiness: await unreadiness(), hasQuorum: snapshot.seesMajority,
+            notReadyReason: await notReadyReason(), hasQuorum: snapshot.seesMajority,
             addresses: addresses)
         status.view = snapshot.view.map { view in summary(of: view, in: snapshot) }
         await noteOwnLoad()
@@ -94,7 +95,7 @@ struct NodeAdminSource: AdminSource {
     }
 
     /// The metrics of this node's rooms; nil if it hosts none.
-    private func ownFigures() async -> RoomsFigures? {
+    private func ownFigures() async -> RoomsTotals? {
         try? await node.game?.rooms?.figures().get()
     }
 

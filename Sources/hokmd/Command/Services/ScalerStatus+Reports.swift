@@ -89,7 +89,7 @@ extension ScalingReport {
     }
 }
 
-extension PolicyStanding {
+extension PolicyStatus {
     var digest: PolicyDigest {
         PolicyDigest(
             name: policy.active, file: source, milliseconds: loadedAt.milliseconds,
@@ -113,7 +113,7 @@ extension DecisionReport {
     }
 
     /// - Parameter figures: the metrics that the decision was based on, if known.
-    init(_ decision: ScalerDigest.Decision, at now: Moment, figures: [Figure] = []) {
+    init(_ decision: ScalerDigest.Decision, at now: Moment, figures: [Metric] = []) {
         let (change, time) = (decision.change, Moment(milliseconds: decision.milliseconds))
         self.init(
             at: RFC3339.text(time), ageSeconds: max(0, Int((now - time) / .seconds(1))),
@@ -123,15 +123,15 @@ extension DecisionReport {
 
     /// The known metrics: the highest value of all servers for shares and times, and the sum for
     /// others.
-    private static func figures(of decision: Policy.Decision) -> [Figure] {
+    private static func figures(of decision: Policy.Decision) -> [Metric] {
         let figures = decision.input.figures
         var list = [
-            Figure("instances", figures.serving), Figure("starting", Double(figures.starting)),
+            Metric("instances", figures.serving), Metric("starting", Double(figures.starting)),
         ]
-        for figure in Policy.Figure.allCases {
+        for figure in Policy.Metric.allCases {
             let isLevel = figure.kind == .share || figure.kind == .time
             if let value = figures[figure].value(isLevel ? .largest : .sum) {
-                list.append(Figure(figure.name, value))
+                list.append(Metric(figure.name, value))
             }
         }
         return list

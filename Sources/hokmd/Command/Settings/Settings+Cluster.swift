@@ -1,3 +1,4 @@
+internal import Core
 import Gossip
 import Link
 
@@ -42,7 +43,7 @@ extension Settings {
 }
 
 extension HostPort {
-    var seed: Seed { Seed(host: host, port: UInt16(clamping: port)) }
+    var seed: SeedAddress { SeedAddress(host: host, port: UInt16(clamping: port)) }
 }
 
 extension Mode {

@@ -39,8 +39,8 @@ extension Settings {
     }
 
     /// The limits of the player port.
-    var gatewayLimits: Limits {
-        var limits = Limits()
+    var gatewayLimits: GatewayLimits {
+        var limits = GatewayLimits()
         limits.connectionsMax = connectionsMax
         limits.connectionsPerAddressMax = connectionsPerAddressMax
         limits.holdTimeMax = hold

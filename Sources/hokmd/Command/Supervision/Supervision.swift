@@ -1,3 +1,4 @@
+internal import Core
 import Gossip
 
 /// Decides which status messages the service manager receives, and when. It does no I/O.

@@ -1,3 +1,4 @@
+internal import Core
 import Gossip
 import Link
 import NIOCore

@@ -1,3 +1,4 @@
+internal import Core
 import Gossip
 import Link
 import Logging
@@ -214,7 +215,7 @@ extension HTTPHandler {
     }
 
     /// Logs a refusal if it probably comes from a wrong setting that keeps players from connecting.
-    private func logRefusal(_ event: Counters.Event, _ head: HTTPRequestHead) {
+    private func logRefusal(_ event: GatewayCounters.Event, _ head: HTTPRequestHead) {
         func field(_ name: String) -> Logger.MetadataValue {
             "\(head.headers[name].joined(separator: ", ").prefix(200))"
         }
@@ -332,7 +333,7 @@ extension HTTPHandler: LoopMember {
 
     var isPlayer: Bool { false }
 
-    func leave(_ code: CloseCode, at time: Instant, now: Instant) {
+    func leave(_ code: WebSocketCloseCode, at time: Instant, now: Instant) {
         departure = time
         guard time > now else { return drain() }
         loop.noLaterThan(time, of: self)

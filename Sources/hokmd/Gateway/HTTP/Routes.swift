@@ -10,18 +10,18 @@ public struct Routes: Sendable {
     public var echo: Bool
     /// Returns why this node cannot serve players, or `nil` if it can. Called on an event loop, so
     /// it MUST NOT block.
-    public var unreadiness: @Sendable () -> String?
+    public var notReadyReason: @Sendable () -> String?
 
     public static let subprotocol = "hokm.v1"
 
     public init(
         files: [String: WebFile] = [:], origins: OriginPolicy = OriginPolicy(), echo: Bool = false,
-        unreadiness: @escaping @Sendable () -> String? = { nil }
+        notReadyReason: @escaping @Sendable () -> String? = { nil }
     ) {
         self.files = files
         self.origins = origins
         self.echo = echo
-        self.unreadiness = unreadiness
+        self.notReadyReason = notReadyReason
     }
 
     enum Service: Equatable {
@@ -36,7 +36,7 @@ public struct Routes: Sendable {
         /// Send this 101 response and switch to WebSocket.
         case upgrade(Service, HTTPResponse)
         /// A refused upgrade. It is a case of its own because it is counted.
-        case refuse(HTTPResponse, Counters.Event)
+        case refuse(HTTPResponse, GatewayCounters.Event)
     }
 
     /// - Parameter isFromProxy: whether a trusted proxy sent the request. Only then is its
@@ -148,7 +148,7 @@ public struct Routes: Sendable {
     private static let health = HTTPResponse(.ok, text: "ok", headers: noStore)
 
     private var readiness: HTTPResponse {
-        guard let reason = unreadiness() else {
+        guard let reason = notReadyReason() else {
             return HTTPResponse(.ok, text: "ready", headers: Self.noStore)
         }
         return HTTPResponse(.unavailable, text: reason, headers: Self.noStore)

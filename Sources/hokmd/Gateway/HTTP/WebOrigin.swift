@@ -1,3 +1,4 @@
+internal import Core
 internal import Gossip
 
 /// The origin of a web page: scheme, host and port, in the normalised form that browsers compare

@@ -1,3 +1,4 @@
+internal import Core
 internal import Gossip
 
 /// The PROXY protocol header with which a proxy names the client, before the client's own bytes.

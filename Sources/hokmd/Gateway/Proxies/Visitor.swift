@@ -1,3 +1,4 @@
+internal import Core
 import Gossip
 import NIOCore
 import NIOHTTP1
@@ -9,15 +10,15 @@ import NIOHTTP1
 /// such, once the proxy has named the client.
 final class Visitor {
     private let admission: Admission
-    private let limits: Limits
-    private let counters: Counters
+    private let limits: GatewayLimits
+    private let counters: GatewayCounters
     private var origin: Admission.Origin?
     private(set) var address: Address?
     private(set) var decision: Admission.Decision
 
     init(
-        at socketAddress: SocketAddress?, admission: Admission, limits: Limits,
-        counters: Counters
+        at socketAddress: SocketAddress?, admission: Admission, limits: GatewayLimits,
+        counters: GatewayCounters
     ) {
         self.admission = admission
         self.limits = limits
@@ -74,7 +75,7 @@ final class Visitor {
     }
 }
 
-extension Limits {
+extension GatewayLimits {
     fileprivate func isProxy(_ address: Address) -> Bool {
         proxies.contains { $0.contains(address) }
     }

@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import Gossip
 internal import Link
@@ -17,7 +18,7 @@ struct EchoMachine {
     private let id: SessionID
     private let room: RoomCode
     private let hold: Duration
-    private var approach: Approach
+    private var approach: ConnectAttempt
     private var pending: [Message] = []
     private var bytes = 0
     private var isReadingPaused = false
@@ -29,7 +30,7 @@ struct EchoMachine {
         self.id = id
         self.room = room
         self.hold = hold
-        approach = Approach(since: now)
+        approach = ConnectAttempt(since: now)
     }
 
     var deadline: Instant {
@@ -68,7 +69,9 @@ struct EchoMachine {
 
     mutating func rerouted(_ router: Router, now: Instant, effects: inout [SessionEffect]) {
         let way = router.way(to: room)
-        if let former = approach.asked, way != .open(former) { approach = Approach(since: now) }
+        if let former = approach.asked, way != .open(former) {
+            approach = ConnectAttempt(since: now)
+        }
         guard let node = approach.follow(way, now: now) else { return }
         for message in pending { send(message, to: node, effects: &effects) }
     }

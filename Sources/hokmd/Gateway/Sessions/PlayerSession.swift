@@ -1,4 +1,5 @@
-public import Gossip
+public import Core
+internal import Gossip
 internal import Link
 internal import PlayerProtocol
 
@@ -14,7 +15,7 @@ public final class PlayerSession: WebSocketSession {
         self.sessions = sessions
     }
 
-    public static func acceptance(_ limits: Limits) -> FrameParser.Acceptance {
+    public static func acceptance(_ limits: GatewayLimits) -> FrameParser.Acceptance {
         FrameParser.Acceptance(messageBytesMax: limits.gameMessageBytesMax, binary: false)
     }
 
@@ -52,7 +53,7 @@ extension PlayerSession: SessionSocket {
         switch effect {
         case .send(let message): connection?.send(text: message.span.bytes)
         case .close(let code):
-            connection?.close(CloseCode(rawValue: code.rawValue), reason: code.reason)
+            connection?.close(WebSocketCloseCode(rawValue: code.rawValue), reason: code.reason)
         case .pauseReading: connection?.pauseReading()
         case .resumeReading: connection?.resumeReading()
         case .countRateLimited: connection?.loop.counters.count(.rateLimited)

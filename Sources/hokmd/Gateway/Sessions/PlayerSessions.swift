@@ -1,3 +1,4 @@
+public import Core
 public import Game
 internal import Glibc
 public import Gossip

@@ -1,5 +1,6 @@
+public import Core
 internal import Game
-public import Gossip
+internal import Gossip
 internal import Link
 internal import PlayerProtocol
 
@@ -18,7 +19,7 @@ public final class RoomEchoSession: WebSocketSession {
     }
 
     /// Accepts messages up to the size that fits into one frame of a link.
-    public static func acceptance(_ limits: Limits) -> FrameParser.Acceptance {
+    public static func acceptance(_ limits: GatewayLimits) -> FrameParser.Acceptance {
         FrameParser.Acceptance(
             messageBytesMax: min(limits.echoMessageBytesMax, SessionLimits.messageBytesMax),
             binary: true)
@@ -61,7 +62,7 @@ extension RoomEchoSession: SessionSocket {
         case .pauseReading: connection?.pauseReading()
         case .resumeReading: connection?.resumeReading()
         case .close(let code):
-            connection?.close(CloseCode(rawValue: code.rawValue), reason: code.reason)
+            connection?.close(WebSocketCloseCode(rawValue: code.rawValue), reason: code.reason)
         case .countHeldTooLong: connection?.loop.counters.count(.heldTooLong)
         case .send, .toServer, .withdraw, .countRateLimited, .countTooManyMessages, .countIdle,
             .countLossNotice:

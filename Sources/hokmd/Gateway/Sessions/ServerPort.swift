@@ -1,4 +1,5 @@
-public import Gossip
+public import Core
+internal import Gossip
 public import Link
 
 /// Sends the frames of a gateway's event loop to the servers, once per tick.

@@ -1,5 +1,6 @@
+public import Core
 public import Game
-public import Gossip
+internal import Gossip
 public import Link
 public import PlayerProtocol
 
@@ -12,7 +13,7 @@ public enum SessionEffect: Equatable, Sendable {
     /// session may have there.
     case withdraw(RoomCode)
     /// Closes the socket after all earlier messages were sent.
-    case close(PlayerProtocol.CloseCode)
+    case close(CloseCode)
     /// Stops reading from the player's socket until `resumeReading`.
     case pauseReading
     case resumeReading

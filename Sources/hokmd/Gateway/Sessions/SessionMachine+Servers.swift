@@ -1,5 +1,6 @@
+public import Core
 internal import Game
-public import Gossip
+internal import Gossip
 public import Link
 internal import PlayerProtocol
 
@@ -71,7 +72,7 @@ extension SessionMachine {
         effects: inout [SessionEffect]
     ) {
         if case .close(_, let code) = frame { return close(code, effects: &effects) }
-        var approach = Approach(since: now)
+        var approach = ConnectAttempt(since: now)
         if case .lost = frame {
             approach.lost(by: joined.node, now: now)
         } else {
@@ -209,7 +210,7 @@ extension SessionMachine {
                 to: room, .quick(name: queued.name, isNew: isNew), queued.reply,
                 position: queued.position, now: now, router: router, effects: &effects)
         case .moved, .lost:
-            queued.approach = Approach(since: now)
+            queued.approach = ConnectAttempt(since: now)
             queued.approach.moved(by: node, now: now)
         case .close(_, let code): return close(code, effects: &effects)
         case .attached, .paused, .output, .codeTaken, .acknowledged, .echoed: return

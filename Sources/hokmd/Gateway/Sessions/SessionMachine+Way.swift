@@ -1,5 +1,6 @@
+public import Core
 internal import Game
-public import Gossip
+internal import Gossip
 internal import Link
 internal import PlayerProtocol
 
@@ -16,7 +17,7 @@ extension SessionMachine {
     ) {
         state = .attaching(
             SessionState.Attaching(
-                room: room, attach: attach, reply: reply, approach: Approach(since: now),
+                room: room, attach: attach, reply: reply, approach: ConnectAttempt(since: now),
                 host: router.way(to: room).node, position: position))
         rerouted(router, now: now, effects: &effects)
     }
@@ -34,7 +35,7 @@ extension SessionMachine {
         state = .queued(
             SessionState.Queued(
                 name: name, reply: reply, position: position, wasFull: wasFull,
-                approach: Approach(since: now)))
+                approach: ConnectAttempt(since: now)))
         rerouted(router, now: now, effects: &effects)
     }
 
@@ -69,7 +70,7 @@ extension SessionMachine {
         case .joined(let joined):
             guard router.way(to: joined.membership.room) != .open(joined.node) else { return }
             rejoin(
-                joined.membership, Approach(since: now), router, now: now, effects: &effects)
+                joined.membership, ConnectAttempt(since: now), router, now: now, effects: &effects)
         case .rejoining(let rejoining):
             ask(rejoining, router, isNewView: isNewView, now: now, effects: &effects)
         case .fresh, .closed: return
@@ -106,7 +107,7 @@ extension SessionMachine {
 
     /// Starts to rejoin a room whose server this session has lost.
     mutating func rejoin(
-        _ membership: SessionState.Membership, _ approach: Approach, _ router: Router,
+        _ membership: SessionState.Membership, _ approach: ConnectAttempt, _ router: Router,
         now: Instant, effects: inout [SessionEffect]
     ) {
         guard !membership.hasLeft else {
@@ -151,7 +152,7 @@ extension SessionMachine {
         if let former, way != .open(former) {
             // The wait for the new lobby starts now. The old lobby must not give the player a seat
             // as well.
-            queued.approach = Approach(since: now)
+            queued.approach = ConnectAttempt(since: now)
             if router.isReachable(former) {
                 effects.append(.toServer(former, .abandon(id)))
             }

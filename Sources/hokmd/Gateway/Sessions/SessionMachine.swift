@@ -1,5 +1,6 @@
+public import Core
 internal import Game
-public import Gossip
+internal import Gossip
 public import Link
 public import PlayerProtocol
 
@@ -52,7 +53,7 @@ public struct SessionMachine {
         }
     }
 
-    private func deadline(_ approach: Approach) -> Instant {
+    private func deadline(_ approach: ConnectAttempt) -> Instant {
         min(approach.retryAt, approach.since.advanced(by: hold))
     }
 
@@ -132,7 +133,7 @@ public struct SessionMachine {
         resumeReading(effects: &effects)
     }
 
-    mutating func close(_ code: PlayerProtocol.CloseCode, effects: inout [SessionEffect]) {
+    mutating func close(_ code: CloseCode, effects: inout [SessionEffect]) {
         withdraw(effects: &effects)
         state = .closed
         effects.append(.close(code))

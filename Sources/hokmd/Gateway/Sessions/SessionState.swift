@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import Gossip
 internal import Link
@@ -21,7 +22,7 @@ enum SessionState {
         var room: RoomCode
         var attach: Attach
         var reply: Reply
-        var approach: Approach
+        var approach: ConnectAttempt
         /// The owner of the room when the session first asked for it.
         var host: NodeID?
         /// The servers that had no free seat for a new room.
@@ -40,7 +41,7 @@ enum SessionState {
         var position: Int?
         /// Whether the server that the lobby had assigned before had no free seat.
         var wasFull = false
-        var approach: Approach
+        var approach: ConnectAttempt
     }
 
     struct Joined {
@@ -50,7 +51,7 @@ enum SessionState {
 
     struct Rejoining {
         var membership: Membership
-        var approach: Approach
+        var approach: ConnectAttempt
     }
 
     /// Whether the player's request has had its one reply.

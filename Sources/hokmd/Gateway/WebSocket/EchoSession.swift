@@ -1,4 +1,5 @@
-public import Gossip
+public import Core
+internal import Gossip
 
 /// Sends every message back as one frame, even if it arrived in fragments. Used by conformance
 /// suites, and by load generators that measure the transport without the game.
@@ -7,7 +8,7 @@ public final class EchoSession: WebSocketSession {
 
     public init() {}
 
-    public static func acceptance(_ limits: Limits) -> FrameParser.Acceptance {
+    public static func acceptance(_ limits: GatewayLimits) -> FrameParser.Acceptance {
         FrameParser.Acceptance(messageBytesMax: limits.echoMessageBytesMax, binary: true)
     }
 

@@ -50,7 +50,7 @@ public struct FrameParser: ~Copyable {
 
     private enum Step {
         case goOn
-        case frame(Frame)
+        case frame(WebSocketFrame)
     }
 
     public init(_ acceptance: Acceptance) {
@@ -65,7 +65,7 @@ public struct FrameParser: ~Copyable {
 
     /// Returns the next frame in `bytes` from `index` on, or `nil` if more bytes are needed. After
     /// `fail`, all bytes are skipped.
-    public mutating func next(_ bytes: RawSpan, from index: inout Int) -> Frame? {
+    public mutating func next(_ bytes: RawSpan, from index: inout Int) -> WebSocketFrame? {
         forgetLast()
         while index < bytes.byteCount {
             if case .payload(let header, let bytesLeft, let key) = stage {
@@ -99,7 +99,7 @@ public struct FrameParser: ~Copyable {
         last = .nothing
     }
 
-    private mutating func fail(_ code: CloseCode) -> Frame {
+    private mutating func fail(_ code: WebSocketCloseCode) -> WebSocketFrame {
         stage = .failed
         message.clear()
         control.clear()
@@ -201,7 +201,7 @@ extension FrameParser {
 extension FrameParser {
     private mutating func take(
         _ part: RawSpan, of header: Header, bytesLeft: Int, key: UInt32
-    ) -> Frame? {
+    ) -> WebSocketFrame? {
         if header.opcode.isControl {
             control.append(part, key: key)
         } else {
@@ -222,7 +222,7 @@ extension FrameParser {
         return nil
     }
 
-    private mutating func finished(_ header: Header) -> Frame? {
+    private mutating func finished(_ header: Header) -> WebSocketFrame? {
         stage = .opcode
         switch header.opcode {
         case .ping:
@@ -247,11 +247,11 @@ extension FrameParser {
 
     /// Checks the payload of a Close frame. It is empty, or has a code of two bytes and a reason in
     /// UTF-8 (section 5.5.1).
-    private static func close(_ payload: RawSpan) -> Frame {
+    private static func close(_ payload: RawSpan) -> WebSocketFrame {
         guard payload.byteCount > 0 else { return .close(nil) }
         guard payload.byteCount >= 2 else { return .fail(.protocolError) }
         let octets = payload.unsafeLoadUnaligned(fromByteOffset: 0, as: UInt16.self)
-        let code = CloseCode(rawValue: UInt16(bigEndian: octets))
+        let code = WebSocketCloseCode(rawValue: UInt16(bigEndian: octets))
         guard code.mayBeSent else { return .fail(.protocolError) }
         var reason = UTF8Validator()
         let isText = reason.accept(payload.extracting(2..<payload.byteCount))

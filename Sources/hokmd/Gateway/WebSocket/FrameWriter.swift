@@ -38,7 +38,7 @@ public enum FrameWriter {
     /// Appends a Close frame, which is empty if there is no code. The reason is cut to the length
     /// that fits into a control frame.
     public static func appendClose(
-        _ code: CloseCode?, reason: StaticString = "", to buffer: inout ByteBuffer
+        _ code: WebSocketCloseCode?, reason: StaticString = "", to buffer: inout ByteBuffer
     ) {
         guard let code else {
             buffer.writeInteger(UInt16(0x8800))

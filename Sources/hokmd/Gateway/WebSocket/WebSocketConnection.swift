@@ -1,4 +1,5 @@
-public import Gossip
+public import Core
+internal import Gossip
 public import NIOCore
 
 /// A player's WebSocket, as used by its session.
@@ -18,12 +19,12 @@ public final class WebSocketConnection {
     /// the loop's list.
     private var willFlush = true
     private var isShutDown = false
-    /// Whether more than `Limits.waitingBytesMax` bytes wait in the channel.
+    /// Whether more than `GatewayLimits.waitingBytesMax` bytes wait in the channel.
     private var isBehind = false
     private var isPaused = false
     private var missedRead = false
     private var wakeAt = Instant.never
-    private var departure: (code: CloseCode, at: Instant)?
+    private var departure: (code: WebSocketCloseCode, at: Instant)?
     var loopIndex = -1
 
     /// The size of the outbound buffer that a connection keeps from one burst to the next, in
@@ -85,7 +86,7 @@ extension WebSocketConnection {
 
     /// Starts the closing handshake; the session's `closed` follows. Has no effect on a connection
     /// that is already closing.
-    public func close(_ code: CloseCode, reason: StaticString = "") {
+    public func close(_ code: WebSocketCloseCode, reason: StaticString = "") {
         guard machine.isOpen else { return }
         // The client's Close frame must be read.
         resumeReading()
@@ -151,7 +152,7 @@ extension WebSocketConnection {
     /// Handles the frames that concern the connection itself.
     ///
     /// - Returns: whether the session must handle the frame.
-    func received(_ frame: Frame, payload: RawSpan, now: Instant) -> Bool {
+    func received(_ frame: WebSocketFrame, payload: RawSpan, now: Instant) -> Bool {
         let effect = machine.received(frame, now: now)
         guard effect != .deliver else { return true }
         if case .fail(let code) = frame, effect != .nothing { count(failure: code) }
@@ -229,7 +230,7 @@ extension WebSocketConnection {
         owner?.settle(ending, now: loop.now)
     }
 
-    private func count(failure code: CloseCode) {
+    private func count(failure code: WebSocketCloseCode) {
         switch code {
         case .messageTooBig: loop.counters.count(.messagesTooBig)
         case .unacceptableData: loop.counters.count(.binaryRefused)
@@ -263,7 +264,7 @@ extension WebSocketConnection: LoopMember {
         loop.setDeadline(next, of: self)
     }
 
-    func leave(_ code: CloseCode, at time: Instant, now: Instant) {
+    func leave(_ code: WebSocketCloseCode, at time: Instant, now: Instant) {
         departure = (code, time)
         loop.noLaterThan(time, of: self)
     }

@@ -1,3 +1,4 @@
+internal import Core
 import Gossip
 import NIOCore
 
@@ -12,7 +13,7 @@ final class WebSocketHandler<Session: WebSocketSession>: ChannelDuplexHandler,
 
     private let session: Session
     private let connection: WebSocketConnection
-    private let counters: Counters
+    private let counters: GatewayCounters
     private var parser: FrameParser
     private var isSettled = false
 

@@ -1,4 +1,5 @@
-public import Gossip
+public import Core
+internal import Gossip
 
 /// The state of one WebSocket connection after its handshake. It decides how to respond to each
 /// frame, when to ping, and how to close (RFC 6455 sections 5.5 and 7). It does no I/O.
@@ -11,9 +12,9 @@ public struct WebSocketMachine: Equatable {
         case pong
         case ping
         /// Send a Close frame and continue to read until the client's Close frame arrives.
-        case sendClose(CloseCode?)
+        case sendClose(WebSocketCloseCode?)
         /// Send a Close frame, close the sending side, and ignore what the client still sends.
-        case sendLastClose(CloseCode?)
+        case sendLastClose(WebSocketCloseCode?)
         /// Close the sending side. The Close frame was sent before.
         case shutDown
         /// Close the transport at once.
@@ -22,11 +23,11 @@ public struct WebSocketMachine: Equatable {
 
     /// The reason why no more messages will arrive.
     public enum Ending: Equatable, Sendable {
-        case closedByClient(CloseCode?)
-        case closedHere(CloseCode)
+        case closedByClient(WebSocketCloseCode?)
+        case closedHere(WebSocketCloseCode)
         /// The client violated the protocol or a limit, and was sent this code.
-        case failed(CloseCode)
-        /// The client sent nothing, not even a Pong, for `Limits.silenceMax`.
+        case failed(WebSocketCloseCode)
+        /// The client sent nothing, not even a Pong, for `GatewayLimits.silenceMax`.
         case silent
         /// The transport ended without a Close frame.
         case lost
@@ -97,7 +98,7 @@ public struct WebSocketMachine: Equatable {
         state = .open(nextPing: nextPing, heard: now)
     }
 
-    public mutating func received(_ frame: Frame, now: Instant) -> Effect {
+    public mutating func received(_ frame: WebSocketFrame, now: Instant) -> Effect {
         let until = now.advanced(by: timing.closeTimeMax)
         switch (state, frame) {
         case (.open, .message): return .deliver
@@ -118,7 +119,7 @@ public struct WebSocketMachine: Equatable {
     }
 
     /// Closes the connection from this side. Has no effect if it is already closing.
-    public mutating func close(_ code: CloseCode, now: Instant) -> Effect {
+    public mutating func close(_ code: WebSocketCloseCode, now: Instant) -> Effect {
         guard case .open = state else { return .nothing }
         state = .closing(.closedHere(code), until: now.advanced(by: timing.closeTimeMax))
         return .sendClose(code)

@@ -1,5 +1,6 @@
+public import Core
 public import Game
-public import Gossip
+internal import Gossip
 public import NIOCore
 
 /// The application behind a WebSocket connection: the game or an echo. All calls are made on the
@@ -10,9 +11,9 @@ public import NIOCore
 public protocol WebSocketSession: AnyObject, SendableMetatype {
     /// What the session accepts. A frame beyond these limits ends the connection before its payload
     /// is read.
-    static func acceptance(_ limits: Limits) -> FrameParser.Acceptance
+    static func acceptance(_ limits: GatewayLimits) -> FrameParser.Acceptance
 
-    /// What happens when more than `Limits.waitingBytesMax` bytes wait for the client.
+    /// What happens when more than `GatewayLimits.waitingBytesMax` bytes wait for the client.
     static var whenReaderIsSlow: SlowReaderPolicy { get }
 
     func opened(_ connection: WebSocketConnection, now: Instant)

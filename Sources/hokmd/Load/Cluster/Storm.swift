@@ -1,5 +1,5 @@
+internal import Core
 package import NIOCore
-import Random
 
 /// Injects faults into a cluster while simulated clients play on it: kills, drains, restarts,
 /// network cuts.

@@ -111,7 +111,7 @@ final class ReplicatedRoom {
 }
 
 /// The figures of a room that `RoomCounters` sums up.
-struct RoomFigures {
+struct RoomMetrics {
     var players: Int
     var version: UInt64
 }
@@ -119,8 +119,8 @@ struct RoomFigures {
 // These methods change nothing. They are `mutating` so that Swift reads the room in place instead
 // of copying it.
 extension Room {
-    mutating func figures() -> RoomFigures {
-        RoomFigures(players: hasEnded ? 0 : playerCount, version: table.version)
+    mutating func figures() -> RoomMetrics {
+        RoomMetrics(players: hasEnded ? 0 : playerCount, version: table.version)
     }
 
     fileprivate mutating func ownDeadline() -> Milliseconds? { nextDeadline }

@@ -27,7 +27,7 @@ extension RoomHost {
             if view == map.number {
                 handle(frame, from: peer)
             } else if view > map.number, !deferred.add(frame, from: peer, view: view) {
-                turn.effects.append(.breakLink(peer))
+                turn.effects.append(.closeMisbehavingLink(peer))
             }
         case .viewsWanted(let first, let last):
             let views = map.views(from: first, through: last).prefix(PeerFrame.viewsMax)

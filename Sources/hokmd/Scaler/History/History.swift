@@ -5,7 +5,7 @@ package import Policy
 package struct History: Equatable, Sendable {
     package struct Second: Equatable, Sendable {
         package let at: Moment
-        package let figures: Figures
+        package let figures: ClusterMetrics
     }
 
     /// The metrics of each second, the oldest first.
@@ -23,7 +23,7 @@ package struct History: Equatable, Sendable {
     /// Adds the metrics of a second.
     ///
     /// - Returns: the means of the previous minute if it has just ended.
-    mutating func observe(_ figures: Figures, at moment: Moment) -> MinuteRecord? {
+    mutating func observe(_ figures: ClusterMetrics, at moment: Moment) -> MinuteRecord? {
         // If the clock was set back, entries with later times are dropped.
         while let last = kept.last, kept.count > first, last.at >= moment { kept.removeLast() }
         kept.append(Second(at: moment, figures: figures))
@@ -53,7 +53,7 @@ private struct OpenMinute: Equatable, Sendable {
     private var ready = 0.0
     private var starting = 0.0
     private var startTime: Duration?
-    private var parts = [Part](repeating: Part(), count: Figure.allCases.count)
+    private var parts = [Part](repeating: Part(), count: Metric.allCases.count)
 
     private struct Part: Equatable, Sendable {
         /// The number of seconds with at least one report.
@@ -72,12 +72,12 @@ private struct OpenMinute: Equatable, Sendable {
         self.minute = minute
     }
 
-    mutating func add(_ figures: Figures) {
+    mutating func add(_ figures: ClusterMetrics) {
         count += 1
         ready += Double(figures.ready)
         starting += Double(figures.starting)
         startTime = figures.startTime
-        for figure in Figure.allCases {
+        for figure in Metric.allCases {
             let (index, summary) = (Int(figure.rawValue), figures[figure])
             // The stored record has no field for servers that are joining. They have no load yet.
             parts[index].expected += Double(summary.expected - summary.joining)
@@ -92,10 +92,10 @@ private struct OpenMinute: Equatable, Sendable {
     }
 
     var record: MinuteRecord {
-        var figures = Figures(
+        var figures = ClusterMetrics(
             ready: Int((ready / count).rounded()), starting: Int((starting / count).rounded()),
             startTime: startTime)
-        for figure in Figure.allCases {
+        for figure in Metric.allCases {
             let part = parts[Int(figure.rawValue)]
             let expected = max(Int((part.expected / count).rounded()), 1)
             guard part.spoken > 0 else {
@@ -103,7 +103,7 @@ private struct OpenMinute: Equatable, Sendable {
                 continue
             }
             let fresh = max(Int((part.fresh / part.spoken).rounded()), 1)
-            figures[figure] = FigureSummary(
+            figures[figure] = MetricSummary(
                 fresh: fresh, expected: max(expected, fresh), sum: part.sum / part.spoken,
                 smallest: part.smallest / part.spoken, largest: part.largest / part.spoken,
                 p95: part.p95 / part.spoken)

@@ -12,7 +12,7 @@ import Policy
 package enum HistorySegment {
     static let headerBytes = 8
     static let figureBytes = 20
-    static let recordBytes = 20 + Figure.allCases.count * figureBytes + 4
+    static let recordBytes = 20 + Metric.allCases.count * figureBytes + 4
     /// Twice the minutes of a day: after the clock was set back, some are recorded again.
     static let recordsMax = 2 * 1440
     package static let bytesMax = headerBytes + recordsMax * recordBytes
@@ -20,7 +20,7 @@ package enum HistorySegment {
     static let daysKept: Int64 = 36
 
     package static var header: [UInt8] {
-        var bytes = Array("HKMH".utf8) + [1, UInt8(Figure.allCases.count)]
+        var bytes = Array("HKMH".utf8) + [1, UInt8(Metric.allCases.count)]
         bytes.append(UInt16(recordBytes))
         return bytes
     }
@@ -44,7 +44,7 @@ package enum HistorySegment {
         bytes.append(UInt32(clamping: record.figures.starting))
         let startTime = record.figures.startTime?.wholeMilliseconds ?? 0
         bytes.append(UInt32(clamping: startTime))
-        for figure in Figure.allCases {
+        for figure in Metric.allCases {
             let summary = record.figures[figure]
             bytes.append(UInt16(clamping: summary.fresh))
             bytes.append(UInt16(clamping: summary.expected))
@@ -84,16 +84,16 @@ package enum HistorySegment {
         guard (0...4_223_371_679).contains(minute) else { return nil }
         let (ready, starting) = (Int(reader.next(4)), Int(reader.next(4)))
         let startTime = Int64(reader.next(4))
-        var figures = Figures(
+        var figures = ClusterMetrics(
             ready: ready, starting: starting,
             startTime: startTime > 0 ? .milliseconds(startTime) : nil)
-        for figure in Figure.allCases {
+        for figure in Metric.allCases {
             let (fresh, expected) = (Int(reader.next(2)), Int(reader.next(2)))
             let values = (0..<4).map { _ in
                 Double(Float(bitPattern: UInt32(truncatingIfNeeded: reader.next(4))))
             }
             guard values.allSatisfy(\.isFinite), fresh <= expected else { return nil }
-            figures[figure] = FigureSummary(
+            figures[figure] = MetricSummary(
                 fresh: fresh, expected: expected, sum: values[0], smallest: values[1],
                 largest: values[2], p95: values[3])
         }

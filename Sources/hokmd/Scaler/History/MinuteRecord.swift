@@ -4,9 +4,9 @@ package import Policy
 package struct MinuteRecord: Equatable, Sendable {
     /// Minutes since 1970.
     package var minute: Int64
-    package var figures: Figures
+    package var figures: ClusterMetrics
 
-    package init(minute: Int64, figures: Figures) {
+    package init(minute: Int64, figures: ClusterMetrics) {
         self.minute = minute
         self.figures = figures
     }

@@ -10,11 +10,11 @@ struct MinuteTable: Sendable {
     /// For each minute, the number of ready servers and the number of starting ones.
     private var servers: [UInt16] = []
 
-    private static let figures = [Figure.players] + Figure.allCases.filter { $0 != .players }
+    private static let figures = [Metric.players] + Metric.allCases.filter { $0 != .players }
     /// Five weeks. When the table is full, the oldest tenth is deleted at once.
     private static let minutesMax = 35 * 1_440
     /// Bytes of memory for each minute.
-    static let minuteBytes = 4 + 4 * Figure.allCases.count + 4
+    static let minuteBytes = 4 + 4 * Metric.allCases.count + 4
 
     var count: Int { minutes.count }
 

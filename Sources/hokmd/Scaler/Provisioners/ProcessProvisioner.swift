@@ -63,7 +63,7 @@ package final class ProcessProvisioner: Provisioner {
         var table: ProcessTable
         /// Children of this process, whose exit status has to be collected.
         var children: Set<ProcessIdentity> = []
-        var lifeline: Lifeline?
+        var lifeline: LifelinePipe?
     }
 
     private static let pollInterval = Duration.milliseconds(50)
@@ -173,7 +173,7 @@ package final class ProcessProvisioner: Provisioner {
             template.flags + ["--name", request.instance.name]
             + request.join.flatMap { ["--join", $0] }
         return try state.withLock { state throws(SystemFailure) -> String in
-            if template.endWithUs, state.lifeline == nil { state.lifeline = try Lifeline() }
+            if template.endWithUs, state.lifeline == nil { state.lifeline = try LifelinePipe() }
             let lifeline = state.lifeline
             let pid = try Spawning(
                 program: template.program,
@@ -201,7 +201,7 @@ package final class ProcessProvisioner: Provisioner {
 
 /// A pipe that is never written to. Its reading end, which servers have as standard input, reports
 /// the end of the data when this process ends.
-private final class Lifeline: Sendable {
+private final class LifelinePipe: Sendable {
     let readEnd: CInt
     private let writeEnd: CInt
 

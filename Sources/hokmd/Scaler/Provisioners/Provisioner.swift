@@ -5,7 +5,7 @@
 /// 1. Implement this protocol in a file of this folder.
 /// 2. Add its name to `ProvisionerChoice.Kind` (`Sources/Policy/File`), unless it is there already.
 /// 3. Add a case with its settings to `ProvisionerPlan`, which reads them from the policy file.
-/// 4. Create it in `ScalerPart.makeProvisioner` (`Sources/hokmd/Command/Services`).
+/// 4. Create it in `ScalerRuntime.makeProvisioner` (`Sources/hokmd/Command/Services`).
 ///
 /// Every call MUST return within a time limit of its own. It may be repeated, after a restart or by
 /// another scaler that can't know how far the first one came.

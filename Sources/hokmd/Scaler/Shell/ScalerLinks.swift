@@ -1,8 +1,8 @@
+package import Core
 package import Gossip
 package import Link
 package import Logging
 package import NIOCore
-internal import Wire
 
 /// The connections of a scaler to all servers on other nodes. Over them it receives load reports
 /// and the states of other scalers. Must be used on its event loop only.
@@ -55,12 +55,12 @@ package final class ScalerLinks {
 
     /// Sends a message to the other scalers. Delivery is not guaranteed.
     package func tellScalers(_ bytes: [UInt8]) {
-        guard bytes.count <= ScalerWord.bytesMax else {
+        guard bytes.count <= ScalerMessage.bytesMax else {
             logger.error(
                 "scaler's state is too large for a link", metadata: ["bytes": "\(bytes.count)"])
             return
         }
-        let payload = ScalerWord(scaler: own, bytes: bytes).encode()
+        let payload = ScalerMessage(scaler: own, bytes: bytes).encode()
         for node in up.sorted().prefix(Self.carriersCount) {
             hub.send(.scaler, payload.span.bytes, to: node)
         }
@@ -108,11 +108,11 @@ package final class ScalerLinks {
                 loads.note(try ServerLoad(decoding: bytes), of: node)
                 gossip.heard(node)
             case .figures: figures.heard(.figures(try NodeFigures(decoding: bytes)))
-            case .scaler: figures.heard(.scaler(try ScalerWord(decoding: bytes)))
+            case .scaler: figures.heard(.scaler(try ScalerMessage(decoding: bytes)))
             default: break
             }
         } catch {
-            hub.breakLink(link, "\(error)")
+            hub.closeMisbehavingLink(link, "\(error)")
         }
     }
 }

@@ -1,3 +1,4 @@
+internal import Core
 internal import Gossip
 internal import Link
 internal import Logging
@@ -21,7 +22,7 @@ final class ScalerLoop {
     private let log: Logger
     private let publish: @Sendable (ScalerStatus) -> Void
 
-    private var policy: PolicyStanding
+    private var policy: PolicyStatus
     private var plan: ProvisionerPlan
     private(set) var provisioner: any Provisioner
     private var watcher: PolicyWatcher?
@@ -61,7 +62,7 @@ final class ScalerLoop {
         self.publish = publish
         ports = options.ports
         provisioner = options.ports.provisioner(plan)
-        policy = PolicyStanding(
+        policy = PolicyStatus(
             options.policy, source: options.policyFile ?? DefaultPolicy.name, loadedAt: .now)
     }
 
@@ -116,10 +117,10 @@ final class ScalerLoop {
     }
 
     private func learn(_ figures: NodeFigures) {
-        var values: [Figure: Double] = [:]
+        var values: [Metric: Double] = [:]
         for (number, value) in figures.values {
             // Newer nodes may send metrics that this version does not know.
-            if let figure = Figure(rawValue: number) { values[figure] = value }
+            if let figure = Metric(rawValue: number) { values[figure] = value }
         }
         machine.receive(values, from: figures.node, instance: figures.instance, at: .now)
     }
@@ -173,7 +174,7 @@ final class ScalerLoop {
 
     private func turn(_ input: (inout ScalerMachine) -> Void = { _ in }) {
         guard !isStopped else { return }
-        machine.note(ClusterPicture(gossip.snapshot, loads: loads))
+        machine.note(ClusterState(gossip.snapshot, loads: loads))
         input(&machine)
         let now = Moment.now
         effects += machine.advance(to: now)
@@ -283,7 +284,7 @@ final class ScalerLoop {
 
     // MARK: Actions
 
-    private func audit(_ action: Action) {
+    private func audit(_ action: ScalerAction) {
         let record = ports.record
         let bound = NIOLoopBound(self, eventLoop: loop)
         let loop = loop
@@ -296,7 +297,7 @@ final class ScalerLoop {
         }
     }
 
-    private func perform(_ action: Action) {
+    private func perform(_ action: ScalerAction) {
         log.notice("scaling", metadata: action.metadata)
         guard let instance = action.instance else { return }
         switch action.id.kind {
@@ -321,14 +322,14 @@ final class ScalerLoop {
     }
 
     private func run(
-        _ action: Action,
+        _ action: ScalerAction,
         _ body: @escaping @Sendable (any Provisioner) async throws(ProvisionerError) -> String
     ) {
         let provisioner = provisioner
         let bound = NIOLoopBound(self, eventLoop: loop)
         let loop = loop
         Task {
-            let answer: Action.Answer
+            let answer: ScalerAction.Answer
             do throws(ProvisionerError) {
                 answer = .accepted(place: try await body(provisioner))
             } catch {
@@ -340,7 +341,8 @@ final class ScalerLoop {
         }
     }
 
-    private func conclude(_ action: Action, _ outcome: Action.Outcome, _ place: String) {
+    private func conclude(_ action: ScalerAction, _ outcome: ScalerAction.Outcome, _ place: String)
+    {
         var fields = action.fields
         if !place.isEmpty { fields.append(("place", place)) }
         switch outcome {

@@ -11,7 +11,7 @@ package struct ScalerPorts: Sendable {
     /// Writes an event that has already happened to the audit log.
     package var note: @Sendable (_ event: String, _ fields: Fields) -> Void
     /// Counts the outcome of an action.
-    package var count: @Sendable (Action, Action.Outcome) -> Void
+    package var count: @Sendable (ScalerAction, ScalerAction.Outcome) -> Void
     /// Creates the provisioner for checked settings.
     package var provisioner: @Sendable (ProvisionerPlan) -> any Provisioner
     /// Reads and checks a policy file. May block.
@@ -20,7 +20,7 @@ package struct ScalerPorts: Sendable {
     package init(
         record: @escaping @Sendable (String, Fields) async throws -> Void,
         note: @escaping @Sendable (String, Fields) -> Void,
-        count: @escaping @Sendable (Action, Action.Outcome) -> Void,
+        count: @escaping @Sendable (ScalerAction, ScalerAction.Outcome) -> Void,
         provisioner: @escaping @Sendable (ProvisionerPlan) -> any Provisioner,
         read: @escaping @Sendable (String) -> PolicyWatcher.Finding
     ) {
@@ -33,7 +33,7 @@ package struct ScalerPorts: Sendable {
 }
 
 /// The current policy, and the result of the last attempt to reload its file.
-package struct PolicyStanding: Equatable, Sendable {
+package struct PolicyStatus: Equatable, Sendable {
     package var policy: ScalingPolicy
     /// The path of the file, or the name of the built-in policy.
     package var source: String
@@ -70,7 +70,7 @@ package struct PolicyStanding: Equatable, Sendable {
 /// The status of a scaler, for the dashboard and `hokmd status`.
 package struct ScalerStatus: Sendable {
     package var report: ScalerReport
-    package var policy: PolicyStanding
+    package var policy: PolicyStatus
     package var provisioner: String
     package var isDryRun: Bool
     /// Why the scaler's state can't be written to its directory; nil if it can, or if there is no

@@ -18,7 +18,7 @@ struct ScalerStore: Sendable {
 
     /// The last saved state; nil if there is none or it can't be read.
     func state() -> ScalerState? {
-        ProcFile.read(stateFile, bytesMax: Limits.stateBytesMax + 1)
+        ProcFile.read(stateFile, bytesMax: ScalerLimits.stateBytesMax + 1)
             .flatMap { ScalerState(decoding: $0) }
     }
 

@@ -44,7 +44,7 @@ final class AlarmWatch: Sendable {
     /// Updates the alarms.
     ///
     /// - Parameter figures: the metrics of this node's rooms; nil if it hosts none.
-    func look(_ figures: RoomsFigures?) -> Alarms {
+    func look(_ figures: RoomsTotals?) -> Alarms {
         let snapshot = gossip.snapshot
         let members = snapshot.present.filter { !snapshot.isApart($0) }
         let cluster = ClusterCauses(

@@ -9,7 +9,7 @@ struct UnlinkedServer {
 
     /// - Parameter figures: the metrics of this node's rooms.
     /// - Returns: nil if the server gets rooms, or gets none for another reason.
-    init?(_ snapshot: ClusterSnapshot, _ figures: RoomsFigures?) {
+    init?(_ snapshot: ClusterSnapshot, _ figures: RoomsTotals?) {
         guard snapshot.detachment != nil, snapshot.refusal == nil,
             let missing = figures?.missingLinks.first
         else { return nil }

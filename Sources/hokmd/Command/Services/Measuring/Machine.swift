@@ -7,8 +7,8 @@ struct Machine {
     let memoryBytes: Double?
 
     init(_ groups: ControlGroups = ControlGroups()) {
-        cores = min(MachineFigures.cores, groups.cores ?? .infinity)
-        memoryBytes = [MachineFigures.memoryBytes, groups.memoryBytes].compactMap { $0 }.min()
+        cores = min(MachineMetrics.cores, groups.cores ?? .infinity)
+        memoryBytes = [MachineMetrics.memoryBytes, groups.memoryBytes].compactMap { $0 }.min()
     }
 
     /// The number of threads that can use all cores. A fraction of a core counts as one.

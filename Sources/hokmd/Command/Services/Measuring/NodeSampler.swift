@@ -1,4 +1,5 @@
 import Admin
+internal import Core
 import Gateway
 import Gossip
 import Link
@@ -39,23 +40,23 @@ final class NodeSampler {
     }
 
     /// The metrics of this node's rooms; nil if it hosts none or is stopping.
-    private func rooms(on loop: any EventLoop) -> EventLoopFuture<RoomsFigures?> {
+    private func rooms(on loop: any EventLoop) -> EventLoopFuture<RoomsTotals?> {
         guard case .running(let game) = node.phase, let rooms = game.rooms else {
             return loop.makeSucceededFuture(nil)
         }
-        return rooms.figures().map { RoomsFigures?.some($0) }.hop(to: loop)
+        return rooms.figures().map { RoomsTotals?.some($0) }.hop(to: loop)
     }
 
-    private func measure(_ rooms: RoomsFigures?) {
+    private func measure(_ rooms: RoomsTotals?) {
         node.audit?.follow()
-        var values: [Figure: Double] = [:]
-        let process = ProcessFigures.current
+        var values: [Metric: Double] = [:]
+        let process = ProcessMetrics.current
         let machine = Machine(groups)
         measureProcessor(process.cpuSeconds, cores: machine.cores, into: &values)
         if let memory = machine.memoryBytes {
             values[.memory] = Double(process.residentBytes) / memory
         }
-        if let disk = MachineFigures.DiskTraffic.current {
+        if let disk = MachineMetrics.DiskTraffic.current {
             values[.diskRead] = disk.read
             values[.diskWrite] = disk.written
         }
@@ -80,9 +81,9 @@ final class NodeSampler {
     /// busiest thread uses, whichever is higher. Rooms run on a single thread, so a server is full
     /// when that thread is busy.
     private func measureProcessor(
-        _ cpu: Double, cores: Double, into values: inout [Figure: Double]
+        _ cpu: Double, cores: Double, into values: inout [Metric: Double]
     ) {
-        let (now, threads) = (ContinuousClock.now, MachineFigures.threadTimes)
+        let (now, threads) = (ContinuousClock.now, MachineMetrics.threadTimes)
         defer { last = (now, cpu, threads) }
         guard let last else { return }
         let seconds = (now - last.at) / .seconds(1)
@@ -94,7 +95,7 @@ final class NodeSampler {
         values[.cpu] = min(1, max(max(0, cpu - last.cpu) / cores, busiest) / seconds)
     }
 
-    private func measure(_ rooms: RoomsFigures, into values: inout [Figure: Double]) {
+    private func measure(_ rooms: RoomsTotals, into values: inout [Metric: Double]) {
         let counters = rooms.counters
         values[.players] = Double(counters.players)
         values[.rooms] = Double(rooms.rooms)

@@ -1,0 +1,103 @@
+public import Core
+
+extension View {
+    private static let format: UInt8 = 1
+    /// The most entries to reserve memory for. A larger count may be invalid input, so arrays then
+    /// grow only as entries are read.
+    fileprivate static let usualMax = 8
+
+    /// Writes the view. Equal views have equal bytes: each view has exactly one encoding.
+    public func encode(into writer: inout WireWriter) {
+        writer.byte(View.format)
+        writer.varint(number)
+        writer.fixed(lineage)
+        let zones = View.zones(of: servers)
+        writer.count(zones.count)
+        for zone in zones { writer.text(zone) }
+        writer.count(servers.count)
+        for server in servers {
+            writer.fixed(server.id.rawValue)
+            writer.varint(server.instance)
+            writer.byte(server.state.rawValue)
+            writer.count(zones.firstIndex(of: server.zone) ?? 0)
+            writer.varint(UInt64(server.weight))
+        }
+        writer.count(voters.members.count)
+        for voter in voters.members {
+            writer.fixed(voter.node.rawValue)
+            writer.fixed(voter.disk)
+        }
+        writer.count(voters.members.firstIndex { $0.node == voters.casting }.map { $0 + 1 } ?? 0)
+    }
+
+    /// Reads a view and rejects everything that `encode` would not write. So no node votes for a
+    /// view that it understands only in part. Another format would have another first byte.
+    @_lifetime(reader: copy reader)
+    public init(from reader: inout WireReader) throws(WireError) {
+        guard try reader.byte() == View.format else { throw .badValue }
+        let number = try reader.varint()
+        let lineage: UInt64 = try reader.fixed()
+        // Nodes continue counting from the numbers that they receive, so those must leave room for
+        // more.
+        guard number > 0, number < GossipLimits.countedMax, lineage >= GossipLimits.lineageMin
+        else {
+            throw .badValue
+        }
+        let count = try reader.count(max: GossipLimits.serversMax)
+        var zones: [String] = []
+        zones.reserveCapacity(min(count, View.usualMax))
+        for _ in 0..<count {
+            let zone = try reader.text(maxBytes: GossipLimits.zoneBytesMax)
+            if let last = zones.last, zone <= last { throw .badValue }
+            zones.append(zone)
+        }
+        let servers = try View.servers(zones: zones, from: &reader)
+        let voters = try Voters(from: &reader)
+        self.init(number: number, lineage: lineage, servers: servers, voters: voters)
+    }
+
+    @_lifetime(reader: copy reader)
+    private static func servers(
+        zones: [String], from reader: inout WireReader
+    ) throws(WireError) -> [Server] {
+        let count = try reader.count(max: GossipLimits.serversMax)
+        var servers: [Server] = []
+        servers.reserveCapacity(min(count, View.usualMax))
+        var isUsed = [Bool](repeating: false, count: zones.count)
+        for _ in 0..<count {
+            let id = NodeID(rawValue: try reader.fixed())
+            if let last = servers.last, id <= last.id { throw .badValue }
+            let instance = try reader.varint()
+            guard let state = Server.State(rawValue: try reader.byte()) else { throw .badValue }
+            let zone = try reader.count(max: zones.count)
+            let weight = try reader.count(max: Int(GossipLimits.weightMax))
+            guard zone < zones.count, weight > 0 else { throw .badValue }
+            isUsed[zone] = true
+            servers.append(
+                Server(
+                    id: id, instance: instance, zone: zones[zone], weight: UInt32(weight),
+                    state: state))
+        }
+        guard !isUsed.contains(false) else { throw .badValue }
+        return servers
+    }
+}
+
+extension Voters {
+    @_lifetime(reader: copy reader)
+    fileprivate init(from reader: inout WireReader) throws(WireError) {
+        let count = try reader.count(max: GossipLimits.votersMax)
+        var members: [VoterID] = []
+        members.reserveCapacity(min(count, View.usualMax))
+        for _ in 0..<count {
+            let node = NodeID(rawValue: try reader.fixed())
+            if let last = members.last, node <= last.node { throw .badValue }
+            let disk: UInt64 = try reader.fixed()
+            guard disk != 0 else { throw .badValue }
+            members.append(VoterID(node: node, disk: disk))
+        }
+        guard !members.isEmpty else { throw .badValue }
+        let casting = try reader.count(max: members.count)
+        self.init(members, casting: casting == 0 ? nil : members[casting - 1].node)
+    }
+}

@@ -1,0 +1,86 @@
+public import Core
+
+/// The numbered list of the servers that may own rooms, agreed between the nodes of a cluster.
+///
+/// What must be true of a view:
+/// - A cluster has at most one view for each number (invariant V1), and a view never changes. The
+///   next number replaces it. The view number of a running node never decreases.
+/// - A quorum of the voters of view n chooses view n + 1, by single-decree Paxos (`ViewMachine`).
+/// - Each quorum of view n has a voter in common with each quorum of view n + 1 (`Voters.meets`),
+///   so two groups of nodes can't choose different successors.
+/// - Each server and each voter is listed once, in ascending order of id, and there is at least one
+///   voter. `GossipLimits.serversMax` and `GossipLimits.votersMax` limit both lists.
+/// - A voter agrees to remove a server only if its own evidence shows that the server is gone
+///   (`ViewPlan.agrees`).
+///
+/// `Rendezvous` computes the owner and the successor of each room from the view alone.
+public struct View: Equatable, Sendable {
+    /// One instance of a server: a node between one start and its end.
+    public struct Server: Equatable, Sendable {
+        /// The stage of a server between joining and leaving.
+        public enum State: UInt8, Sendable, CaseIterable {
+            /// The server receives copies of the rooms that it will hold. It owns no room yet.
+            case warming = 0
+            case serving = 1
+            /// The server is leaving. Its rooms move to other servers, and it gets no new ones.
+            case draining = 2
+        }
+
+        public let id: NodeID
+        /// Tells the node's starts apart. A restarted server has lost its rooms, so it counts as
+        /// another server.
+        public let instance: UInt64
+        /// The failure domain; empty if the operator configured none.
+        public let zone: String
+        /// The server's share of the rooms, relative to the other weights: 1...`GossipLimits.weightMax`.
+        public let weight: UInt32
+        public var state: State
+
+        /// Clamps `weight` to its range.
+        public init(
+            id: NodeID, instance: UInt64, zone: String = "", weight: UInt32 = 1,
+            state: State = .serving
+        ) {
+            self.id = id
+            self.instance = instance
+            self.zone = zone
+            self.weight = min(max(weight, 1), GossipLimits.weightMax)
+            self.state = state
+        }
+    }
+
+    /// 1 for the view that founded the cluster; each later view adds 1.
+    public let number: UInt64
+    /// Identifies the cluster: the node that founds it draws this number at random. Nodes never
+    /// adopt a view of another lineage, so clusters that were founded separately don't mix.
+    public let lineage: UInt64
+    /// In ascending order of id, each id once.
+    public let servers: [Server]
+    public let voters: Voters
+
+    /// Sorts the servers by id. The caller must pass each id only once.
+    public init(number: UInt64, lineage: UInt64, servers: [Server], voters: Voters) {
+        self.number = number
+        self.lineage = lineage
+        self.servers = servers.sorted { $0.id < $1.id }
+        self.voters = voters
+    }
+
+    public func server(_ id: NodeID) -> Server? {
+        servers.first { $0.id == id }
+    }
+
+    /// The ids of all servers and voters.
+    public var nodes: Set<NodeID> {
+        Set(servers.map(\.id)).union(voters.members.map(\.node))
+    }
+
+    /// Each zone once, in ascending order. A linear search suffices, since a cluster has few zones.
+    static func zones(of servers: [Server]) -> [String] {
+        var zones: [String] = []
+        zones.reserveCapacity(min(4, servers.count))
+        for server in servers where !zones.contains(server.zone) { zones.append(server.zone) }
+        zones.sort()
+        return zones
+    }
+}

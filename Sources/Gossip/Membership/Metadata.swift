@@ -1,0 +1,97 @@
+public import Core
+
+/// The properties that a member announces to the cluster together with its record: at most
+/// `GossipLimits.metadataBytesMax` bytes. Load metrics are not included, because they change too often
+/// for gossip.
+public struct Metadata: Equatable, Sendable {
+    /// The modes that a node runs in.
+    public struct Modes: OptionSet, Sendable, Hashable {
+        public let rawValue: UInt8
+        public init(rawValue: UInt8) { self.rawValue = rawValue }
+        public static let server = Modes(rawValue: 1)
+        public static let balancer = Modes(rawValue: 2)
+        public static let scaler = Modes(rawValue: 4)
+        public static let all: Modes = [.server, .balancer, .scaler]
+    }
+
+    /// The stage of a node in joining or leaving the cluster.
+    public enum State: UInt8, Sendable, CaseIterable {
+        case joining = 0
+        case warming = 1
+        case ready = 2
+        case draining = 3
+    }
+
+    public var modes: Modes
+    public var state: State
+    /// The number of rooms that the node can host, which is also its weight in placement. 0 if it
+    /// hosts none.
+    public var capacity: UInt32
+    /// The port for links between nodes, at the member's address; 0 if there is none.
+    public var linkPort: UInt16
+    /// The port for players, at the member's address; 0 if there is none.
+    public var playerPort: UInt16
+    /// The failure domain that the operator configured; empty if there is only one.
+    public var zone: String
+    /// The program's version.
+    public var version: String
+    /// Identifies the state directory in which the node stores its promises as a voter (`VoterID`);
+    /// 0 for a node that does not vote.
+    public var disk: UInt64
+    /// The port of the admin API, at the member's address; 0 if other nodes can't reach it.
+    public var adminPort: UInt16
+    /// The lineage of the node's view (`View.lineage`); 0 until it has a view.
+    public var lineage: UInt64
+
+    public init(
+        modes: Modes = [], state: State = .joining, capacity: UInt32 = 0, linkPort: UInt16 = 0,
+        playerPort: UInt16 = 0, zone: String = "", version: String = "",
+        disk: UInt64 = 0, adminPort: UInt16 = 0, lineage: UInt64 = 0
+    ) {
+        self.modes = modes
+        self.state = state
+        self.capacity = capacity
+        self.linkPort = linkPort
+        self.playerPort = playerPort
+        self.zone = zone
+        self.version = version
+        self.disk = disk
+        self.adminPort = adminPort
+        self.lineage = lineage
+    }
+
+    public func encode(into writer: inout WireWriter) {
+        writer.run { body in
+            body.byte(modes.rawValue)
+            body.byte(state.rawValue)
+            body.varint(UInt64(capacity))
+            body.fixed(linkPort)
+            body.fixed(playerPort)
+            body.text(zone)
+            body.text(version)
+            body.fixed(disk)
+            body.fixed(adminPort)
+            body.fixed(lineage)
+        }
+    }
+
+    /// Reads what `encode` wrote. Fields that a newer version added at the end are skipped.
+    @_lifetime(reader: copy reader)
+    public init(from reader: inout WireReader) throws(WireError) {
+        let bytes = try reader.bytes(max: GossipLimits.metadataBytesMax)
+        var body = WireReader(bytes.span.bytes)
+        modes = Modes(rawValue: try body.byte())
+        guard let state = State(rawValue: try body.byte()) else { throw .badValue }
+        self.state = state
+        guard let capacity = UInt32(exactly: try body.varint()) else { throw .tooLong }
+        self.capacity = capacity
+        linkPort = try body.fixed()
+        playerPort = try body.fixed()
+        zone = try body.text(maxBytes: GossipLimits.zoneBytesMax)
+        version = try body.text(maxBytes: GossipLimits.versionBytesMax)
+        disk = try body.fixed()
+        // Older versions do not send the following fields.
+        adminPort = body.remaining >= 2 ? try body.fixed() : 0
+        lineage = body.remaining >= 8 ? try body.fixed() : 0
+    }
+}

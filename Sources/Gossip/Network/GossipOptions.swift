@@ -1,0 +1,48 @@
+internal import Core
+
+/// The settings for a node's part in its cluster.
+public struct GossipOptions: Sendable {
+    /// Unique in the cluster, at most `GossipLimits.nameBytesMax` bytes.
+    public var name: String
+    public var cluster: String
+    /// The address to listen on, by UDP and TCP. Port 0 chooses a port that is free for both.
+    public var listen: SeedAddress
+    /// The name or address at which other nodes reach this one, if it differs from `listen`.
+    public var advertise: String?
+    /// Nodes through which this one joins. It contacts them repeatedly without a limit, and
+    /// resolves their names again each time.
+    public var seeds: [SeedAddress] = []
+    /// How many nodes found the cluster together. If nil, a node without seeds founds a cluster
+    /// alone, and a node with seeds joins one.
+    public var founders: Int?
+    /// The node's first metadata. `disk` is filled in at the start.
+    public var metadata = Metadata()
+    public var keyring: Keyring
+    /// The file to which the keyring is written when the cluster changes it.
+    public var keyFile: String?
+    /// The directory for the node's promises as a voter. Without one, this node is a new voter
+    /// after each start.
+    public var stateDirectory: String?
+    public var timing = Timing()
+    public var viewTiming = ViewTiming()
+    /// The speed of this node's clock. Other components of the node must use the same.
+    public var timeScale = TimeScale.real
+
+    public init(name: String, cluster: String, listen: SeedAddress, keyring: Keyring) {
+        self.name = name
+        self.cluster = cluster
+        self.listen = listen
+        self.keyring = keyring
+    }
+
+    /// The addresses of each seed; empty for a name, which must be looked up first.
+    var numericSeeds: [[Address]] { seeds.map { $0.numeric.map { [$0] } ?? [] } }
+
+    var foundersCount: Int { founders ?? (seeds.isEmpty ? 1 : 0) }
+
+    /// Whether a scaler launched this node. A node that founds a cluster was started by an
+    /// operator, even if its name looks like a scaler's.
+    var isLaunched: Bool {
+        foundersCount == 0 && metadata.modes == .server && LaunchedServer.isName(name)
+    }
+}

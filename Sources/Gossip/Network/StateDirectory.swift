@@ -1,0 +1,143 @@
+internal import Core
+internal import Glibc
+
+/// The files that a node keeps between restarts. A lock ensures that no other process uses them at
+/// the same time.
+///
+/// Every method blocks while it accesses the disk. Writes of the same file MUST NOT overlap.
+final class StateDirectory: Sendable {
+    /// The state that earlier instances of the node have stored.
+    struct Contents: Sendable {
+        /// Nil if there is no promises file, or if it can't be read.
+        var promises: Promises?
+        /// Whether there is a promises file that can't be read. This node is then a new voter.
+        var isDamaged = false
+        /// The number of the last instance; 0 if there was none.
+        var instance: UInt64 = 0
+        /// The addresses at which other members were last present.
+        var peers: [Address] = []
+    }
+
+    /// The node that the state belongs to. A promise binds one member of one cluster, so another
+    /// node must not use it.
+    struct Owner: Equatable, Sendable {
+        var name: String
+        var cluster: String
+        /// Without a key file, the cluster runs on one machine for trying out, and other machines
+        /// can't join it.
+        var hasKeyFile: Bool
+    }
+
+    private let path: String
+    private let lock: CInt
+
+    private static let promisesBytesMax = 64 * 1_024
+    private static let peersMax = 64
+
+    /// Creates the directory if necessary, and locks it.
+    init(path: String) throws(GossipError) {
+        self.path = path
+        try StateDirectory.makeFolder(path)
+        lock = open(path + "/lock", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
+        guard lock >= 0 else { throw .stateDirectory(path: path + "/lock", errno: errno) }
+        guard flock(lock, LOCK_EX | LOCK_NB) == 0 else {
+            let code = errno
+            close(lock)
+            guard code == EWOULDBLOCK else { throw .stateDirectory(path: path, errno: code) }
+            throw .stateDirectoryInUse(path: path)
+        }
+    }
+
+    deinit { close(lock) }
+
+    /// Releases the lock, so that another process can use the directory. Nothing may be written
+    /// after this.
+    func release() { flock(lock, LOCK_UN) }
+
+    /// Renames the state of another member to `promises.old` and `peers.old`, so that this node
+    /// starts without it.
+    ///
+    /// State without an owner was written by an older version that stored none. It counts as this
+    /// node's own.
+    ///
+    /// - Returns: the former owner; nil if the state belongs to this node.
+    func claim(for owner: Owner) throws(GossipError) -> Owner? {
+        let former = try self.owner()
+        guard former != owner else { return nil }
+        do throws(FileFailure) {
+            if former != nil {
+                for name in ["promises", "peers"] {
+                    guard rename("\(path)/\(name)", "\(path)/\(name).old") == 0 || errno == ENOENT
+                    else { throw FileFailure(errno: errno) }
+                }
+            }
+            let text = "\(owner.name)\n\(owner.cluster)\n\(owner.hasKeyFile ? "keys" : "no keys")\n"
+            try AtomicFile.write(Array(text.utf8), to: path + "/owner", mode: 0o600)
+            return former
+        } catch {
+            throw .stateDirectory(path: path, errno: error.errno)
+        }
+    }
+
+    private func owner() throws(GossipError) -> Owner? {
+        let lines = try lines("owner")
+        guard lines.count == 3 else { return nil }
+        return Owner(
+            name: String(lines[0]), cluster: String(lines[1]), hasKeyFile: lines[2] == "keys")
+    }
+
+    func load() throws(GossipError) -> Contents {
+        var contents = Contents()
+        let promises = try read("promises", bytesMax: StateDirectory.promisesBytesMax)
+        contents.promises = promises.flatMap { try? Promises(decoding: $0) }
+        contents.isDamaged = promises != nil && contents.promises == nil
+        contents.instance = try lines("instance").first.flatMap { UInt64($0) } ?? 0
+        contents.peers = try lines("peers").compactMap { line in
+            guard let colon = line.lastIndex(of: ":"),
+                let port = UInt16(line[line.index(after: colon)...])
+            else { return nil }
+            let host = line[..<colon].drop { $0 == "[" }.prefix { $0 != "]" }
+            return Address(host: String(host), port: port)
+        }
+        return contents
+    }
+
+    func save(_ promises: Promises) throws(FileFailure) {
+        try AtomicFile.rewrite(promises.encode(), to: path + "/promises", mode: 0o600)
+    }
+
+    func save(instance: UInt64) throws(FileFailure) {
+        try AtomicFile.rewrite(Array("\(instance)\n".utf8), to: path + "/instance", mode: 0o600)
+    }
+
+    func save(peers: [Address]) throws(FileFailure) {
+        let text = peers.prefix(StateDirectory.peersMax).map { "\($0)\n" }.joined()
+        try AtomicFile.rewrite(Array(text.utf8), to: path + "/peers", mode: 0o600)
+    }
+
+    private func lines(_ name: String) throws(GossipError) -> [Substring] {
+        let bytes = try read(name, bytesMax: 8_192) ?? []
+        return String(decoding: bytes, as: UTF8.self).split(separator: "\n")
+    }
+
+    /// Returns nil if there is no such file. Fails if this process may not read it, for example
+    /// because the node ran as another user before.
+    private func read(_ name: String, bytesMax: Int) throws(GossipError) -> [UInt8]? {
+        let file = "\(path)/\(name)"
+        do throws(FileFailure) {
+            return try AtomicFile.read(file, bytesMax: bytesMax)
+        } catch {
+            throw .stateDirectory(path: file, errno: error.errno)
+        }
+    }
+
+    /// Creates a folder and all missing folders above it.
+    private static func makeFolder(_ path: String) throws(GossipError) {
+        let slashes = path.indices.dropFirst().filter { path[$0] == "/" }
+        for end in slashes + [path.endIndex] {
+            guard mkdir(String(path[..<end]), 0o700) == 0 || errno == EEXIST else {
+                throw .stateDirectory(path: path, errno: errno)
+            }
+        }
+    }
+}

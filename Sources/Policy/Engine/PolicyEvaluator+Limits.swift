@@ -1,0 +1,141 @@
+extension PolicyEvaluator {
+    // MARK: Hold and cooldown
+
+    /// Applies the hold times. Instances are removed only if fewer were enough during the whole
+    /// hold time, and added only if more were needed during all of it.
+    mutating func hold(_ wish: Int, _ damping: Damping) -> Int {
+        let keepDown = damping.holdDown * 2
+        state.highs.add(Double(wish), at: now, keep: keepDown) { $0 >= $1 }
+        state.lows.add(Double(wish), at: now, keep: damping.holdUp) { $0 <= $1 }
+        let watched = now - (state.watchedSince ?? now)
+        if wish < current {
+            let span = widened(damping.holdDown)
+            let most = Int(state.highs.first(within: span, of: now) ?? Double(wish))
+            let held = watched < span ? current : min(max(most, wish), current)
+            // The hold time starts again whenever this many instances are needed.
+            let last = state.highs.entries.last { Int($0.wish) >= held }?.at
+            limit(.hold, wish, held, until: holdEnd(last, span))
+            return held
+        }
+        if wish > current, damping.holdUp > .zero {
+            let least = Int(state.lows.first(within: damping.holdUp, of: now) ?? Double(wish))
+            let held = watched < damping.holdUp ? current : max(min(least, wish), current)
+            let last = state.lows.entries.last { Int($0.wish) <= held }?.at
+            limit(.hold, wish, held, until: holdEnd(last, damping.holdUp))
+            return held
+        }
+        return wish
+    }
+
+    /// - Parameter last: the last time at which the change was not justified.
+    private func holdEnd(_ last: Moment?, _ span: Duration) -> Moment {
+        ([last, state.watchedSince].compactMap { $0 }.max() ?? now) + span
+    }
+
+    mutating func cooldown(_ wish: Int, _ damping: Damping) -> Int {
+        guard wish != current else { return wish }
+        let changes = [state.lastOut, state.lastIn].compactMap { $0 }.filter { $0 <= now }
+        guard let last = changes.max() else { return wish }
+        let span = wish > current ? damping.cooldownUp : widened(damping.cooldownDown)
+        // With several steps down, each waits only for the last scale-out. The hold has already
+        // covered the steps between.
+        let begin = wish < current && damping.cooldownUp == .zero ? state.lastOut : last
+        guard let begin, begin <= now, now - begin < span else { return wish }
+        limit(.cooldown, wish, current, until: begin + span)
+        return current
+    }
+
+    private func widened(_ span: Duration) -> Duration {
+        isFlapping && policy.guards.flap?.reaction == .widen ? span * 2 : span
+    }
+
+    // MARK: Guards
+
+    var isFlapping: Bool {
+        guard let flap = policy.guards.flap else { return false }
+        return state.reversals.count { now - $0 <= flap.per && $0 <= now } >= flap.budget
+    }
+
+    /// Updates the data of the flap guard and the collapse guard.
+    mutating func notePlayers() {
+        let now = now
+        if let flap = policy.guards.flap {
+            state.reversals.removeAll { now - $0 > flap.per || $0 > now }
+        } else {
+            state.reversals.removeAll()
+        }
+        state.watch(
+            players: input.figures[.players].value(.sum), at: now, by: policy.guards.collapse)
+    }
+
+    mutating func guardIn(_ wish: Int, _ coverage: Coverage) -> Int {
+        if coverage == .insufficient { outcome.alerts.append(.noPlayers) }
+        if isFlapping { outcome.alerts.append(.flapping) }
+        if state.frozenUntil != nil { outcome.alerts.append(.collapsed) }
+        guard wish < current else { return wish }
+        if coverage != .complete {
+            limit(.missingFigures, wish, current)
+            return current
+        }
+        if let until = state.frozenUntil {
+            limit(.collapse, wish, current, until: until)
+            return current
+        }
+        if isFlapping, policy.guards.flap?.reaction == .freeze {
+            limit(.flap, wish, current)
+            return current
+        }
+        return wish
+    }
+
+    mutating func guardOut(_ wish: Int) -> Int {
+        if state.failures >= 3 { outcome.alerts.append(.launchesFail) }
+        guard wish > current, let until = state.retryAt, until > now else { return wish }
+        limit(.failedAction, wish, current, until: until)
+        return current
+    }
+
+    // MARK: Bounds
+
+    mutating func bound(_ wish: Int) -> Int {
+        let (limits, range) = (policy.limits, range)
+        var bounded = min(wish, current + limits.maxUp)
+        limit(.maxUp, wish, bounded)
+        let floor = current - limits.maxDown
+        limit(.maxDown, bounded, max(bounded, floor))
+        bounded = max(bounded, floor)
+        if bounded > range.upperBound {
+            outcome.alerts.append(.atMaximum)
+            limit(.max, bounded, range.upperBound)
+            bounded = range.upperBound
+        }
+        limit(.min, bounded, max(bounded, range.lowerBound))
+        return max(bounded, range.lowerBound)
+    }
+
+    mutating func afford(_ wish: Int) -> Int {
+        guard let cost = policy.cost, let budget = cost.budgetPerDay else { return wish }
+        let least = range.lowerBound
+        if Double(least) * cost.blendedPrice * 24 > budget {
+            outcome.alerts.append(.budgetBelowMinimum)
+        }
+        let left = budget - state.spent
+        if left <= 0 { outcome.alerts.append(.overBudget) }
+        var affordable = wish
+        switch cost.onBudget {
+        case .alert: break
+        case .hold: if left <= 0 { affordable = min(wish, max(current, least)) }
+        case .cap:
+            let midnight = Moment(milliseconds: (state.day + 1) * 86_400_000)
+            let hours = max((midnight - now).inSeconds / 3600, 1.0 / 60)
+            if cost.blendedPrice > 0 {
+                let most = max(left, 0) / (hours * cost.blendedPrice)
+                let cap = Int(min(most, Double(PolicyLimits.instancesMax)))
+                // A reduction for cost reasons uses the same step size as any other.
+                affordable = min(wish, max(cap, least, current - policy.limits.maxDown))
+            }
+        }
+        limit(.budget, wish, affordable)
+        return affordable
+    }
+}

@@ -1,0 +1,201 @@
+extension PolicyEvaluator {
+    /// Returns what the policy asks for: the largest of its proposals.
+    ///
+    /// - Parameter coverage: reduced to the coverage of the metrics that the proposals use.
+    mutating func wish(of step: Plan.Step, _ coverage: inout Coverage) -> Int {
+        switch step {
+        case .thresholds(_, let rules): thresholds(rules, &coverage)
+        case .target(let target): self.target(target, &coverage)
+        case .buffer(let buffer): self.buffer(buffer, &coverage)
+        case .predictive(let predictive, _, let floor, let fallback):
+            self.predictive(predictive, floor: floor, fallback: fallback, &coverage)
+        case .fixed(let count):
+            propose(.fixed, max(count - external.withinLimits, 0), bound: Double(count))
+        case .chain: preconditionFailure("a route leads through chains")
+        }
+    }
+
+    private mutating func propose(
+        _ source: Proposal.Source, _ wish: Int, value: Double? = nil, bound: Double? = nil,
+        of metric: Expression? = nil
+    ) -> Int {
+        outcome.proposals.append(
+            Proposal(source: source, wish: wish, value: value, bound: bound, metric: metric))
+        return wish
+    }
+
+    // MARK: Rules
+
+    /// Evaluates the threshold rules.
+    ///
+    /// Each rule for more instances counts alone. Rules for fewer instances must all agree, because
+    /// each watches a different metric, and one that is still busy means that the instances are
+    /// needed.
+    private mutating func thresholds(_ rules: Range<Int>, _ coverage: inout Coverage) -> Int {
+        var largest: Int?
+        var (goesIn, opposed) = (false, Rule?.none)
+        for number in rules where !plan.rules[number].ignoresCooldown {
+            let rule = plan.rules[number]
+            if let wish = evaluate(number, &coverage) {
+                largest = max(largest ?? wish, wish)
+                goesIn = goesIn || rule.change < 0
+            } else if rule.change < 0 {
+                opposed = opposed ?? rule
+            }
+        }
+        if goesIn, let opposed {
+            let metric = opposed.condition.left
+            let wish = propose(
+                .disagrees(rule: opposed.name), current,
+                value: metric.reading(in: surroundings).value, of: metric)
+            largest = max(largest ?? wish, wish)
+        }
+        return largest ?? propose(.stay, current)
+    }
+
+    /// Returns the largest number that the emergency rules ask for, or 0. These rules apply under
+    /// every policy.
+    mutating func emergencies(_ coverage: inout Coverage) -> Int {
+        var largest = 0
+        for number in plan.emergencies {
+            guard let wish = evaluate(number, &coverage) else { continue }
+            largest = max(largest, wish)
+        }
+        return largest
+    }
+
+    /// Returns the number of instances that a rule asks for.
+    ///
+    /// If a rule for more instances has not held for long enough, it asks for the current number,
+    /// so that no instance is removed in the meantime.
+    private mutating func evaluate(_ number: Int, _ coverage: inout Coverage) -> Int? {
+        let rule = plan.rules[number]
+        let left = rule.condition.left.reading(in: surroundings)
+        let right = rule.condition.right.reading(in: surroundings)
+        coverage.include(max(left.coverage, right.coverage))
+        var state = RuleState(name: rule.name, left: left.value, right: right.value)
+        defer {
+            state.since = self.state.timers[number].since
+            outcome.rules.append(state)
+            ruleNumbers.append(number)
+        }
+        guard let value = left.value, let bound = right.value, rule.condition.compare(value, bound)
+        else {
+            self.state.timers[number].since = nil
+            return nil
+        }
+        // If the clock was set back, the time starts again.
+        let since = min(self.state.timers[number].since ?? now, now)
+        self.state.timers[number].since = since
+        let isUp = rule.change > 0
+        guard now - since >= rule.hold, isUp || left.isWhole && right.isWhole,
+            !isWaiting(number)
+        else {
+            guard isUp else { return nil }
+            return propose(
+                .notYet(rule: rule.name), current, value: value, bound: bound,
+                of: rule.condition.left)
+        }
+        let wish = max(current + rule.change, 0)
+        state.wants = wish
+        return propose(
+            .rule(name: rule.name, condition: rule.condition.text), wish, value: value,
+            bound: bound, of: rule.condition.left)
+    }
+
+    /// Whether an emergency rule must wait until its last scale-out can have had an effect. Without
+    /// this wait, the rule would ask for more at every decision, up to the maximum.
+    private func isWaiting(_ number: Int) -> Bool {
+        guard plan.rules[number].ignoresCooldown, let fired = state.timers[number].fired,
+            fired <= now
+        else { return false }
+        return (now - fired).inSeconds
+            < max(plan.rules[number].hold.inSeconds, surroundings.startTimeSeconds)
+    }
+
+    // MARK: Targets
+
+    private mutating func target(_ tracking: TargetTracking, _ coverage: inout Coverage) -> Int {
+        var largest: Int?
+        for target in tracking.targets {
+            let reading = target.metric.reading(in: surroundings)
+            coverage.include(reading.coverage)
+            guard let value = reading.value else { continue }
+            let ratio = value / target.value
+            let ideal = ceiling(input.figures.serving * ratio - external.capacity)
+            let wish =
+                ratio > 1 + tracking.tolerance
+                ? max(current, ideal)
+                : ratio < 1 - tracking.tolerance ? min(current, ideal) : current
+            _ = propose(
+                .target(metric: target.text), wish, value: value, bound: target.value,
+                of: target.metric)
+            largest = max(largest ?? wish, wish)
+        }
+        return largest ?? propose(.stay, current)
+    }
+
+    // MARK: Buffer
+
+    private mutating func buffer(_ buffer: Buffer, _ coverage: inout Coverage) -> Int {
+        let load = buffer.of.reading(in: surroundings)
+        var within = surroundings
+        within.whole = load.value ?? 0
+        let free = buffer.free.reading(in: within)
+        coverage.include(max(load.coverage, free.coverage))
+        guard let load = load.value, let free = free.value else { return propose(.stay, current) }
+        let wanted = load + max(free, 0)
+        return propose(
+            .buffer(of: buffer.text), instances(for: wanted), value: load, bound: wanted,
+            of: buffer.of)
+    }
+
+    // MARK: Forecast
+
+    private mutating func predictive(
+        _ predictive: Predictive, floor: Plan.Step, fallback: Plan.Step, _ coverage: inout Coverage
+    ) -> Int {
+        let metric = predictive.metric.reading(in: surroundings)
+        guard let forecast = input.forecast else {
+            coverage.include(max(metric.coverage, .awaited))
+            return propose(.stay, current)
+        }
+        guard forecast.silence == nil else { return wish(of: fallback, &coverage) }
+        coverage.include(metric.coverage)
+        let least = wish(of: floor, &coverage)
+        let cushion = 1 + predictive.cushion
+        let needed = instances(for: forecast.demandOut * cushion)
+        if needed > current {
+            return max(
+                least,
+                propose(
+                    .forecastOut, needed, value: forecast.level, bound: forecast.demandOut,
+                    of: predictive.metric))
+        }
+        // An instance is removed only if the rest would be enough for somewhat more than the
+        // expected load.
+        let later = max(forecast.demandIn, forecast.demandOut)
+        let banded = later * cushion * (1 + band(predictive.band))
+        let enough = min(instances(for: banded), current)
+        return max(
+            least,
+            propose(
+                .forecastIn, enough, value: forecast.level, bound: forecast.demandIn,
+                of: predictive.metric))
+    }
+
+    private func band(_ band: Double) -> Double {
+        isFlapping && policy.guards.flap?.reaction == .widen ? band * 2 : band
+    }
+
+    /// Returns how many servers must be launched for this number of players, in addition to the
+    /// external ones.
+    private func instances(for players: Double) -> Int {
+        ceiling(players / policy.capacity.playersPerInstance - external.capacity)
+    }
+
+    /// Rounds up, but ignores rounding errors, and limits the result to the valid range.
+    private func ceiling(_ value: Double) -> Int {
+        Int(min(max((value - 1e-9).rounded(.up), 0), Double(PolicyLimits.instancesMax)))
+    }
+}

@@ -1,0 +1,100 @@
+/// Collects the servers' reports and summarises them, taking into account how old each value is and
+/// which servers do not report.
+///
+/// Servers report counters as totals since their start. The rate is calculated here, from two reports
+/// of one instance of the server. The instance number shows a restart; the first report after one is
+/// only what the next one is compared with.
+package struct MetricCollector: Sendable {
+    private var servers: [String: Server] = [:]
+    /// When each active server was first seen as active.
+    private var servingSince: [String: Moment] = [:]
+
+    /// Reports that were held up arrive together. An increase is never divided by less than this, half the
+    /// time from one report to the next.
+    private static let intervalMin = Duration.milliseconds(500)
+
+    private struct Server: Sendable {
+        let instance: UInt64
+        var samples = [Sample?](repeating: nil, count: Metric.allCases.count)
+        var totals = [Sample?](repeating: nil, count: Metric.allCases.count)
+    }
+
+    private struct Sample: Sendable {
+        let value: Double
+        let at: Moment
+    }
+
+    package init() {}
+
+    /// Handles a server's report. Values that are negative or not finite are ignored.
+    ///
+    /// - Parameter instance: A number that differs after each start of the server.
+    package mutating func receive(
+        _ values: [Metric: Double], from server: String, instance: UInt64 = 0, at moment: Moment
+    ) {
+        var known = servers[server] ?? Server(instance: instance)
+        if known.instance != instance {
+            // The rates stand until the new instance has sent two reports.
+            known = Server(instance: instance, samples: known.samples)
+        }
+        for (figure, value) in values where value.isFinite && value >= 0 {
+            let index = Int(figure.rawValue)
+            guard figure.kind == .counter else {
+                known.samples[index] = Sample(value: value, at: moment)
+                continue
+            }
+            if let before = known.totals[index], moment >= before.at {
+                let time = moment - before.at
+                guard time >= Self.intervalMin else { continue }
+                // Servers of version 0.1 send network totals that can fall: then nothing is known to have
+                // been sent.
+                let increase = max(0, value - before.value)
+                known.samples[index] = Sample(value: increase / time.inSeconds, at: moment)
+            }
+            // The first total, or one after the clock was put back, has none to be compared with.
+            known.totals[index] = Sample(value: value, at: moment)
+        }
+        servers[server] = known
+    }
+
+    /// Removes servers that no longer exist, so that their reports are not expected.
+    package mutating func keep(_ present: Set<String>) {
+        servers = servers.filter { present.contains($0.key) }
+    }
+
+    /// Records which servers are active, so that a new one has time for its first report.
+    package mutating func noteServing(_ serving: [String], at moment: Moment) {
+        let before = servingSince
+        servingSince = [:]
+        for name in serving { servingSince[name] = min(before[name] ?? moment, moment) }
+    }
+
+    /// - Parameter serving: the names of the servers that should report.
+    package func figures(
+        serving: [String], starting: Int, startTime: Duration?, at moment: Moment,
+        staleAfter: Duration
+    ) -> ClusterMetrics {
+        var figures = ClusterMetrics(ready: serving.count, starting: starting, startTime: startTime)
+        for figure in Metric.allCases {
+            var values: [Double] = []
+            var joining = 0
+            for name in serving {
+                let sample = servers[name]?.samples[Int(figure.rawValue)]
+                // If the server's clock is ahead, the value seems too recent but is still correct.
+                if let sample, moment - sample.at <= staleAfter {
+                    values.append(sample.value)
+                } else if sample == nil, let since = servingSince[name],
+                    moment - since <= staleAfter
+                {
+                    joining += 1
+                }
+            }
+            // Only some nodes run the queue, and their value is valid for the whole cluster.
+            let isEverywhere = figure != .queueLength
+            figures[figure] = MetricSummary(
+                values, expected: isEverywhere ? serving.count : values.count,
+                joining: isEverywhere ? joining : 0)
+        }
+        return figures
+    }
+}

@@ -1,0 +1,71 @@
+import CKernel
+import Glibc
+
+/// Reads from the kernel what this process uses, and what the machine has.
+enum MachineMetrics {
+    /// The open file /proc/self/io. It MUST be opened before the process hides its memory:
+    /// afterwards only root may open it.
+    static let ownIO = open("/proc/self/io", O_RDONLY | O_CLOEXEC)
+
+    /// Bytes that this process has read from disks and written to them since its start.
+    struct DiskTraffic: Equatable {
+        var read: Double
+        var written: Double
+
+        /// - Parameter text: the content of `/proc/self/io` (proc(5)). Its `rchar` and `wchar`
+        ///   don't measure the network: they include files and exclude datagrams.
+        init?(_ text: String) {
+            var numbers: [Substring: Double] = [:]
+            for line in text.split(separator: "\n") {
+                let parts = line.split(separator: ":")
+                if parts.count == 2, let number = Double(parts[1].drop { $0 == " " }) {
+                    numbers[parts[0]] = number
+                }
+            }
+            guard let read = numbers["read_bytes"], let written = numbers["write_bytes"] else {
+                return nil
+            }
+            self.read = read
+            self.written = written
+        }
+
+        static var current: DiskTraffic? {
+            var bytes = [UInt8](repeating: 0, count: 1_024)
+            let count = pread(MachineMetrics.ownIO, &bytes, bytes.count, 0)
+            return count > 0
+                ? DiskTraffic(String(decoding: bytes.prefix(count), as: UTF8.self)) : nil
+        }
+    }
+
+    /// The CPU time of each thread in nanoseconds (the first field of schedstat); empty if the
+    /// kernel does not provide it.
+    static var threadTimes: [String: UInt64] {
+        guard let folder = opendir("/proc/self/task") else { return [:] }
+        defer { closedir(folder) }
+        var times: [String: UInt64] = [:]
+        while let entry = readdir(folder) {
+            let thread = withUnsafeBytes(of: entry.pointee.d_name) { name in
+                String(decoding: name.prefix { $0 != 0 }, as: UTF8.self)
+            }
+            guard
+                let first = text("/proc/self/task/\(thread)/schedstat")?.split(separator: " ").first
+            else { continue }
+            times[thread] = UInt64(first)
+        }
+        return times
+    }
+
+    /// The machine's memory; nil if unknown.
+    static var memoryBytes: Double? {
+        // Does not use /proc/meminfo, which the service's sandbox hides.
+        let bytes = hokmd_memory_bytes()
+        return bytes > 0 ? bytes : nil
+    }
+
+    /// The number of cores that this process may run on.
+    static var cores: Double { Double(max(1, hokmd_cores())) }
+
+    private static func text(_ path: String) -> String? {
+        (try? TextFile.read(path, bytesMax: 64 << 10)).map { String(decoding: $0, as: UTF8.self) }
+    }
+}

@@ -1,0 +1,72 @@
+internal import Core
+import Gateway
+import Gossip
+import Link
+import Logging
+import NIOCore
+import NIOPosix
+import PlayerProtocol
+import Rooms
+
+/// The rooms of a node, with their event loop, the threads of the bots, and the links to other
+/// nodes.
+struct RoomsRuntime {
+    let service: RoomsService
+    private let group: MultiThreadedEventLoopGroup
+    private let botThreads: NIOThreadPool
+    private let gossip: GossipService
+    private let log: Logger
+    private let live: LiveLoops
+
+    static func start(
+        _ settings: Settings, tokens: SeatTokens, keyring: Keyring, gossip: GossipService,
+        node: LocalNode, log: Logger
+    ) async throws -> RoomsRuntime {
+        let listen = settings.listening(settings.link)
+        guard let address = try? listen.seed.ownAddress() else {
+            throw ListenError.unknownHost(listen.host)
+        }
+        let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+        let botThreads = NIOThreadPool(numberOfThreads: max(1, Machine().threads / 2))
+        botThreads.start()
+        do {
+            let service = try await RoomsService(
+                settings: settings.rooms, tokens: tokens,
+                node: RoomsService.Node(
+                    identity: settings.linkIdentity(.node, of: gossip), keyring: keyring,
+                    listen: address),
+                gossip: gossip, board: node.board, observer: node.observer, loop: group.next(),
+                botWorkers: BotWorkers(pool: botThreads),
+                logger: log)
+            log.info("listening", metadata: ["link": "\(service.linkAddress)"])
+            let port = service.linkAddress.port
+            gossip.update { $0.linkPort = port }
+            node.loops.add(group)
+            return RoomsRuntime(
+                service: service, group: group, botThreads: botThreads, gossip: gossip, log: log,
+                live: node.loops)
+        } catch {
+            try? await botThreads.shutdownGracefully()
+            try? await group.shutdownGracefully()
+            if let error = error as? IOError {
+                throw Failure.listening(listen, flag: "--link", error)
+            }
+            throw error
+        }
+    }
+
+    /// Stops hosting rooms. If another server can take over the rooms, waits until all have moved,
+    /// but not longer than `drainTime`.
+    func stop(drainTime: Duration) async {
+        if gossip.snapshot.hasHeir {
+            let isEmpty = await service.emptied(within: drainTime)
+            log.log(
+                level: isEmpty ? .info : .warning, "drained",
+                metadata: ["rooms-left": isEmpty ? "0" : "some"])
+        }
+        await service.stop()
+        live.remove(group)
+        try? await botThreads.shutdownGracefully()
+        try? await group.shutdownGracefully()
+    }
+}

@@ -1,0 +1,57 @@
+import Synchronization
+
+/// The event counters of one event loop. Only that loop writes them; any thread may read them.
+public final class GatewayCounters: Sendable {
+    public enum Event: Int, CaseIterable, Sendable {
+        case connections
+        case requests
+        case upgrades
+        case messages
+        case refusedConnectionLimit
+        case refusedAddressLimit
+        case refusedOrigin
+        case refusedUpgrade
+        case badRequests
+        case badProxyHeaders
+        case headTimeouts
+        case headsTooLarge
+        case protocolErrors
+        case messagesTooBig
+        case binaryRefused
+        case invalidText
+        case slowReaders
+        case silent
+        case lost
+        case rateLimited
+        case tooManyMessages
+        case idle
+        case heldTooLong
+        case lossNotices
+
+        /// The event's name within a metric's name, such as `refused_origin`.
+        public var name: String {
+            String(describing: self).reduce(into: "") { name, letter in
+                name += letter.isUppercase ? "_" + letter.lowercased() : String(letter)
+            }
+        }
+    }
+
+    /// The capacity of `values`. A test checks that all events fit.
+    static let slots = 64
+    private let values: InlineArray<64, Atomic<UInt64>>
+
+    public init() {
+        values = InlineArray { _ in Atomic(0) }
+    }
+
+    public subscript(event: Event) -> UInt64 {
+        values[event.rawValue].load(ordering: .relaxed)
+    }
+
+    /// Adds to a counter. Only the owning event loop may call this, because it uses a load and a
+    /// store, which are cheaper than an atomic addition and sufficient with one writer.
+    public func count(_ event: Event, _ number: UInt64 = 1) {
+        let sum = values[event.rawValue].load(ordering: .relaxed) &+ number
+        values[event.rawValue].store(sum, ordering: .relaxed)
+    }
+}

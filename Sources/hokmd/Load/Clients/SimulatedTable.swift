@@ -1,0 +1,213 @@
+internal import Core
+internal import JSON
+internal import NIOCore
+internal import Referee
+
+/// The simulated players of one room, with a referee that checks all messages that they get. Used
+/// only on the clients' event loop.
+final class SimulatedTable: CustomStringConvertible {
+    let index: Int
+    unowned let pool: TablePool
+    var referee = MatchReferee()
+    private var players: [SimulatedPlayer] = []
+    /// The room code; nil until the first player has created the room.
+    private(set) var code: String?
+    /// The reasons that players got when the server ended the room too early; nil while it exists.
+    private(set) var ending: [String]?
+    private(set) var lastAnswered = NIODeadline.uptimeNanoseconds(0)
+    /// The latest version in an `ok`. A player who resumes must not get an older state.
+    private(set) var acknowledgedVersion = 0
+    /// When each move was sent, to measure the time until its event.
+    private var movesSent: [SeatMove: NIODeadline] = [:]
+    private var generator: SplitMix64
+    private var isConcluded = false
+
+    private struct SeatMove: Hashable {
+        let seat: Int?
+        /// The card, or `trump`.
+        let what: String
+    }
+
+    init(_ index: Int, pool: TablePool) {
+        self.index = index
+        self.pool = pool
+        generator = SplitMix64(seed: pool.generator.next())
+        for _ in 0..<pool.options.players {
+            players.append(SimulatedPlayer(viewer: referee.addViewer(), table: self))
+        }
+    }
+
+    var isEnded: Bool { ending != nil }
+    var isPlaying: Bool { isEnded || players.allSatisfy(\.hasMoved) }
+    /// Whether no reply and no move is pending.
+    var isIdle: Bool { isEnded || players.allSatisfy(\.isIdle) }
+
+    /// Whether all players have got the same events.
+    var isShown: Bool { isEnded || referee.isShownToAll }
+
+    var description: String {
+        "table \(index) \(code ?? "-") version \(referee.version): "
+            + players.map(\.description).joined(separator: "; ")
+    }
+
+    /// Slow moves whose answer has not arrived yet.
+    var unanswered: [ClientStatistics.SlowMove] {
+        guard !isEnded else { return [] }
+        let now = NIODeadline.now()
+        return players.compactMap(\.moveSent).filter { now - $0 > ClientStatistics.slow }.map {
+            ClientStatistics.SlowMove(table: index, sent: $0, answered: now)
+        }
+    }
+
+    /// Connects the first player, who creates the room. The others follow when it exists.
+    func begin() { players[0].connect() }
+
+    /// Makes all players reconnect with their tokens and ask for the whole state.
+    func rejoinAll() {
+        guard !isEnded else { return }
+        for player in players { player.rejoin() }
+    }
+
+    /// Ends the match: the referee reports missing messages, and the players leave.
+    func conclude() {
+        guard !isConcluded else { return }
+        isConcluded = true
+        if !isEnded { referee.finish() }
+        for player in players {
+            player.leave()
+            player.drop()
+        }
+    }
+
+    /// Players who have a connection and a seat now.
+    var seated: Int { players.count(where: \.isJoined) }
+
+    /// Closes the table if a player never got a seat.
+    ///
+    /// - Returns: the number of such players. If it is 0, the table stays open.
+    func closeIfUnseated() -> Int {
+        let unseated = players.count { !$0.hasSeat }
+        guard unseated > 0, !isEnded else { return 0 }
+        (isConcluded, ending) = (true, [])
+        for player in players {
+            player.leave()
+            player.drop()
+        }
+        return unseated
+    }
+
+    // MARK: Reports of the players
+
+    /// The first message of a player who has no token yet.
+    func joinRequest(of player: SimulatedPlayer) -> JSONValue {
+        let name = JSONValue.string("t\(index)p\(player.viewer)")
+        guard player.viewer > 0, let code else {
+            return [
+                "type": "create", "name": name,
+                "options": [
+                    "target": .int(Int64(pool.options.target)), "turn_seconds": 120,
+                ],
+            ]
+        }
+        return ["type": "join", "room": .string(code), "name": name]
+    }
+
+    /// A player has got a seat, or has resumed.
+    ///
+    /// - Parameter minimum: the latest version that was acknowledged before. An older state lacks
+    ///   moves.
+    func joined(_ player: SimulatedPlayer, at version: Int, minimum: Int) {
+        if version < minimum {
+            pool.statistics.lostMoves.append(
+                "table \(index): joined at \(version) after an ok at \(minimum)")
+        }
+        guard code == nil else { return }
+        code = referee.room(of: player.viewer)
+        guard players.count > 1 else { return player.request(["type": "bots"]) }
+        for other in players.dropFirst() { other.connect() }
+    }
+
+    func sent(_ move: Move, by player: SimulatedPlayer, at time: NIODeadline) {
+        let what =
+            switch move {
+            case .trump: "trump"
+            case .play(let card, _, _): card.description
+            }
+        movesSent[SeatMove(seat: referee.seat(of: player.viewer), what: what)] = time
+    }
+
+    /// A player received an event. Seat and card identify the move, since a seat plays a card only
+    /// once in a hand.
+    func received(_ event: JSONValue) {
+        let what: String? =
+            switch event["type"]?.string {
+            case "played": event["card"]?.string
+            case "trump": "trump"
+            default: nil
+            }
+        guard let what,
+            let sent = movesSent[SeatMove(seat: event["seat"]?.int, what: what)]
+        else { return }
+        pool.record(.now() - sent)
+    }
+
+    /// The server acknowledged a move.
+    func answered(sent: NIODeadline, version: Int) {
+        pool.statistics.moves += 1
+        lastAnswered = .now()
+        acknowledgedVersion = max(acknowledgedVersion, version)
+        guard lastAnswered - sent > ClientStatistics.slow,
+            pool.statistics.slowMoves.count < ClientStatistics.slowMovesMax
+        else { return }
+        pool.statistics.slowMoves.append(
+            ClientStatistics.SlowMove(table: index, sent: sent, answered: lastAnswered))
+    }
+
+    func reportLostMove(_ what: String) {
+        pool.statistics.lostMoves.append("table \(index): \(what)")
+    }
+
+    func reportUnexpected(_ what: String) {
+        pool.statistics.unexpectedMessages.append("table \(index): \(what)")
+    }
+
+    /// The server ended the room. This is a problem unless the match was over.
+    func ended(_ how: String) {
+        guard pool.isOver || !referee.isOver else { return }
+        ending = (ending ?? []) + [how]
+        pool.statistics.endedRooms[index, default: []].append(how)
+    }
+
+    /// Schedules a move for each player who can make one. Called after each message, since the turn
+    /// may have changed. After the match, starts the next one.
+    func scheduleMoves() {
+        guard !pool.isOver else { return }
+        guard !referee.isOver else {
+            // The players do not get the last frame at the same time.
+            if players.allSatisfy(\.isIdle), referee.isShownToAll, !isConcluded { replace() }
+            return
+        }
+        for player in players where player.isFree {
+            guard referee.choose(for: player.viewer, using: &generator) != nil else { continue }
+            let bounds = pool.options.think
+            let time = Int64.random(
+                in: bounds.lowerBound.nanoseconds...bounds.upperBound.nanoseconds,
+                using: &generator)
+            player.scheduleMove(in: .nanoseconds(time))
+        }
+    }
+
+    func choose(for player: SimulatedPlayer) -> Move? {
+        guard !pool.isOver, !isEnded else { return nil }
+        return referee.choose(for: player.viewer, using: &generator)
+    }
+
+    func draw(oneOf count: Int) -> Bool { Int.random(in: 0..<count, using: &generator) == 0 }
+
+    private func replace() {
+        conclude()
+        pool.statistics.faults += referee.faults
+        pool.statistics.uncheckedStates += referee.uncheckedStatesTotal
+        pool.replace(self)
+    }
+}

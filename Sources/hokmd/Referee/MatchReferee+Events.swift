@@ -1,0 +1,141 @@
+import JSON
+
+/// Checks `events`: in order for each viewer, the same for all viewers, and by the rules.
+extension MatchReferee {
+    mutating func receivedEvents(_ message: JSONValue, by index: Int) {
+        guard let version = message["version"]?.int, let events = message["events"]?.array,
+            !events.isEmpty
+        else {
+            report(.malformed, "no version or no events: \(message)", index)
+            return
+        }
+        guard viewers[index].isJoined else {
+            report(.joining, "events before joined: \(message)", index)
+            return
+        }
+        guard version > viewers[index].version else {
+            report(.versionOrder, "\(version) after \(viewers[index].version)", index)
+            return
+        }
+        viewers[index].version = version
+        for event in events { checkLeak(event, by: index) }
+        if version > viewers[index].viewVersion {
+            viewers[index].viewVersion = version
+            let findings = viewers[index].view.apply(frame: events)
+            report(findings, index)
+            checkDealtCards(by: index)
+        }
+        let frame = PublicFrame(version: version, events: events)
+        if frame.events.isEmpty {
+            report(.dealing, "cards without a deal or a trump: \(message)", index)
+        } else if viewers[index].isAhead {
+            viewers[index].backlog.append(frame)
+        } else {
+            compare(frame, by: index)
+            catchUp()
+        }
+    }
+
+    /// Compares a frame with what the other viewers got. If this viewer is the first to get this
+    /// version, the events are checked against the rules.
+    private mutating func compare(_ frame: PublicFrame, by index: Int) {
+        guard let log, frame.version > log.floor else { return }
+        var next = viewers[index].next
+        var missed: [Int] = []
+        while next < log.entries.count, log.entries[next].version < frame.version {
+            missed.append(log.entries[next].version)
+            next += 1
+        }
+        if !missed.isEmpty {
+            report(.missedFrame, "versions \(missed)", index, version: frame.version)
+        }
+        viewers[index].next = next
+        guard frame.version <= log.version else { return extend(frame, by: index) }
+        guard next < log.entries.count, log.entries[next].version == frame.version else {
+            let text = "no other viewer got \(frame.events)"
+            return report(.extraFrame, text, index, version: frame.version)
+        }
+        if log.entries[next].digest != frame.digest {
+            let text = "the other viewers got other events than \(frame.events)"
+            report(.differingEvents, text, index, version: frame.version)
+        }
+        viewers[index].next = next + 1
+    }
+
+    /// Applies a frame that no viewer has got before, and adds it to the log.
+    private mutating func extend(_ frame: PublicFrame, by index: Int) {
+        resolveStates { $0 < frame.version }
+        let findings = match.apply(frame: frame.events)
+        report(findings, index, version: frame.version)
+        log?.append(version: frame.version, digest: frame.digest)
+        viewers[index].next = log?.entries.count ?? 0
+        storeState(at: frame.version)
+        resolveStates { $0 <= frame.version }
+    }
+
+    /// Compares the stored frames of viewers who joined at a later version than the log had, once
+    /// the log has reached that version.
+    mutating func catchUp() {
+        var progressed = true
+        while progressed, let log {
+            progressed = false
+            for index in viewers.indices
+            where viewers[index].isAhead && viewers[index].base <= log.version {
+                viewers[index].isAhead = false
+                viewers[index].next = log.index(after: viewers[index].base)
+                let backlog = viewers[index].backlog
+                viewers[index].backlog = []
+                for frame in backlog { compare(frame, by: index) }
+                progressed = true
+            }
+        }
+    }
+
+    mutating func storeState(at version: Int) {
+        if past.count >= Self.pastMax { past.removeFirst(Self.pastMax / 2) }
+        past.append((version, match))
+    }
+
+    /// Checks that no card was dealt to two seats.
+    private mutating func checkDealtCards(by index: Int) {
+        let view = viewers[index].view
+        guard let seat = view.seat, let hand = view.hand, let cards = view.dealt,
+            dealt[hand]?[seat] != cards
+        else { return }
+        if dealt.count > 2 { dealt = dealt.filter { $0.key >= hand - 1 } }
+        for (other, others) in dealt[hand, default: [:]] {
+            let shared = cards.intersection(others)
+            if other == seat || !shared.isEmpty {
+                let text = "\(seat) and \(other) were dealt \(shared.map(\.description).sorted())"
+                report(.privateCards, text, index)
+            }
+        }
+        dealt[hand, default: [:]][seat] = cards
+    }
+
+    /// Checks that an event has cards only in the fields that the protocol defines for them.
+    private mutating func checkLeak(_ event: JSONValue, by index: Int) {
+        for member in event.members ?? [] {
+            switch (event["type"]?.string, member.key) {
+            case ("played", "card"), ("hakem", "draw"), ("cards", "cards"), ("hand", "reveal"),
+                ("said", "text"), ("emoted", "emote"), ("seated", "name"), (_, "type"):
+                break
+            default:
+                if member.value.holdsCard {
+                    report(.leak, "\(member.key) in \(event)", index)
+                }
+            }
+        }
+    }
+}
+
+extension JSONValue {
+    fileprivate var holdsCard: Bool {
+        switch self {
+        case .string(let text): RefereeCard(text) != nil
+        case .array(let elements): elements.contains(where: \.holdsCard)
+        case .object(let members): members.contains { $0.value.holdsCard }
+        default: false
+        }
+    }
+}

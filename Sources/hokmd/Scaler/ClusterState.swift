@@ -1,0 +1,87 @@
+package import Core
+internal import Gossip
+
+/// The state of the cluster that the scaler decides on, as its own node sees it.
+package struct ClusterState: Equatable, Sendable {
+    package struct Scaler: Equatable, Sendable {
+        package var id: NodeID
+        package var name: String
+
+        package init(id: NodeID, name: String) {
+            self.id = id
+            self.name = name
+        }
+    }
+
+    package struct Server: Equatable, Sendable {
+        package var name: String
+        package var version: String
+        package var state: State
+        /// Whether the current view contains it, in any state.
+        package var isInView: Bool
+        /// The number of rooms in its latest load report; nil if there is none.
+        package var rooms: Int?
+        /// Whether the node is also a balancer or a scaler, as with `--mode all`.
+        package var isCombined: Bool
+        /// Its capacity in players times its weight: new players are distributed in this
+        /// proportion. Nil until it has reported them.
+        package var share: Double?
+
+        package init(
+            name: String, version: String, state: State, isInView: Bool, rooms: Int? = nil,
+            isCombined: Bool = false, share: Double? = nil
+        ) {
+            (self.isCombined, self.share) = (isCombined, share)
+            self.name = name
+            self.version = version
+            self.state = state
+            self.isInView = isInView
+            self.rooms = rooms
+        }
+
+        /// The state of a server, from gossip and from the view.
+        package enum State: String, Sendable, CaseIterable {
+            /// Present, but neither in the view nor draining.
+            case joining
+            /// In the view, but not serving yet.
+            case warming
+            /// In the view, and serving.
+            case ready
+            /// Draining according to the view or to the server itself.
+            case draining
+            /// It announced that it left.
+            case left
+            /// Gossip declared it failed.
+            case failed
+
+            var isPresent: Bool { self != .left && self != .failed }
+        }
+    }
+
+    package var own: Scaler
+    /// Whether this node sees a majority of the voters.
+    package var seesMajority: Bool
+    /// The present members (alive or suspect) that run a scaler, including this node.
+    package var scalers: [Scaler]
+    /// All members with the mode `server`, including failed ones and those that left, until gossip
+    /// forgets them.
+    package var servers: [Server]
+    /// Nodes that the view contains as a server or a voter, and that are not present.
+    package var missing: Set<NodeID>
+
+    package init(
+        own: Scaler, seesMajority: Bool, scalers: [Scaler], servers: [Server],
+        missing: Set<NodeID> = []
+    ) {
+        self.own = own
+        self.seesMajority = seesMajority
+        self.scalers = scalers
+        self.servers = servers
+        self.missing = missing
+    }
+
+    /// The scaler that should be active. Nil if this node does not see a majority of the voters.
+    package var lowestScaler: Scaler? {
+        seesMajority ? scalers.min { $0.id < $1.id } : nil
+    }
+}

@@ -1,0 +1,195 @@
+import Core
+import Testing
+
+@testable import Gossip
+
+/// Tests of which nodes become voters, according to the evidence of one node.
+@Suite struct VoterChoiceTests {
+    /// A node's evidence, and the view that results from it if all voters agree at once.
+    private struct Observer {
+        var evidence: Evidence
+        var view: View
+        var now = Instant.origin.advanced(by: .seconds(100))
+        private var lives: UInt64 = 0
+
+        /// - Parameter voters: the voters of the first view. All of them have been present for
+        ///   long.
+        init(_ voters: [String]) {
+            let start = now
+            evidence = Evidence(own: NodeID(name: voters[0]), timing: ViewTiming(), now: start)
+            view = View(
+                number: 1, lineage: 1 << 40, servers: [],
+                voters: Voters(voters.map { VoterID(node: NodeID(name: $0), disk: 1) }))
+            for name in voters { note(name) }
+            pass(.seconds(10))
+        }
+
+        mutating func note(
+            _ name: String, _ status: MemberStatus = .alive, disk: UInt64 = 1,
+            state: Metadata.State = .ready, isNewLife: Bool = false
+        ) {
+            if isNewLife { lives += 1 }
+            let modes: Metadata.Modes = name.hasPrefix("b") ? .balancer : .server
+            evidence.note(
+                Member(
+                    name: name, address: Network.address(1),
+                    incarnation: Incarnation(instance: 1 + lives), status: status,
+                    metadata: Metadata(modes: modes, state: state, capacity: 1, disk: disk)),
+                heard: status == .alive ? now : nil, now: now)
+        }
+
+        /// Installs one planned view after the other until the plan has no change left.
+        ///
+        /// - Returns: the voters of each of these views.
+        @discardableResult
+        mutating func settle() -> [Voters] {
+            var steps: [Voters] = []
+            while let next = ViewPlan(evidence: evidence, now: now).next(after: view) {
+                if next.voters != view.voters { steps.append(next.voters) }
+                view = next
+            }
+            return steps
+        }
+
+        @discardableResult
+        mutating func pass(_ time: Duration) -> [Voters] {
+            now = now.advanced(by: time)
+            return settle()
+        }
+
+        var names: Set<NodeID> { Set(view.voters.members.map(\.node)) }
+    }
+
+    private func ids(_ names: String...) -> Set<NodeID> { Set(names.map { NodeID(name: $0) }) }
+
+    @Test func `a new server votes once it was there for three seconds`() {
+        var observer = Observer(["b1"])
+        for name in ["s1", "s2"] { observer.note(name) }
+        observer.pass(.milliseconds(2_900))
+        #expect(observer.names == ids("b1"))
+        #expect(observer.view.servers.count == 2)
+        let deadline = ViewPlan(evidence: observer.evidence, now: observer.now)
+            .deadline(for: observer.view)
+        #expect(deadline == observer.now.advanced(by: .milliseconds(100)))
+        observer.pass(.milliseconds(100))
+        #expect(observer.names == ids("b1", "s1", "s2"))
+    }
+
+    /// Regression: six such servers were enough to leave a cluster without a majority forever.
+    @Test func `servers that crash after they joined never vote`() {
+        var observer = Observer(["b1"])
+        observer.note("s1")
+        for number in 0..<20 {
+            observer.note("x\(number)")
+            #expect(observer.pass(.milliseconds(200)).isEmpty)
+            // Some crashes are detected late.
+            observer.pass(.milliseconds(number % 4 * 400))
+            observer.note("x\(number)", .failed)
+            #expect(observer.pass(.milliseconds(100)).isEmpty)
+        }
+        #expect(observer.names == ids("b1"))
+    }
+
+    @Test func `a dead voter goes before another comes`() {
+        var observer = Observer(["b1", "b2", "b3"])
+        observer.note("s1")
+        observer.pass(.seconds(5))
+        observer.note("b3")
+        observer.note("b3", .failed)
+        // It is not certain yet that b3 is dead.
+        #expect(observer.settle().isEmpty)
+        let steps = observer.pass(.seconds(2))
+        #expect(observer.names == ids("b1", "b2", "s1"))
+        for voters in steps {
+            // b1 and b2 are a quorum of every step, so the cluster can continue without b3 and s1.
+            #expect(voters.isQuorum { ids("b1", "b2").contains($0.node) }, "\(voters)")
+        }
+    }
+
+    @Test func `voters stay while the one that makes them odd proves stable`() {
+        var observer = Observer(["b1", "b2", "b3", "b4", "b5"])
+        observer.note("b5", .failed)
+        observer.note("s1")
+        observer.pass(.seconds(2))
+        #expect(observer.names == ids("b1", "b2", "b3", "b4"))
+        observer.pass(.seconds(1))
+        #expect(observer.names == ids("b1", "b2", "b3", "b4", "s1"))
+    }
+
+    @Test func `a node that restarts with its disk has proved stable, one with another has not`() {
+        var observer = Observer(["b1", "b2", "b3"])
+        for name in ["b2", "b3"] { observer.note(name, .failed) }
+        observer.pass(.seconds(2))
+        #expect(observer.names == ids("b1"))
+        observer.note("b2", isNewLife: true)
+        observer.note("b3", disk: 2, isNewLife: true)
+        observer.settle()
+        #expect(!observer.names.contains(NodeID(name: "b3")))
+        observer.pass(.seconds(3))
+        #expect(observer.names == ids("b1", "b2", "b3"))
+    }
+
+    @Test func `the last voter that leaves gives its vote to a new node, if there is no other`() {
+        var observer = Observer(["b1"])
+        observer.note("s1")
+        observer.note("b1", state: .draining)
+        observer.settle()
+        #expect(observer.names == ids("s1"))
+    }
+
+    @Test func `those who were started together with the founders vote at once`() {
+        for (founders, count) in [(1, 1), (2, 3), (3, 5)] {
+            var evidence = Evidence(
+                own: NodeID(name: "n0"), timing: ViewTiming(), founders: founders, now: .origin)
+            for number in 0..<7 {
+                if number == founders { evidence.noteFounding(now: .origin) }
+                let member = Member(
+                    name: "n\(number)", address: Network.address(1),
+                    incarnation: Incarnation(instance: 1), metadata: Metadata())
+                evidence.note(member, heard: nil, now: .origin)
+            }
+            let stable = (0..<7).count { evidence.stableFrom(NodeID(name: "n\($0)")) == .origin }
+            #expect(stable == count)
+        }
+    }
+
+    /// The nodes that operators started must be a majority without the servers that a scaler
+    /// launched.
+    @Test(arguments: [(1, 9, 0), (2, 0, 0), (2, 9, 1), (3, 1, 0), (3, 9, 2), (4, 9, 1), (5, 9, 0)])
+    func `launched servers offer as many votes as can be lost at once`(
+        others: Int, launched: Int, wanted: Int
+    ) {
+        var observer = Observer((0..<others).map { "b\($0)" })
+        let names = (0..<launched).map { "auto-\($0 + 1)" }
+        for name in names { observer.note(name, disk: 0) }
+        func offering() -> [String] {
+            let plan = ViewPlan(evidence: observer.evidence, now: observer.now)
+            return names.filter { plan.wantsLaunchedVoter(NodeID(name: $0), in: observer.view) }
+        }
+        #expect(offering().count == wanted)
+        for name in offering() { observer.note(name) }
+        observer.pass(.seconds(3))
+        #expect(observer.view.voters.members.count == [1, 1, 3, 3, 5][min(others + wanted, 5) - 1])
+        let people = Set((0..<others).map { NodeID(name: "b\($0)") })
+        #expect(observer.view.voters.isQuorum { people.contains($0.node) })
+        #expect(offering().count == wanted)
+    }
+
+    @Test func `a launched server keeps its vote while another voter is missing`() {
+        var observer = Observer(["b1", "b2", "auto-1"])
+        observer.note("b2", .failed)
+        func isWanted() -> Bool {
+            ViewPlan(evidence: observer.evidence, now: observer.now)
+                .wantsLaunchedVoter(NodeID(name: "auto-1"), in: observer.view)
+        }
+        #expect(isWanted())
+        observer.pass(.seconds(2))
+        #expect(observer.names == ids("b1"))
+        #expect(!isWanted())
+    }
+
+    @Test func `only a server with a scaler's name was launched`() {
+        let names = ["auto-1", "auto-20", "auto-", "auto-01", "auto-x", "auto1", "s1"]
+        #expect(names.filter(LaunchedServer.isName) == ["auto-1", "auto-20"])
+    }
+}

@@ -1,0 +1,104 @@
+import Core
+import Testing
+
+@testable import Gossip
+
+/// Tests of members that were replaced by a newer instance while they were unreachable, and of
+/// nodes that could be mistaken for such members.
+@Suite struct NamesakeTests {
+    private let name = NodeID(name: "n1")
+
+    private func isToldSo(_ node: Network.Node) -> Bool {
+        node.events.contains { if case .nameTaken = $0 { true } else { false } }
+    }
+
+    /// Regression: the replaced node kept running, and accepted players whom it never seated.
+    @Test(arguments: [(1, true), (2, true), (3, false), (4, false)] as [(UInt64, Bool)])
+    func `who was replaced while it was cut off or slept is told so when it is back`(
+        seed: UInt64, isCut: Bool
+    ) {
+        var network = Network(seed: seed)
+        for index in 0..<4 { network.start(index) }
+        network.run(for: .seconds(2))
+        if isCut { network.nodes[1].isCut = true } else { network.nodes[1].isUp = false }
+        network.run(for: .seconds(6))
+        network.start(4, name: "n1", life: 2)
+        network.run(for: .seconds(5))
+        #expect(network.nodes[4].machine.hasJoined)
+        (network.nodes[1].isCut, network.nodes[1].isUp) = (false, true)
+        network.run(for: .seconds(10))
+        #expect(network.nodes[1].events.contains(.nameTaken(by: Network.address(4))))
+        #expect(!isToldSo(network.nodes[4]))
+        for index in [0, 2, 3] {
+            let member = network.nodes[index].machine.table[name]?.member
+            #expect(member?.address == Network.address(4) && member?.status == .alive)
+        }
+    }
+
+    /// Regression: the node that was cut off together with the replaced one spread an instance of
+    /// it that was newer than the replacement.
+    @Test(arguments: 1...20 as ClosedRange<UInt64>)
+    func `who was replaced while it was cut off with another does not end the one that did`(
+        seed: UInt64
+    ) {
+        var network = Network(seed: seed)
+        for index in 0..<5 { network.start(index) }
+        network.run(for: .seconds(2))
+        for index in 1...2 { network.nodes[index].isCut = true }
+        network.run(for: .seconds(6))
+        network.start(5, name: "n1", life: 2)
+        network.run(for: .seconds(5))
+        #expect(network.nodes[5].machine.hasJoined)
+        for index in 1...2 { network.nodes[index].isCut = false }
+        network.run(for: .seconds(15))
+        #expect(network.nodes[1].events.contains(.nameTaken(by: Network.address(5))))
+        #expect(!isToldSo(network.nodes[5]))
+        #expect(network.nodes[2].machine.table[name]?.member.address == Network.address(5))
+    }
+
+    @Test(arguments: 1...5 as ClosedRange<UInt64>)
+    func `who starts elsewhere while its former life is held alive is not ended for that`(
+        seed: UInt64
+    ) throws {
+        var network = Network(seed: seed)
+        for index in 0..<6 { network.start(index) }
+        network.run(for: .seconds(2))
+        network.nodes[1].isUp = false
+        // This node is suspended meanwhile. When it resumes, it still considers the former instance
+        // alive.
+        network.nodes[5].isUp = false
+        network.start(6, name: "n1", life: 2)
+        network.run(for: .seconds(8))
+        network.nodes[5].isUp = true
+        network.run(for: .seconds(8))
+        let events = network.nodes[6].events
+        let joined = try #require(events.firstIndex(of: .joined))
+        #expect(!events[joined...].contains { if case .nameTaken = $0 { true } else { false } })
+        #expect(network.nodes[5].machine.table[name]?.member.address == Network.address(6))
+    }
+
+    @Test func `a member believes no word that answers nothing it has asked`() {
+        var network = Network(seed: 7)
+        for index in 0..<3 { network.start(index) }
+        network.run(for: .seconds(2))
+        let source = network.nodes[0].machine.own
+        var seal = Seal(cluster: "c")
+        var packet: [UInt8] = []
+        for number in 0..<100 as Range<UInt64> {
+            var writer = WireWriter()
+            Message.ack(token: number, hash: 0).encode(into: &writer)
+            Message.nameInUse(at: Network.address(7)).encode(into: &writer)
+            let header = PacketHeader(
+                keyID: Network.key.id, sender: source.id, instance: source.incarnation.instance,
+                sequence: 1 << 40 + number)
+            seal.seal(
+                writer.bytes, header: header, key: Network.key, using: &network.random,
+                into: &packet)
+            network.nodes[1].machine.receive(
+                packet.span.bytes, from: source.address, now: network.now)
+            #expect(network.nodes[1].machine.nameLoss == nil)
+            network.run(for: .milliseconds(50))
+        }
+        #expect(!isToldSo(network.nodes[1]))
+    }
+}

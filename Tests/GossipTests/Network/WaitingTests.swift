@@ -1,0 +1,66 @@
+import Core
+import Dispatch
+import Glibc
+import Logging
+import NIOCore
+import NIOPosix
+import Synchronization
+import Testing
+
+@testable import Gossip
+
+/// Tests that slow operations neither end nor delay anything else.
+@Suite struct WaitingTests {
+    private let loop = MultiThreadedEventLoopGroup.singleton.next()
+
+    /// Regression: the connections of many players had used up all file descriptors. The voter took
+    /// its disk for broken, and stopped voting.
+    @Test func `promises wait for a free descriptor, and the newest are written`() async throws {
+        let log = LogRecorder()
+        let written = Mutex<[String]>([])
+        let tries = Atomic(0)
+        let done = loop.makePromise(of: Void.self)
+        @Sendable func write(_ name: String) throws {
+            let number = tries.add(1, ordering: .relaxed).newValue
+            if number < 3 { throw FileFailure(errno: EMFILE) }
+            written.withLock { $0.append(name) }
+        }
+        let loop = loop
+        loop.execute {
+            let queue = DiskQueue(eventLoop: loop, pool: .singleton, log: log.logger)
+            queue.write(.promises, { try write("older") }, report: { _ in Issue.record("older") })
+            queue.write(.promises, { try write("newer") }) { error in
+                #expect(error == nil)
+                queue.write(.peers, { throw FileFailure(errno: EIO) }) { error in
+                    #expect(error as? FileFailure == FileFailure(errno: EIO))
+                    done.succeed()
+                }
+            }
+        }
+        try await done.futureResult.get()
+        #expect(written.withLock { $0 } == ["newer"] && tries.load(ordering: .relaxed) == 3)
+        #expect(log.all == ["warning state waits for files"])
+    }
+
+    /// Regression: three names that could not be resolved took 45 seconds, before the node listened
+    /// and again before its process ended.
+    @Test func `a name that is not answered holds up no other, and no end`() async throws {
+        let answer = DispatchSemaphore(value: 0)
+        let seeds = ["dead", "known"].map { SeedAddress(host: $0, port: 1) }
+        let names = SeedNames(seeds, eventLoop: loop) { seed in
+            if seed.host == "dead" { answer.wait() }
+            return [Address(ipv4: 0x0A00_0001, port: seed.port)]
+        }
+        let heard = Mutex<[Int]>([])
+        let first = loop.makePromise(of: Void.self)
+        names.lookUp { index, _ in
+            heard.withLock { $0.append(index) }
+            first.succeed()
+        }
+        try await first.futureResult.get()
+        names.end()
+        answer.signal()
+        try await loop.submit {}.get()
+        #expect(heard.withLock { $0 } == [1])
+    }
+}

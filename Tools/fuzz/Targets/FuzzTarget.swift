@@ -1,0 +1,40 @@
+/// A parser of external input, as a function that accepts any bytes. It must return for every
+/// input. It traps if the result breaks a rule that can be checked.
+package enum FuzzTarget: String, CaseIterable, Sendable {
+    /// The content of a sealed packet, and a SWIM machine that receives it.
+    case packet
+    /// Views, the messages about them, and the promises on disk.
+    case view
+    /// The frames of a WebSocket client.
+    case websocket
+    /// The header `Origin` of a browser, and the entries of the option `allow-origin`.
+    case origin
+    case json
+    /// A table's snapshot.
+    case snapshot
+    /// The reports of nodes, and the messages that scalers send to each other and to servers.
+    case figures
+    /// The state that a scaler gets when it takes over.
+    case scalerState
+    /// A day of the scaler's history.
+    case minutes
+    /// A trace for the backtest.
+    case trace
+
+    package func run(_ bytes: [UInt8]) {
+        switch self {
+        case .packet:
+            PacketFuzz.decode(bytes)
+            PacketFuzz.deliver(bytes)
+        case .view: ViewFuzz.decode(bytes)
+        case .websocket: WebSocketFuzz.parse(bytes)
+        case .origin: OriginFuzz.parse(bytes)
+        case .json: JSONFuzz.scan(bytes)
+        case .snapshot: SnapshotFuzz.decode(bytes)
+        case .figures: ReportFuzz.decode(bytes)
+        case .scalerState: ScalerFuzz.takeOver(bytes)
+        case .minutes: ScalerFuzz.history(bytes)
+        case .trace: TraceFuzz.read(bytes)
+        }
+    }
+}

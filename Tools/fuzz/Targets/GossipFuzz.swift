@@ -1,0 +1,82 @@
+internal import Core
+import Gossip
+import Simulation
+
+enum PacketFuzz {
+    /// A decoded message must be equal after it was encoded and decoded again.
+    static func decode(_ bytes: [UInt8]) {
+        var reader = WireReader(bytes.span.bytes)
+        do throws(WireError) {
+            while reader.remaining > 0 {
+                let message = try Message(from: &reader)
+                var writer = WireWriter()
+                message.encode(into: &writer)
+                let encoded = writer.bytes
+                var second = WireReader(encoded.span.bytes)
+                let again = try Message(from: &second)
+                try second.finish()
+                precondition(again == message, "a message is not what it was encoded from")
+            }
+        } catch {}
+    }
+
+    /// Machines that have met. Each input starts with a copy of them.
+    private static let prepared = Scenario.cluster(of: 3, seed: 1).nodes.map(\.swim)
+
+    /// Delivers the input as messages of a faulty member, by datagram and by TCP.
+    static func deliver(_ bytes: [UInt8]) {
+        guard let key = Key(bytes: [UInt8](repeating: 5, count: Key.bytesCount)) else { return }
+        let sender = prepared[1].own
+        var machine = prepared[0]
+        var now = machine.now
+        var random = Randomness(seed: 1)
+        var seal = Seal(cluster: "sim")
+        var packet: [UInt8] = []
+        for (number, isStream) in [(1, false), (2, true)] as [(UInt64, Bool)] {
+            let header = PacketHeader(
+                keyID: key.id, sender: sender.id, instance: sender.incarnation.instance,
+                sequence: 1 << 40 + number)
+            seal.seal(bytes, header: header, key: key, using: &random, into: &packet)
+            if isStream {
+                var reply: [UInt8] = []
+                _ = machine.receive(
+                    request: packet.span.bytes, from: sender.address, now: now, into: &reply)
+                precondition(reply.count <= GossipLimits.frameBytesMax, "a reply has its bound")
+            } else {
+                machine.receive(packet.span.bytes, from: sender.address, now: now)
+            }
+            for _ in 0..<3 {
+                while let outbound = machine.pollSend(into: &packet) {
+                    if case .datagram = outbound {
+                        precondition(
+                            packet.count <= GossipLimits.packetBytesMax, "a packet's bound")
+                    }
+                }
+                while machine.pollEvent() != nil {}
+                now = now.advanced(by: .milliseconds(300))
+                machine.advance(to: now)
+            }
+        }
+        precondition(machine.gauges.exceeded == nil, "a store has its bound")
+        precondition(machine.own.incarnation.counter < .max, "a word is left to say")
+    }
+}
+
+enum ViewFuzz {
+    static func decode(_ bytes: [UInt8]) {
+        if let message = try? ViewMessage(decoding: bytes.span.bytes) {
+            precondition(message.encode() == bytes, "there is one way to write a message")
+        }
+        var reader = WireReader(bytes.span.bytes)
+        if let view = try? View(from: &reader) {
+            var writer = WireWriter()
+            view.encode(into: &writer)
+            let encoded = writer.bytes
+            precondition(bytes.starts(with: encoded), "there is one way to write a view")
+            _ = view.voters.step(adding: nil, removing: view.voters.members.first)
+        }
+        if let promises = try? Promises(decoding: bytes) {
+            precondition(promises.encode() == bytes, "there is one way to write promises")
+        }
+    }
+}

@@ -1,0 +1,84 @@
+internal import Core
+internal import Gossip
+package import Simulation
+
+/// Simulates a whole cluster from one seed: servers with rooms, gateways, and players at their
+/// tables. All kinds of faults are injected at the same time. Then they stop, and the cluster has
+/// to recover.
+package struct ClusterRun {
+    package struct Outcome: Sendable {
+        package let run: SeedRun.Outcome
+        package let players: PlayerStatistics
+        /// The number of single faults, such as a crash. Lasting conditions of the network are not
+        /// counted.
+        package let strikes: Int
+        /// How long faults were injected. The rest of the run is calm, and waits for rooms that may
+        /// be lost.
+        package let chaos: Duration
+        /// The number of frames to players that were checked for cards that the player may not see.
+        package let framesChecked: Int
+        package let scaling: ScalingStatistics?
+        package let violation: Violation?
+
+        package var hours: Double { run.simulated / .seconds(3_600) }
+    }
+
+    private var run: SeedRun
+    package let clients: SimulatedPlayers
+    private let cloud: Cloud?
+
+    /// The most nodes that a simulated cluster starts with.
+    package static let nodesMax = 5
+
+    /// - Parameters:
+    ///   - interval: time between two faults; nil for the plan's own.
+    ///   - scales: whether scalers launch and end servers.
+    ///   - hasCipher: whether gossip is encrypted as in the product. Otherwise it only has a
+    ///     checksum, which costs a twentieth of the time. The run is the same except for the
+    ///     trace's hash.
+    package init(
+        seed: UInt64, minutes: Double = 1, interval: Duration? = nil, scales: Bool = false,
+        hasCipher: Bool = false, bug: InjectedClusterBug = .none, reader: ((String) -> Void)? = nil
+    ) {
+        var random = Randomness(seed: seed)
+        let clients = SimulatedPlayers(
+            seed: random.next(), tables: random.pick(1...4), bug: bug, reader: reader)
+        self.clients = clients
+        let cloud =
+            scales || bug.isOfScalers
+            ? Cloud(seed: random.next(), bug: bug) { clients.roomCount(at: $0) } : nil
+        self.cloud = cloud
+        run = SeedRun(
+            seed: seed, nodesMax: Self.nodesMax, minutes: minutes, interval: interval,
+            bug: bug == .voteNotWritten ? .promiseUnwritten : .none, reader: reader
+        ) { world in
+            world.makeActors = { index in
+                let node = NodeActor(index: index, clients: clients)
+                guard let cloud else { return [node] }
+                return [node, ScalingActor(index: index, node: node, cloud: cloud)]
+            }
+            world.actorsSayReady = true
+            world.linkPatience = .milliseconds(600)
+            world.linksArePinged = true
+            world.outside = clients
+            world.sum = hasCipher ? nil : Checksum.sum
+            world.act(clients.wake(now: world.now))
+            if let cloud { world.attend { cloud.attend(&$0, isCalm: clients.calmSince != nil) } }
+        }
+    }
+
+    package mutating func go() -> Outcome {
+        let outcome = run.run()
+        let strikes = outcome.injected.filter { !$0.key.isCondition }.values.reduce(0, +)
+        if let cloud, outcome.violation == nil, outcome.isSurvivable {
+            cloud.calm()
+            run.goOn(for: Cloud.calmTime)
+            run.judge { cloud.conclude(in: &$0) }
+        }
+        return Outcome(
+            run: outcome, players: clients.figures, strikes: strikes,
+            chaos: min(run.plan.chaos, outcome.simulated),
+            framesChecked: clients.oracle.deck.checked, scaling: cloud?.figures,
+            violation: run.world.violation)
+    }
+}

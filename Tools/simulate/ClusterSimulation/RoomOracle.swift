@@ -1,0 +1,257 @@
+internal import Core
+internal import Game
+internal import Gossip
+internal import JSON
+internal import Link
+internal import Rooms
+internal import Simulation
+
+/// Checks all frames that servers send against the invariants R1 to R3 and R5
+/// (docs/architecture.md).
+final class RoomOracle {
+    private struct Place: Hashable {
+        var instance: UInt64
+        var version: UInt64
+
+        func _rawHashValue(seed: Int) -> Int { (instance &+ version).plainHash(seed: seed) }
+    }
+
+    private struct Layout {
+        let placement: Rendezvous
+        let instances: [NodeID: ServerInstance]
+        /// Servers that have installed the view.
+        var knownBy: Set<ServerInstance>
+    }
+
+    /// A session on one server. A server that was paused may still answer a session whose room has
+    /// moved. Its answers are not compared with those of other servers.
+    struct Listener: Hashable {
+        let server: ServerInstance
+        let session: SessionID
+
+        func _rawHashValue(seed: Int) -> Int {
+            (server.id.rawValue ^ server.instance &+ session.rawValue).plainHash(seed: seed)
+        }
+    }
+
+    /// The history of one room.
+    struct Chronicle {
+        let code: RoomCode
+        /// The newest version that any session has received.
+        var acknowledged: UInt64 = 0
+        /// The holders with the latest committed state.
+        var safe: (epoch: UInt64, holders: [ServerInstance])?
+    }
+
+    private(set) var fault: (Violation.Invariant, String)?
+    /// A digest of the public events of each version.
+    private var told: [Place: UInt64] = [:]
+    private var rooms: [Listener: UInt64] = [:]
+    private(set) var chronicles: [UInt64: Chronicle] = [:]
+    /// The room and version at which each chat text appeared.
+    private var said: [String: Place] = [:]
+    private var layouts: [UInt64: Layout] = [:]
+    private(set) var deck = DeckOracle()
+    private var alive: [Int: ServerInstance] = [:]
+    private let replicas: Int
+
+    init(replicas: Int) { self.replicas = replicas }
+
+    func expect(
+        _ isSo: Bool, _ invariant: Violation.Invariant, _ text: @autoclosure () -> String
+    ) {
+        if !isSo, fault == nil { fault = (invariant, text()) }
+    }
+
+    // MARK: Events
+
+    func began(_ server: ServerInstance, at node: Int) { alive[node] = server }
+    func ended(node: Int) { alive[node] = nil }
+
+    func learned(_ view: View, by server: ServerInstance) {
+        if layouts[view.number] == nil {
+            layouts[view.number] = Layout(
+                placement: Rendezvous(view, replicas: replicas),
+                instances: Dictionary(
+                    uniqueKeysWithValues: view.servers.map { ($0.id, $0.serverInstance) }),
+                knownBy: [])
+        }
+        layouts[view.number]?.knownBy.insert(server)
+    }
+
+    /// Checks a frame that a server sends.
+    ///
+    /// - Parameters:
+    ///   - takeovers: how many rooms that server has taken over.
+    ///   - table: returns the full state of a room on that server.
+    func released(
+        _ frame: RoomFrame, by server: ServerInstance, takeovers: Int = 0,
+        table: (RoomCode) -> Table?
+    ) {
+        let runner = DeckOracle.Runner(server: server, takeovers: takeovers)
+        switch frame {
+        case .attached(let session, let attached, let message):
+            let listener = Listener(server: server, session: session)
+            rooms[listener] = attached.roomInstance
+            deck.attached(listener, as: attached.seat)
+            watch(
+                message ?? [], to: [session], attached.version, of: attached.roomInstance,
+                attached.room, at: runner, table)
+            note(attached.version, in: attached.roomInstance, attached.room)
+        case .output(let audience, let version?, let message):
+            guard let first = audience.first,
+                let instance = rooms[Listener(server: server, session: first)]
+            else { return }
+            note(version, in: instance, nil)
+            if let code = chronicles[instance]?.code {
+                watch(message, to: audience, version, of: instance, code, at: runner, table)
+            }
+            let place = Place(instance: instance, version: version)
+            let digest = EventDigest.of(message)
+            if let before = told[place] {
+                expect(
+                    before == digest, .oneHistory,
+                    """
+                    version \(version) of \(name(of: instance)) was told in two ways, the second \
+                    time by \(server.id): \(String(decoding: message, as: UTF8.self))
+                    """)
+                return
+            }
+            told[place] = digest
+            hear(message, at: place)
+        case .acknowledged(let session, _, let message?):
+            guard let instance = rooms[Listener(server: server, session: session)],
+                EventDigest.contains(#""type":"ok""#, in: message),
+                let version = (try? JSONValue.parse(message))?["version"]?.int
+            else { return }
+            note(UInt64(version), in: instance, nil)
+        default: return
+        }
+    }
+
+    /// Checks R5 against the real hands.
+    private func watch(
+        _ message: [UInt8], to audience: [SessionID], _ version: UInt64, of instance: UInt64,
+        _ code: RoomCode, at runner: DeckOracle.Runner, _ table: (RoomCode) -> Table?
+    ) {
+        if deck.lacks(version, of: instance, at: runner), let table = table(code),
+            table.identity.instance == instance
+        {
+            deck.learn(table, instance, at: runner)
+        }
+        if let leak = deck.leak(
+            in: message, to: audience, by: runner.server, version: version, of: instance)
+        {
+            expect(
+                false, .secrets,
+                "\(code) at version \(version): \(leak), in \(String(decoding: message, as: UTF8.self))"
+            )
+        }
+    }
+
+    private func note(_ version: UInt64, in instance: UInt64, _ code: RoomCode?) {
+        if let code, chronicles[instance] == nil { chronicles[instance] = Chronicle(code: code) }
+        guard let before = chronicles[instance]?.acknowledged, version > before else { return }
+        chronicles[instance]?.acknowledged = version
+    }
+
+    /// Checks R3: each chat text appears once.
+    private func hear(_ message: [UInt8], at place: Place) {
+        guard EventDigest.contains(#""type":"said""#, in: message),
+            let frame = try? JSONValue.parse(message)
+        else { return }
+        for event in frame["events"]?.array ?? [] where event["type"]?.string == "said" {
+            guard let text = event["text"]?.string else { continue }
+            if let before = said[text] {
+                expect(
+                    false, .inputOnce,
+                    "'\(text)' was said at \(before.version) and at \(place.version)")
+            }
+            said[text] = place
+        }
+    }
+
+    func wasSaid(_ text: String) -> Bool { said[text] != nil }
+
+    /// Checks R2 after a takeover: the room has every version that a session has received.
+    func note(_ standings: [RoomStatus], at server: ServerInstance, hasTakenOver: Bool) {
+        for standing in standings {
+            if chronicles[standing.instance] == nil {
+                chronicles[standing.instance] = Chronicle(code: standing.code)
+            }
+            let chronicle = chronicles[standing.instance]
+            if hasTakenOver, let chronicle {
+                expect(
+                    standing.version >= chronicle.acknowledged, .acknowledgedStays,
+                    """
+                    \(server.id) goes on with \(standing.code) at version \(standing.version), and \
+                    \(chronicle.acknowledged) was acknowledged
+                    """)
+            }
+            guard standing.isSafe, standing.epoch >= chronicle?.safe?.epoch ?? 0 else { continue }
+            if let safe = chronicle?.safe, safe.epoch == standing.epoch,
+                safe.holders == standing.holders
+            {
+                continue
+            }
+            chronicles[standing.instance]?.safe = (standing.epoch, standing.holders)
+        }
+    }
+
+    // MARK: Questions
+
+    private func name(of instance: UInt64) -> String {
+        chronicles[instance].map { "\($0.code)" } ?? "a room"
+    }
+
+    /// Adds a card to the message that its receiver may not see, for an injected bug.
+    func betray(_ message: [UInt8], to listener: Listener, _ version: UInt64) -> [UInt8] {
+        guard let instance = rooms[listener], message.last == UInt8(ascii: "}"),
+            let card = deck.stranger(to: listener, version: version, of: instance)
+        else { return message }
+        return message.dropLast() + Array(#","hint":"\#(card)"}"#.utf8)
+    }
+
+    /// All sessions on this server that are in the same room.
+    func company(of listener: Listener) -> [SessionID] {
+        guard let instance = rooms[listener] else { return [listener.session] }
+        return rooms.filter { $0.key.server == listener.server && $0.value == instance }.keys
+            .map(\.session).sorted { $0.rawValue < $1.rawValue }
+    }
+
+    /// The newest version of a room with this code that any session has received.
+    func newest(of code: RoomCode) -> UInt64 {
+        instances(of: code).compactMap { chronicles[$0]?.acknowledged }.max() ?? 0
+    }
+
+    /// The rooms that had this code.
+    func instances(of code: RoomCode) -> [UInt64] {
+        chronicles.filter { $0.value.code == code }.keys.sorted()
+    }
+
+    /// Whether a room may be lost. That is so if all holders of its newest state are gone, or all
+    /// holders that a later view named, because they may have taken it over. It is also so if no
+    /// remaining server knows or remembers such a view.
+    func mayBeLost(_ instance: UInt64) -> Bool {
+        guard let safe = chronicles[instance]?.safe, let code = chronicles[instance]?.code else {
+            return true
+        }
+        let present = Set(alive.values)
+        if safe.holders.allSatisfy({ !present.contains($0) }) { return true }
+        if layouts.keys.max() ?? 0 >= safe.epoch + UInt64(ServerMap.entriesMax) { return true }
+        for (number, layout) in layouts where number >= safe.epoch {
+            let place = layout.placement.place(PlacementKey(code: code.number))
+            let pair = [place?.owner, place?.successor, place?.third].compactMap { id in
+                id.flatMap { layout.instances[$0] }
+            }
+            if pair.allSatisfy({ !present.contains($0) }) { return true }
+            if layout.knownBy.isDisjoint(with: present) { return true }
+        }
+        return false
+    }
+
+    func mayBeLost(_ code: RoomCode) -> Bool {
+        let instances = instances(of: code)
+        return instances.isEmpty || instances.contains { mayBeLost($0) }
+    }
+}

@@ -1,0 +1,141 @@
+internal import Core
+internal import Gossip
+
+/// The run of one seed. A cluster is founded and exposed to faults. Then the faults end, and all
+/// nodes must agree again.
+package struct SeedRun {
+    /// The result of a run.
+    package struct Outcome: Sendable {
+        package let seed: UInt64
+        package let nodes: Int
+        package let kinds: [FaultKind]
+        package let violation: Violation?
+        package let traceHash: UInt64
+        package let steps: Int
+        /// How often each fault was injected. For network conditions, this is the number of
+        /// affected packets.
+        package let injected: [FaultKind: Int]
+        package let views: Int
+        package let simulated: Duration
+        /// How long after the end of the faults all nodes agreed.
+        package let agreedAfter: Duration?
+        /// Whether the faults left enough voters for a quorum. If not, the nodes do not have to
+        /// agree.
+        package let isSurvivable: Bool
+
+        package var injectedCount: Int { injected.values.reduce(0, +) }
+    }
+
+    /// All nodes must agree within this time after the last fault.
+    package static let calmMax: Duration = .seconds(30)
+    /// All nodes must then continue to agree for this time.
+    package static let restAfter: Duration = .seconds(4)
+
+    package let seed: UInt64
+    package let plan: FaultPlan
+    package private(set) var world: World
+    private var injector: Injector
+    private let bug: InjectedBug
+
+    /// - Parameters:
+    ///   - interval: the average time between two faults; nil for that of the plan.
+    ///   - prepare: adds actors to the nodes, and players outside the cluster, before any node
+    ///     starts.
+    package init(
+        seed: UInt64, nodesMax: Int = 50, minutes: Double = 1, interval: Duration? = nil,
+        bug: InjectedBug = .none, reader: ((String) -> Void)? = nil,
+        prepare: ((inout World) -> Void)? = nil
+    ) {
+        self.seed = seed
+        self.bug = bug
+        var random = Randomness(seed: seed)
+        plan = FaultPlan(
+            nodesMax: nodesMax, minutes: minutes, interval: interval, using: &random)
+        world = World(seed: random.next())
+        world.bug = bug
+        world.trace.reader = reader
+        prepare?(&world)
+        injector = Injector(plan, now: world.now, using: &random)
+        for index in 0..<plan.nodes {
+            let isFounder = index < plan.founders
+            var modes: Metadata.Modes =
+                random.chance(0.7) ? .all : random.chance(0.5) ? .server : .balancer
+            // The first two nodes run all modes, so that players can always connect.
+            if prepare != nil, index < 2 { modes = .all }
+            if plan.isOneMachine, prepare == nil {
+                if index == 0 { _ = world.addNode(founders: 1) } else { _ = world.addLaunched() }
+                continue
+            }
+            _ = world.addNode(
+                founders: isFounder ? plan.founders / 2 + 1 : 0, modes: modes)
+        }
+        if bug != .idle { world.network.conditions = plan.conditions }
+        for index in 0..<plan.nodes { world.start(index) }
+    }
+
+    package mutating func run() -> Outcome {
+        let start = world.now
+        let end = start.advanced(by: plan.chaos)
+        while world.now < end, world.violation == nil {
+            world.run(until: bug == .idle ? end : min(end, injector.nextDeadline))
+            if bug != .idle { injector.act(on: &world) }
+        }
+        let injected = injected
+        if world.violation == nil, injected.values.reduce(0, +) == 0 {
+            world.fail((.injectedNothing, "seed \(seed)"))
+        }
+        let agreedAfter = calm()
+        return Outcome(
+            seed: seed, nodes: plan.nodes, kinds: plan.kinds, violation: world.violation,
+            traceHash: world.trace.hash, steps: world.trace.steps, injected: injected,
+            views: world.viewCheck.documents.count, simulated: start.duration(to: world.now),
+            agreedAfter: agreedAfter, isSurvivable: world.isSurvivable)
+    }
+
+    /// Continues after the end, for an attendant of the world that still has work to do.
+    package mutating func goOn(for duration: Duration) { world.run(for: duration) }
+
+    /// Runs a final check of the caller.
+    package mutating func judge(_ body: (inout World) -> Void) { body(&world) }
+
+    private mutating func calm() -> Duration? {
+        guard world.violation == nil else { return nil }
+        injector.calm(&world)
+        // Pauses and packets from before may still have effects for a while.
+        world.run(for: .seconds(13))
+        world.act(world.outside?.calmBegan(now: world.now) ?? [])
+        guard let first = agree() else { return nil }
+        injector.bury(in: &world)
+        guard let second = agree() else { return nil }
+        world.run(for: SeedRun.restAfter)
+        if let text = world.unsettled { world.fail((.agreement, "no longer: \(text)")) }
+        if let doubt = world.outside?.doubt {
+            world.run(for: doubt)
+            if let text = world.unsettled { world.fail((.agreement, "in the end: \(text)")) }
+        }
+        return max(first, second)
+    }
+
+    private mutating func agree() -> Duration? {
+        let agreed = world.run(atMost: SeedRun.calmMax, step: .milliseconds(250)) {
+            $0.unsettled == nil
+        }
+        if agreed == nil, world.isSurvivable {
+            world.fail((.agreement, world.unsettled ?? "it took too long"))
+        }
+        return agreed
+    }
+
+    private var injected: [FaultKind: Int] {
+        var injected = injector.done
+        let tally = world.network.tally
+        for (kind, count) in [
+            (FaultKind.loss, tally.lost), (.duplication, tally.duplicated),
+            (.reordering, tally.delayed), (.corruption, tally.corrupted),
+            (.streamReset, tally.reset), (.replay, world.adversaryCount),
+        ] where count > 0 {
+            injected[kind] = count
+        }
+        return injected
+    }
+}

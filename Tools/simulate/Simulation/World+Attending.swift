@@ -1,0 +1,80 @@
+package import Core
+internal import Gossip
+
+// The attendant: a function outside the cluster that starts and ends nodes during a run, like a
+// scaler's provisioner.
+extension World {
+    /// Calls `body` now, and then each time at the moment that it returned. May be called only
+    /// once.
+    package mutating func attend(_ body: @escaping (inout World) -> Instant) {
+        precondition(attendant == nil, "one attends")
+        attendant = body
+        agenda.add(.attend, at: now)
+    }
+
+    mutating func attend() {
+        guard let attendant else { return }
+        for index in drainOrders.sorted() { drain(index) }
+        drainOrders = []
+        let next = attendant(&self)
+        guard next != .never else { return }
+        agenda.add(.attend, at: max(next, now.advanced(by: .milliseconds(1))))
+    }
+
+    /// Ends the run with a violation that the attendant found.
+    package mutating func object(_ invariant: Violation.Invariant, _ text: String) {
+        fail((invariant, text))
+    }
+
+    /// Ends a node for good. A running node drains first and leaves when the cluster can continue
+    /// without it. A node that is down is never started again.
+    ///
+    /// - Returns: whether the node is leaving or has left.
+    package mutating func retire(_ index: Int) -> Bool {
+        switch nodes[index].state {
+        case .up:
+            drain(index)
+            return true
+        case .paused: return false
+        case .down:
+            guard !nodes[index].hasGone else { return true }
+            guard canLose([index], isForGood: true) else { return false }
+            nodes[index].course = .departed
+            return true
+        }
+    }
+
+    mutating func tellSight(_ index: Int) {
+        tellActors(
+            index,
+            .sight(
+                seesMajority: nodes[index].views.seesMajority, isIsolated: nodes[index].isolated))
+    }
+
+    // MARK: Orders to drain
+
+    /// The format replaces the product's `Envelope`: the kind, the node, its instance.
+    private static let drainKind: UInt8 = 3
+    private static let drainBytes = 17
+
+    mutating func announceDrain(of id: NodeID, instance: UInt64, at index: Int) {
+        let words = [id.rawValue, instance].flatMap { word in
+            (0..<8).map { UInt8(truncatingIfNeeded: word >> (8 * $0)) }
+        }
+        nodes[index].swim.announce([Self.drainKind] + words, now: local(index))
+        hearDrain([Self.drainKind] + words, at: index)
+    }
+
+    mutating func hearDrain(_ bytes: [UInt8], at index: Int) {
+        guard attendant != nil, bytes.count == Self.drainBytes, bytes[0] == Self.drainKind else {
+            return
+        }
+        func word(_ start: Int) -> UInt64 {
+            bytes[start..<start + 8].reversed().reduce(0) { $0 << 8 | UInt64($1) }
+        }
+        guard word(1) == nodes[index].id.rawValue,
+            word(9) == nodes[index].swim.own.incarnation.instance
+        else { return }
+        drainOrders.insert(index)
+    }
+}

@@ -1,0 +1,298 @@
+internal import Core
+package import Gossip
+
+// Starts, stops, pauses, drains and removes nodes.
+extension World {
+    /// Adds a node without starting it. `founders` is that of `ViewMachine.SWIMConfiguration`.
+    package mutating func addNode(
+        founders: Int, modes: Metadata.Modes = .all, zone: String? = nil, name: String? = nil
+    ) -> Int {
+        let index = nodes.count
+        let name = name ?? "n\(index)"
+        let address = World.address(index, life: 0)
+        var clock = SimulatedClock(
+            showing: Instant(
+                nanoseconds: 1_000_000_000 + Int64(random.next() % 1_000_000_000_000)), at: now)
+        clock.wallError = random.duration(in: .milliseconds(-50)...(.milliseconds(50)))
+        let disk = SimulatedDisk(id: random.next() | 1)
+        guard let key = Key(bytes: World.keyBytes) else { preconditionFailure("a key of 32 bytes") }
+        let keyring = Keyring(primary: key)
+        let swim = SWIM(
+            SWIMConfiguration(
+                name: name, cluster: "sim", address: address, instance: 1, keyring: keyring),
+            generator: Randomness(seed: 0), now: .origin)
+        let id = NodeID(name: name)
+        nodes.append(
+            SimulatedNode(
+                index: index, name: name, id: id, modes: modes, zone: zone ?? "z\(index % 3)",
+                address: address, swim: swim,
+                views: ViewMachine(
+                    ViewMachine.SWIMConfiguration(id: id, founders: 0),
+                    stored: Promises(disk: disk.id), now: .origin),
+                clock: clock, disk: disk, keyring: keyring, founders: founders,
+                generator: Randomness(seed: random.next())))
+        indexOf[id] = index
+        listening.append(nil)
+        return index
+    }
+
+    /// Adds a server like one that a scaler launches.
+    package mutating func addLaunched() -> Int {
+        addNode(
+            founders: 0, modes: .server, name: "\(LaunchedServer.namePrefix)\(nodes.count + 1)")
+    }
+
+    /// Replaces a node's state machines by empty ones, to measure how much memory they used.
+    mutating func emptyMachines(of index: Int) {
+        var other = World(seed: 0)
+        let fresh = other.addNode(founders: 0)
+        nodes[index].swim = other.nodes[fresh].swim
+        nodes[index].views = other.nodes[fresh].views
+    }
+
+    static func address(_ index: Int, life: Int) -> Address {
+        Address(ipv4: 0x0A00_0000 | UInt32(life & 0xFF) << 16 | UInt32(index + 1), port: 7_946)
+    }
+
+    /// The node that listens at an address; nil if there is none. The address contains the node's
+    /// index. `mutating` for the same reason as `isPast`.
+    mutating func node(at address: Address) -> Int? {
+        let index = Int(address.low & 0xFFFF) - 1
+        return listening.indices.contains(index) && listening[index] == address ? index : nil
+    }
+
+    /// The addresses that the seeds' host name resolves to: those of the first three nodes that are
+    /// not leaving.
+    private var seeds: [Address] {
+        nodes.indices.lazy.filter { nodes[$0].course == .staying }.prefix(3)
+            .map { nodes[$0].address }
+    }
+
+    /// Starts a node with new state machines.
+    package mutating func start(_ index: Int) {
+        precondition(!nodes[index].isAlive, "a node starts once")
+        nodes[index].life += 1
+        nodes[index].state = .up
+        nodes[index].course = .staying
+        nodes[index].isolated = false
+        nodes[index].spins = 0
+        let node = nodes[index]
+        listening[index] = node.address
+        trafficCheck.knows(node.address)
+        gossipCheck.begin(index, id: node.id)
+        let stored = node.disk.stored ?? Promises(disk: node.disk.id)
+        if node.views.isAheadOfDisk { viewCheck.fellBack(index, to: stored.view?.number ?? 0) }
+        var configuration = SWIMConfiguration(
+            name: node.name, cluster: "sim", address: node.address,
+            instance: instance(of: index),
+            metadata: Metadata(
+                modes: node.modes, state: .joining, capacity: 100, linkPort: 7_947,
+                zone: node.zone, version: "0"),
+            keyring: node.keyring)
+        configuration.timing = timing
+        let local = local(index)
+        var viewing = ViewMachine.SWIMConfiguration(id: node.id, founders: node.founders)
+        viewing.isLaunched = node.isLaunched && bug != .launchedVoters
+        if bug == .hastyVoters { viewing.timing.stability = .zero }
+        nodes[index].views = ViewMachine(viewing, stored: stored, now: local)
+        configuration.metadata.disk = nodes[index].views.offeredDisk
+        nodes[index].swim = SWIM(
+            configuration, generator: Randomness(seed: random.next()), now: local, sum: sum)
+        nodes[index].swim.note(
+            wallClock: node.clock.wallMicroseconds(at: now) / 1_000_000)
+        nodes[index].put(makeActors(index))
+        nodes[index].toldOwn = nil
+        nodes[index].waiting = []
+        nodes[index].nextWake = nil
+        trace.say(now, "n\(index) starts life \(node.life) at \(node.address)")
+        tellActors(index, .start(own: nodes[index].swim.own))
+        tellActors(index, .keyring(node.keyring))
+        tell(index, .start)
+        settle(index)
+    }
+
+    /// Stops a node without informing other nodes. Some of its disk writes in progress may succeed.
+    package mutating func crash(_ index: Int, isHostUp: Bool = true) {
+        guard nodes[index].isAlive else { return }
+        trace.say(now, "n\(index) crashes")
+        end(index, isHostUp: isHostUp)
+    }
+
+    /// Ends a node for good without checking whether the cluster can continue. The cluster must be
+    /// able to.
+    package mutating func abandon(_ index: Int, isHostUp: Bool = true) {
+        crash(index, isHostUp: isHostUp)
+        nodes[index].course = .departed
+        nodes[index].isAbandoned = true
+    }
+
+    mutating func end(_ index: Int, isHostUp: Bool) {
+        nodes[index].disk.crash(keeping: random.pick(0...nodes[index].disk.pendingCount))
+        nodes[index].state = .down(isHostUp: isHostUp)
+        nodes[index].inbox = []
+        nodes[index].inboxBytes = 0
+        nodes[index].put([])
+        endOutside(index, isHostUp: isHostUp)
+        breakLinks(of: index, isHostUp: isHostUp)
+    }
+
+    /// Gives a node that is down an empty disk.
+    package mutating func loseDisk(_ index: Int) {
+        precondition(!nodes[index].isAlive, "only of a node that is down")
+        nodes[index].disk.replace(id: random.next() | 1)
+        // A node without its former disk joins the cluster. It must not found another one.
+        nodes[index].founders = 0
+        viewCheck.lostDisk(index)
+    }
+
+    /// Gives a node that is down a copy of its state directory from the last backup.
+    package mutating func restoreState(_ index: Int) {
+        precondition(!nodes[index].isAlive, "only of a node that is down")
+        trace.say(now, "n\(index) gets the state directory of a backup")
+        nodes[index].disk.restoreCopy(id: random.next() | 1)
+        nodes[index].founders = 0
+        viewCheck.lostDisk(index)
+    }
+
+    package mutating func move(_ index: Int) {
+        precondition(!nodes[index].isAlive, "only of a node that is down")
+        listening[index] = nil
+        nodes[index].address = World.address(index, life: nodes[index].life + 1)
+        trafficCheck.knows(nodes[index].address)
+    }
+
+    /// Suspends a node's process for a while.
+    package mutating func pause(_ index: Int, for duration: Duration) {
+        guard nodes[index].isUp else { return }
+        trace.say(now, "n\(index) is paused for \(duration)")
+        nodes[index].state = .paused
+        lookForSilence()
+        agenda.add(
+            .resume(index, life: nodes[index].life), at: now.advanced(by: duration))
+    }
+
+    mutating func resume(_ index: Int) {
+        trace.say(now, "n\(index) goes on")
+        nodes[index].state = .up
+        nodes[index].nextWake = nil
+        let waiting = nodes[index].inbox
+        nodes[index].inbox = []
+        nodes[index].inboxBytes = 0
+        // An event loop may handle its timers or its sockets first after a pause, so the order is
+        // random.
+        let timersFirst = random.chance(0.5)
+        if timersFirst { wake(index) }
+        replay(waiting)
+        if !timersFirst, nodes[index].isUp { wake(index) }
+    }
+
+    /// The instance number for a new start: the wall clock's time. If there are actors, it is also
+    /// later than the last instance on disk, as in the product.
+    private mutating func instance(of index: Int) -> UInt64 {
+        let wall = nodes[index].clock.wallMicroseconds(at: now)
+        guard actorsSayReady else { return wall }
+        nodes[index].disk.instance = max(wall, nodes[index].disk.instance + 1)
+        return nodes[index].disk.instance
+    }
+
+    // MARK: Planned departures
+
+    /// Makes a node leave in an orderly way: it drains, hands over its vote, informs the other
+    /// members and stops.
+    package mutating func drain(_ index: Int) {
+        guard nodes[index].isUp, nodes[index].course == .staying else { return }
+        trace.say(now, "n\(index) drains")
+        nodes[index].course = .draining
+        setState(.draining, at: index)
+        departSoon(index)
+    }
+
+    /// Schedules the next check whether the node can leave.
+    mutating func departSoon(_ index: Int) {
+        agenda.add(
+            .depart(index, life: nodes[index].life), at: now.advanced(by: .milliseconds(500)))
+    }
+
+    /// Makes a node leave at once, without draining.
+    package mutating func leave(_ index: Int) {
+        guard nodes[index].isUp else { return }
+        trace.say(now, "n\(index) leaves")
+        sayGoodbye(index)
+    }
+
+    mutating func sayGoodbye(_ index: Int) {
+        nodes[index].course = .leaving
+        let present = nodes[index].swim.table.entries.dropFirst()
+            .filter { $0.member.status.isPresent }.map(\.member.id)
+        nodes[index].partners = [:]
+        for id in present { nodes[index].partners[id] = life(of: id) }
+        guard bug != .leaveUnsaid else {
+            gossipCheck.departed(nodes[index].swim.own, heardBy: Set(present))
+            agenda.add(.stop(index, life: nodes[index].life), at: now)
+            return
+        }
+        nodes[index].swim.leave(now: local(index))
+        settle(index)
+    }
+
+    mutating func hasLeft(_ index: Int, missing: [NodeID]) {
+        guard nodes[index].course == .leaving else { return }
+        nodes[index].course = .departed
+        // Only some members are sure to know that the node left. It did not wait for members that
+        // it considered failed in the meantime. And a member that has restarted since does not
+        // remember it.
+        let table = nodes[index].swim.table
+        let heardBy = nodes[index].partners.filter { id, life in
+            !missing.contains(id) && table[id]?.member.status.isPresent ?? false
+                && life == self.life(of: id)
+        }
+        gossipCheck.departed(nodes[index].swim.own, heardBy: Set(heardBy.keys))
+        let life = nodes[index].life
+        agenda.add(.stop(index, life: life), at: now.advanced(by: .milliseconds(100)))
+    }
+
+    private func life(of id: NodeID) -> Int? { indexOf[id].map { nodes[$0].life } }
+
+    mutating func setState(_ state: Metadata.State, at index: Int) {
+        var metadata = nodes[index].swim.own.metadata
+        guard metadata.state != state else { return }
+        metadata.state = state
+        nodes[index].swim.update(metadata, now: local(index))
+        settle(index)
+    }
+
+    mutating func meetSeeds(_ index: Int) {
+        nodes[index].swim.meet(seeds, now: local(index))
+    }
+
+    /// Makes this node run a key operation, as if an operator had requested it.
+    package mutating func change(_ order: KeyOrder, at index: Int) -> Bool {
+        guard nodes[index].isUp else { return false }
+        do throws(KeyRefusal) {
+            try nodes[index].swim.change(order, now: local(index))
+        } catch {
+            return false
+        }
+        settle(index)
+        return true
+    }
+
+    /// Declares on one node that another node's current instance is gone, as if an operator had
+    /// done so.
+    package mutating func dismiss(_ subject: Int, at index: Int) {
+        tell(index, .dismiss(nodes[subject].id))
+        settle(index)
+    }
+
+    /// Clears the recorded sightings and view installations.
+    package mutating func forgetSightings() {
+        sightings = []
+        installations = []
+    }
+
+    package mutating func announce(_ bytes: [UInt8], at index: Int) {
+        guard nodes[index].isUp else { return }
+        nodes[index].swim.announce(bytes, now: local(index))
+        settle(index)
+    }
+}

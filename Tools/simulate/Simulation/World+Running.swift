@@ -1,0 +1,280 @@
+internal import Core
+internal import Gossip
+
+// Does for the state machines what the product's event loops do.
+extension World {
+    /// The greatest number of long messages that wait, and that are being sent at one time.
+    private static let waitingMax = 1_024
+    private static let streamsMax = 16
+
+    mutating func wake(_ index: Int) {
+        let now = local(index)
+        // Another event may already have handled the deadline.
+        guard nodes[index].nextDeadline() <= now || bug != .none else {
+            nodes[index].spins = 0
+            return scheduleWake(index)
+        }
+        if nodes[index].isGossipDue(now) {
+            let before = meter?.now ?? 0
+            nodes[index].swim.advance(to: now)
+            meter?.note(.advance, since: before)
+        }
+        if nodes[index].areViewsDue(now) { tell(index, .tick) }
+        for actor in nodes[index].actors.indices
+        where nodes[index].actorDeadlines[actor] <= now {
+            tellActor(index, actor, .wake)
+        }
+        settle(index)
+        nodes[index].spins = nodes[index].nextDeadline() <= now ? nodes[index].spins + 1 : 0
+        if nodes[index].spins > 3 { fail((.rest, "node \(index) wants to be woken in the past")) }
+    }
+
+    /// Carries out the effects of a node's state machines until there are none left, and then runs
+    /// the checks.
+    mutating func settle(_ index: Int) {
+        var isToldOfMembers = false
+        repeat {
+            sendWaiting(index)
+            sendAll(index)
+            while let event = nodes[index].swim.pollEvent() {
+                if case .message = event {} else { isToldOfMembers = true }
+                take(event, at: index)
+            }
+            tellOfItself(index)
+        } while nodes[index].hasToSend() && bug != .neverDrain
+        guard nodes[index].isAlive else { return }
+        inspect(index, isDue: isToldOfMembers)
+        scheduleWake(index)
+    }
+
+    private mutating func inspect(_ index: Int, isDue: Bool) {
+        if bug == .rollBack { rollBack(index) }
+        fail(gossipCheck.check(&nodes[index].swim, at: index, isDue: isDue))
+        if let excess = nodes[index].excess() { fail((.bounds, "node \(index): \(excess)")) }
+        if let id = nodes[index].endlessSuspect() {
+            let name = indexOf[id].map { nodes[$0].name } ?? "\(id)"
+            fail((.rest, "node \(index) suspects \(name) for ever"))
+        }
+    }
+
+    mutating func scheduleWake(_ index: Int) {
+        guard nodes[index].isUp else { return }
+        let deadline = nodes[index].clock.moment(of: nodes[index].nextDeadline())
+        let next = nodes[index].nextWake
+        guard deadline < next?.deadline ?? .never else { return }
+        let at = Instant(
+            nanoseconds: max(now, deadline).nanoseconds + random.nanoseconds(in: lateness))
+        if let next, next.at <= at { return nodes[index].nextWake = (next.at, deadline) }
+        nodes[index].nextWake = (at, deadline)
+        agenda.add(.wake(index, life: nodes[index].life), at: at)
+    }
+
+    private mutating func sendAll(_ index: Int) {
+        guard bug != .neverDrain || random.chance(0.001) else { return }
+        guard nodes[index].hasToSend() else { return }
+        // Take the buffer out of `self` while it is being written, so that it is not copied.
+        var packet: [UInt8] = []
+        swap(&packet, &self.packet)
+        while nodes[index].hasToSend() {
+            let before = meter?.now ?? 0
+            let next = nodes[index].swim.pollSend(into: &packet)
+            guard let outbound = next else { break }
+            meter?.note(.send, since: before)
+            switch outbound {
+            case .datagram(let target): send(packet, from: index, to: target)
+            case .request(let id, let target, let timeout):
+                sendRequest(packet, id: id, from: index, to: target, timeout: timeout)
+            }
+        }
+        self.packet = packet
+    }
+
+    private mutating func take(_ event: GossipEvent, at index: Int) {
+        trace.say(now, "n\(index): \(describe(event))")
+        switch event {
+        case .member(let member, let was):
+            if keptStatuses.contains(member.status), let subject = indexOf[member.id] {
+                sightings.append(
+                    Sighting(
+                        at: now, observer: index, subject: subject, status: member.status,
+                        was: was))
+            }
+            let heard = nodes[index].swim.lastHeard(member.id)
+            var told = member
+            if bug == .hideMember, index == 0, member.id == nodes[nodes.count - 1].id {
+                told.status = .left
+            }
+            tell(index, .member(told, heard: heard))
+            tellActors(index, .member(member))
+        case .refused(let id): tell(index, .refused(id))
+        case .forgotten(let id):
+            gossipCheck.forgot(id, at: index)
+            tell(index, .forgotten(id))
+        case .message(let bytes, let source):
+            guard !(bug == .deafViews && index == nodes.count - 1) else { return }
+            if let message = try? ViewMessage(decoding: bytes.span.bytes) {
+                tell(index, .message(message, from: source))
+            }
+        case .isolated(let isIsolated):
+            nodes[index].isolated = isIsolated
+            tellSight(index)
+        case .seedsWanted: meetSeeds(index)
+        case .leaveDone(let missing): hasLeft(index, missing: missing)
+        case .keyring(let keyring):
+            nodes[index].keyring = keyring
+            tellActors(index, .keyring(keyring))
+        case .announcement(let bytes, _): hearDrain(bytes, at: index)
+        case .joined, .nameTaken, .keyOperation: break
+        }
+    }
+
+    private func describe(_ event: GossipEvent) -> String {
+        switch event {
+        case .member(let member, let was):
+            let before = was.map { "\($0)" } ?? "unknown"
+            let word = member.incarnation
+            return """
+                \(member.name) \(before) → \(member.status) \(word.instance)/\(word.counter) \
+                \(member.metadata.state) at \(member.address)
+                """
+        case .message(let bytes, let source):
+            let from = indexOf[source].map { "n\($0)" } ?? "\(source)"
+            guard let message = try? ViewMessage(decoding: bytes.span.bytes) else {
+                return "\(bytes.count) bytes from \(from)"
+            }
+            return "from \(from): \(describe(message.body))"
+        default: return "\(event)"
+        }
+    }
+
+    private func describe(_ body: ViewMessage.Body) -> String {
+        switch body {
+        case .chosen(let view): "chosen \(describe(view))"
+        case .prepare(let ballot, let view): "prepare \(ballot.round) \(describe(view))"
+        case .accept(let ballot, let view): "accept \(ballot.round) \(describe(view))"
+        default: "\(body)"
+        }
+    }
+
+    private func describe(_ view: View) -> String {
+        let servers = view.servers.map { server in
+            let name = indexOf[server.id].map { "n\($0)" } ?? "\(server.id)"
+            return "\(name)/\(server.instance) \(server.state)"
+        }
+        let voters = view.voters.members.map { voter in
+            let name = indexOf[voter.node].map { "n\($0)" } ?? "\(voter.node)"
+            let mark = voter.node == view.voters.casting ? "*" : ""
+            return "\(name)\(mark)/\(voter.disk % 10_000)"
+        }
+        return "view \(view.number) servers=\(servers) voters=\(voters)"
+    }
+
+    /// Passes on changes of the node's own record, for which gossip emits no event.
+    private mutating func tellOfItself(_ index: Int) {
+        guard nodes[index].hasWordOfItself() else { return }
+        let own = nodes[index].swim.own
+        tell(index, .member(own, heard: local(index)))
+        tellActors(index, .member(own))
+        // The node's next instance must be later than this one, as in the product.
+        nodes[index].disk.instance = max(
+            nodes[index].disk.instance, own.incarnation.instance)
+    }
+
+    // MARK: Views
+
+    mutating func tell(_ index: Int, _ event: ViewEvent) {
+        for effect in nodes[index].handle(event, now: local(index)) {
+            carryOut(effect, at: index)
+        }
+    }
+
+    private mutating func carryOut(_ effect: ViewEffect, at index: Int) {
+        switch effect {
+        case .persist(let record, let token):
+            persist(record, token: token, at: index)
+        case .send(let message, let target):
+            guard bug == .voteTwice else {
+                return post(message.encode(), to: target, from: index)
+            }
+            for said in agreeable(message) { post(said.encode(), to: target, from: index) }
+        case .install(let view): install(view, at: index)
+        case .outlive(let instance):
+            nodes[index].swim.outlive(instance, now: local(index))
+        case .muted:
+            trace.say(now, "n\(index): \(effect)")
+            offerVote(disk: 0, at: index)
+        case .offer(let disk):
+            trace.say(now, "n\(index): \(effect)")
+            offerVote(disk: disk, at: index)
+        case .majority, .foreign, .opposed, .refounded:
+            trace.say(now, "n\(index): \(effect)")
+            if case .majority = effect { tellSight(index) }
+        }
+    }
+
+    private mutating func offerVote(disk: UInt64, at index: Int) {
+        var metadata = nodes[index].swim.own.metadata
+        metadata.disk = disk
+        nodes[index].swim.update(metadata, now: local(index))
+    }
+
+    /// Long messages need a stream. A machine has only a few, so the other messages wait.
+    private mutating func post(_ bytes: [UInt8], to target: NodeID, from index: Int) {
+        if bytes.count <= GossipLimits.datagramMessageBytesMax {
+            nodes[index].swim.send(bytes, to: target, now: local(index))
+        } else if nodes[index].waiting.count < World.waitingMax {
+            nodes[index].waiting.append((bytes, target))
+        }
+    }
+
+    private mutating func sendWaiting(_ index: Int) {
+        guard !nodes[index].waiting.isEmpty else { return }
+        let room = World.streamsMax - nodes[index].swim.gauges.requests
+        guard room > 0 else { return }
+        let now = local(index)
+        for message in nodes[index].waiting.prefix(room) {
+            nodes[index].swim.send(message.bytes, to: message.target, now: now)
+        }
+        nodes[index].waiting.removeFirst(min(room, nodes[index].waiting.count))
+    }
+
+    private mutating func persist(_ record: Promises, token: UInt64, at index: Int) {
+        // The first write is needed to found or join the cluster, so the injected bug does not
+        // affect it.
+        if bug == .promiseUnwritten, nodes[index].disk.stored?.view != nil {
+            return tell(index, .persisted(token: token))
+        }
+        nodes[index].disk.write(record, token: token)
+        beginWrite(index)
+    }
+
+    mutating func beginWrite(_ index: Int) {
+        guard let token = nodes[index].disk.begin() else { return }
+        let delay = random.duration(in: nodes[index].disk.delay)
+        agenda.add(
+            .written(token: token, index, life: nodes[index].life), at: now.advanced(by: delay))
+    }
+
+    private mutating func install(_ view: View, at index: Int) {
+        trace.say(now, "n\(index) takes up \(describe(view))")
+        installations.append(Installation(at: now, node: index, view: view))
+        fail(viewCheck.installed(view, at: index))
+        if nodes[index].swim.own.metadata.lineage != view.lineage {
+            var metadata = nodes[index].swim.own.metadata
+            metadata.lineage = view.lineage
+            nodes[index].swim.update(metadata, now: local(index))
+        }
+        tellActors(index, .view(view))
+        let own = view.server(nodes[index].id)
+        let ourselves = nodes[index].swim.own
+        if !actorsSayReady, nodes[index].course == .staying,
+            own?.instance == ourselves.incarnation.instance, ourselves.metadata.state != .ready
+        {
+            // A serving node has no rooms to wait for.
+            let wait: Duration =
+                own?.state == .warming ? random.duration(in: .zero...(.seconds(1))) : .zero
+            agenda.add(.warmed(index, life: nodes[index].life), at: now.advanced(by: wait))
+        }
+        if bug == .forgeVoters, view.number >= 3, index == 0 { forgeView(after: view) }
+    }
+}

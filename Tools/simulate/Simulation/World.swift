@@ -1,0 +1,232 @@
+package import Core
+package import Gossip
+
+/// A simulated cluster: its nodes, their network and their time, in a single thread. The same seed
+/// always gives the same run.
+///
+/// It replaces the product's event loops: it transports bytes between the nodes' state machines,
+/// wakes them at their deadlines and writes to their disks. It runs the checks after each step, and
+/// stops at the first violation.
+package struct World {
+    /// A change in one node's membership table, recorded for measurements.
+    package struct Sighting: Sendable {
+        package let at: Instant
+        package let observer: Int
+        package let subject: Int
+        package let status: MemberStatus
+        package let was: MemberStatus?
+    }
+
+    /// A view that came into force on a node, recorded for measurements.
+    package struct Installation: Sendable {
+        package let at: Instant
+        package let node: Int
+        package let view: View
+    }
+
+    package internal(set) var now = Instant(nanoseconds: 1_000_000_000)
+    package internal(set) var nodes: [SimulatedNode] = []
+    package var network: Network
+    package var trace = StepLog()
+    package var bug = InjectedBug.none
+    package internal(set) var violation: Violation?
+    /// The statuses that are recorded in `sightings`.
+    package var keptStatuses: Set<MemberStatus> = [.failed, .left]
+    package internal(set) var sightings: [Sighting] = []
+    package internal(set) var installations: [Installation] = []
+    package internal(set) var viewCheck = ViewCheck()
+    /// Creates the actors of a node, which run beside gossip and views.
+    package var makeActors: (_ node: Int) -> [any SimulatedActor] = { _ in [] }
+    /// Whether a node becomes ready when its actors report it. If false, it becomes ready once it
+    /// is in a view.
+    package var actorsSayReady = false
+    /// The players, if there are any.
+    package var outside: (any Outside)?
+    /// How long each side of a link waits for an answer before it closes the link.
+    package var linkPatience: Duration = .seconds(3)
+    /// Whether links are pinged, so that an idle link also breaks if the network is interrupted.
+    package var linksArePinged = false
+    /// How late the event loops run their timers, in nanoseconds.
+    package var lateness: ClosedRange<Int64> = 20_000...500_000
+    package var timing = Timing()
+    /// Replaces the cipher for packets; see `Checksum`.
+    package var sum: PacketSum?
+    package var meter: AllocationMeter?
+    /// A function that starts and ends nodes from outside. It returns when it must be called next.
+    var attendant: ((inout World) -> Instant)?
+    /// The nodes that have received an order to drain.
+    var drainOrders: Set<Int> = []
+
+    var random: Randomness
+    var agenda = EventQueue<WorldEvent>()
+    var links = Links()
+    var adversary = Adversary()
+    var gossipCheck = GossipCheck()
+    var trafficCheck = TrafficCheck()
+    /// The address of each node; nil before its first start and while it moves.
+    var listening: [Address?] = []
+    var indexOf: [NodeID: Int] = [:]
+    var packet: [UInt8] = []
+    /// Whether an actor has changed the gossip or views of its node.
+    var isStirred = false
+    var sockets: [SocketID: OutsideSocket] = [:]
+    /// When the players must be woken next.
+    var outsideAt = Instant.never
+
+    /// The cluster's first key.
+    static let keyBytes = [UInt8](repeating: 5, count: Key.bytesCount)
+
+    package init(seed: UInt64) {
+        random = Randomness(seed: seed)
+        network = Network(random: Randomness(seed: random.next()))
+    }
+
+    /// The number of packets that the attacker without a key has sent.
+    package var adversaryCount: Int { adversary.sentCount }
+    package func index(of id: NodeID) -> Int? { indexOf[id] }
+
+    // MARK: Time
+
+    /// Runs all events until `end`.
+    package mutating func run(until end: Instant) {
+        while violation == nil, let next = agenda.next, next <= end {
+            now = max(now, next)
+            guard let happening = agenda.popFirst() else { break }
+            let mark = happening.mark
+            trace.note(now, mark.kind, mark.node, happening.detail)
+            trace.say(now, "\(describe(happening))")
+            happen(happening)
+        }
+        if violation == nil { now = max(now, end) }
+    }
+
+    package mutating func run(for duration: Duration) { run(until: now.advanced(by: duration)) }
+
+    /// Runs until the condition is true, and checks it after each `step`. Returns nil if that takes
+    /// longer than `duration`.
+    package mutating func run(
+        atMost duration: Duration, step: Duration, until isReached: (World) -> Bool
+    ) -> Duration? {
+        let start = now
+        while start.duration(to: now) < duration, violation == nil {
+            if isReached(self) { return start.duration(to: now) }
+            run(for: step)
+        }
+        return violation == nil && isReached(self) ? start.duration(to: now) : nil
+    }
+
+    mutating func fail(_ fault: (Violation.Invariant, String)?) {
+        guard let fault, violation == nil else { return }
+        violation = Violation(invariant: fault.0, at: now, text: fault.1)
+        trace.say(now, "VIOLATION \(fault.0.rawValue): \(fault.1)")
+    }
+
+    func local(_ index: Int) -> Instant { nodes[index].clock.time(at: now) }
+
+    /// Whether an event belongs to an earlier start of a node. The method changes nothing; it is
+    /// `mutating` so that the compiler does not copy the world.
+    mutating func isPast(_ index: Int, _ life: Int) -> Bool {
+        nodes[index].life != life || !nodes[index].isAlive
+    }
+
+    private mutating func happen(_ happening: WorldEvent) {
+        switch happening {
+        case .wake(let index, let life):
+            // If the wake-up was moved to an earlier time, the old event is still in the agenda and
+            // must be ignored.
+            guard !isPast(index, life), nodes[index].isUp, nodes[index].nextWake?.at == now
+            else { return }
+            nodes[index].nextWake = nil
+            wake(index)
+        case .resume(let index, let life):
+            guard !isPast(index, life), nodes[index].state == .paused else { return }
+            resume(index)
+        case .datagram(let bytes, let source, let target):
+            arrive(bytes, from: source, to: target)
+        case .request(let bytes, let id, let source, let life, let target):
+            arriveRequest(bytes, id: id, from: source, life: life, to: target)
+        case .reply(let bytes, let id, let index, let life):
+            receive(happening, at: index, life: life, byteCount: bytes.count) { world, now in
+                world.nodes[index].swim.receive(reply: bytes.span.bytes, to: id, now: now)
+            }
+        case .requestFailed(let id, let isRefused, let index, let life):
+            receive(happening, at: index, life: life, byteCount: 0) { world, now in
+                world.nodes[index].swim.requestFailed(id, isRefused: isRefused, now: now)
+            }
+        case .written(let token, let index, let life):
+            guard !isPast(index, life) else { return }
+            // A pause stops the process, but not its disk.
+            nodes[index].disk.complete(token)
+            beginWrite(index)
+            happen(.told(token: token, isDone: !nodes[index].disk.isBroken, index, life: life))
+        case .told(let token, let isDone, let index, let life):
+            receive(happening, at: index, life: life, byteCount: 0) { world, _ in
+                world.tell(index, isDone ? .persisted(token: token) : .persistFailed)
+            }
+        case .warmed(let index, let life):
+            guard !isPast(index, life), nodes[index].course == .staying else { return }
+            setState(.ready, at: index)
+        case .depart(let index, let life):
+            guard !isPast(index, life), nodes[index].course == .draining else { return }
+            if nodes[index].isUp, !nodes[index].views.isNeeded,
+                nodes[index].actors.allSatisfy(\.isEmpty),
+                canLose([index], isForGood: true, isOrderly: true)
+            {
+                sayGoodbye(index)
+            } else {
+                trace.say(
+                    now,
+                    """
+                    n\(index) stays: needed \(nodes[index].views.isNeeded), holds \
+                    \(nodes[index].actors.map { "\($0.holdings)" })
+                    """)
+                departSoon(index)
+            }
+        case .stop(let index, let life):
+            guard !isPast(index, life) else { return }
+            end(index, isHostUp: true)
+        case .link(let step): take(step)
+        case .silence: breakSilent()
+        case .socket(let step): take(step)
+        case .strike: strike()
+        case .attend: attend()
+        }
+    }
+
+    /// Passes an event to a node, either now or, if the node is paused, when it continues.
+    ///
+    /// - Parameter isActors: whether the event is only for actors. Gossip and views then need no
+    ///   processing, unless an actor changes them.
+    mutating func receive(
+        _ happening: WorldEvent, at index: Int, life: Int, byteCount: Int, isActors: Bool = false,
+        _ body: (inout World, Instant) -> Void
+    ) {
+        guard !isPast(index, life) else { return }
+        guard nodes[index].isUp else {
+            guard nodes[index].inboxBytes + byteCount <= SimulatedNode.inboxBytesMax else { return }
+            nodes[index].inbox.append(happening)
+            nodes[index].inboxBytes += byteCount
+            return
+        }
+        isStirred = !isActors
+        body(&self, local(index))
+        if isStirred { settle(index) } else if nodes[index].isUp { scheduleWake(index) }
+    }
+
+    private func describe(_ happening: WorldEvent) -> String {
+        switch happening {
+        case .datagram(let bytes, let source, let target):
+            "datagram \(bytes.count) B \(source) → \(target)"
+        case .request(let bytes, let id, let source, _, let target):
+            "request \(id) \(bytes.count) B n\(source) → \(target)"
+        case .wake(let index, _): "wake n\(index)"
+        case .reply(let bytes, let id, let index, _): "reply \(id) \(bytes.count) B → n\(index)"
+        default: "\(happening)"
+        }
+    }
+
+    /// Handles the events that waited in the sockets of a paused node.
+    mutating func replay(_ waiting: [WorldEvent]) {
+        for happening in waiting where violation == nil { happen(happening) }
+    }
+}

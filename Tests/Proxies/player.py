@@ -36,33 +36,36 @@ class Player:
             return False
 
     async def play_match(self):
-        """Plays one hand against bots, to the end of the match."""
+        """Plays one hand against bots, to the end of the match.
+
+        It plays only legal cards: trying one card after the other would exceed the rate limit.
+        """
         await self.send(type="create", id=1, name="Ada", options={"target": 1})
         joined = await self.receive()
         assert joined["type"] == "joined", joined
         await self.send(type="bots", id=2)
-        hand, candidates, number = [], [], 2
+        hand, played, number = [], [], 2
         while True:
             frame = await self.receive()
-            if frame["type"] == "error" and frame["code"] == "must_follow_suit":
-                number += 1
-                await self.send(type="play", id=number, card=candidates.pop())
-            assert frame["type"] in ("events", "ok", "error"), frame
+            assert frame["type"] in ("events", "ok"), frame
             for event in frame.get("events", []):
                 mine = event.get("seat") == joined["seat"]
                 if event["type"] == "match":
                     return
                 if event["type"] == "cards":
                     hand = event["cards"]
-                elif event["type"] == "played" and mine:
-                    hand.remove(event["card"])
+                elif event["type"] == "played":
+                    played.append(event["card"])
+                    if mine:
+                        hand.remove(event["card"])
                 elif event["type"] == "turn" and mine:
                     number += 1
                     if event["action"] == "trump":
                         await self.send(type="trump", id=number, suit=hand[0][1])
                     else:
-                        candidates = list(hand)
-                        await self.send(type="play", id=number, card=candidates.pop())
+                        trick = played[len(played) // 4 * 4:]
+                        following = [card for card in hand if trick and card[1] == trick[0][1]]
+                        await self.send(type="play", id=number, card=(following or hand)[0])
 
 
 async def refusal(player):

@@ -1,3 +1,5 @@
+internal import COpenSSL
+
 /// Checks the `Sec-WebSocket-Key` header and computes the matching `Sec-WebSocket-Accept` (RFC 6455
 /// section 4.2.2).
 enum HandshakeKey {
@@ -13,21 +15,12 @@ enum HandshakeKey {
     }
 
     static func accept(_ key: some StringProtocol) -> String {
-        base64(SHA1.digest(Array(key.utf8) + Array(guid.utf8)))
-    }
-
-    /// Encodes bytes in base64 (RFC 4648 section 4).
-    static func base64(_ bytes: [UInt8]) -> String {
-        var text = ""
-        for start in stride(from: 0, to: bytes.count, by: 3) {
-            let group = bytes[start..<min(start + 3, bytes.count)]
-            let bits = group.reduce(UInt32(0)) { $0 << 8 | UInt32($1) } << (8 * (3 - group.count))
-            for place in 0..<4 {
-                let sextet = Int(bits >> (18 - 6 * UInt32(place)) & 0x3F)
-                text.append(
-                    place <= group.count ? Character(Unicode.Scalar(alphabet[sextet])) : "=")
-            }
-        }
-        return text
+        let input = Array(key.utf8) + guid.utf8
+        var digest = [UInt8](repeating: 0, count: Int(SHA_DIGEST_LENGTH))
+        SHA1(input, input.count, &digest)
+        // 28 characters of base64, and a terminating zero.
+        var text = [UInt8](repeating: 0, count: 29)
+        let length = EVP_EncodeBlock(&text, digest, SHA_DIGEST_LENGTH)
+        return String(decoding: text.prefix(Int(length)), as: UTF8.self)
     }
 }

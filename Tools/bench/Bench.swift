@@ -7,6 +7,7 @@ struct Bench: AsyncParsableCommand {
         commandName: "hokmd-bench", abstract: "Measures parts of hokmd, and whole clusters.",
         subcommands: [
             BotsBenchmark.self, EchoBenchmark.self, FailoverBenchmark.self, GameBenchmark.self,
-            LinkBenchmark.self, PlacementBenchmark.self, PolicyBenchmark.self, TLSEchoServer.self,
+            GossipBenchmark.self, LinkBenchmark.self, PlacementBenchmark.self, PolicyBenchmark.self,
+            TLSEchoServer.self,
         ])
 }

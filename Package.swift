@@ -57,17 +57,15 @@ extension Target {
             swiftSettings: commonSettings)
     }
 
-    static func program(
-        _ name: String, _ path: String, _ uses: [String], exclude: [String] = []
-    ) -> Target {
+    static func program(_ name: String, _ path: String, _ uses: [String]) -> Target {
         executableTarget(
-            name: name, dependencies: uses.map(dependency), path: path, exclude: exclude,
+            name: name, dependencies: uses.map(dependency), path: path,
             swiftSettings: commonSettings)
     }
 
     static func tests(_ name: String, _ uses: [String], exclude: [String] = []) -> Target {
         testTarget(
-            name: name, dependencies: uses.map(dependency), exclude: exclude,
+            name: name, dependencies: (uses + ["FaultInjection"]).map(dependency), exclude: exclude,
             swiftSettings: commonSettings)
     }
 }
@@ -122,7 +120,8 @@ var tools: [Target] = [
     .systemLibrary(name: "CMalloc", path: "Tools/System/CMalloc"),
     .target(name: "CAllocations", path: "Tools/System/CAllocations"),
 
-    .module("Simulation", "Tools/simulate/Simulation", ["Gossip"]),
+    .module("FaultInjection", "Tools/simulate/FaultInjection"),
+    .module("Simulation", "Tools/simulate/Simulation", ["FaultInjection", "Gossip"]),
     .module(
         "ClusterSimulation", "Tools/simulate/ClusterSimulation",
         ["Gateway", "Referee", "Rooms", "Scaler", "Simulation"]),
@@ -132,8 +131,7 @@ var tools: [Target] = [
 
     .program(
         "hokmd-bench", "Tools/bench",
-        ["CMalloc", "Gateway", "Load", "Policy", "ArgumentParser", "NIOWebSocket"],
-        exclude: ["Gossip/measure"]),
+        ["CMalloc", "Gateway", "Load", "Policy", "ArgumentParser", "NIOWebSocket"]),
 
     .module("FuzzTargets", "Tools/fuzz/Targets", ["Gateway", "Scaler", "Simulation"]),
 ]
@@ -164,6 +162,7 @@ let tests: [Target] = [
     .tests("RefereeTests", ["Core", "Referee"]),
     .tests("LoadTests", ["Load"]),
     .tests("hokmdTests", ["hokmd"]),
+    .tests("FaultInjectionTests", ["Core"]),
     .tests("SimulationTests", ["CAllocations", "Simulation"], exclude: ["failed-seeds", "run"]),
     .tests("ClusterSimulationTests", ["ClusterSimulation"], exclude: ["failed-seeds", "run"]),
     .tests("FuzzTests", ["FuzzTargets"]),

@@ -1,9 +1,10 @@
 internal import Core
+internal import FaultInjection
 internal import Gossip
 
 /// The run of one seed. A cluster is founded and exposed to faults. Then the faults end, and all
 /// nodes must agree again.
-package struct SeedRun {
+package struct SeedRun: FaultRun {
     /// The result of a run.
     package struct Outcome: Sendable {
         package let seed: UInt64
@@ -36,6 +37,9 @@ package struct SeedRun {
     package private(set) var world: World
     private var injector: Injector
     private let bug: InjectedBug
+    private let start: Instant
+    private var injected: [FaultKind: Int] = [:]
+    private var agreedAfter: Duration?
 
     /// - Parameters:
     ///   - interval: the average time between two faults; nil for that of the plan.
@@ -52,6 +56,7 @@ package struct SeedRun {
         plan = FaultPlan(
             nodesMax: nodesMax, minutes: minutes, interval: interval, using: &random)
         world = World(seed: random.next())
+        start = world.now
         world.bug = bug
         world.trace.reader = reader
         prepare?(&world)
@@ -74,18 +79,28 @@ package struct SeedRun {
     }
 
     package mutating func run() -> Outcome {
-        let start = world.now
+        execute()
+        return outcome
+    }
+
+    package var finding: Violation? { world.violation }
+
+    package mutating func injectFaults() {
         let end = start.advanced(by: plan.chaos)
         while world.now < end, world.violation == nil {
             world.run(until: bug == .idle ? end : min(end, injector.nextDeadline))
             if bug != .idle { injector.act(on: &world) }
         }
-        let injected = injected
+        injected = countFaults()
         if world.violation == nil, injected.values.reduce(0, +) == 0 {
             world.fail((.injectedNothing, "seed \(seed)"))
         }
-        let agreedAfter = calm()
-        return Outcome(
+    }
+
+    package mutating func recover() { agreedAfter = waitForRecovery() }
+
+    package var outcome: Outcome {
+        Outcome(
             seed: seed, nodes: plan.nodes, kinds: plan.kinds, violation: world.violation,
             traceHash: world.trace.hash, steps: world.trace.steps, injected: injected,
             views: world.viewCheck.documents.count, simulated: start.duration(to: world.now),
@@ -98,8 +113,7 @@ package struct SeedRun {
     /// Runs a final check of the caller.
     package mutating func judge(_ body: (inout World) -> Void) { body(&world) }
 
-    private mutating func calm() -> Duration? {
-        guard world.violation == nil else { return nil }
+    private mutating func waitForRecovery() -> Duration? {
         injector.calm(&world)
         // Pauses and packets from before may still have effects for a while.
         world.run(for: .seconds(13))
@@ -126,7 +140,7 @@ package struct SeedRun {
         return agreed
     }
 
-    private var injected: [FaultKind: Int] {
+    private func countFaults() -> [FaultKind: Int] {
         var injected = injector.done
         let tally = world.network.tally
         for (kind, count) in [

@@ -59,7 +59,7 @@ extension World {
     mutating func strike() {
         let addresses = nodes.indices.filter { nodes[$0].isAlive }.map { nodes[$0].address }
         guard let packet = adversary.strike(at: addresses, using: &random) else { return }
-        trace.say(now, "strike \(packet.bytes.count) B \(packet.from) → \(packet.to)")
+        trace.say(now, "attack \(packet.bytes.count) B \(packet.from) → \(packet.to)")
         arrive(packet.bytes, from: packet.from, to: packet.to)
     }
 

@@ -15,7 +15,9 @@ extension World {
                 nanoseconds: 1_000_000_000 + Int64(random.next() % 1_000_000_000_000)), at: now)
         clock.wallError = random.duration(in: .milliseconds(-50)...(.milliseconds(50)))
         let disk = SimulatedDisk(id: random.next() | 1)
-        guard let key = Key(bytes: World.keyBytes) else { preconditionFailure("a key of 32 bytes") }
+        guard let key = Key(bytes: World.keyBytes) else {
+            preconditionFailure("a key must have 32 bytes")
+        }
         let keyring = Keyring(primary: key)
         let swim = SWIM(
             SWIMConfiguration(
@@ -70,7 +72,7 @@ extension World {
 
     /// Starts a node with new state machines.
     package mutating func start(_ index: Int) {
-        precondition(!nodes[index].isAlive, "a node starts once")
+        precondition(!nodes[index].isAlive, "the node is running already")
         nodes[index].life += 1
         nodes[index].state = .up
         nodes[index].course = .staying
@@ -104,7 +106,7 @@ extension World {
         nodes[index].toldOwn = nil
         nodes[index].waiting = []
         nodes[index].nextWake = nil
-        trace.say(now, "n\(index) starts life \(node.life) at \(node.address)")
+        trace.say(now, "n\(index) starts instance \(node.life) at \(node.address)")
         tellActors(index, .start(own: nodes[index].swim.own))
         tellActors(index, .keyring(node.keyring))
         tell(index, .start)
@@ -138,7 +140,7 @@ extension World {
 
     /// Gives a node that is down an empty disk.
     package mutating func loseDisk(_ index: Int) {
-        precondition(!nodes[index].isAlive, "only of a node that is down")
+        precondition(!nodes[index].isAlive, "the node must be down")
         nodes[index].disk.replace(id: random.next() | 1)
         // A node without its former disk joins the cluster. It must not found another one.
         nodes[index].founders = 0
@@ -147,7 +149,7 @@ extension World {
 
     /// Gives a node that is down a copy of its state directory from the last backup.
     package mutating func restoreState(_ index: Int) {
-        precondition(!nodes[index].isAlive, "only of a node that is down")
+        precondition(!nodes[index].isAlive, "the node must be down")
         trace.say(now, "n\(index) gets the state directory of a backup")
         nodes[index].disk.restoreCopy(id: random.next() | 1)
         nodes[index].founders = 0
@@ -155,7 +157,7 @@ extension World {
     }
 
     package mutating func move(_ index: Int) {
-        precondition(!nodes[index].isAlive, "only of a node that is down")
+        precondition(!nodes[index].isAlive, "the node must be down")
         listening[index] = nil
         nodes[index].address = World.address(index, life: nodes[index].life + 1)
         trafficCheck.knows(nodes[index].address)
@@ -172,7 +174,7 @@ extension World {
     }
 
     mutating func resume(_ index: Int) {
-        trace.say(now, "n\(index) goes on")
+        trace.say(now, "n\(index) resumes")
         nodes[index].state = .up
         nodes[index].nextWake = nil
         let waiting = nodes[index].inbox

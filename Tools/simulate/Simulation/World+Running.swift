@@ -26,7 +26,7 @@ extension World {
         }
         settle(index)
         nodes[index].spins = nodes[index].nextDeadline() <= now ? nodes[index].spins + 1 : 0
-        if nodes[index].spins > 3 { fail((.rest, "node \(index) wants to be woken in the past")) }
+        if nodes[index].spins > 3 { fail((.rest, "node \(index) has a deadline in the past")) }
     }
 
     /// Carries out the effects of a node's state machines until there are none left, and then runs
@@ -256,7 +256,7 @@ extension World {
     }
 
     private mutating func install(_ view: View, at index: Int) {
-        trace.say(now, "n\(index) takes up \(describe(view))")
+        trace.say(now, "n\(index) installs \(describe(view))")
         installations.append(Installation(at: now, node: index, view: view))
         fail(viewCheck.installed(view, at: index))
         if nodes[index].swim.own.metadata.lineage != view.lineage {

@@ -15,9 +15,11 @@ extension World {
     private func disagreement(
         of node: SimulatedNode, about live: [SimulatedNode]
     ) -> String? {
-        if node.isolated { return "\(node.name) holds itself isolated" }
+        if node.isolated { return "\(node.name) considers itself isolated" }
         for entry in node.swim.table.entries.dropFirst() {
-            guard let index = indexOf[entry.member.id] else { return "a stranger is known" }
+            guard let index = indexOf[entry.member.id] else {
+                return "a member table contains an unknown node"
+            }
             let subject = nodes[index]
             let isLive = subject.isUp && subject.course == .staying
             if isLive, entry.member != subject.swim.own {
@@ -47,7 +49,7 @@ extension World {
         }
         for (server, node) in zip(latest.servers, servers) {
             if server.instance != node.swim.own.incarnation.instance {
-                return "the view has another life of \(node.name)"
+                return "the view has another instance of \(node.name)"
             }
             if server.state != .serving { return "\(node.name) is \(server.state)" }
         }

@@ -97,13 +97,13 @@ package struct GossipCheck: Sendable {
     ) -> (Violation.Invariant, String)? {
         var name: String { "\(member.name) \(member.status) \(member.incarnation)" }
         guard let truth = truths[member.id], member.incarnation <= truth.latest else {
-            return (.ownIncarnation, "\(name) is ahead of what it has said itself")
+            return (.ownIncarnation, "\(name) is newer than any incarnation of that member")
         }
         // When a member leaves, other nodes receive only its new incarnation, not a new record.
         if let word = truth.words[member.incarnation], member.status != .left,
             word.address != member.address || word.metadata != member.metadata
         {
-            return (.ownIncarnation, "\(name) is not what it has said itself")
+            return (.ownIncarnation, "\(name) differs from what that member announced")
         }
         if member.status == .failed, let gone = departed[member.id],
             gone.instance == member.incarnation.instance, gone.heardBy.contains(observer)

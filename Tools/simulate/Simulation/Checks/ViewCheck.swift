@@ -20,7 +20,9 @@ package struct ViewCheck: Sendable {
         for (one, other) in [(view.number &- 1, view.number), (view.number, view.number + 1)] {
             guard let before = documents[one], let after = documents[other] else { continue }
             if !before.voters.meets(after.voters) {
-                return (.quorumsMeet, "views \(one) and \(other) may be decided apart")
+                return (
+                    .quorumsMeet, "views \(one) and \(other) have quorums that do not intersect"
+                )
             }
         }
         if view.number < highest[node, default: 0] {

@@ -1,4 +1,5 @@
 package import Core
+internal import FaultInjection
 internal import Gossip
 
 /// Injects the faults of a plan into a `World`, one after the other, and ends them again.
@@ -14,7 +15,7 @@ package struct Injector {
     }
 
     private let plan: FaultPlan
-    private let kinds: [FaultKind]
+    private let mix: FaultMix<FaultKind>
     private var random: Randomness
     private var undos: [(at: Instant, undo: Undo)] = []
     private var next: Instant
@@ -26,7 +27,7 @@ package struct Injector {
 
     package init(_ plan: FaultPlan, now: Instant, using random: inout Randomness) {
         self.plan = plan
-        kinds = plan.kinds.filter { !$0.isCondition }
+        mix = FaultMix(plan.kinds.filter { !$0.isCondition })
         self.random = Randomness(seed: random.next())
         next = now.advanced(by: self.random.duration(in: plan.interval))
     }
@@ -38,11 +39,11 @@ package struct Injector {
         let now = world.now
         let due = undos.filter { $0.at <= now }
         undos.removeAll { $0.at <= now }
-        for entry in due { take(back: entry.undo, in: &world) }
+        for entry in due { apply(entry.undo, in: &world) }
         guard now >= next else { return }
         let wait = random.duration(in: plan.interval)
         next = now.advanced(by: wait)
-        guard let kind = kinds.randomElement(using: &random) else { return }
+        guard let kind = mix.draw(using: &random) else { return }
         let wasDone =
             switch kind {
             case .join, .drain, .leave, .keyChange, .announcement: order(kind, in: &world)
@@ -88,7 +89,7 @@ package struct Injector {
         undos.append((world.now.advanced(by: wait), undo))
     }
 
-    private mutating func take(back undo: Undo, in world: inout World) {
+    private mutating func apply(_ undo: Undo, in world: inout World) {
         switch undo {
         case .mend(let id): world.network.mend(id)
         case .letSend(let index): world.nodes[index].cannotSend = false

@@ -14,14 +14,14 @@ package enum Scenario: String, CaseIterable, Sendable {
 
     package var purpose: String {
         switch self {
-        case .kill: "one of N is killed: until the last survivor holds it failed"
+        case .kill: "one of N is killed: until the last survivor marks it as failed"
         case .killHost: "the same, and its machine no longer answers at all"
         case .killLink: "the same, with links open: until it is suspected, until the view changes"
         case .start: "N nodes start at once: until all see all"
         case .leave: "one of N leaves: until all know, and how often that was seen as a failure"
         case .loss: "false deaths with a fifth of all packets and segments lost"
         case .pause: "false deaths of healthy nodes while a quarter of all is paused for 8 s"
-        case .split: "two halves: until each holds the other failed, until all is healed"
+        case .split: "two halves: until each marks the other as failed, until all is healed"
         case .traffic: "what an idle node sends"
         }
     }

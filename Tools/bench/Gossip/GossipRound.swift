@@ -23,7 +23,9 @@ struct GossipRound {
                 .dropFirst(count - 2).first
         }
         try await until("all voters") {
-            guard let view = first.lines(with: ["view installed"]).last else { return false }
+            guard let view = first.lines(with: ["view installed", "voters="]).last else {
+                return false
+            }
             return view["voters"] == (count < 5 ? "3" : "5") && view["casting"] == nil
         }
     }

@@ -45,7 +45,11 @@ package final class Node: Sendable {
     }
 
     package var view: InstalledView? {
-        guard let line = child.lines.last(where: { $0.hasPart("view installed") }) else {
+        guard
+            let line = child.lines.last(where: {
+                $0.hasPart("view installed") && $0.hasPart("voters=")
+            })
+        else {
             return nil
         }
         func number(_ name: String) -> Int { Self.field(name, of: line).flatMap { Int($0) } ?? 0 }

@@ -1,11 +1,10 @@
 # `make run` to play, `make test` before you send a change. CONTRIBUTING.md says more.
 
 SOURCES := Package.swift Sources Tests Examples Tools
-# What every release build is made with, so that one folder serves them all. No path of this machine
-# gets into what is built, and nothing that nobody calls is kept for the sake of being exported. What
-# macros generate has the name of a file in TMPDIR, so that this is in the folder, too.
-PASSING := $(CURDIR)/.build/passing
-BUILD = mkdir -p $(PASSING) && TMPDIR=$(PASSING) swift build
+# All release builds have the same flags, so that they can share a folder. docs/decisions/packaging.md
+# explains them: they make the build reproducible and let the linker drop unused code.
+BUILD_TMP := $(CURDIR)/.build/tmp
+BUILD = mkdir -p $(BUILD_TMP) && TMPDIR=$(BUILD_TMP) swift build
 COMMON_FLAGS := -c release --static-swift-stdlib --disable-local-rpath \
 	-Xswiftc -file-prefix-map -Xswiftc $(CURDIR)=. \
 	-Xcc -ffile-prefix-map=$(CURDIR)=. -Xcxx -ffile-prefix-map=$(CURDIR)=. \
@@ -14,7 +13,7 @@ COMMON_FLAGS := -c release --static-swift-stdlib --disable-local-rpath \
 	-Xswiftc -Xfrontend -Xswiftc -function-sections \
 	-Xlinker --no-export-dynamic -Xlinker --icf=safe -Xlinker --build-id=sha1 \
 	-Xlinker -z -Xlinker now -Xlinker -z -Xlinker relro -Xlinker -z -Xlinker pack-relative-relocs
-# What runs most is inlined and lies together. Its name changes with what is in it, so that all is built anew.
+# The name of the profile contains its checksum, so that a new profile causes a new build.
 PROFILE := $(CURDIR)/.build/profile-$(firstword $(shell cksum packaging/profile.proftext))
 BUILD_RELEASE = packaging/profile index $(PROFILE) && $(BUILD)
 # Release builds have a folder of their own, so that one can go on beside a debug build.
@@ -24,9 +23,9 @@ RELEASE_FLAGS := $(COMMON_FLAGS) --scratch-path $(OPTIMISED) \
 RELEASE := $(RELEASE_FLAGS) --product hokmd
 SIMULATE := $(RELEASE_FLAGS) --product hokmd-simulate
 FUZZ := $(RELEASE_FLAGS) --product hokmd-fuzz
-# Who builds only once need not be able to build again in parts: whole modules take a fifth less work.
+# CI needs no incremental builds, and compiling whole modules takes a fifth less time.
 DEBUG_FLAGS := $(if $(CI),-Xswiftc -whole-module-optimization -Xswiftc -num-threads -Xswiftc 2)
-# What was compiled so and what was compiled file by file do not link with each other.
+# Objects of the two kinds of debug builds do not link with each other, so a change removes them.
 BUILD_DEBUG = echo '$(DEBUG_FLAGS)' | cmp --silent - .build/flags || \
 	{ rm -rf .build/*/debug/*.build && mkdir -p .build && echo '$(DEBUG_FLAGS)' >.build/flags; } && \
 	swift build $(DEBUG_FLAGS)
@@ -40,16 +39,16 @@ SIMULATE_SECONDS ?= 90
 # Packages of earlier releases, for the tests of upgrades; without any, these are left out.
 RELEASED_PACKAGES ?= $(wildcard ../*/released/*/hokmd_*.deb)
 
-.PHONY: run test build-tests computing-tests waiting-tests end-to-end-tests other-tests strangers FORCE \
+.PHONY: run test build-tests computing-tests waiting-tests end-to-end-tests other-tests external-tests FORCE \
 	upgrades ci debug optimised build-optimised computing build-fuzz simulate simulate-clusters profile fuzz conformance \
-	release deb check-package check-docs example lint format clean dependencies package-dependencies test-dependencies
+	bench mutations release deb check-package check-docs example lint format clean dependencies package-dependencies test-dependencies
 
 run: dependencies
 	@$(BUILD_DEBUG) --product hokmd
 	@exec .build/debug/hokmd --mode all $(FLAGS)
 
-# What computes keeps a core from what waits for sockets and clocks, so each kind runs by itself, and
-# few tests at a time: else some wait for a turn until their own limits end them.
+# CPU-bound tests would make tests with sockets and timers miss their deadlines. So the two kinds run
+# one after the other, and only two tests at a time.
 COMPUTING := (Core|Game|JSON|PlayerProtocol|Policy|Referee|Simulation|Text|YAML)Tests|RandomFailoverTests|StormTests
 # Nothing is built here, so two may run beside each other.
 TEST := swift test --skip-build --ignore-lock --disable-xctest
@@ -70,7 +69,7 @@ computing-tests:
 	SEED=$(SEED) $(FEW) $(TEST) --filter '$(COMPUTING)' $(SKIP)
 
 waiting-tests:
-	$(MAKE) --jobs=2 --output-sync=target strangers
+	$(MAKE) --jobs=2 --output-sync=target external-tests
 	$(MAKE) end-to-end-tests
 	$(MAKE) other-tests
 
@@ -85,25 +84,21 @@ upgrades:
 other-tests:
 	$(FEW) $(TEST) --skip '$(COMPUTING)|EndToEnd'
 
-# What others made looks at the debug build: conformance suites, a browser, promtool, proxies, a reader of
-# the documents. Mostly they wait for each other, so two run at a time.
-STRANGERS := Tests/Browser/run Tests/Conformance/autobahn Tests/Conformance/tls Tests/Docs/run \
+# Tests with external programs: conformance suites, a browser, promtool, proxies, and the commands in
+# the documents. They mostly wait, so two run at a time.
+EXTERNAL_TESTS := Tests/Browser/run Tests/Conformance/autobahn Tests/Conformance/tls Tests/Docs/run \
 	Tests/Proxies/run packaging/monitoring/check Examples/check
-strangers: $(STRANGERS)
-$(STRANGERS): FORCE
+external-tests: $(EXTERNAL_TESTS)
+$(EXTERNAL_TESTS): FORCE
 	$@
 FORCE:
 
-# What continuous integration runs: `make test`, the simulators' seeds that are always the same or failed
-# once, three core-minutes of fresh ones of gossip and one of whole clusters, fuzzing, and the package in a
-# bare Debian. The fresh seeds follow from the commit's number, so whoever sends a change can try them
-# before: `make simulate SIMULATE_COMMIT=HEAD`.
+# CI runs `make test`, the simulators, fuzzing, upgrades, and the package in a bare Debian. The simulators'
+# new seeds are derived from the commit, so you can try them first: `make simulate SIMULATE_COMMIT=HEAD`.
 #
-# Both cores are to have work all the time, and what waits for sockets and clocks is not to wait for them. So
-# two things go on beside each other, and the second has what the first leaves of the processors: first the
-# debug build and its tests beside the optimised build, which often has one module only to go on with; then
-# the clusters of real processes, which are the optimised program's, beside what computes on virtual time. The
-# package is tried alone: it is timed.
+# Two jobs run at a time, and the CPU-bound one has the lowest priority: first the debug tests beside the
+# optimised build, then the end-to-end tests beside the simulators. The package test measures times, so it
+# runs alone.
 ci: test-dependencies package-dependencies lint
 	$(MAKE) --jobs=2 --output-sync=target debug optimised
 	BINARY=$(CURDIR)/$(BUILT)/hokmd $(MAKE) --jobs=2 --output-sync=target end-to-end-tests computing
@@ -112,12 +107,12 @@ ci: test-dependencies package-dependencies lint
 
 debug:
 	$(MAKE) build-tests
-	$(MAKE) --jobs=2 --output-sync=target strangers
+	$(MAKE) --jobs=2 --output-sync=target external-tests
 	$(MAKE) other-tests
 	# The seeds that these would simulate are simulated by the optimised program.
 	$(MAKE) computing-tests SKIP="--skip 'ClusterSimulationTests|SeedTests'"
 
-# The programs of `make ci`, kept apart since the fuzzers are built over what the others were linked from.
+# Copies of the programs of `make ci`, since the build of the fuzzers overwrites the originals.
 BUILT := .build/programs
 optimised:
 	nice -n 19 $(MAKE) build-optimised
@@ -145,7 +140,11 @@ simulate-clusters: dependencies
 	$(BUILD_RELEASE) $(SIMULATE)
 	Tests/ClusterSimulationTests/run $(OPTIMISED)/release/hokmd-simulate $(SIMULATE_SECONDS) $(SIMULATE_COMMIT)
 
-# Notes anew what runs how often, for every release build from then on.
+# Puts bugs into a copy of the source, one at a time, and checks that the simulator finds each.
+mutations: dependencies
+	Tools/simulate/mutate
+
+# Records a new profile for release builds (docs/decisions/build-flags.md).
 PROFILING := .build/profiling
 profile: dependencies
 	$(BUILD) $(COMMON_FLAGS) --scratch-path $(PROFILING) --product hokmd-simulate \
@@ -171,6 +170,10 @@ release: dependencies
 	@mkdir -p artifacts
 	strip -o artifacts/hokmd $(OPTIMISED)/release/hokmd
 	@ls -l artifacts/hokmd
+
+bench: dependencies
+	$(BUILD_RELEASE) $(RELEASE_FLAGS) --product hokmd-bench
+	install -D -t artifacts $(OPTIMISED)/release/hokmd-bench
 
 # artifacts/hokmd_VERSION_amd64.deb, and its debug symbols beside it.
 deb: dependencies

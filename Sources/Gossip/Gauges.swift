@@ -31,21 +31,24 @@ extension SWIM {
     // These methods change nothing. They are `mutating` so that the compiler does not copy the
     // machine.
 
-    public mutating func hasToSend() -> Bool { !outbox.isEmpty }
+    public mutating func hasToSend() -> Bool { !node.outgoing.packets.isEmpty }
 
     /// Describes a store that exceeds its limit or a queue that has overflowed; nil if there is
     /// none.
     public mutating func excess() -> String? {
         if let store = gauges.exceeded { return "\(store) is too full" }
-        return counters.outboxOverflows + counters.eventOverflows > 0
+        return node.counters.outboxOverflows + node.counters.eventOverflows > 0
             ? "a queue has overflowed" : nil
     }
 
     public var gauges: Gauges {
         Gauges(
-            members: table.entries.count, peers: peers.count, outbox: outbox.count,
-            events: events.count, outstanding: outstanding.count, probes: probes.count,
-            relays: relays.count, requests: requests.count, news: news.items.count,
-            announcements: announcements.count)
+            members: node.table.entries.count, peers: node.peers.count,
+            outbox: node.outgoing.packets.count,
+            events: node.events.count, outstanding: node.outgoing.pings.count,
+            probes: detector.probes.count,
+            relays: relays.count, requests: node.outgoing.requests.count,
+            news: node.news.items.count,
+            announcements: node.announcements.count)
     }
 }

@@ -4,7 +4,7 @@ extension View {
     private static let format: UInt8 = 1
     /// The most entries to reserve memory for. A larger count may be invalid input, so arrays then
     /// grow only as entries are read.
-    fileprivate static let usualMax = 8
+    private static let usualMax = 8
 
     /// Writes the view. Equal views have equal bytes: each view has exactly one encoding.
     public func encode(into writer: inout WireWriter) {
@@ -37,12 +37,6 @@ extension View {
         guard try reader.byte() == View.format else { throw .badValue }
         let number = try reader.varint()
         let lineage: UInt64 = try reader.fixed()
-        // Nodes continue counting from the numbers that they receive, so those must leave room for
-        // more.
-        guard number > 0, number < GossipLimits.countedMax, lineage >= GossipLimits.lineageMin
-        else {
-            throw .badValue
-        }
         let count = try reader.count(max: GossipLimits.serversMax)
         var zones: [String] = []
         zones.reserveCapacity(min(count, View.usualMax))
@@ -52,8 +46,15 @@ extension View {
             zones.append(zone)
         }
         let servers = try View.servers(zones: zones, from: &reader)
-        let voters = try Voters(from: &reader)
-        self.init(number: number, lineage: lineage, servers: servers, voters: voters)
+        let voters = try View.voters(from: &reader)
+        guard
+            ViewRules.isWellFormed(
+                number: number, lineage: lineage, servers: servers, voters: voters)
+        else { throw .badValue }
+        let casting = try reader.count(max: voters.count)
+        self.init(
+            number: number, lineage: lineage, servers: servers,
+            voters: Voters(voters, casting: casting == 0 ? nil : voters[casting - 1].node))
     }
 
     @_lifetime(reader: copy reader)
@@ -66,7 +67,6 @@ extension View {
         var isUsed = [Bool](repeating: false, count: zones.count)
         for _ in 0..<count {
             let id = NodeID(rawValue: try reader.fixed())
-            if let last = servers.last, id <= last.id { throw .badValue }
             let instance = try reader.varint()
             guard let state = Server.State(rawValue: try reader.byte()) else { throw .badValue }
             let zone = try reader.count(max: zones.count)
@@ -81,23 +81,17 @@ extension View {
         guard !isUsed.contains(false) else { throw .badValue }
         return servers
     }
-}
 
-extension Voters {
     @_lifetime(reader: copy reader)
-    fileprivate init(from reader: inout WireReader) throws(WireError) {
+    private static func voters(from reader: inout WireReader) throws(WireError) -> [VoterID] {
         let count = try reader.count(max: GossipLimits.votersMax)
         var members: [VoterID] = []
         members.reserveCapacity(min(count, View.usualMax))
         for _ in 0..<count {
             let node = NodeID(rawValue: try reader.fixed())
-            if let last = members.last, node <= last.node { throw .badValue }
             let disk: UInt64 = try reader.fixed()
-            guard disk != 0 else { throw .badValue }
             members.append(VoterID(node: node, disk: disk))
         }
-        guard !members.isEmpty else { throw .badValue }
-        let casting = try reader.count(max: members.count)
-        self.init(members, casting: casting == 0 ? nil : members[casting - 1].node)
+        return members
     }
 }

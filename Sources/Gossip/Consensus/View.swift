@@ -2,16 +2,7 @@ public import Core
 
 /// The numbered list of the servers that may own rooms, agreed between the nodes of a cluster.
 ///
-/// What must be true of a view:
-/// - A cluster has at most one view for each number (invariant V1), and a view never changes. The
-///   next number replaces it. The view number of a running node never decreases.
-/// - A quorum of the voters of view n chooses view n + 1, by single-decree Paxos (`ViewMachine`).
-/// - Each quorum of view n has a voter in common with each quorum of view n + 1 (`Voters.meets`),
-///   so two groups of nodes can't choose different successors.
-/// - Each server and each voter is listed once, in ascending order of id, and there is at least one
-///   voter. `GossipLimits.serversMax` and `GossipLimits.votersMax` limit both lists.
-/// - A voter agrees to remove a server only if its own evidence shows that the server is gone
-///   (`ViewPlan.agrees`).
+/// `ViewRules` has what must be true of a view and of its successor.
 ///
 /// `Rendezvous` computes the owner and the successor of each room from the view alone.
 public struct View: Equatable, Sendable {

@@ -1,53 +1,7 @@
 internal import Core
 
-/// Receiving: how this node handles other nodes' messages and votes on their proposals.
+/// Voting: how this node handles the messages of Paxos and votes on proposals.
 extension ViewMachine {
-    mutating func receive(
-        _ message: ViewMessage, from source: NodeID, now: Instant,
-        using generator: inout some RandomNumberGenerator
-    ) {
-        guard source != configuration.id else { return }
-        let isFounded = message.lineage >= GossipLimits.lineageMin
-        if message.lineage == singleNode?.view.lineage { goOnAlone(now: now) }
-        if let view {
-            if !isFounded {
-                send(.chosen(view), to: source)
-                return
-            }
-            guard message.lineage == view.lineage else {
-                effects.append(.foreign(lineage: message.lineage, at: source))
-                return
-            }
-        } else if isFounded, !isInvited(to: message.lineage) {
-            return
-        }
-        switch message.body {
-        case .have(let other):
-            if let view, other < number {
-                send(.chosen(view), to: source)
-                askAgain(source)
-            }
-            if other > number { send(.have(heldNumber), to: source) }
-            if view != nil, other >= number { holders.note(source, now: now) }
-        case .chosen(let newer):
-            guard isFounded, newer.lineage == message.lineage else { return }
-            learn(newer, now: now)
-            // The sender may be waiting for a confirmation that this node has the view on disk.
-            if heldNumber >= newer.number, !isVotingDisabled { send(.have(heldNumber), to: source) }
-        default:
-            guard message.lineage == lineage else { return }
-            deliver(message.body, from: source, now: now, using: &generator)
-        }
-    }
-
-    /// Repeats the current request to a voter that had an older view and so could not answer it.
-    private mutating func askAgain(_ voter: NodeID) {
-        guard let proposer, proposer.isUnderWay, electors.contains(voter),
-            !proposer.answered.contains(voter)
-        else { return }
-        send(proposer.request, to: voter)
-    }
-
     /// Handles a Paxos message from another node, or from this node to itself.
     mutating func deliver(
         _ body: ViewMessage.Body, from source: NodeID, now: Instant,
@@ -57,29 +11,28 @@ extension ViewMachine {
         case .have, .chosen:
             return
         case .prepare(let ballot, let intended):
-            guard isMine(intended.number, from: source) else { return }
+            guard mayVote(intended.number, from: source) else { return }
             prepare(ballot, intended, from: source, now: now, using: &generator)
         case .accept(let ballot, let proposed):
-            guard isMine(proposed.number, from: source) else { return }
+            guard mayVote(proposed.number, from: source) else { return }
             accept(ballot, proposed, from: source, now: now, using: &generator)
         case .promise(let number, let ballot, let accepted):
-            guard isOurs(number, ballot, from: source) else { return }
+            guard answersProposal(number, ballot, from: source) else { return }
             conclude(proposer?.promise(accepted, from: source), now: now, using: &generator)
         case .accepted(let number, let ballot):
-            guard isOurs(number, ballot, from: source) else { return }
+            guard answersProposal(number, ballot, from: source) else { return }
             conclude(proposer?.acceptance(from: source), now: now, using: &generator)
         case .outbid(let number, let ballot, let higher):
-            guard isOurs(number, ballot, from: source) else { return }
-            highestRound = max(highestRound, higher.round)
+            guard answersProposal(number, ballot, from: source) else { return }
+            schedule.observe(higher)
             conclude(.lost, now: now, using: &generator)
         case .disagree(let number, let ballot):
-            guard isOurs(number, ballot, from: source) else { return }
+            guard answersProposal(number, ballot, from: source) else { return }
             effects.append(.opposed(number: number, by: source))
             let electors = electors
             let outcome = proposer?.disagreement(from: source, of: electors)
             if outcome == .waiting {
-                let time = doubt(proposer?.repeats ?? 0)
-                resendDeadline = min(resendDeadline, now.advanced(by: time))
+                proposer?.resendSooner(timing: configuration.timing, now: now)
             }
             conclude(outcome, now: now, using: &generator)
         }
@@ -87,22 +40,23 @@ extension ViewMachine {
 
     /// Whether this node may vote on a view of the proposed number. If one of the two nodes has an
     /// older view, this method also sends or requests the newer one.
-    private mutating func isMine(_ proposed: UInt64, from source: NodeID) -> Bool {
+    private mutating func mayVote(_ proposed: UInt64, from source: NodeID) -> Bool {
         if let view, proposed <= number {
             send(.chosen(view), to: source)
             return false
         }
         if proposed > number + 1 {
-            send(.have(heldNumber), to: source)
+            send(.have(writes.storedNumber), to: source)
             return false
         }
-        guard !isVotingDisabled, singleNode == nil, unwritten.count < GossipLimits.unwrittenMax
+        guard !isVotingDisabled, search.singleNode == nil, !writes.isFull
         else { return false }
         guard let view else { return configuration.founders > 0 }
-        return view.voters.contains(me) && view.voters.contains(source)
+        return view.voters.contains(voterID) && view.voters.contains(source)
     }
 
-    private func isOurs(_ proposed: UInt64, _ ballot: Ballot, from source: NodeID) -> Bool {
+    private func answersProposal(_ proposed: UInt64, _ ballot: Ballot, from source: NodeID) -> Bool
+    {
         proposed == number + 1 && proposer?.ballot == ballot
             && (view?.voters.contains(source) ?? true)
     }
@@ -111,10 +65,11 @@ extension ViewMachine {
         _ ballot: Ballot, _ intended: View, from source: NodeID, now: Instant,
         using generator: inout some RandomNumberGenerator
     ) {
-        let plan = ViewPlan(evidence: evidence, now: now)
         let agrees =
             source == configuration.id
-            || (view.map { plan.agrees(to: intended, after: $0) } ?? true)
+            || (view.map {
+                ViewRules.voterAgrees(to: intended, after: $0, evidence: evidence, now: now)
+            } ?? true)
         switch voter.prepare(ballot, agrees: agrees) {
         case .promise(let accepted):
             yield(to: source, now: now)
@@ -150,13 +105,13 @@ extension ViewMachine {
 
     /// Delays this node's own proposals, so that another proposer has time to finish.
     private mutating func yield(to source: NodeID, now: Instant) {
-        highestRound = max(highestRound, voter.promised.round)
+        schedule.observe(voter.promised)
         if source != configuration.id {
-            notBefore = max(notBefore, now.advanced(by: timing.stagger))
+            schedule.postpone(until: now.advanced(by: timing.stagger))
         }
     }
 
-    private mutating func reply(
+    mutating func reply(
         _ body: ViewMessage.Body, _ target: NodeID, _ now: Instant,
         _ generator: inout some RandomNumberGenerator
     ) {
@@ -165,5 +120,28 @@ extension ViewMachine {
         } else {
             send(body, to: target)
         }
+    }
+
+    /// A server that a scaler launched decides itself whether it offers its vote, instead of leaving
+    /// that to the voters. So all nodes see the same candidates, even if they run different versions.
+    mutating func updateOffer(now: Instant) {
+        guard configuration.isLaunched, let view else { return }
+        let isNeeded = VoterSelection(evidence: evidence, now: now).needsLaunchedVoter(
+            configuration.id, in: view)
+        guard isNeeded != isOffering else { return }
+        isOffering = isNeeded
+        effects.append(.offer(disk: offeredDisk))
+    }
+
+    mutating func updateMajority() {
+        let sees =
+            view?.voters.isQuorum { voter in
+                voter == voterID && !isVotingDisabled
+                    || voter.node != configuration.id && evidence.isPresent(voter.node)
+                        && evidence.member(voter.node)?.metadata.disk == voter.disk
+            } ?? false
+        guard sees != seesMajority else { return }
+        seesMajority = sees
+        effects.append(.majority(sees))
     }
 }

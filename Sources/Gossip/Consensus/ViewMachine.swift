@@ -3,7 +3,7 @@ public import Core
 /// One node's part in the agreement on views: it learns views, votes on them and proposes them.
 ///
 /// The voters of view n decide view n + 1 by single-decree Paxos. The nodes that found the cluster
-/// decide the first view. `View` lists what must be true of a view.
+/// decide the first view. `ViewRules` has what must be true of a view.
 ///
 /// The machine does no I/O. `handle` takes an event and returns the effects for the shell to carry
 /// out. The shell must send a `tick` at `nextDeadline`.
@@ -16,7 +16,7 @@ public struct ViewMachine: Sendable {
         public var founders: Int
         /// Whether this node is configured to join other nodes. If so, it searches for their
         /// cluster before it continues one of its own.
-        public var isToJoin = false
+        public var hasSeeds = false
         /// Whether a scaler launched this node (`LaunchedServer`).
         public var isLaunched = false
         public var timing = ViewTiming()
@@ -27,93 +27,80 @@ public struct ViewMachine: Sendable {
         }
     }
 
-    /// A record that is being written to disk, and the action that follows.
-    struct Written: Sendable {
-        let token: UInt64
-        let record: Promises
-        let then: Release
-    }
-
-    /// An action that must wait until a record is on disk.
-    enum Release: Sendable {
-        case send(ViewMessage.Body, to: NodeID)
-        case install(View)
+    /// The view that this node would propose next, as `ViewPlan` last computed it.
+    struct CachedPlan: Sendable {
+        var view: View?
+        /// Whether the evidence or the current view has changed since.
+        var isStale = true
+        /// When the evidence changes without any new event.
+        var deadline = Instant.never
     }
 
     let configuration: SWIMConfiguration
     let disk: UInt64
-    /// The newest view that this node knows. It may not be on disk yet.
-    var view: View?
-    var singleNode: SingleNodeState?
-    /// The addresses of the nodes that this node is configured to join.
-    var seeds: [Address] = []
-    /// The view that is in force on this node.
-    public internal(set) var installed: View?
-    var voter: Voter
     var evidence: Evidence
-    var proposer: Proposer?
-    /// Whether the evidence or the view changed after `plan` was made.
-    var isPlanStale = true
-    var plan: View?
-    /// Since when this node has intended to propose another view.
-    var wantedSince: Instant?
-    /// The node makes no proposal before this time.
-    var notBefore = Instant.origin
-    var highestRound: UInt64 = 0
-    /// How many proposals for the next view failed because too many voters disagreed.
-    var rejections = 0
-    var evidenceDeadline = Instant.never
-    var proposalDeadline = Instant.never
-    var resendDeadline = Instant.never
-    var handoverDeadline = Instant.never
-    var gossipDeadline = Instant.never
-    var asked: (number: UInt64, at: Instant) = (0, .origin)
-    var unwritten: [Written] = []
-    var lastWritten: Promises?
-    var lastToken: UInt64 = 0
-    /// The nodes that have the current view on disk.
-    var holders = Holders()
-    /// Whether a view removed this node from the voters, and this node can't be sure yet that a
-    /// quorum of the new voters has that view.
-    var isHandingOver = false
-    /// Whether the disk failed. From then on the node sends nothing that would bind it, and follows
-    /// the other nodes' views like a node without a state directory.
-    var isVotingDisabled = false
-    /// Whether this node may become or remain a voter.
-    var isOffering = true
-    /// The number of the newest view that is on disk.
-    var heldNumber: UInt64 = 0
-    /// When a newer view comes into force although it is not on disk yet.
-    var patienceDeadline = Instant.never
-    public internal(set) var seesMajority = false
+    var effects: [ViewEffect] = []
     /// When the next `tick` is due.
     public private(set) var nextDeadline = Instant.never
-    var effects: [ViewEffect] = []
+
+    // Learning
+    /// The newest view that this node knows. It may not be on disk yet.
+    var view: View?
+    /// The view that is in force on this node.
+    public internal(set) var installed: View?
+    var search: ClusterSearch
+    var viewGossip = ViewGossip()
+    var writes = PendingWrites()
+
+    // Voting
+    var voter: Voter
+    var handover = Handover(isPending: false)
+    /// Whether this node may become or remain a voter.
+    var isOffering = true
+    public internal(set) var seesMajority = false
+
+    // Proposing
+    var plan = CachedPlan()
+    var schedule = ProposalSchedule()
+    var proposer: Proposer?
 
     /// - Parameter stored: the record from the state directory. If there was no readable record, a
     ///   new one with a random disk id.
     public init(_ configuration: SWIMConfiguration, stored: Promises, now: Instant) {
         self.configuration = configuration
         disk = stored.disk
-        singleNode = configuration.isToJoin ? SingleNodeState(stored, of: configuration.id) : nil
+        let singleNode =
+            configuration.hasSeeds ? SingleNodeState(stored, of: configuration.id) : nil
+        search = ClusterSearch(singleNode: singleNode, duration: configuration.timing.clusterSearch)
         view = singleNode == nil ? stored.view : nil
         voter = singleNode == nil ? stored.voter : Voter(number: 1)
         evidence = Evidence(
             own: configuration.id, timing: configuration.timing,
             founders: stored.view == nil ? configuration.founders : 0, now: now)
         // The stored view may be the one that removed this node from the voters.
-        isHandingOver = view != nil && !isVoter
+        handover.isPending = view != nil && !isVoter
         isOffering = !configuration.isLaunched || isVoter
     }
 
     /// Whether the view in force is not on disk. After a crash, the node could then start with an
     /// older one.
-    public var isAheadOfDisk: Bool { installed.map { $0.number > heldNumber } ?? false }
+    public var isAheadOfDisk: Bool { installed.map { $0.number > writes.storedNumber } ?? false }
 
     /// Whether this node is a voter of the newest view that it knows.
-    public var isVoter: Bool { view?.voters.contains(me) ?? false }
+    public var isVoter: Bool { view?.voters.contains(voterID) ?? false }
 
-    var me: VoterID { VoterID(node: configuration.id, disk: disk) }
+    /// Whether the next view may need this node. It does if the node is a voter, or if a view that
+    /// removed its vote may not be known to enough of the other voters. The node should not leave
+    /// before this is false.
+    public var isNeeded: Bool { isVoter || handover.isPending }
+
+    /// The disk id that the node's metadata must contain; 0 while the node does not offer its vote.
+    public var offeredDisk: UInt64 { isOffering && !isVotingDisabled ? disk : 0 }
+
+    /// After its disk has failed, the node sends nothing that would bind it, and follows the other
+    /// nodes' views like a node without a state directory.
+    var isVotingDisabled: Bool { writes.hasFailed }
+    var voterID: VoterID { VoterID(node: configuration.id, disk: disk) }
     var number: UInt64 { view?.number ?? 0 }
     var lineage: UInt64 { view?.lineage ?? UInt64(configuration.founders) }
     var timing: ViewTiming { configuration.timing }
@@ -123,108 +110,172 @@ public struct ViewMachine: Sendable {
     ) -> [ViewEffect] {
         switch event {
         case .start:
-            gossipDeadline = now
+            viewGossip.deadline = now
             expectServers(now: now)
             if let view {
-                heldNumber = view.number
+                writes.storedNumber = view.number
                 install(view)
             }
-            awaitReunion(from: now)
+            search.start(now: now)
         case .tick:
             break
         case .member(let member, let heard):
-            evidence.note(member, heard: heard, now: now)
-            isPlanStale = true
+            evidence.update(member, heard: heard, now: now)
+            plan.isStale = true
         case .heard(let id):
             evidence.heard(id, now: now)
             if evidence.isPresent(id) { return [] }
-            isPlanStale = true
+            plan.isStale = true
         case .refused(let id):
             evidence.refused(id, now: now)
-            isPlanStale = true
+            plan.isStale = true
         case .forgotten(let id):
             evidence.drop(id)
             expectServers(now: now)
         case .dismiss(let id):
             evidence.dismiss(id, instance: view?.server(id)?.instance ?? 0)
-            isPlanStale = true
+            plan.isStale = true
         case .ended(let ids):
             for id in ids where !evidence.isPresent(id) {
                 evidence.dismiss(id, instance: view?.server(id)?.instance ?? 0)
             }
-            isPlanStale = true
+            plan.isStale = true
             refound(without: ids, now: now, using: &generator)
         case .message(let message, let source):
             receive(message, from: source, now: now, using: &generator)
         case .seeds(let addresses, let areAll):
-            seeds = addresses
-            if !areAll {
-                singleNode?.deadline = .never
-            } else if singleNode?.deadline == .never {
-                awaitReunion(from: now)
-            }
+            search.setSeeds(addresses, areAll: areAll, now: now)
         case .newer(let newer, let source):
-            ask(source, for: newer, now: now)
+            if newer > number, viewGossip.mayRequest(newer, interval: timing.backoff, now: now) {
+                send(.have(writes.storedNumber), to: source)
+            }
         case .persisted(let token):
-            release(through: token, now: now, using: &generator)
+            for write in writes.complete(through: token) {
+                writes.lastStored = write.record
+                carryOut(write.action, now: now, using: &generator)
+            }
         case .persistFailed:
-            fallSilent()
+            disableVoting()
         }
-        if let singleNode, now >= singleNode.deadline { goOnAlone(now: now) }
-        if now >= patienceDeadline, let view { install(view) }
-        settle(now: now, using: &generator)
+        if now >= search.deadline { resumeSingleNodeCluster(now: now) }
+        if now >= writes.installDeadline, let view { install(view) }
+        runDueActions(now: now, using: &generator)
         nextDeadline = min(
-            evidenceDeadline, proposalDeadline, resendDeadline, gossipDeadline, handoverDeadline,
-            patienceDeadline, singleNode?.deadline ?? .never)
+            plan.deadline, schedule.deadline, proposer?.resendDeadline ?? .never,
+            viewGossip.deadline, handover.deadline,
+            writes.installDeadline, search.deadline)
         defer { effects = [] }
         return effects
     }
 
-    /// Adopts an agreed view if it is newer and belongs to the same cluster.
-    mutating func learn(_ newer: View, now: Instant) {
-        guard newer.number > number, view == nil || newer.lineage == lineage else { return }
-        follow(newer, now: now)
+    /// Carries out everything that is due at `now`.
+    private mutating func runDueActions(
+        now: Instant, using generator: inout some RandomNumberGenerator
+    ) {
+        updateMajority()
+        if now >= plan.deadline { plan.isStale = true }
+        if plan.isStale { makePlan(now: now, using: &generator) }
+        propose(now: now, using: &generator)
+        handOver(now: now)
+        if let proposer, now >= proposer.resendDeadline {
+            self.proposer?.repeats += 1
+            // Until this node's own promise is on disk, no other node may receive this ballot.
+            let missing = electors.filter { !proposer.answered.contains($0) }
+            sendRequest(to: proposer.isOwnPromiseStored ? missing : [], now: now, using: &generator)
+        }
+        if now >= viewGossip.deadline { gossip(now: now, using: &generator) }
     }
 
-    /// Replaces the current view by `newer` without checking number or lineage.
-    mutating func follow(_ newer: View, now: Instant) {
-        // Only the view that removes this node from the voters needs a handover: the voters that
-        // decide a later view have that one on disk. Before the first view, all founders are
-        // voters.
-        let wasVoter = isVoter || view == nil && configuration.founders > 0
-        if view == nil { evidence.noteFounding(now: now) }
-        singleNode = nil
-        view = newer
-        isHandingOver = wasVoter && !isVoter
-        holders = Holders()
-        voter = Voter(number: newer.number + 1)
-        proposer = nil
-        resendDeadline = .never
-        wantedSince = nil
-        notBefore = now
-        rejections = 0
-        expectServers(now: now)
-        patienceDeadline = min(patienceDeadline, now.advanced(by: timing.patience))
-        write(then: .install(newer))
+    private mutating func receive(
+        _ message: ViewMessage, from source: NodeID, now: Instant,
+        using generator: inout some RandomNumberGenerator
+    ) {
+        guard source != configuration.id else { return }
+        let isFounded = message.lineage >= GossipLimits.lineageMin
+        if message.lineage == search.singleNode?.view.lineage { resumeSingleNodeCluster(now: now) }
+        if let view {
+            if !isFounded {
+                send(.chosen(view), to: source)
+                return
+            }
+            guard message.lineage == view.lineage else {
+                effects.append(.foreign(lineage: message.lineage, at: source))
+                return
+            }
+        } else if isFounded, !search.mayJoin(message.lineage, evidence: evidence) {
+            return
+        }
+        switch message.body {
+        case .have(let other):
+            if let view, other < number {
+                send(.chosen(view), to: source)
+                resendRequest(source)
+            }
+            if other > number { send(.have(writes.storedNumber), to: source) }
+            if view != nil, other >= number { handover.recordConfirmation(by: source, now: now) }
+        case .chosen(let newer):
+            guard isFounded, newer.lineage == message.lineage else { return }
+            learn(newer, now: now)
+            // The sender may be waiting for a confirmation that this node has the view on disk.
+            if writes.storedNumber >= newer.number, !isVotingDisabled {
+                send(.have(writes.storedNumber), to: source)
+            }
+        default:
+            guard message.lineage == lineage else { return }
+            deliver(message.body, from: source, now: now, using: &generator)
+        }
     }
 
     mutating func send(_ body: ViewMessage.Body, to target: NodeID) {
         effects.append(.send(ViewMessage(lineage: lineage, body), to: target))
     }
 
-    mutating func expectServers(now: Instant) {
-        evidence.expect(
-            (view?.servers.map(\.id) ?? []) + (view?.voters.members.map(\.node) ?? []), now: now)
-        isPlanStale = true
-    }
+    // MARK: Writing to disk
 
-    /// Requests a newer view, at most once per `ViewTiming.backoff` for each number.
-    private mutating func ask(_ source: NodeID, for newer: UInt64, now: Instant) {
-        guard newer > number, newer > asked.number || now >= asked.at.advanced(by: timing.backoff)
-        else {
+    /// Writes the current state to disk, and carries out `action` once it is there.
+    mutating func write(then action: PendingWrites.Action) {
+        guard !isVotingDisabled else {
+            if case .install(let view) = action { install(view) }
             return
         }
-        asked = (newer, now)
-        send(.have(heldNumber), to: source)
+        let record = Promises(disk: disk, view: view, voter: voter)
+        let token = writes.add(record, then: action)
+        effects.append(.persist(record, token: token))
+    }
+
+    /// As above, but carries out `action` at once if the same record is on disk already. This
+    /// happens when an answer is repeated.
+    mutating func write(
+        then action: PendingWrites.Action, now: Instant,
+        using generator: inout some RandomNumberGenerator
+    ) {
+        let record = Promises(disk: disk, view: view, voter: voter)
+        guard writes.isStored(record) else {
+            write(then: action)
+            return
+        }
+        carryOut(action, now: now, using: &generator)
+    }
+
+    private mutating func carryOut(
+        _ action: PendingWrites.Action, now: Instant,
+        using generator: inout some RandomNumberGenerator
+    ) {
+        switch action {
+        case .send(let body, let target):
+            reply(body, target, now, &generator)
+        case .install(let view):
+            writes.storedNumber = view.number
+            install(view)
+        }
+    }
+
+    /// Handles a disk that failed. Votes that wait for the disk are discarded. Views that wait for
+    /// it are put in force, because a server with an old view could not share rooms with any other
+    /// server.
+    private mutating func disableVoting() {
+        proposer = nil
+        if !isVotingDisabled { effects.append(.muted) }
+        for entry in writes.fail() { write(then: entry.action) }
     }
 }

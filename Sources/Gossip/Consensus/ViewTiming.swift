@@ -16,7 +16,7 @@ public struct ViewTiming: Sendable {
     public var stability: Duration = .seconds(3)
     /// How long a proposal waits that removes no server, so that one view can add several new
     /// members.
-    public var settling: Duration = .milliseconds(100)
+    public var batching: Duration = .milliseconds(100)
     /// How long each voter waits for the voters with lower ids to propose. The lowest present voter
     /// proposes at once, the second after this time, the third after twice this time, and so on.
     public var stagger: Duration = .milliseconds(500)
@@ -24,10 +24,10 @@ public struct ViewTiming: Sendable {
     public var resend: Duration = .milliseconds(250)
     /// The time before voters that disagreed receive the request again, since they may only have
     /// detected the failure later. It doubles with later repetitions, up to `resend`.
-    public var doubt: Duration = .milliseconds(25)
+    public var retry: Duration = .milliseconds(25)
     /// How long a new view waits for the disk. After this time it is in force without being on
     /// disk.
-    public var patience: Duration = .milliseconds(500)
+    public var diskWaitMax: Duration = .milliseconds(500)
     /// The unit of the random delay after an attempt that was outbid: the node waits 1–4 times
     /// this.
     public var backoff: Duration = .milliseconds(100)
@@ -37,7 +37,15 @@ public struct ViewTiming: Sendable {
     public var gossipJoining: Duration = .milliseconds(200)
     /// How long a node that was a cluster of its own searches for the cluster that it is now
     /// configured to join.
-    public var reunion: Duration = .seconds(2)
+    public var clusterSearch: Duration = .seconds(2)
 
     public init() {}
+
+    /// How long to wait before voters that disagreed receive the request again. The first eight
+    /// repetitions use the shortest time.
+    func retryDelay(afterDisagreements count: Int) -> Duration {
+        retryDelay(doublings: max(0, count - 8))
+    }
+
+    func retryDelay(doublings: Int) -> Duration { min(resend, retry * (1 << min(doublings, 16))) }
 }

@@ -3,15 +3,15 @@ extension Voters {
     /// which may be nil. Returns nil if that set is reached already.
     ///
     /// A step adds a voter, removes one, or changes the casting vote. The quorums of each step
-    /// intersect those of the step before. The method takes the shortest way on which there are
+    /// intersect those of the step before. The method takes the shortest path on which there are
     /// never two voters without a casting vote, because then the loss of either would prevent every
-    /// further change. If there is no such way, it takes the shortest one.
+    /// further change. If there is no such path, it takes the shortest one.
     public func step(adding added: VoterID?, removing removed: VoterID?) -> Voters? {
         // The common case: nothing changes.
-        if added == nil, removed == nil, isAtRest(members) { return nil }
+        if added == nil, removed == nil, isFinal(members) { return nil }
         let grown = members(with: added)
         let goal = grown.filter { $0 != removed }
-        guard !isAtRest(goal) else { return nil }
+        guard !isFinal(goal) else { return nil }
         let shrunk = members.filter { $0 != removed }
         let options = Voters.options(among: [members, grown, shrunk, goal])
         // Dijkstra's algorithm. A pair without a casting vote costs more than any detour around it.
@@ -23,11 +23,11 @@ extension Voters {
         {
             let index = open.remove(at: place)
             let here = options[index]
-            if here.isAtRest(goal) { return first[index] }
+            if here.isFinal(goal) { return first[index] }
             for next in open {
-                let through = distance[index] + (options[next].isBarePair ? 10 : 1)
+                let through = distance[index] + (options[next].isPairWithoutCastingVote ? 10 : 1)
                 guard through < distance[next], here.isOneStep(from: options[next]),
-                    here.meets(options[next])
+                    ViewRules.mayFollow(options[next], after: here)
                 else { continue }
                 distance[next] = through
                 first[next] = first[index] ?? options[next]
@@ -36,12 +36,12 @@ extension Voters {
         return nil
     }
 
-    private var isBarePair: Bool { members.count == 2 && casting == nil }
+    private var isPairWithoutCastingVote: Bool { members.count == 2 && casting == nil }
 
     /// Whether the members are `goal` and the casting vote is as it should be in the end: none in
     /// an odd set, one in a set of two, either in a set of four.
-    private func isAtRest(_ goal: [VoterID]) -> Bool {
-        members == goal && (members.count % 2 == 1 ? casting == nil : !isBarePair)
+    private func isFinal(_ goal: [VoterID]) -> Bool {
+        members == goal && (members.count % 2 == 1 ? casting == nil : !isPairWithoutCastingVote)
     }
 
     private func isOneStep(from other: Voters) -> Bool {
@@ -56,7 +56,7 @@ extension Voters {
     /// Each of the sets once without a casting vote, and once for each possible casting voter.
     private static func options(among sets: [[VoterID]]) -> [Voters] {
         // The order is the same on every node, so that all nodes choose the same of several equally
-        // short ways.
+        // short paths.
         let ordered = sets.sorted { one, other in
             one.count == other.count
                 ? one.lexicographicallyPrecedes(other) : one.count < other.count

@@ -1,24 +1,5 @@
 public import Core
 
-/// Identifies a voter by its node and by the disk that stores its promises.
-///
-/// A node that lost its disk has lost its promises. It keeps its node id, draws a new disk id, and
-/// so counts as another voter.
-public struct VoterID: Hashable, Comparable, Sendable {
-    public let node: NodeID
-    /// Drawn at random when the state directory is created. Never 0.
-    public let disk: UInt64
-
-    public init(node: NodeID, disk: UInt64) {
-        self.node = node
-        self.disk = disk
-    }
-
-    public static func < (one: VoterID, other: VoterID) -> Bool {
-        (one.node, one.disk) < (other.node, other.disk)
-    }
-}
-
 /// The nodes that choose the next view, and the rule for how many of them are a quorum.
 ///
 /// Each voter has one vote. The *casting* voter, if the view names one, has two. A set of voters is
@@ -85,7 +66,7 @@ public struct Voters: Equatable, Sendable {
         var there = InlineArray<16, Int>(repeating: 0)
         var shared = 0
         for voter in members where other.contains(voter) {
-            precondition(shared < 16, "no view has that many voters")
+            precondition(shared < 16, "two views share at most 16 voters")
             (here[shared], there[shared]) = (count(of: voter), other.count(of: voter))
             onlyHere -= here[shared]
             onlyThere -= there[shared]

@@ -9,112 +9,106 @@ public import Core
 ///
 /// The table contains only this node's opinion of which members have failed. It does not prove that
 /// a member has ended.
+///
+/// `SWIM` passes each input to the part of the protocol that handles it. Each part has its own
+/// state, and all of them work on one `LocalNode`.
 public struct SWIM: Sendable {
-    public let configuration: SWIMConfiguration
-    public internal(set) var table: MemberTable
-    public internal(set) var keyring: Keyring
-    public internal(set) var awareness = Awareness()
-    public internal(set) var counters = GossipCounters()
-    /// Whether this node has concluded that it is cut off from the other members.
-    public internal(set) var isIsolated = false
-    public internal(set) var hasJoined = false
-    var nameLoss: NameLoss?
-    public internal(set) var leaving: Leave?
-
-    public internal(set) var now: Instant
-    var scheduled = Instant.never
-    var generator: Randomness
-    var seal: Seal
-    let challenge: Challenge
-    var sequence: UInt64 = 0
-    var peers = Peers()
-    var news = Dissemination()
-    var outbox = Ring<Intent>(limit: GossipLimits.outboxMax)
-    var events = Ring<GossipEvent>(limit: GossipLimits.eventsMax)
-    var outstanding = PendingPings()
-    var probes: [Probe] = []
-    var relays: [Relay] = []
-    var requests: [StreamRequest] = []
-    var requestCount: UInt32 = 0
-    var revival: Revival?
-    var sync: Sync?
-    var announcements = Announcements()
-    var keyOperation: KeyOperation?
-    var keyUses = KeyUses()
-    var filedKeys: [UInt32]?
-    /// The last packet that this node could not open, because it lacks the key or belongs to
-    /// another cluster.
-    public internal(set) var foreign: (address: Address, keyID: UInt32)?
-    /// Seconds since 1970, as the owner last set them.
-    var wallClock: UInt64 = 0
-    var challengeBudget = ChallengeBudget()
-    var cookies = Cookies()
-    var isolation: Isolation
-    var schedule: Schedule
-
-    // Buffers that are reused from packet to packet.
-    var plain: [UInt8] = []
-    var writer = WireWriter(reserving: GossipLimits.packetBytesMax)
-    var piece = WireWriter(reserving: GossipLimits.packetBytesMax)
-    var chosen: [Int] = []
+    @usableFromInline var node: LocalNode
+    var opener: PacketOpener
+    var packetWriter: PacketWriter
+    var detector: FailureDetector
+    var relays = ProbeRelays()
+    var refuter = Refuter()
+    var tableSync: TableSync
+    var nameConflict = NameConflict()
+    var keyManager = KeyManager()
+    var leaving: LeaveAnnouncement?
+    /// When `advance` must be called next, unless another input comes first.
+    public private(set) var nextDeadline = Instant.never
 
     /// - Parameter sum: replaces the cryptographic seal in simulations; nil otherwise.
     public init(
         _ configuration: SWIMConfiguration, generator: Randomness, now: Instant,
         sum: PacketSum? = nil
     ) {
-        self.configuration = configuration
-        self.generator = generator
-        self.now = now
-        keyring = configuration.keyring
-        seal = Seal(cluster: configuration.cluster, sum: sum)
-        challenge = Challenge(using: &self.generator)
-        isolation = Isolation(lastAck: now)
-        schedule = Schedule(
-            period: now.advanced(
-                by: self.generator.duration(in: .zero...configuration.timing.period)),
-            seeds: now, pushPull: now.advanced(by: configuration.timing.pushPull))
-        table = MemberTable(
-            own: Member(
-                name: configuration.name, address: configuration.address,
-                incarnation: Incarnation(instance: configuration.instance),
-                metadata: configuration.metadata), now: now)
-        reschedule()
+        node = LocalNode(configuration, generator: generator, now: now)
+        opener = PacketOpener(
+            seal: Seal(cluster: configuration.cluster, sum: sum), using: &node.generator)
+        packetWriter = PacketWriter(seal: Seal(cluster: configuration.cluster, sum: sum))
+        detector = FailureDetector(node: &node)
+        tableSync = TableSync(firstExchange: now.advanced(by: configuration.timing.pushPull))
+        end()
     }
 
-    var timing: Timing { configuration.timing }
-    public var own: Member { table.own }
+    // MARK: State
 
-    /// When `advance` must be called next, unless another input comes first.
-    public var nextDeadline: Instant { scheduled }
-
-    public mutating func pollEvent() -> GossipEvent? { events.popFirst() }
+    /// Read in place, without a copy: the simulator checks the table after every step.
+    @inlinable public var table: MemberTable { _read { yield node.table } }
+    @inlinable public var counters: GossipCounters { node.counters }
+    @inlinable public var now: Instant { node.now }
+    public var own: Member { node.table.own }
+    public var keyring: Keyring { node.keyring }
+    public var awareness: Awareness { detector.awareness }
+    public var hasJoined: Bool { node.join.hasJoined }
+    public var isLeaving: Bool { leaving != nil }
+    /// Whether this node has concluded that it is cut off from the other members.
+    public var isIsolated: Bool { detector.isolation.isIsolated }
 
     /// When this node last received a packet from the member directly; nil if it never did in the
     /// member's current instance.
-    public func lastHeard(_ id: NodeID) -> Instant? { peers[id]?.lastHeard }
+    public func lastHeard(_ id: NodeID) -> Instant? { node.peers[id]?.lastHeard }
 
-    /// When the member's machine refused this node's connection. Nil if it did not, if that was
-    /// longer ago than `Timing.refusalMax`, or if the member sent a packet since.
-    func refusal(at position: Int) -> Instant? {
-        guard let refused = table.entries[position].refused,
-            refused.duration(to: now) < timing.refusalMax
-        else { return nil }
-        return refused
+    /// The number of stream requests that wait for an answer.
+    public var pendingRequestCount: Int { node.outgoing.requests.count }
+
+    // MARK: Outputs
+
+    public mutating func pollEvent() -> GossipEvent? { node.events.popFirst() }
+
+    /// Takes the next packet to send. Its sealed bytes replace the content of `buffer`.
+    public mutating func pollSend(into buffer: inout [UInt8]) -> Outbound? {
+        packetWriter.writeNext(into: &buffer, node: &node)
     }
 
     // MARK: Inputs of the owner
+
+    /// Carries out everything that is due at `now`.
+    public mutating func advance(to now: Instant) {
+        begin(now)
+        defer { end() }
+        relays.stepRelays(node: &node)
+        keyManager.stepKeyOperation(node: &node)
+        if now >= node.join.nextAttempt { node.askForSeeds() }
+        guard !node.isLeaving else {
+            leaving?.step(node: &node)
+            if now >= node.news.nextRound { node.gossip() }
+            return
+        }
+        detector.stepProbes(node: &node)
+        if now >= detector.nextPeriod {
+            refuter.continueRevival(node: &node)
+            detector.startPeriod(node: &node)
+        }
+        detector.isolation.updateIsolation(node: &node)
+        detector.failExpiredSuspects(node: &node)
+        if node.table.failedCount > 0, now >= detector.reconnector.nextContact {
+            detector.reconnector.contactFailed(node: &node)
+        }
+        if now >= tableSync.nextExchange { tableSync.exchangeTables(node: &node) }
+        tableSync.stepSync(node: &node)
+        if now >= node.news.nextRound { node.gossip() }
+    }
 
     /// Announces new metadata of this node.
     public mutating func update(_ metadata: Metadata, now: Instant) {
         begin(now)
         defer { end() }
-        guard metadata != own.metadata, leaving == nil else { return }
-        table.update(0) { entry in
+        guard metadata != node.own.metadata, !node.isLeaving else { return }
+        node.table.update(0) { entry in
             entry.member.metadata = metadata
             entry.member.incarnation.counter &+= 1
         }
-        tell(.member(own.id))
+        node.spread(.member(node.own.id))
     }
 
     /// Announces a new address of this node. The instance stays the same, so other members don't
@@ -122,16 +116,16 @@ public struct SWIM: Sendable {
     public mutating func move(to address: Address, now: Instant) {
         begin(now)
         defer { end() }
-        let former = own.address
-        guard address != former, leaving == nil else { return }
-        table.update(0) { entry in
+        let former = node.own.address
+        guard address != former, !node.isLeaving else { return }
+        node.table.update(0) { entry in
             entry.member.address = address
             entry.member.incarnation.counter &+= 1
         }
-        tell(.member(own.id))
+        node.spread(.member(node.own.id))
         // Other nodes on this machine moved with it. Each of them would search for the others at
         // the old address.
-        let neighbours = table.entries.dropFirst().map(\.member.address)
+        let neighbours = node.table.entries.dropFirst().map(\.member.address)
             .filter { $0.high == former.high && $0.low == former.low }
             .map { Address(high: address.high, low: address.low, port: $0.port) }
         meet(neighbours, now: now)
@@ -142,17 +136,21 @@ public struct SWIM: Sendable {
     public mutating func outlive(_ instance: UInt64, now: Instant) {
         begin(now)
         defer { end() }
-        guard instance > own.incarnation.instance, leaving == nil else { return }
-        beginLife(after: instance)
+        guard instance > node.own.incarnation.instance, !node.isLeaving else { return }
+        node.adoptInstance(after: instance)
     }
 
     /// Contacts these addresses, except this node's own and those of present members.
     public mutating func meet(_ addresses: [Address], now: Instant) {
         begin(now)
         defer { end() }
-        for address in addresses.prefix(64) where address != own.address {
-            guard !table.entries.contains(where: { isPresent($0, at: address) }) else { continue }
-            contact(address, target: nil)
+        for address in addresses.prefix(64) where address != node.own.address {
+            guard
+                !node.table.entries.contains(where: {
+                    $0.member.status.isPresent && $0.member.address == address
+                })
+            else { continue }
+            node.contact(address, target: nil)
         }
     }
 
@@ -162,13 +160,7 @@ public struct SWIM: Sendable {
     public mutating func hint(_ id: NodeID, now: Instant) {
         begin(now)
         defer { end() }
-        guard let position = table.position(of: id), position > 0, leaving == nil,
-            table.entries[position].member.status.isPresent,
-            !probes.contains(where: { $0.target == id && $0.isHinted }),
-            probes.count(where: \.isHinted) < GossipLimits.hintedProbesMax
-        else { return }
-        probes.removeAll { $0.target == id }
-        startProbe(position, isHinted: true)
+        detector.probeAfterHint(id, node: &node)
     }
 
     /// Sends bytes to one member, by datagram if they fit, otherwise by stream. Delivery is best
@@ -177,32 +169,44 @@ public struct SWIM: Sendable {
         precondition(bytes.count <= GossipLimits.messageBytesMax, "a message has at most 256 KiB")
         begin(now)
         defer { end() }
-        guard let position = table.position(of: id), position > 0 else { return }
-        let address = table.entries[position].member.address
+        guard let position = node.table.position(of: id), position > 0 else { return }
+        let address = node.table.entries[position].member.address
         if bytes.count <= GossipLimits.datagramMessageBytesMax {
-            enqueue(Intent(to: address, recipient: id, message: .message(bytes)))
+            node.enqueue(OutgoingPacket(to: address, recipient: id, message: .message(bytes)))
         } else {
-            request(address, target: id, .message(bytes))
+            node.request(address, target: id, .message(bytes))
         }
+    }
+
+    /// Records that the operating system could not send a packet.
+    public mutating func sendFailed(to address: Address, now: Instant) {
+        begin(now)
+        defer { end() }
+        node.counters.sendErrors += 1
+        detector.isolation.recordSendError(now: now)
+        detector.awareness.worsen()
+        detector.isolation.updateIsolation(node: &node)
     }
 
     /// Sends bytes to all members, to each once and in no particular order. Every present member
     /// gets them directly at once. Gossip reaches those that did not receive this packet.
     public mutating func announce(_ bytes: [UInt8], now: Instant) {
-        precondition(bytes.count <= GossipLimits.broadcastBytesMax, "at most 513 bytes")
+        precondition(
+            bytes.count <= GossipLimits.broadcastBytesMax, "a broadcast has at most 513 bytes")
         begin(now)
         defer { end() }
-        let key = announcements.make(bytes, origin: own.id, instance: own.incarnation.instance)
-        guard let announcement = announcements[key] else { return }
+        let key = node.announcements.make(
+            bytes, origin: node.own.id, instance: node.own.incarnation.instance)
+        guard let announcement = node.announcements[key] else { return }
         // Gossip alone might not reach every member, since all copies of an item may go to the same
         // few.
-        for member in table.entries.dropFirst().map(\.member) where member.status.isPresent {
-            enqueue(
-                Intent(
+        for member in node.table.entries.dropFirst().map(\.member) where member.status.isPresent {
+            node.enqueue(
+                OutgoingPacket(
                     to: member.address, recipient: member.id, message: .announcement(announcement),
                     carriesNews: false))
         }
-        tell(.announcement(key))
+        node.spread(.announcement(key))
     }
 
     /// Marks a failed member as having left, because an operator declared that it will not return.
@@ -210,14 +214,100 @@ public struct SWIM: Sendable {
     public mutating func dismiss(_ id: NodeID, now: Instant) {
         begin(now)
         defer { end() }
-        guard let member = table[id]?.member, member.status == .failed else { return }
+        guard let member = node.table[id]?.member, member.status == .failed else { return }
         applyLeft(id, member.incarnation)
     }
 
-    /// The number of stream requests that wait for an answer.
-    public var requestsUnderWay: Int { requests.count }
+    /// Announces to every present member that this node leaves, and repeats it until each has
+    /// acknowledged it. Ends with the event `leaveDone`. After this call the machine only answers
+    /// requests.
+    public mutating func leave(now: Instant) {
+        begin(now)
+        defer { end() }
+        guard !node.isLeaving else { return }
+        node.table.update(0) { entry in
+            entry.member.incarnation.counter &+= 1
+            entry.member.status = .left
+        }
+        detector.cancelProbes()
+        refuter.cancelRevival()
+        node.spread(.member(node.own.id))
+        leaving = LeaveAnnouncement(now: now, node: &node)
+        leaving?.step(node: &node)
+    }
 
-    private func isPresent(_ entry: MemberTable.Entry, at address: Address) -> Bool {
-        entry.member.status.isPresent && entry.member.address == address
+    // MARK: Keys
+
+    /// Orders every present member to make a change of keys. The operation ends with the event
+    /// `keyOperation`.
+    ///
+    /// A rotation consists of install, use and remove. Each step must be complete before the next
+    /// one starts: a key may be used once every member has it, and removed once no member has used
+    /// it for a minute.
+    public mutating func change(_ order: KeyOrder, now: Instant) throws(KeyRefusal) {
+        begin(now)
+        defer { end() }
+        try keyManager.startOperation(order, now: now, node: &node)
+    }
+
+    /// The generation to put into a `use` order, so that every member changes to the same one.
+    public var nextKeyGeneration: UInt32 { node.keyring.generation + 1 }
+
+    /// Sets the time of day, which decides when removed keys are forgotten.
+    public mutating func note(wallClock: UInt64) {
+        self.keyManager.wallClock = wallClock
+        keyManager.changeRetired(node: &node) { $0.dropExpired(wallClock: $1) }
+    }
+
+    /// Merges another member's list of removed keys into this node's.
+    public mutating func merge(_ retired: [RetiredKey]) {
+        keyManager.changeRetired(node: &node) { $0.merge(retired, wallClock: $1) }
+    }
+
+    /// Rejects a key for every purpose from now on, seat tokens included. Does nothing if it is the
+    /// primary key.
+    public mutating func revoke(_ id: UInt32) {
+        keyManager.changeRetired(node: &node) { $0.revoke(id, wallClock: $1) }
+    }
+
+    /// Records which keys a key file contains that can't be written; nil if the file can be
+    /// written.
+    public mutating func setReadOnlyKeyFile(_ keys: [UInt32]?) {
+        keyManager.readOnlyFileKeys = keys
+    }
+
+    /// Whether the key file can't be written and lacks the primary key. After the other members
+    /// remove the keys that the file contains, this node could not join again after a restart.
+    public var isKeyFileStale: Bool { keyManager.isFileStale(primary: node.keyring.primary.id) }
+
+    /// Replaces the keyring by the current content of the key file.
+    public mutating func replace(_ keyring: Keyring, now: Instant) {
+        begin(now)
+        defer { end() }
+        keyManager.replaceKeyring(by: keyring, node: &node)
+    }
+
+    // MARK: Before and after every input
+
+    /// Sets the current time, and detects that the process was suspended for a while.
+    mutating func begin(_ time: Instant) {
+        guard time > node.now else { return }
+        node.now = time
+        let late = nextDeadline.duration(to: node.now)
+        guard nextDeadline != .never, late > node.timing.lateness else { return }
+        node.counters.lateWakeups += 1
+        detector.discount(lateness: late, node: &node)
+        relays.cancelAll()
+    }
+
+    /// Computes `nextDeadline`.
+    mutating func end() {
+        var next = min(node.news.nextRound, node.join.nextAttempt)
+        next = min(next, relays.deadline, keyManager.deadline)
+        if let leaving {
+            nextDeadline = min(next, leaving.deadline)
+        } else {
+            nextDeadline = min(next, tableSync.deadline, detector.deadline(node: &node))
+        }
     }
 }

@@ -85,8 +85,9 @@ public final class GossipService: Sendable {
         let founded = eventLoop.makePromise(of: Void.self)
         try await eventLoop.flatSubmit { [driver, eventLoop] in
             let driver = driver.value
-            return driver.openListener().flatMap {
-                self.driver.value.openDatagrams()
+            return driver.transport.openListener(driver: driver).flatMap {
+                let driver = self.driver.value
+                return driver.transport.openDatagrams(driver: driver)
             }.map {
                 self.driver.value.begin(founded: founded)
                 eventLoop.scheduleTask(in: Self.foundingMax) { founded.succeed() }
@@ -109,7 +110,7 @@ public final class GossipService: Sendable {
         on loop: (any EventLoop)? = nil, _ body: @escaping @Sendable (ClusterUpdate) -> Void
     ) -> ClusterSubscription {
         let subscription = ClusterSubscription(on: loop ?? eventLoop, body)
-        run { $0.add(subscription) }
+        run { $0.publisher.add(subscription, driver: $0) }
         return subscription
     }
 
@@ -162,7 +163,9 @@ public final class GossipService: Sendable {
     /// Sends a broadcast of at most `GossipLimits.announcementBytesMax` bytes to every other node. Each
     /// node receives it once.
     public func announce(_ bytes: [UInt8]) {
-        precondition(bytes.count <= GossipLimits.announcementBytesMax, "at most 512 bytes")
+        precondition(
+            bytes.count <= GossipLimits.announcementBytesMax,
+            "an announcement has at most 512 bytes")
         run { driver in
             driver.input { driver.swim.announce(Envelope.announcement(bytes).bytes, now: $0) }
         }
@@ -176,8 +179,8 @@ public final class GossipService: Sendable {
                     driver.swim.table[id]?.member.incarnation.instance
                     ?? driver.views.installed?.server(id)?.instance ?? 0
                 driver.dismiss(id, instance: instance, now: now)
-                let word = Envelope.dismissal(id, instance: instance)
-                driver.swim.announce(word.bytes, now: now)
+                let envelope = Envelope.dismissal(id, instance: instance)
+                driver.swim.announce(envelope.bytes, now: now)
             }
         }
     }
@@ -205,7 +208,7 @@ public final class GossipService: Sendable {
 
     /// Applies the keys of a key file that was read again, if they have changed.
     public func setKeyring(_ keyring: Keyring) {
-        run { $0.takeKeyFile(keyring) }
+        run { $0.keys.applyKeyFile(keyring, driver: $0) }
     }
 
     /// The keys that this node accepts now.
@@ -219,7 +222,7 @@ public final class GossipService: Sendable {
     public func change(_ change: KeyChange) async throws -> KeyReport {
         let promise = eventLoop.makePromise(of: KeyReport.self)
         run {
-            $0.change(change, promise: promise)
+            $0.keys.change(change, promise: promise, driver: $0)
         } orElse: {
             promise.fail(GossipClosed())
         }
@@ -248,7 +251,7 @@ public final class GossipService: Sendable {
     public func close() async {
         let closed = eventLoop.submit { [driver] in
             driver.value.close()
-            return driver.value.state
+            return driver.value.store.directory
         }
         let state = try? await closed.get()
         failing.finish()

@@ -13,7 +13,7 @@ public struct TimeScale: Hashable, Comparable, Sendable {
     public static let real = TimeScale(1)
 
     public init(_ factor: Double) {
-        precondition(factor > 0, "time does not stand still")
+        precondition(factor > 0, "a time scale must be greater than 0")
         self.factor = factor
     }
 

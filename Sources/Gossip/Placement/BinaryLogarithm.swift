@@ -31,7 +31,7 @@ enum BinaryLogarithm {
 
     /// `table` is a parameter because reading a global costs more than the rest of the function.
     @inline(__always)
-    static func scarcity(of hash: UInt64, table: [UInt64]) -> UInt64 {
+    static func negativeLog(of hash: UInt64, table: [UInt64]) -> UInt64 {
         let zeros = UInt64((hash | 1).leadingZeroBitCount)
         let mantissa = ((hash | 1) << zeros) << 1
         let step = Int(mantissa >> 56)

@@ -1,14 +1,5 @@
 public import Core
 
-/// The servers that hold a room: the owner runs it, the successors store a copy.
-public struct Placement: Equatable, Sendable {
-    public let owner: NodeID
-    /// Nil if there is only one server.
-    public let successor: NodeID?
-    /// The second successor. Nil unless three replicas are configured and there are three servers.
-    public let third: NodeID?
-}
-
 /// Computes which servers hold each room, by weighted rendezvous hashing over the servers of a view
 /// (Thaler and Ravishankar 1998).
 ///
@@ -34,7 +25,7 @@ public struct Rendezvous: Sendable {
     private struct Bid {
         var index: Int
         var hash: UInt64
-        var scarcity: UInt64
+        var negativeLog: UInt64
     }
 
     private let candidates: [Candidate]
@@ -135,9 +126,9 @@ public struct Rendezvous: Sendable {
     @inline(__always)
     private func bid(_ index: Int, _ key: PlacementKey) -> Bid {
         let hash = PlacementKey.mix(key.hash ^ candidates[index].salt)
-        let scarcity =
-            weightsDiffer ? BinaryLogarithm.scarcity(of: hash, table: logarithms) : 0
-        return Bid(index: index, hash: hash, scarcity: scarcity)
+        let negativeLog =
+            weightsDiffer ? BinaryLogarithm.negativeLog(of: hash, table: logarithms) : 0
+        return Bid(index: index, hash: hash, negativeLog: negativeLog)
     }
 
     /// Whether the value e of `one` is lower than that of `other`.
@@ -148,8 +139,8 @@ public struct Rendezvous: Sendable {
     @inline(__always)
     private func precedes(_ one: Bid, _ other: Bid) -> Bool {
         if weightsDiffer {
-            let left = one.scarcity * candidates[other.index].weight
-            let right = other.scarcity * candidates[one.index].weight
+            let left = one.negativeLog * candidates[other.index].weight
+            let right = other.negativeLog * candidates[one.index].weight
             if left != right { return left < right }
         }
         if one.hash != other.hash { return one.hash > other.hash }

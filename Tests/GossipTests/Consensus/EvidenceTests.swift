@@ -14,9 +14,9 @@ import Testing
 
     private func evidence(missingSince since: Duration, others: Int) -> Evidence {
         var evidence = Evidence(own: NodeID(name: "own"), timing: ViewTiming(), now: .origin)
-        evidence.note(member("own", 1), heard: nil, now: .origin)
+        evidence.update(member("own", 1), heard: nil, now: .origin)
         for number in 0..<others {
-            evidence.note(member("n\(number)", 2 + number), heard: nil, now: .origin)
+            evidence.update(member("n\(number)", 2 + number), heard: nil, now: .origin)
         }
         evidence.expect([dead], now: Instant.origin.advanced(by: since))
         return evidence

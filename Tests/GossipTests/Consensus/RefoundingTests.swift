@@ -55,7 +55,7 @@ import Testing
             #expect(later.contains(.install(view)))
         }
         _ = machine.handle(.tick, now: machine.nextDeadline, using: &random)
-        #expect(machine.view == view && machine.plan == nil)
+        #expect(machine.view == view && machine.plan.view == nil)
     }
 
     @Test(arguments: ["one still runs", "another node is there", "it joined others"])

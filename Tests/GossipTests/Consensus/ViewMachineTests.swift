@@ -171,7 +171,7 @@ import Testing
         let voters = Voters([VoterID(node: ViewSoup.id(0), disk: 7)])
         let own = View(number: 4, lineage: 1 << 40, servers: [], voters: voters)
         var configuration = ViewMachine.SWIMConfiguration(id: ViewSoup.id(0), founders: 0)
-        configuration.isToJoin = true
+        configuration.hasSeeds = true
         var machine = ViewMachine(
             configuration, stored: Promises(disk: 7, view: own), now: .origin)
         var random = Randomness(seed: 1)
@@ -193,7 +193,7 @@ import Testing
         let voters = Voters([VoterID(node: ViewSoup.id(0), disk: 7)])
         let own = View(number: 4, lineage: 1 << 40, servers: [], voters: voters)
         var configuration = ViewMachine.SWIMConfiguration(id: ViewSoup.id(0), founders: 0)
-        configuration.isToJoin = true
+        configuration.hasSeeds = true
         var machine = ViewMachine(
             configuration, stored: Promises(disk: 7, view: own), now: .origin)
         var random = Randomness(seed: 1)

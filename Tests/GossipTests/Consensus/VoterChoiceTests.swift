@@ -30,7 +30,7 @@ import Testing
         ) {
             if isNewLife { lives += 1 }
             let modes: Metadata.Modes = name.hasPrefix("b") ? .balancer : .server
-            evidence.note(
+            evidence.update(
                 Member(
                     name: name, address: Network.address(1),
                     incarnation: Incarnation(instance: 1 + lives), status: status,
@@ -142,11 +142,11 @@ import Testing
             var evidence = Evidence(
                 own: NodeID(name: "n0"), timing: ViewTiming(), founders: founders, now: .origin)
             for number in 0..<7 {
-                if number == founders { evidence.noteFounding(now: .origin) }
+                if number == founders { evidence.recordFounding(now: .origin) }
                 let member = Member(
                     name: "n\(number)", address: Network.address(1),
                     incarnation: Incarnation(instance: 1), metadata: Metadata())
-                evidence.note(member, heard: nil, now: .origin)
+                evidence.update(member, heard: nil, now: .origin)
             }
             let stable = (0..<7).count { evidence.stableFrom(NodeID(name: "n\($0)")) == .origin }
             #expect(stable == count)
@@ -163,8 +163,8 @@ import Testing
         let names = (0..<launched).map { "auto-\($0 + 1)" }
         for name in names { observer.note(name, disk: 0) }
         func offering() -> [String] {
-            let plan = ViewPlan(evidence: observer.evidence, now: observer.now)
-            return names.filter { plan.wantsLaunchedVoter(NodeID(name: $0), in: observer.view) }
+            let plan = VoterSelection(evidence: observer.evidence, now: observer.now)
+            return names.filter { plan.needsLaunchedVoter(NodeID(name: $0), in: observer.view) }
         }
         #expect(offering().count == wanted)
         for name in offering() { observer.note(name) }
@@ -179,8 +179,8 @@ import Testing
         var observer = Observer(["b1", "b2", "auto-1"])
         observer.note("b2", .failed)
         func isWanted() -> Bool {
-            ViewPlan(evidence: observer.evidence, now: observer.now)
-                .wantsLaunchedVoter(NodeID(name: "auto-1"), in: observer.view)
+            VoterSelection(evidence: observer.evidence, now: observer.now)
+                .needsLaunchedVoter(NodeID(name: "auto-1"), in: observer.view)
         }
         #expect(isWanted())
         observer.pass(.seconds(2))

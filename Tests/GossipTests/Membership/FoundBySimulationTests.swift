@@ -123,7 +123,7 @@ import Testing
             as [(UInt64, Address)]
         {
             var writer = WireWriter()
-            Message.tableWanted.encode(into: &writer)
+            Message.tableExchangeNeeded.encode(into: &writer)
             let header = PacketHeader(
                 keyID: Network.key.id, sender: peer.id, instance: peer.incarnation.instance,
                 sequence: 1 << 40 + number)
@@ -371,7 +371,7 @@ import Testing
             let configuration = SWIMConfiguration(
                 name: "n0", cluster: "c", address: Network.address(0), instance: 5, keyring: ring)
             var machine = SWIM(configuration, generator: Randomness(seed: 1), now: start)
-            machine.adopt([keys[theirs].bytes], generation: 4)
+            machine.keyManager.adopt([keys[theirs].bytes], generation: 4, node: &machine.node)
             let winner = keys[mine].id > keys[theirs].id ? mine : theirs
             #expect(machine.keyring.primary == keys[winner])
             #expect(machine.keyring.key(keys[mine].id) != nil)

@@ -96,7 +96,7 @@ import Testing
                 into: &packet)
             network.nodes[1].machine.receive(
                 packet.span.bytes, from: source.address, now: network.now)
-            #expect(network.nodes[1].machine.nameLoss == nil)
+            #expect(network.nodes[1].machine.nameConflict.nameLoss == nil)
             network.run(for: .milliseconds(50))
         }
         #expect(!isToldSo(network.nodes[1]))

@@ -164,14 +164,14 @@ import Testing
             let member = try #require(machine.table[NodeID(name: "n4")]?.member)
             machine.requestFailed(request, isRefused: true, now: now)
             let position = try #require(machine.table.position(of: member.id))
-            #expect(machine.refusal(at: position) == now)
+            #expect(machine.node.refusal(at: position) == now)
             if isHeard {
-                machine.forgiveRefusal(position)
+                machine.detector.discardRefusal(position, node: &machine.node)
             } else {
                 now = now.advanced(by: .seconds(1))
                 machine.begin(now)
             }
-            #expect(machine.refusal(at: position) == nil)
+            #expect(machine.node.refusal(at: position) == nil)
             accuse(&machine, member.incarnation)
             let suspicion = try #require(machine.table[member.id]?.suspicion)
             #expect(now.duration(to: suspicion.deadline) >= .milliseconds(799))
@@ -205,9 +205,9 @@ import Testing
         var member = Member(
             name: "s1", address: Network.address(1), incarnation: Incarnation(instance: 1),
             metadata: Metadata())
-        evidence.note(member, heard: now, now: now)
+        evidence.update(member, heard: now, now: now)
         member.status = .failed
-        evidence.note(member, heard: now, now: now)
+        evidence.update(member, heard: now, now: now)
         #expect(evidence.gone(id, instance: 1) == now.advanced(by: .seconds(1)))
         evidence.refused(id, now: now.advanced(by: .milliseconds(50)))
         #expect(evidence.gone(id, instance: 1) == now.advanced(by: .milliseconds(200)))
@@ -222,6 +222,6 @@ import Testing
 extension SWIM {
     /// The latest request by TCP to this member that has no answer yet.
     fileprivate func lastRequest(to id: NodeID) -> UInt32? {
-        requests.last { $0.target == id }?.id
+        node.outgoing.requests.last { $0.target == id }?.id
     }
 }

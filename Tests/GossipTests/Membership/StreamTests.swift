@@ -27,7 +27,7 @@ import Testing
     @Test func `a cookie that one stream brought is good on the next, from another port`() throws {
         var asker = try machine("a", port: 1)
         var asked = try machine("b", port: 2)
-        asker.requestTable(from: asked.own.address, target: asked.own.id)
+        asker.node.requestTable(from: asked.own.address, target: asked.own.id)
         var reply: [UInt8] = []
         for port in [40_001, 40_002] as [UInt16] {
             let request = try #require(nextRequest(of: &asker))
@@ -41,7 +41,7 @@ import Testing
         #expect(asked.table[asker.own.id]?.member.status == .alive)
         // The port of a TCP connection can't receive datagrams, so it is not stored as a proven
         // address.
-        #expect(asked.peers[asker.own.id]?.proven == nil)
+        #expect(asked.node.peers[asker.own.id]?.proven == nil)
     }
 
     @Test func `the longest message about a view fits a stream, and comes whole`() throws {
@@ -77,7 +77,7 @@ import Testing
     @Test func `a cookie is no good from another host`() throws {
         var asker = try machine("a", port: 1)
         var asked = try machine("b", port: 2)
-        asker.requestTable(from: asked.own.address, target: asked.own.id)
+        asker.node.requestTable(from: asked.own.address, target: asked.own.id)
         var reply: [UInt8] = []
         for host in [0x7F00_0001, 0x0A00_0001] as [UInt32] {
             let request = try #require(nextRequest(of: &asker))

@@ -14,16 +14,16 @@ import Testing
     }
 
     @Test func `scarcity follows the logarithm and never rises with the hash`() {
-        var previous = BinaryLogarithm.scarcity(of: 0, table: table)
+        var previous = BinaryLogarithm.negativeLog(of: 0, table: table)
         #expect(previous == 64 << 36)
         for step in 1...100_000 as ClosedRange<UInt64> {
             let hash = step &* (UInt64.max / 100_000)
-            let scarcity = BinaryLogarithm.scarcity(of: hash, table: table)
-            #expect(scarcity <= previous)
-            previous = scarcity
+            let negativeLog = BinaryLogarithm.negativeLog(of: hash, table: table)
+            #expect(negativeLog <= previous)
+            previous = negativeLog
             let exact = -log2(Double(hash | 1) / 0x1p64)
-            #expect(abs(Double(scarcity) / 0x1p36 - exact) <= 0.004 * exact + 1e-9)
+            #expect(abs(Double(negativeLog) / 0x1p36 - exact) <= 0.004 * exact + 1e-9)
         }
-        #expect(BinaryLogarithm.scarcity(of: .max, table: table) >= 1)
+        #expect(BinaryLogarithm.negativeLog(of: .max, table: table) >= 1)
     }
 }

@@ -157,8 +157,8 @@ import Testing
     static func ranked(_ servers: [View.Server], _ key: PlacementKey) -> [NodeID] {
         servers.map { server in
             let hash = PlacementKey.mix(key.hash ^ PlacementKey.mix(server.id.rawValue))
-            let scarcity = BinaryLogarithm.scarcity(of: hash, table: BinaryLogarithm.table)
-            return (Double(scarcity) / Double(server.weight), server.id)
+            let negativeLog = BinaryLogarithm.negativeLog(of: hash, table: BinaryLogarithm.table)
+            return (Double(negativeLog) / Double(server.weight), server.id)
         }.sorted { $0.0 < $1.0 }.map(\.1)
     }
 

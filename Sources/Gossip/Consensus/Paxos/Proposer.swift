@@ -1,0 +1,109 @@
+internal import Core
+
+/// The proposer of Paxos: one node's attempt to have a view of one number chosen.
+///
+/// The proposer first requests its own node's promise. It sends requests to other nodes only after
+/// that promise is on disk, so that the node can't use the same ballot again after a restart.
+struct Proposer: Equatable, Sendable {
+    /// The two phases of Paxos.
+    enum Phase: Equatable, Sendable {
+        /// Collects promises. `view` is what this node proposes if no promise contains an accepted
+        /// proposal. `opponents` are the voters that disagreed.
+        case preparing(view: View, promises: [NodeID: Accepted?], opponents: Set<NodeID>)
+        /// Collects acceptances of `view`, the only view that this ballot may propose.
+        case accepting(view: View, acceptances: Set<NodeID>)
+    }
+
+    /// What follows from a voter's answer.
+    enum Outcome: Equatable, Sendable {
+        case waiting
+        /// This node's own promise is on disk, so requests to the other voters may be sent.
+        case ownPromiseStored
+        /// A quorum promised. This view must now be accepted.
+        case promised(View)
+        case chosen(View)
+        /// A voter has promised a higher ballot, so this attempt has ended.
+        case lost
+        /// So many voters disagree that the others are no quorum. This attempt has ended; a later
+        /// one may succeed when those voters have newer evidence.
+        case rejected
+    }
+
+    let ballot: Ballot
+    let electorate: Electorate
+    private(set) var phase: Phase
+    /// How often the requests were sent again.
+    var repeats = 0
+    /// When the voters that have not answered receive the request again.
+    var resendDeadline = Instant.never
+
+    init(ballot: Ballot, electorate: Electorate, view: View) {
+        self.ballot = ballot
+        self.electorate = electorate
+        phase = .preparing(view: view, promises: [:], opponents: [])
+    }
+
+    /// The request of the current phase.
+    var request: ViewMessage.Body {
+        switch phase {
+        case .preparing(let view, _, _): .prepare(ballot, view)
+        case .accepting(let view, _): .accept(ballot, view)
+        }
+    }
+
+    /// Whether this node's own promise is on disk, so that this ballot may be sent to other nodes.
+    var isOwnPromiseStored: Bool {
+        guard case .preparing(_, let promises, _) = phase else { return true }
+        return promises[ballot.proposer] != nil
+    }
+
+    /// The voters that need no further request in this phase. Voters that disagreed are not among
+    /// them, since they may agree by now.
+    var answered: Set<NodeID> {
+        switch phase {
+        case .preparing(_, let promises, _): Set(promises.keys)
+        case .accepting(_, let acceptances): acceptances
+        }
+    }
+
+    mutating func promise(_ accepted: Accepted?, from voter: NodeID) -> Outcome {
+        guard case .preparing(let view, var promises, var opponents) = phase else {
+            return .waiting
+        }
+        promises[voter] = .some(accepted)
+        opponents.remove(voter)
+        guard electorate.isQuorum(promises.keys) else {
+            phase = .preparing(view: view, promises: promises, opponents: opponents)
+            return voter == ballot.proposer ? .ownPromiseStored : .waiting
+        }
+        let latest = promises.values.compactMap { $0 }.max { $0.ballot < $1.ballot }
+        let proposal = latest?.view ?? view
+        phase = .accepting(view: proposal, acceptances: [])
+        return .promised(proposal)
+    }
+
+    /// Handles a voter's disagreement.
+    ///
+    /// - Parameter voters: all nodes that may receive the request.
+    mutating func disagreement(from voter: NodeID, of voters: [NodeID]) -> Outcome {
+        guard case .preparing(let view, let promises, var opponents) = phase else {
+            return .waiting
+        }
+        opponents.insert(voter)
+        phase = .preparing(view: view, promises: promises, opponents: opponents)
+        return electorate.isQuorum(voters.filter { !opponents.contains($0) }) ? .waiting : .rejected
+    }
+
+    /// Brings the next request forward after a voter has disagreed.
+    mutating func resendSooner(timing: ViewTiming, now: Instant) {
+        let delay = timing.retryDelay(afterDisagreements: repeats)
+        resendDeadline = min(resendDeadline, now.advanced(by: delay))
+    }
+
+    mutating func acceptance(from voter: NodeID) -> Outcome {
+        guard case .accepting(let view, var acceptances) = phase else { return .waiting }
+        acceptances.insert(voter)
+        phase = .accepting(view: view, acceptances: acceptances)
+        return electorate.isQuorum(acceptances) ? .chosen(view) : .waiting
+    }
+}

@@ -1,0 +1,79 @@
+internal import Core
+
+/// Decides, from one node's evidence, which view should come next.
+struct ViewPlan {
+    let evidence: Evidence
+    let now: Instant
+
+    /// The view that should follow `view`, or nil if nothing needs to change.
+    func next(after view: View) -> View? {
+        let present = evidence.present
+        let servers = servers(after: view, of: present)
+        let step = VoterSelection(evidence: evidence, now: now).step(after: view, of: present)
+        guard servers != view.servers || step != nil else { return nil }
+        return View(
+            number: view.number + 1, lineage: view.lineage, servers: servers,
+            voters: step ?? view.voters)
+    }
+
+    /// The first view of a new cluster, with all members that are present. Returns nil if no member
+    /// can vote.
+    func founding(lineage: UInt64) -> View? {
+        let voters = VoterSelection(evidence: evidence, now: now).founding()
+        guard !voters.isEmpty else { return nil }
+        let servers = evidence.present.filter { $0.metadata.lineage == 0 }
+            .compactMap { newServer($0, state: .serving) }
+        return View(
+            number: 1, lineage: lineage, servers: Array(servers.prefix(GossipLimits.serversMax)),
+            voters: Voters(voters))
+    }
+
+    /// The next time at which the evidence about this view changes without any new event.
+    func deadline(for view: View) -> Instant {
+        let servers = view.servers.compactMap { evidence.gone($0.id, instance: $0.instance) }
+        let voters = view.voters.members.compactMap { evidence.gone($0) }
+        let gone = (servers + voters).filter { $0 > now }.min() ?? .never
+        return min(gone, evidence.nextStable(after: now))
+    }
+
+    private func servers(after view: View, of present: [Member]) -> [View.Server] {
+        var servers = view.servers.filter { !evidence.isGone($0, from: view, now: now) }.map {
+            server in
+            var next = server
+            let member = evidence.member(server.id)
+            if let member, member.incarnation.instance == server.instance {
+                switch member.metadata.state {
+                case .draining: next.state = .draining
+                case .ready: next.state = .serving
+                case .joining, .warming: break
+                }
+            }
+            return next
+        }
+        // Both lists are in ascending order of id.
+        var staying = servers[...]
+        for member in present {
+            staying = staying.drop { $0.id < member.id }
+            guard staying.first?.id != member.id, servers.count < GossipLimits.serversMax,
+                member.status == .alive, evidence.mayTakePart(member, in: view)
+            else { continue }
+            if let server = newServer(member, state: .warming) { servers.append(server) }
+        }
+        // If no server is serving, no server has rooms to copy, so the warming servers can serve at
+        // once.
+        if !servers.contains(where: { $0.state == .serving }) {
+            for index in servers.indices where servers[index].state == .warming {
+                servers[index].state = .serving
+            }
+        }
+        return servers.sorted { $0.id < $1.id }
+    }
+
+    private func newServer(_ member: Member, state: View.Server.State) -> View.Server? {
+        let metadata = member.metadata
+        guard metadata.modes.contains(.server), metadata.state != .draining else { return nil }
+        return View.Server(
+            id: member.id, instance: member.incarnation.instance, zone: metadata.zone,
+            weight: metadata.capacity, state: state)
+    }
+}

@@ -1,0 +1,128 @@
+internal import Core
+
+/// Decides, from one node's evidence, which nodes should be voters (docs/decisions/voters.md).
+struct VoterSelection {
+    let evidence: Evidence
+    let now: Instant
+
+    /// The voters of the first view.
+    func founding() -> [VoterID] {
+        let candidates = evidence.present.compactMap { voter($0) }
+        return best(
+            Voters.count(among: candidates.count), of: candidates, current: nil)
+    }
+
+    /// The voters of the next view: one step towards the desired ones. Nil if nothing needs to change.
+    func step(after view: View, of present: [Member]) -> Voters? {
+        let target = desired(after: view, of: present)
+        let removed = view.voters.members.filter { !target.contains($0) }
+        // Remove a dead voter before adding a new one. If the new one died too, the remaining
+        // voters could be too few for a quorum.
+        let added =
+            view.voters.members.contains(where: isMissing)
+            ? nil : target.first { !view.voters.contains($0) && !view.voters.contains($0.node) }
+        return view.voters.step(
+            adding: added, removing: removed.first(where: isGone) ?? removed.first)
+    }
+
+    /// The voters that the view should have: present members, and current voters that are not yet
+    /// known to be gone.
+    func desired(after view: View, of present: [Member]) -> [VoterID] {
+        let staying = view.voters.members.filter { !isGone($0) && !isLeaving($0) }
+        var stable: [VoterID] = []
+        var unstable: [VoterID] = []
+        for member in present
+        where member.status == .alive && evidence.mayTakePart(member, in: view) {
+            guard let voter = voter(member), !staying.contains(voter),
+                !isListedWithLostDisk(voter, in: view)
+            else { continue }
+            if evidence.stableFrom(member.id) <= now {
+                stable.append(voter)
+            } else {
+                unstable.append(voter)
+            }
+        }
+        let candidates = staying + stable
+        guard candidates.contains(where: { !evidence.isLaunched($0.node) }) else {
+            // Only servers that a scaler launched would remain. A member that is not stable yet is
+            // a better voter than none.
+            let all = candidates + unstable
+            return best(Voters.count(among: all.count), of: all, current: view.voters)
+        }
+        // Keep voters that will be needed again as soon as a new member is stable.
+        let kept = min(staying.count, Voters.count(among: candidates.count + unstable.count))
+        return best(
+            max(kept, Voters.count(among: candidates.count)), of: candidates, current: view.voters)
+    }
+
+    /// Whether a launched server should offer its vote. It should if the nodes that no scaler
+    /// launched are too few to survive the loss of one, but are still a majority of the voters
+    /// without this server.
+    func needsLaunchedVoter(_ id: NodeID, in view: View) -> Bool {
+        let isVoter = view.voters.contains(id)
+        let candidates = evidence.present.filter { member in
+            member.metadata.state != .draining && evidence.mayTakePart(member, in: view)
+        }
+        let others = candidates.count { !$0.isLaunched && $0.metadata.disk != 0 }
+        guard others > 0 else { return isVoter }
+        let launched = candidates.filter(\.isLaunched).map(\.id)
+        let size = Voters.count(among: others, launched: launched.count)
+        // Current voters come first, then the lowest ids.
+        let ranked =
+            launched.filter { view.voters.contains($0) }
+            + launched.filter { !view.voters.contains($0) }
+        if ranked.prefix(max(0, size - others)).contains(id) { return true }
+        // While another voter is missing, this server may be needed to replace it.
+        return isVoter && view.voters.members.contains { !evidence.isPresent($0.node) }
+    }
+
+    func isGone(_ voter: VoterID) -> Bool {
+        evidence.gone(voter).map { $0 <= now } ?? false
+    }
+
+    /// Whether a voter is gone, or not present and so possibly gone.
+    private func isMissing(_ voter: VoterID) -> Bool {
+        isGone(voter) || !evidence.isPresent(voter.node)
+    }
+
+    /// Whether the view still lists this node as a voter with a disk that the node has lost. The
+    /// old entry must be removed first, since a view lists each node only once.
+    private func isListedWithLostDisk(_ candidate: VoterID, in view: View) -> Bool {
+        view.voters.contains(candidate.node) && !view.voters.contains(candidate)
+    }
+
+    private func isLeaving(_ voter: VoterID) -> Bool {
+        evidence.member(voter.node)?.metadata.state == .draining
+    }
+
+    private func voter(_ member: Member) -> VoterID? {
+        let metadata = member.metadata
+        guard metadata.disk != 0, metadata.state != .draining else { return nil }
+        return VoterID(node: member.id, disk: metadata.disk)
+    }
+
+    /// The `size` best candidates. The order is: nodes with long-lived modes, then current voters,
+    /// then the lowest id.
+    ///
+    /// A single voter that can stay is replaced only if it is a server that a scaler launched. To
+    /// replace it, the cluster would pass through a pair of voters without a casting vote.
+    private func best(_ size: Int, of candidates: [VoterID], current: Voters?) -> [VoterID] {
+        let ranked = candidates.map { voter in
+            (
+                size == 1 ? (evidence.isLaunched(voter.node) ? 1 : 0) : rank(voter.node),
+                current?.contains(voter) ?? false ? 0 : 1, voter
+            )
+        }
+        return ranked.sorted { $0 < $1 }.prefix(size).map(\.2)
+    }
+
+    /// How likely it is that a node with these modes is removed soon; 0 is the least likely.
+    /// Balancers stay, servers come and go, and servers that a scaler launched do so most often.
+    private func rank(_ id: NodeID) -> Int {
+        guard let modes = evidence.member(id)?.metadata.modes else { return 0 }
+        if modes.isSuperset(of: .all) { return 0 }
+        if modes.contains(.balancer) { return 1 }
+        if modes.contains(.scaler) { return 2 }
+        return evidence.isLaunched(id) ? 4 : 3
+    }
+}

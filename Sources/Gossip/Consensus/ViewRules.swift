@@ -1,0 +1,79 @@
+internal import Core
+
+/// What must be true of a view, and of the view that follows it.
+///
+/// A node decodes only views that are well-formed (`isWellFormed`). A voter agrees only to a valid
+/// successor (`mayFollow`) whose removals its own evidence supports (`voterAgrees`).
+///
+/// A quorum of the voters of view n chooses view n + 1, by single-decree Paxos (`ViewMachine`). So a
+/// cluster has at most one view for each number, and a view never changes. The view number of a
+/// running node never decreases (`mayReplace`). This is invariant V1 of docs/architecture.md.
+enum ViewRules {
+    // MARK: One view
+
+    static func isWellFormed(
+        number: UInt64, lineage: UInt64, servers: [View.Server], voters: [VoterID]
+    ) -> Bool {
+        // Nodes continue counting from the numbers that they receive, so those must leave room for
+        // more.
+        number > 0 && number < GossipLimits.countedMax && lineage >= GossipLimits.lineageMin
+            && areWellFormed(servers) && areWellFormed(voters)
+    }
+
+    /// Each server is listed once, in ascending order of id.
+    private static func areWellFormed(_ servers: [View.Server]) -> Bool {
+        servers.count <= GossipLimits.serversMax
+            && servers.indices.dropFirst().allSatisfy { servers[$0 - 1].id < servers[$0].id }
+    }
+
+    /// There is at least one voter. Each has a disk and is listed once, in ascending order of id.
+    private static func areWellFormed(_ voters: [VoterID]) -> Bool {
+        (1...GossipLimits.votersMax).contains(voters.count) && voters.allSatisfy { $0.disk != 0 }
+            && voters.indices.dropFirst().allSatisfy { voters[$0 - 1].node < voters[$0].node }
+    }
+
+    // MARK: A view and its successor
+
+    /// The successor has the next number and belongs to the same cluster.
+    static func mayFollow(_ next: View, after view: View) -> Bool {
+        next.number == view.number + 1 && next.lineage == view.lineage
+            && mayFollow(next.voters, after: view.voters)
+            && !view.servers.contains { returnsToWarming($0, in: next) }
+    }
+
+    /// Each quorum of a view has a voter in common with each quorum of its successor, so two groups
+    /// of nodes can't choose different views.
+    static func mayFollow(_ next: Voters, after voters: Voters) -> Bool { voters.meets(next) }
+
+    /// A server that has served owns rooms, so it must not return to warming.
+    private static func returnsToWarming(_ server: View.Server, in next: View) -> Bool {
+        guard server.state != .warming, let listed = next.server(server.id) else { return false }
+        return listed.instance == server.instance && listed.state == .warming
+    }
+
+    /// Whether a voter agrees that `proposal` follows `view`. This stops a wrong suspicion: by the
+    /// voter's own evidence, each removed server must be gone, and each removed voter must be gone
+    /// or no longer needed.
+    static func voterAgrees(to proposal: View, after view: View, evidence: Evidence, now: Instant)
+        -> Bool
+    {
+        guard mayFollow(proposal, after: view) else { return false }
+        for server in view.servers where proposal.server(server.id)?.instance != server.instance {
+            guard evidence.isGone(server, from: view, now: now) else { return false }
+        }
+        let selection = VoterSelection(evidence: evidence, now: now)
+        let removed = view.voters.members.filter {
+            !proposal.voters.contains($0) && !selection.isGone($0)
+        }
+        guard !removed.isEmpty else { return true }
+        let desired = selection.desired(after: view, of: evidence.present)
+        return !removed.contains(where: desired.contains)
+    }
+
+    /// A node replaces its view only by a later one of the same cluster. It may skip numbers. The
+    /// one exception is a node that founds its cluster again (`ViewMachine.refound`).
+    static func mayReplace(_ current: View?, by chosen: View) -> Bool {
+        guard let current else { return chosen.number > 0 }
+        return chosen.number > current.number && chosen.lineage == current.lineage
+    }
+}

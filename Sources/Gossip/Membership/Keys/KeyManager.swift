@@ -1,0 +1,205 @@
+internal import Core
+
+/// Changes this node's keyring: by an operator's order, from the key file, or to catch up with a
+/// member that has newer keys.
+struct KeyManager: Sendable {
+    /// How long a key must have been unused before it may be removed.
+    private static let keyIdle: Duration = .seconds(60)
+
+    private static let keyOperationMax: Duration = .seconds(10)
+
+    private static let keyRetry: Duration = .milliseconds(500)
+
+    private var keyOperation: KeyOperation?
+    /// The ids of the keys in a key file that can't be written; nil if the file can be written.
+    var readOnlyFileKeys: [UInt32]?
+    /// Seconds since 1970, as the owner last set them.
+    var wallClock: UInt64 = 0
+
+    var deadline: Instant { keyOperation?.next ?? .never }
+
+    // MARK: Orders
+
+    /// Carries out the order here and sends it to every present member; see `SWIM.change`.
+    mutating func startOperation(_ order: KeyOrder, now: Instant, node: inout LocalNode)
+        throws(KeyRefusal)
+    {
+        guard keyOperation == nil else { throw .busy }
+        let answer = carryOut(order, node: &node)
+        guard answer.outcome.isDone else { throw .refused(answer.outcome) }
+        keyOperation = KeyOperation(
+            order: order,
+            missing: node.table.entries.dropFirst().filter { $0.member.status.isPresent }
+                .map(\.member.id),
+            answers: [node.own.id: answer], next: now,
+            deadline: now.advanced(by: Self.keyOperationMax))
+        stepKeyOperation(node: &node)
+    }
+
+    mutating func stepKeyOperation(node: inout LocalNode) {
+        guard var operation = keyOperation, node.now >= operation.next || operation.missing.isEmpty
+        else { return }
+        operation.missing.removeAll { !node.isPresent($0) }
+        guard !operation.missing.isEmpty, node.now < operation.deadline else {
+            keyOperation = nil
+            node.emit(
+                .keyOperation(
+                    KeyReport(
+                        order: operation.order, answers: operation.answers,
+                        missing: operation.missing)))
+            return
+        }
+        operation.next = node.now.advanced(by: Self.keyRetry)
+        keyOperation = operation
+        // At most twelve requests at a time. Each answer makes room for the next request.
+        let open = node.outgoing.requests.count { isKeyOrder($0.kind) }
+        for id in operation.missing.prefix(max(0, 12 - open)) {
+            guard let address = node.table[id]?.member.address,
+                !node.outgoing.requests.contains(where: { $0.target == id && isKeyOrder($0.kind) })
+            else { continue }
+            node.request(address, target: id, .keyOrder(operation.order))
+        }
+    }
+
+    mutating func handleAnswer(_ answer: KeyAnswer, from id: NodeID, node: inout LocalNode) {
+        guard keyOperation?.missing.contains(id) == true else { return }
+        keyOperation?.missing.removeAll { $0 == id }
+        keyOperation?.answers[id] = answer
+        keyOperation?.next = node.now
+        stepKeyOperation(node: &node)
+    }
+
+    /// Carries out an order on this node's own keyring.
+    func carryOut(_ order: KeyOrder, node: inout LocalNode) -> KeyAnswer {
+        let before = node.keyring
+        var outcome = KeyAnswer.Outcome.done
+        do throws(Keyring.Refusal) {
+            switch order {
+            case .list:
+                break
+            case .install(let bytes):
+                if let key = Key(bytes: bytes) {
+                    _ = try node.keyring.install(key)
+                } else {
+                    outcome = .badKey
+                }
+            case .use(let id, let generation):
+                try node.keyring.use(id, generation: generation)
+            case .remove(let id):
+                if let used = node.keyUses[id], used.duration(to: node.now) < Self.keyIdle,
+                    node.keyring.key(id) != nil, node.keyring.primary.id != id
+                {
+                    outcome = .inUse
+                } else if node.keyring.key(id) != nil {
+                    try node.keyring.retire(id, wallClock: wallClock)
+                }
+            }
+        } catch {
+            outcome =
+                switch error {
+                case .unknownKey: .unknownKey
+                case .isPrimary: .isPrimary
+                case .full: .full
+                case .revoked: .badKey
+                }
+        }
+        if node.keyring != before { node.emit(.keyring(node.keyring)) }
+        if outcome == .done, isFileStale(primary: node.keyring.primary.id) { outcome = .unfiled }
+        var answer = KeyAnswer(outcome: outcome, keyIDs: node.keyring.keys.map(\.id))
+        if case .remove(let id) = order, node.keyring.isRetired(id) { answer.keyIDs.append(id) }
+        return answer
+    }
+
+    private func isKeyOrder(_ kind: StreamRequest.Kind) -> Bool {
+        if case .keyOrder = kind { true } else { false }
+    }
+
+    mutating func changeRetired(
+        node: inout LocalNode, _ change: (inout Keyring, _ wallClock: UInt64) -> Void
+    ) {
+        let before = node.keyring
+        change(&node.keyring, wallClock)
+        if node.keyring != before { node.emit(.keyring(node.keyring)) }
+    }
+
+    // MARK: The key file
+
+    func isFileStale(primary: UInt32) -> Bool { readOnlyFileKeys?.contains(primary) == false }
+
+    /// Replaces the keyring by the current content of the key file.
+    ///
+    /// If the cluster has changed its primary key before, a different primary in the file gets a
+    /// newer generation. Otherwise the other members' keyring would replace it again.
+    func replaceKeyring(by keyring: Keyring, node: inout LocalNode) {
+        let latest = max(keyring.generation, node.keyring.generation)
+        let isChanged = keyring.primary != node.keyring.primary
+        let former = node.keyring
+        node.keyring = Keyring(
+            primary: keyring.primary, accepted: Array(keyring.keys.dropFirst()),
+            generation: isChanged && latest > 0 ? latest + 1 : latest)
+        node.keyring.merge(keyring.retired, wallClock: wallClock)
+        node.keyring.remember(former, wallClock: wallClock)
+    }
+
+    // MARK: Members that missed a change
+
+    /// Sends keys to a sender that does not use this node's primary key. One of the two nodes was
+    /// absent when the primary changed, and the packet is sealed with a key that both have. During
+    /// a rotation this is unnecessary but harmless, because a node adopts only a newer generation.
+    func sendKeysIfPrimaryDiffers(_ source: PacketSource, node: inout LocalNode) {
+        guard source.keyID != node.keyring.primary.id else { return }
+        sendKeys(to: source, node: &node)
+    }
+
+    /// Sends this node's keys, or an empty list if the cluster has never changed its keys.
+    ///
+    /// In that case the keys come from this node's key file. They are not newer than the
+    /// receiver's, and must stay secret from a node that has only an old key. The empty list
+    /// requests the receiver's keys.
+    private func sendKeys(to source: PacketSource, node: inout LocalNode) {
+        guard node.isTrusted(source), let peer = node.peers[source.id] else { return }
+        if let sent = peer.keysSent, sent.duration(to: node.now) < .seconds(1) { return }
+        node.peers.update(source.id) { $0.keysSent = node.now }
+        let keys = node.keyring.generation > 0 ? node.keyring.keys.map(\.bytes) : []
+        node.enqueue(
+            OutgoingPacket(
+                to: source.address, recipient: source.id,
+                message: .keys(keys, generation: node.keyring.generation),
+                keyID: source.keyID, carriesNews: false))
+    }
+
+    /// Handles another node's keyring: adopts a newer one, and answers an older one with this
+    /// node's.
+    ///
+    /// The answer is needed because the sender may seal with a key that this node will not have any
+    /// more, and could then not receive the newer keys. Two keyrings may have the same generation
+    /// if they were changed independently; then the one with the greater primary id counts as
+    /// newer.
+    func handleKeys(
+        _ keys: [[UInt8]], generation: UInt32, from source: PacketSource, node: inout LocalNode
+    ) {
+        // If the cluster has never changed its keys, each node keeps those of its key file.
+        guard max(generation, node.keyring.generation) > 0 else { return }
+        let primary = keys.first.map { Key.id(of: $0) } ?? 0
+        if (generation, primary) < (node.keyring.generation, node.keyring.primary.id) {
+            sendKeys(to: source, node: &node)
+        } else {
+            adopt(keys, generation: generation, node: &node)
+        }
+    }
+
+    func adopt(_ keys: [[UInt8]], generation: UInt32, node: inout LocalNode) {
+        guard let first = keys.first,
+            (generation, Key.id(of: first)) > (node.keyring.generation, node.keyring.primary.id)
+        else { return }
+        let theirs = keys.compactMap { Key(bytes: $0) }
+        guard let primary = theirs.first, theirs.count == keys.count else { return }
+        var adopted = Keyring(
+            primary: primary, accepted: Array(theirs.dropFirst()), generation: generation)
+        // Keep this node's keys too while there is room, since other members may still use them.
+        for key in node.keyring.keys { _ = try? adopted.install(key) }
+        adopted.remember(node.keyring, wallClock: wallClock)
+        node.keyring = adopted
+        node.emit(.keyring(adopted))
+    }
+}

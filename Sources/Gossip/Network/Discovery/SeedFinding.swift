@@ -1,0 +1,76 @@
+/// The result of contacting one seed by TCP while this node can't join through it.
+public struct SeedFinding: Equatable, Sendable {
+    /// The answer of the seed, or why there was none.
+    public enum Outcome: Equatable, Sendable {
+        case unknownHost
+        /// The machine refuses the connection because no process listens on this port.
+        case nothingListens
+        /// The machine is down, or a firewall drops the packets.
+        case silent
+        /// A process listens, but closes the connection without an answer.
+        case refuses
+        /// Like `refuses`, and the seed seals its packets with this key, which this node lacks.
+        case hasOtherKey(UInt32)
+        /// Like `refuses`, and the seed uses a key that this node has.
+        case hasOtherClusterName
+        /// The seed would admit this node, but no datagram arrives.
+        case answersByStreamOnly
+        /// Another node answers at the address that this node announces as its own.
+        case hasOurAddress
+    }
+
+    /// Host and port as text.
+    public let seed: String
+    public let outcome: Outcome
+
+    /// Whether the seed certainly rejects this node.
+    var isRefusal: Bool {
+        switch outcome {
+        case .refuses, .hasOtherKey, .hasOtherClusterName, .hasOurAddress: true
+        case .unknownHost, .nothingListens, .silent, .answersByStreamOnly: false
+        }
+    }
+}
+
+extension SeedFinding: CustomStringConvertible {
+    public var description: String {
+        switch outcome {
+        case .unknownHost: "there is no host \(seed)"
+        case .nothingListens: "nothing listens at \(seed)"
+        case .silent: "\(seed) does not answer: it is down, or a firewall drops the packets"
+        case .refuses:
+            "\(seed) refuses this node: it has another key, or its cluster has another name; "
+                + "compare key-file and cluster"
+        case .hasOtherKey(let id):
+            "\(seed) refuses this node: it uses the key \(Key.text(of: id)), which this node's key-file lacks"
+        case .hasOtherClusterName:
+            "\(seed) refuses this node: its cluster has another name; compare cluster"
+        case .answersByStreamOnly:
+            "\(seed) answers by TCP and not by UDP: let UDP through, both ways"
+        case .hasOurAddress:
+            "another node answers at \(seed), which this node tells others to be its own address: "
+                + "advertise must name one that leads here"
+        }
+    }
+}
+
+extension ClusterSnapshot {
+    /// The reason why the cluster rejects this node, as text for operators; nil if it does not.
+    public var refusal: String? {
+        if let nameTakenBy {
+            return "name taken: a live node named \(own.name) is at \(nameTakenBy); "
+                + "if this one is a copy of it stop one of the two, else give this one another name"
+        }
+        if isUnreached {
+            return "other nodes are in sight, and don't reach this one at \(own.address): "
+                + "open that port by UDP, or have advertise name an address that leads here"
+        }
+        return seedFindings.first(where: \.isRefusal)?.description
+    }
+
+    /// The problems with the seeds, as text for operators; nil if none is known.
+    var seedProblems: String? {
+        seedFindings.isEmpty
+            ? nil : seedFindings.prefix(3).map(\.description).joined(separator: "; ")
+    }
+}

@@ -1,0 +1,85 @@
+internal import Core
+internal import Glibc
+internal import Logging
+
+/// Everything that a node's gossip needs before its first packet: the stored state, an address and
+/// the sockets.
+///
+/// The initialiser blocks while it reads from disk, and while it resolves the node's own address if
+/// that is a name. Seeds are resolved later.
+struct GossipStart: Sendable {
+    let options: GossipOptions
+    let log: Logger
+    let fail: @Sendable (GossipError) -> Void
+    let configuration: SWIMConfiguration
+    let promises: Promises
+    let peers: [Address]
+    let state: StateDirectory?
+    let sockets: Sockets
+    /// Whether the key file is read-only, like a mounted secret in Kubernetes.
+    let isKeyFileReadOnly: Bool
+
+    init(
+        _ options: GossipOptions, log: Logger, fail: @escaping @Sendable (GossipError) -> Void
+    ) throws(GossipError) {
+        var options = options
+        let state = try options.stateDirectory.map { path throws(GossipError) in
+            try StateDirectory(path: path)
+        }
+        let owner = StateDirectory.Owner(
+            name: options.name, cluster: options.cluster, hasKeyFile: options.keyFile != nil)
+        if let former = try state?.claim(for: owner) {
+            log.warning(
+                "state of another member put aside",
+                metadata: [
+                    "node": "\(former.name)", "cluster": "\(former.cluster)",
+                    "key-file": former.hasKeyFile ? "yes" : "no",
+                ])
+        }
+        let contents = try state?.load() ?? StateDirectory.Contents()
+        if contents.isDamaged {
+            log.error("promises damaged", metadata: ["consequence": "this node is a new voter"])
+        }
+        var generator = Randomness.system()
+        let promises =
+            contents.promises ?? Promises(disk: UInt64.random(in: 1...(.max), using: &generator))
+        let instance = max(GossipStart.wallMicroseconds, contents.instance + 1)
+        do throws(FileFailure) {
+            try state?.save(instance: instance)
+        } catch {
+            throw .stateDirectory(path: options.stateDirectory ?? "", errno: error.errno)
+        }
+        sockets = try Sockets(try options.listen.ownAddress())
+        options.metadata.disk = options.isLaunched ? 0 : promises.disk
+        var configuration = SWIMConfiguration(
+            name: options.name, cluster: options.cluster,
+            address: try GossipStart.advertised(
+                options, bound: sockets.address, peers: contents.peers),
+            instance: instance, metadata: options.metadata, keyring: options.keyring)
+        configuration.timing = options.timing
+        self.configuration = configuration
+        self.options = options
+        self.log = log
+        self.fail = fail
+        self.state = state
+        self.promises = promises
+        peers = contents.peers
+        isKeyFileReadOnly = options.keyFile.map { !AtomicFile.mayWrite($0) } ?? false
+    }
+
+    private static func advertised(
+        _ options: GossipOptions, bound: Address, peers: [Address]
+    ) throws(GossipError) -> Address {
+        if let host = options.advertise {
+            return try SeedAddress(host: host, port: bound.port).ownAddress()
+        }
+        guard bound.isUnspecified else { return bound }
+        return OwnAddress(bound: bound).towards(seeds: options.numericSeeds, members: peers)
+    }
+
+    private static var wallMicroseconds: UInt64 {
+        var time = timespec()
+        clock_gettime(CLOCK_REALTIME, &time)
+        return UInt64(time.tv_sec) * 1_000_000 + UInt64(time.tv_nsec) / 1_000
+    }
+}

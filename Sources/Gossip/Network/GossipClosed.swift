@@ -1,0 +1,4 @@
+/// The service was closed before it could answer.
+public struct GossipClosed: Error {
+    public init() {}
+}

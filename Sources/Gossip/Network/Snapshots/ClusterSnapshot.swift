@@ -1,0 +1,108 @@
+public import Core
+
+/// The state of the cluster as one node sees it at one moment.
+public struct ClusterSnapshot: Sendable, Equatable {
+    public var cluster: String
+    public var own: ClusterMember
+    /// All members, including this node, sorted by name. Members that failed or left are included
+    /// until they are forgotten.
+    public var members: [ClusterMember]
+    /// The view in force; nil until this node has one.
+    public var view: View?
+    /// Whether this node sees a majority of the voters. Without one, no new view can be chosen.
+    public var seesMajority = false
+    /// Whether this node is cut off from the other nodes. It must not accept new players or rooms
+    /// then.
+    public var isIsolated = false
+    /// Whether this node has joined other members.
+    public var hasJoined = false
+    public var isLeaving = false
+    /// Whether this node will lack the cluster's primary key after a restart, because its key file
+    /// can't be written.
+    public var isKeyFileStale = false
+    /// The address of a live node that has this node's name and so prevents it from joining.
+    public var nameTakenBy: Address?
+    /// The reasons that this node has found why it can't join through its seeds.
+    public var seedFindings: [SeedFinding] = []
+    /// Whether this node knows present members of a cluster, but the packets that they send to it
+    /// do not arrive.
+    public var isUnreached = false
+
+    public subscript(id: NodeID) -> ClusterMember? { members.first { $0.id == id } }
+
+    public func member(named name: String) -> ClusterMember? {
+        members.first { $0.name == name }
+    }
+
+    /// The members that are alive or suspect.
+    public var present: [ClusterMember] { members.filter { $0.status.isPresent } }
+
+    /// The nodes that the view lists as servers or voters and that are not present.
+    public var missing: Set<NodeID> { view?.nodes.subtracting(present.map(\.id)) ?? [] }
+
+    /// Whether a member belongs to a cluster that was founded separately from this one. The two
+    /// clusters share gossip, but no servers, rooms or scalers.
+    public func isApart(_ member: ClusterMember) -> Bool {
+        guard let view, member.metadata.lineage != 0 else { return false }
+        return member.metadata.lineage != view.lineage
+    }
+
+    /// The reason why this node must not get new work, as text for operators; nil if it may.
+    public var notReadyReason: String? {
+        detachment ?? (facesPlayers && !hasServers ? "no server takes players" : nil)
+    }
+
+    /// The reason why this node does not take part in its cluster, as text for operators; nil if it
+    /// does.
+    public var detachment: String? {
+        if isLeaving || own.state == .draining { return "draining" }
+        if let refusal { return refusal }
+        if isIsolated { return "isolated: no other node hears this one" }
+        guard let view else {
+            return "not in a cluster yet" + (seedProblems.map { ": \($0)" } ?? "")
+        }
+        guard own.modes.contains(.server) else { return nil }
+        let place = view.server(own.id)
+        // The view may list an earlier instance of this server, whose rooms are lost.
+        let isServing = place?.state == .serving && place?.instance == own.instance
+        return isServing ? nil : "not given any rooms yet"
+    }
+
+    /// Whether another server is present that has rooms or will get some.
+    public var hasHeir: Bool {
+        present.contains {
+            $0.id != own.id && $0.modes.contains(.server) && $0.state != .draining && !isApart($0)
+        }
+    }
+
+    /// The reason why there is no cluster yet and what to do about it, as text for operators; nil
+    /// once there is a view.
+    ///
+    /// - Parameter founders: how many nodes found the cluster together; 0 if this node only joins.
+    public func lack(founders: Int) -> String? {
+        guard view == nil else { return nil }
+        let count = present.count
+        if count < founders {
+            return "\(count) of the \(founders) nodes that found it are here: "
+                + (seedProblems
+                    ?? "the others are out of reach, or of another cluster or key")
+        }
+        return hasJoined
+            ? "nobody founds it: start one node without join, or all with bootstrap-expect"
+            : "none answers: \(seedProblems ?? "out of reach, or of another cluster or key")"
+    }
+
+    /// Whether there are servers for new rooms.
+    ///
+    /// If this node sees no majority, the view can't change, so it may list servers that are long
+    /// gone. Nothing replaces them, so a room only works while both of its servers are present.
+    public var hasServers: Bool {
+        let serving = view?.servers.filter { $0.state == .serving } ?? []
+        let present = serving.count { self[$0.id]?.status.isPresent ?? false }
+        return present >= (seesMajority ? 1 : min(max(serving.count, 1), 2))
+    }
+
+    private var facesPlayers: Bool {
+        own.modes.contains(.balancer) || own.metadata.playerPort != 0
+    }
+}

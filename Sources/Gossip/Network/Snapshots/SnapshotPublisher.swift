@@ -1,0 +1,51 @@
+/// Collects the changes of one burst of input, and delivers them to the subscribers together.
+final class SnapshotPublisher {
+    let cell: SnapshotCell
+    private(set) var snapshot: ClusterSnapshot
+    /// The events since the last update.
+    var events: [ClusterEvent] = []
+    /// Whether `snapshot` is outdated.
+    var isChanged = false
+    private var subscriptions: [ClusterSubscription] = []
+
+    init(cell: SnapshotCell) {
+        self.cell = cell
+        snapshot = cell.snapshot
+    }
+
+    func publish(driver: GossipDriver) {
+        guard isChanged || !events.isEmpty else { return }
+        if isChanged {
+            isChanged = false
+            snapshot = makeSnapshot(driver: driver)
+            cell.set(snapshot)
+        }
+        let update = ClusterUpdate(
+            snapshot: snapshot, events: events, keyring: driver.swim.keyring)
+        events.removeAll(keepingCapacity: true)
+        subscriptions.removeAll(where: \.isOver)
+        for subscription in subscriptions { subscription.deliver(update) }
+    }
+
+    func add(_ subscription: ClusterSubscription, driver: GossipDriver) {
+        guard !driver.isClosed else { return }
+        publish(driver: driver)
+        subscriptions.append(subscription)
+        subscription.deliver(
+            ClusterUpdate(snapshot: snapshot, events: [], keyring: driver.swim.keyring))
+    }
+
+    func close() { subscriptions = [] }
+
+    private func makeSnapshot(driver: GossipDriver) -> ClusterSnapshot {
+        ClusterSnapshot(
+            cluster: driver.options.cluster, own: ClusterMember(driver.swim.own),
+            members: driver.swim.table.entries.map { ClusterMember($0.member) }
+                .sorted { $0.name < $1.name },
+            view: driver.views.installed, seesMajority: driver.views.seesMajority,
+            isIsolated: driver.swim.isIsolated, hasJoined: driver.swim.hasJoined,
+            isLeaving: driver.departure != nil || driver.swim.isLeaving,
+            isKeyFileStale: driver.swim.isKeyFileStale, nameTakenBy: driver.nameTaken?.by,
+            seedFindings: driver.inquiry.findings, isUnreached: driver.inquiry.isUnreached)
+    }
+}

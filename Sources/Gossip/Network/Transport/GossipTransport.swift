@@ -1,0 +1,191 @@
+internal import Core
+internal import Glibc
+internal import Logging
+internal import NIOCore
+internal import NIOPosix
+
+/// The channels of gossip: the UDP socket, the TCP listener, and the streams in both directions.
+final class GossipTransport {
+    /// A stream request of this node that is in progress.
+    private final class Exchange {
+        var channel: (any Channel)?
+        var timer: Scheduled<Void>?
+
+        func end() {
+            timer?.cancel()
+            timer = nil
+            channel?.close(promise: nil)
+        }
+    }
+
+    /// The number of datagrams that are read in one system call, and the buffer size for each. The
+    /// size is greater than the longest packet, so that a longer datagram is recognised as too
+    /// long.
+    private static let datagramsPerRead = 16
+    private static let datagramBytes = 1_280
+    private static let reopenAfter = TimeAmount.seconds(1)
+
+    let sockets: Sockets
+    private(set) var refusedStreams: UInt64 = 0
+    private var datagrams: (any Channel)?
+    private var listener: (any Channel)?
+    private var streams: [ObjectIdentifier: any Channel] = [:]
+    private var streamsByHost: [Address: Int] = [:]
+    private var exchanges: [UInt32: Exchange] = [:]
+
+    init(sockets: Sockets) { self.sockets = sockets }
+
+    // MARK: Opening and closing
+
+    func openDatagrams(driver: GossipDriver) -> EventLoopFuture<Void> {
+        let bound = NIOLoopBound(driver, eventLoop: driver.eventLoop)
+        let buffer = FixedSizeRecvByteBufferAllocator(
+            capacity: Self.datagramsPerRead * Self.datagramBytes)
+        return DatagramBootstrap(group: driver.eventLoop)
+            .channelOption(.datagramVectorReadMessageCount, value: Self.datagramsPerRead)
+            .channelOption(.recvAllocator, value: buffer)
+            .channelInitializer { channel in
+                channel.eventLoop.makeCompletedFuture {
+                    try channel.pipeline.syncOperations.addHandler(DatagramHandler(bound.value))
+                }
+            }
+            .withBoundSocket(sockets.datagrams.descriptor)
+            .map { bound.value.transport.opened($0, isListener: false, driver: bound.value) }
+    }
+
+    func openListener(driver: GossipDriver) -> EventLoopFuture<Void> {
+        let bound = NIOLoopBound(driver, eventLoop: driver.eventLoop)
+        return ServerBootstrap(group: driver.eventLoop)
+            .childChannelInitializer { channel in
+                channel.eventLoop.makeCompletedFuture {
+                    let source = try bound.value.transport.admit(channel)
+                    try channel.pipeline.syncOperations.addHandler(
+                        AnswerHandler(bound.value, source: source))
+                }
+            }
+            .listen(on: sockets.streams)
+            .map { bound.value.transport.opened($0, isListener: true, driver: bound.value) }
+    }
+
+    private func opened(_ channel: any Channel, isListener: Bool, driver: GossipDriver) {
+        if isListener { listener = channel } else { datagrams = channel }
+        channel.closeFuture.assumeIsolated().whenComplete { _ in
+            guard !driver.isClosed else { return }
+            driver.log.error(
+                "gossip socket lost", metadata: ["protocol": isListener ? "tcp" : "udp"])
+            self.reopen(isListener: isListener, driver: driver)
+        }
+    }
+
+    private func reopen(isListener: Bool, driver: GossipDriver) {
+        driver.eventLoop.assumeIsolated().scheduleTask(in: Self.reopenAfter) {
+            guard !driver.isClosed else { return }
+            do throws(GossipError) {
+                try isListener ? self.sockets.rebindStreams() : self.sockets.rebindDatagrams()
+            } catch {
+                driver.log.error("gossip socket", metadata: ["reason": "\(error)"])
+                self.reopen(isListener: isListener, driver: driver)
+                return
+            }
+            let opening =
+                isListener ? self.openListener(driver: driver) : self.openDatagrams(driver: driver)
+            opening.assumeIsolated().whenFailure { _ in
+                self.reopen(isListener: isListener, driver: driver)
+            }
+        }
+    }
+
+    func close() {
+        datagrams?.close(promise: nil)
+        listener?.close(promise: nil)
+        for channel in streams.values { channel.close(promise: nil) }
+        for exchange in exchanges.values { exchange.end() }
+        exchanges = [:]
+    }
+
+    // MARK: Streams of other nodes
+
+    /// A stream of another node was rejected because too many are open.
+    struct TooManyStreams: Error {}
+
+    private func admit(_ channel: any Channel) throws -> Address {
+        guard let source = Address(channel.remoteAddress) else { throw TooManyStreams() }
+        let host = Address(high: source.high, low: source.low, port: 0)
+        let count = streamsByHost[host] ?? 0
+        guard streams.count < GossipLimits.streamsMax, count < GossipLimits.streamsPerHostMax else {
+            countRefusedStream()
+            throw TooManyStreams()
+        }
+        let key = ObjectIdentifier(channel)
+        streams[key] = channel
+        streamsByHost[host] = count + 1
+        channel.closeFuture.assumeIsolated().whenComplete { _ in
+            self.streams[key] = nil
+            let left = (self.streamsByHost[host] ?? 1) - 1
+            self.streamsByHost[host] = left > 0 ? left : nil
+        }
+        return source
+    }
+
+    func countRefusedStream() { refusedStreams += 1 }
+
+    // MARK: Streams of this node
+
+    func request(
+        _ id: UInt32, _ packet: [UInt8], to target: Address, timeout: Duration, driver: GossipDriver
+    ) {
+        let exchange = Exchange()
+        exchanges[id] = exchange
+        let time = driver.options.timeScale.amount(timeout)
+        exchange.timer = driver.eventLoop.assumeIsolated().scheduleTask(in: time) {
+            self.conclude(id, .failure(RequestHandler.NoAnswer()), driver: driver)
+        }
+        guard sockets.reaches(target), let address = target.socketAddress else {
+            driver.eventLoop.assumeIsolated().execute {
+                self.conclude(id, .failure(RequestHandler.NoAnswer()), driver: driver)
+            }
+            return
+        }
+        let bound = NIOLoopBound(driver, eventLoop: driver.eventLoop)
+        ClientBootstrap(group: driver.eventLoop)
+            .connectTimeout(time)
+            .channelInitializer { channel in
+                channel.eventLoop.makeCompletedFuture {
+                    let handler = RequestHandler(packet) {
+                        bound.value.transport.conclude(id, $0, driver: bound.value)
+                    }
+                    try channel.pipeline.syncOperations.addHandlers([
+                        bound.value.transport.sockets.meter, handler,
+                    ])
+                }
+            }
+            .connect(to: address).assumeIsolated().whenComplete { result in
+                switch result {
+                case .failure(let error):
+                    self.conclude(id, .failure(error), driver: driver)
+                case .success(let channel):
+                    // The request may have timed out in the meantime.
+                    if let exchange = self.exchanges[id] {
+                        exchange.channel = channel
+                    } else {
+                        channel.close(promise: nil)
+                    }
+                }
+            }
+    }
+
+    private func conclude(_ id: UInt32, _ result: Result<[UInt8], any Error>, driver: GossipDriver)
+    {
+        guard let exchange = exchanges.removeValue(forKey: id) else { return }
+        exchange.end()
+        driver.input { now in
+            switch result {
+            case .success(let reply):
+                driver.swim.receive(reply: reply.span.bytes, to: id, now: now)
+            case .failure(let error):
+                let isRefused = (error as? IOError)?.errnoCode == ECONNREFUSED
+                driver.swim.requestFailed(id, isRefused: isRefused, now: now)
+            }
+        }
+    }
+}

@@ -1,0 +1,91 @@
+internal import CSodium
+
+/// A cluster key: 32 bytes that every member has. It is stored in locked memory and wiped when it
+/// is released.
+public final class Key: @unchecked Sendable, Equatable {
+    public static let bytesCount = Int(crypto_aead_xchacha20poly1305_ietf_KEYBYTES)
+    /// The first four bytes of the key's BLAKE2b hash. Each packet contains the id of the key that
+    /// sealed it.
+    public let id: UInt32
+    // Never written after `init`, so several threads may read it.
+    let storage: UnsafeMutableRawPointer
+
+    public init?(bytes: [UInt8]) {
+        guard bytes.count == Key.bytesCount, sodium_init() >= 0,
+            let storage = sodium_malloc(Key.bytesCount)
+        else { return nil }
+        self.storage = storage
+        storage.copyMemory(from: bytes, byteCount: Key.bytesCount)
+        id = Key.id(of: bytes)
+    }
+
+    /// Computes the id of a key without allocating locked memory for it.
+    static func id(of bytes: [UInt8]) -> UInt32 {
+        var hash = [UInt8](repeating: 0, count: Int(crypto_generichash_BYTES))
+        crypto_generichash(&hash, hash.count, bytes, UInt64(bytes.count), nil, 0)
+        return hash.prefix(4).reduce(0) { $0 << 8 | UInt32($1) }
+    }
+
+    deinit { sodium_free(storage) }
+
+    /// Creates a key with the system's random generator.
+    public static func generate() -> Key? {
+        var bytes = [UInt8](repeating: 0, count: bytesCount)
+        randombytes_buf(&bytes, bytes.count)
+        defer { sodium_memzero(&bytes, bytes.count) }
+        return Key(bytes: bytes)
+    }
+
+    /// Parses a key from a line of the key file: standard base64 with padding.
+    public convenience init?(base64: some StringProtocol) {
+        var text = Array(base64.utf8)
+        defer { sodium_memzero(&text, text.count) }
+        // Read the array directly. A slice would be a second owner of the storage, and wiping the
+        // array would then wipe a copy.
+        guard var bytes = text.withUnsafeBytes({ Key.bytes(base64: $0) }) else { return nil }
+        defer { sodium_memzero(&bytes, bytes.count) }
+        self.init(bytes: bytes)
+    }
+
+    convenience init?(base64 text: UnsafeRawBufferPointer) {
+        guard var bytes = Key.bytes(base64: text) else { return nil }
+        defer { sodium_memzero(&bytes, bytes.count) }
+        self.init(bytes: bytes)
+    }
+
+    /// Decodes a key. The caller must wipe the result.
+    private static func bytes(base64 text: UnsafeRawBufferPointer) -> [UInt8]? {
+        var bytes = [UInt8](repeating: 0, count: Key.bytesCount)
+        var count = 0
+        let result = sodium_base642bin(
+            &bytes, bytes.count, text.baseAddress?.assumingMemoryBound(to: CChar.self), text.count,
+            nil, &count, nil, sodium_base64_VARIANT_ORIGINAL)
+        guard result == 0, count == Key.bytesCount else {
+            sodium_memzero(&bytes, bytes.count)
+            return nil
+        }
+        return bytes
+    }
+
+    /// The form of a key id that operators see: 8 hexadecimal digits.
+    public static func text(of id: UInt32) -> String {
+        let digits = String(id, radix: 16)
+        return String(repeating: "0", count: 8 - digits.count) + digits
+    }
+
+    /// The key's line in the key file. It is secret: the caller must not log it.
+    public var base64: String {
+        let variant = sodium_base64_VARIANT_ORIGINAL
+        var text = [CChar](repeating: 0, count: sodium_base64_encoded_len(Key.bytesCount, variant))
+        let bytes = storage.assumingMemoryBound(to: UInt8.self)
+        sodium_bin2base64(&text, text.count, bytes, Key.bytesCount, variant)
+        return String(decoding: text.dropLast().map(UInt8.init(bitPattern:)), as: UTF8.self)
+    }
+
+    /// The key's bytes, to send them to another member in a sealed packet.
+    var bytes: [UInt8] { [UInt8](UnsafeRawBufferPointer(start: storage, count: Key.bytesCount)) }
+
+    public static func == (one: Key, other: Key) -> Bool {
+        sodium_memcmp(one.storage, other.storage, Key.bytesCount) == 0
+    }
+}

@@ -22,7 +22,7 @@ public struct Address: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Parses a numeric IPv4 or IPv6 address without brackets, port or scope. Host names are
-    /// resolved by `Seeds`.
+    /// resolved by `SeedAddress`.
     public init?(host: String, port: UInt16) {
         var ipv4 = in_addr()
         if inet_pton(AF_INET, host, &ipv4) == 1 {

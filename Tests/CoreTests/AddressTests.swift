@@ -17,7 +17,7 @@ import Testing
     }
 
     @Test(arguments: ["", "localhost", "10.0.0", "10.0.0.256", "1::2::3", "fe80::1%eth0"])
-    func `what is no numeric address is refused`(host: String) {
+    func `a text that is not a numeric address is refused`(host: String) {
         #expect(Address(host: host, port: 1) == nil)
     }
 

@@ -69,7 +69,7 @@ import Testing
         throw RuleViolation.matchOver
     }
 
-    private func blink(_ table: inout Table) throws {
+    private func reconnect(_ table: inout Table) throws {
         let isOnline = try #require(table.position.seats[0]).isOnline
         try table.apply(.presence(online: !isOnline), by: Seat.all[0], at: 0)
     }
@@ -78,9 +78,9 @@ import Testing
         var generator = SplitMix64(seed: 24)
         var table = try Table.started(target: 7, using: &generator)
         // One more than the limit, so that the history no longer has the previous hand.
-        for _ in 0...TableHistory.Limits.entriesMax { try blink(&table) }
+        for _ in 0...TableHistory.Limits.entriesMax { try reconnect(&table) }
         let (last, seat) = try playHand(&table, using: &generator)
-        while table.history.entries.count < TableHistory.Limits.entriesMax { try blink(&table) }
+        while table.history.entries.count < TableHistory.Limits.entriesMax { try reconnect(&table) }
         try table.apply(last, by: seat, at: 0)
         #expect(try Table(snapshot: table.snapshot(at: 0), at: 0).version == table.version)
     }

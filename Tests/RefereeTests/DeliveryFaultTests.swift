@@ -7,7 +7,7 @@ import Testing
 /// A server that follows the rules but sends wrong messages to one viewer.
 @Suite struct DeliveryFaultTests {
     struct Case: CustomTestStringConvertible, Sendable {
-        let law: Fault.Law
+        let law: Fault.Requirement
         let name: String
         let change: @Sendable ([Step]) -> [Step]
 
@@ -194,19 +194,19 @@ import Testing
         #expect(found.contains { $0.law == example.law }, "\(found)")
     }
 
-    @Test func `every law has a test that breaks it`() {
-        let delivery: Set<Fault.Law> = [
+    @Test func `every requirement has a test that breaks it`() {
+        let delivery: Set<Fault.Requirement> = [
             .missedFrame, .versionOrder, .extraFrame, .differingEvents, .privateCards, .dealing,
             .stateDiffers, .joining, .reply, .okBeforeFrame, .okWithoutMove, .wrongRefusal,
             .malformed,
         ]
-        let rules: Set<Fault.Law> = [
+        let rules: Set<Fault.Requirement> = [
             .hakemDraw, .hakemRotation, .eventOrder, .handNumber, .commitment, .reveal, .turn,
             .deadline, .trump, .trickWinner, .trickCount, .handResult, .matchResult, .seating,
             .leak,
             .followSuit, .notInHand, .cardTwice,
         ]
-        #expect(delivery.union(rules) == Set(Fault.Law.allCases))
+        #expect(delivery.union(rules) == Set(Fault.Requirement.allCases))
     }
 
     @Test func `a text that is not JSON is a fault`() {

@@ -7,7 +7,7 @@ import Testing
 @Suite struct RuleFaultTests {
     /// A kind of fault, with a change of an event that causes it.
     struct Case: CustomTestStringConvertible, Sendable {
-        let law: Fault.Law
+        let law: Fault.Requirement
         let type: String
         var count = 1
         let change: @Sendable (inout JSONValue) -> Void

@@ -45,7 +45,7 @@ import Text
         ([0x61, 0, 0x0A, 0, 0x00, 0xD8, 0x61, 0], "2:1: the file is UTF-16 and damaged here"),
         ([0xFE, 0xFF, 0, 0x61, 0], "1:2: the file is UTF-16 and damaged here"),
     ])
-    func `what is no text in these encodings is refused with place and cause`(
+    func `invalid text is refused with position and cause`(
         bytes: [UInt8], reason: String
     ) {
         #expect(problem(bytes)?.hasPrefix(reason) == true, "\(problem(bytes) ?? "accepted")")

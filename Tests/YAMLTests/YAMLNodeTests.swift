@@ -47,24 +47,24 @@ import YAML
         ("'': b", "f:1:1: a key is empty"),
         (
             "a: &x 1",
-            "f:1:4: anchors and aliases (& and *) are not supported; quote text that begins so"
+            "f:1:4: anchors and aliases (& and *) are not supported; if this is text, quote it"
         ),
         (
             "a: *x",
-            "f:1:4: anchors and aliases (& and *) are not supported; quote text that begins so"
+            "f:1:4: anchors and aliases (& and *) are not supported; if this is text, quote it"
         ),
         (
             "&x a: b",
-            "f:1:1: anchors and aliases (& and *) are not supported; quote text that begins so"
+            "f:1:1: anchors and aliases (& and *) are not supported; if this is text, quote it"
         ),
-        ("a: !!str 1", "f:1:4: tags (!) are not supported; quote text that begins so"),
-        ("a: !x {}", "f:1:4: tags (!) are not supported; quote text that begins so"),
-        ("a: ! 1", "f:1:4: tags (!) are not supported; quote text that begins so"),
+        ("a: !!str 1", "f:1:4: tags (!) are not supported; if this is text, quote it"),
+        ("a: !x {}", "f:1:4: tags (!) are not supported; if this is text, quote it"),
+        ("a: ! 1", "f:1:4: tags (!) are not supported; if this is text, quote it"),
         ("%TAG ! tag:x:\n---\na: 1", "f:1:1: tags are not supported"),
-        ("a: 1\n---\nb: 2", "f:2:1: a second document; a file holds one"),
+        ("a: 1\n---\nb: 2", "f:2:1: a file may contain only one document"),
         ("a: 1\n...\n...\nb: 2", "f:4:1: did not find expected <document start>"),
     ])
-    func `what could surprise is refused with its place`(text: String, expected: String) {
+    func `unsupported features are refused with their position`(text: String, expected: String) {
         #expect(problem(text) == expected)
     }
 

@@ -15,7 +15,7 @@ import YAML
         "", "~", "x", "1.0", "010", "-010", "0x10", "0o7", "1_000", "+1", "1e3", "'1'", "--1",
         "9223372036854775808", "٣", "[1]", "{a: 1}",
     ])
-    func `what only resembles a whole number is refused`(text: String) throws {
+    func `a text that only resembles a whole number is refused`(text: String) throws {
         let node = try value(text)
         #expect(problem { () throws(YAMLError) in try node.int() } != nil)
     }
@@ -26,7 +26,7 @@ import YAML
     }
 
     @Test(arguments: ["nan", ".nan", "inf", ".inf", "1e999", "0x1p3", "1,5", "5%", "'1'", "e", ""])
-    func `what is no finite number is refused`(text: String) throws {
+    func `a text that is not a finite number is refused`(text: String) throws {
         let node = try value(text)
         #expect(problem { () throws(YAMLError) in try node.double() } != nil)
     }
@@ -70,7 +70,7 @@ import YAML
         "", "5", "-5s", "s", ".5s", "5.s", "1.2.3s", "5 s", "5S", "5sec", "1h30m", "999999999d",
         "1.5\u{301}s", "٣s", "1000000000s", "1.0000000001s",
     ])
-    func `what is no time is refused`(text: String) {
+    func `a text that is not a time is refused`(text: String) {
         #expect(Duration(text: text) == nil)
     }
 
@@ -82,7 +82,7 @@ import YAML
         #expect(duration.text == expected)
     }
 
-    @Test func `an error says what stands there and what belongs there`() throws {
+    @Test func `an error names the actual and the expected value`() throws {
         let wanted: [(String, String)] = [
             ("", "nothing where text belongs"), ("[1]", "a list where text belongs"),
             ("{a: 1}", "keys with values where text belongs"),

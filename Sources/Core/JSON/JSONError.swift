@@ -1,8 +1,3 @@
-/// The type of a JSON value (RFC 8259 section 3).
-public enum JSONKind: String, Sendable, Hashable {
-    case null, bool, number, string, array, object
-}
-
 /// The reason why a text is not valid JSON, or why one of its values does not have the requested
 /// type.
 ///

@@ -49,8 +49,8 @@ package struct Picture: Sendable {
         let head =
             "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 \(width) \(height)\" "
             + "font-family=\"sans-serif\" font-size=\"14\">"
-        let ground = "<rect width=\"\(width)\" height=\"\(height)\" fill=\"#fff\"/>"
-        return ([head, ground] + shapes + ["</svg>", ""]).joined(separator: "\n")
+        let background = "<rect width=\"\(width)\" height=\"\(height)\" fill=\"#fff\"/>"
+        return ([head, background] + shapes + ["</svg>", ""]).joined(separator: "\n")
     }
 
     private static func escaped(_ text: String) -> String {

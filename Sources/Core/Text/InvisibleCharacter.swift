@@ -3,7 +3,7 @@
 package struct InvisibleCharacter: Equatable, CustomStringConvertible {
     package let scalar: Unicode.Scalar
 
-    /// nil for visible characters, for the plain space, and for what ends lines or indents them.
+    /// Returns nil for visible characters, the plain space, tabs and ASCII line ends.
     package init?(_ scalar: Unicode.Scalar) {
         guard scalar.value >= 0x80 else { return nil }
         switch scalar.properties.generalCategory {

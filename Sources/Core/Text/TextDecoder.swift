@@ -11,15 +11,15 @@ package enum TextDecoder {
     /// The decoded text in memory of its own, or nil where `bytes` need no change. With it a caller can
     /// wipe both copies of a secret.
     package static func changed(_ bytes: [UInt8]) throws(TextError) -> [UInt8]? {
-        switch Form(of: bytes) {
-        case .utf8(let markCount):
+        switch Encoding(of: bytes) {
+        case .utf8(let markBytes):
             try checkUTF8(bytes)
-            guard markCount > 0 || bytes.contains(carriageReturn) else { return nil }
+            guard markBytes > 0 || bytes.contains(carriageReturn) else { return nil }
             var writer = LineWriter(capacity: bytes.count)
-            for byte in bytes[markCount...] { writer.append(byte) }
+            for byte in bytes[markBytes...] { writer.append(byte) }
             return writer.bytes
-        case .utf16(let isBigEndian, let markCount):
-            return try utf8(ofUTF16: bytes[markCount...], isBigEndian: isBigEndian)
+        case .utf16(let isBigEndian, let markBytes):
+            return try utf8(ofUTF16: bytes[markBytes...], isBigEndian: isBigEndian)
         case .utf32:
             throw TextError(
                 line: 1, column: 1, reason: "the file is saved as UTF-32; save it as UTF-8")
@@ -28,26 +28,26 @@ package enum TextDecoder {
 
     /// How characters are stored. A text file has no NUL characters, so a zero among the first two bytes
     /// shows UTF-16 without a byte-order mark (YAML 1.2, section 5.2).
-    private enum Form {
-        case utf8(markCount: Int)
-        case utf16(isBigEndian: Bool, markCount: Int)
+    private enum Encoding {
+        case utf8(markBytes: Int)
+        case utf16(isBigEndian: Bool, markBytes: Int)
         case utf32
 
         init(of bytes: [UInt8]) {
             if bytes.starts(with: [0xEF, 0xBB, 0xBF]) {
-                self = .utf8(markCount: 3)
+                self = .utf8(markBytes: 3)
             } else if bytes.starts(with: [0xFF, 0xFE, 0, 0])
                 || bytes.starts(with: [0, 0, 0xFE, 0xFF])
             {
                 self = .utf32
             } else if bytes.starts(with: [0xFF, 0xFE]) {
-                self = .utf16(isBigEndian: false, markCount: 2)
+                self = .utf16(isBigEndian: false, markBytes: 2)
             } else if bytes.starts(with: [0xFE, 0xFF]) {
-                self = .utf16(isBigEndian: true, markCount: 2)
+                self = .utf16(isBigEndian: true, markBytes: 2)
             } else if bytes.count >= 2, (bytes[0] == 0) != (bytes[1] == 0) {
-                self = .utf16(isBigEndian: bytes[0] == 0, markCount: 0)
+                self = .utf16(isBigEndian: bytes[0] == 0, markBytes: 0)
             } else {
-                self = .utf8(markCount: 0)
+                self = .utf8(markBytes: 0)
             }
         }
     }

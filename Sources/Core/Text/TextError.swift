@@ -1,4 +1,4 @@
-/// Why a file is not the text that it should be, and where the first wrong byte stands.
+/// The reason why a file can't be decoded as text, with the position of the first invalid byte.
 package struct TextError: Error, Hashable, CustomStringConvertible {
     /// Counted from 1.
     package let line: Int
@@ -13,7 +13,7 @@ package struct TextError: Error, Hashable, CustomStringConvertible {
         self.reason = reason
     }
 
-    /// The place behind some text that is UTF-8.
+    /// An error at the position that follows this UTF-8 text.
     init(after text: ArraySlice<UInt8>, reason: String) {
         var (line, column) = (1, 1)
         var previous: UInt8 = 0

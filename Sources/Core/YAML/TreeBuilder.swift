@@ -19,7 +19,7 @@ struct TreeBuilder: ~Copyable {
         _ = try reader.next()  // The end of the document.
         let next = try reader.next()
         guard next.kind == .streamEnd else {
-            throw YAMLError(at: next.mark, "a second document; a file holds one")
+            throw YAMLError(at: next.mark, "a file may contain only one document")
         }
         return root
     }
@@ -42,11 +42,11 @@ struct TreeBuilder: ~Copyable {
         guard event.kind != .alias, !event.hasAnchor else {
             throw YAMLError(
                 at: event.mark,
-                "anchors and aliases (& and *) are not supported; quote text that begins so")
+                "anchors and aliases (& and *) are not supported; if this is text, quote it")
         }
         guard !event.hasTag else {
             throw YAMLError(
-                at: event.mark, "tags (!) are not supported; quote text that begins so")
+                at: event.mark, "tags (!) are not supported; if this is text, quote it")
         }
         nodeCount += 1
         guard nodeCount <= limits.nodesMax else {

@@ -6,7 +6,7 @@ struct PlayInference {
 
     /// The likelihood of a card that `RuleOfThumb` would not have played, relative to one that it
     /// would. Above 0, since people do not always play by these rules.
-    static let surprise = 0.35
+    static let deviationLikelihood = 0.35
 
     init(_ plays: Plays, seenBy seat: Seat) {
         self.plays = plays
@@ -28,7 +28,7 @@ struct PlayInference {
         for ply in 0..<plays.count {
             let played = plays[ply]
             if played.seat != seat, RuleOfThumb.card(in: past) != played.card {
-                likelihood *= Self.surprise
+                likelihood *= Self.deviationLikelihood
             }
             past.play(played.card)
         }

@@ -22,20 +22,3 @@ public struct ClientMessage: Equatable, Sendable {
         self.body = body
     }
 }
-
-/// What a player in a room can send: moves, chat, and requests to add bots or to leave.
-public enum PlayerInput: Equatable, Sendable {
-    case bots
-    case trump(Suit)
-    case play(Card, TurnMark?)
-    case say(String)
-    case emote(String)
-    case leave
-}
-
-/// The reason why a message could not be parsed. It is sent to the client as an `error`.
-public struct ClientMessageError: Error, Equatable, Sendable {
-    /// The id of the message, if it could be read.
-    public var id: Int64?
-    public var code: ErrorCode
-}

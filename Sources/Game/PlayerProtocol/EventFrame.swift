@@ -62,10 +62,10 @@ extension JSONWriter {
         case .trump(let seat, let named):
             head("trump", seat)
             suit("suit", named)
-        case .played(let seat, let laid):
+        case .played(let seat, let playedCard):
             head("played", seat)
             key("card")
-            card(laid)
+            card(playedCard)
         case .trick(let winner, let tricks):
             type("trick")
             seat("winner", winner)
@@ -100,9 +100,9 @@ extension JSONWriter {
         endArray()
     }
 
-    private mutating func head(_ name: StaticString, _ who: Seat) {
+    private mutating func head(_ name: StaticString, _ actor: Seat) {
         type(name)
-        seat("seat", who)
+        seat("seat", actor)
     }
 
     private mutating func write(_ turn: Turn, _ running: RunningTurn?) {

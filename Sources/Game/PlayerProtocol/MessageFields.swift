@@ -27,7 +27,7 @@ struct MessageFields {
         while scanner.nextMember() {
             if scanner.null() { continue }
             switch kind {
-            case .create, .join, .quick, .watch: try readPlace(&scanner, kind)
+            case .create, .join, .quick, .watch: try readJoinFields(&scanner, kind)
             case .resume:
                 if scanner.key(is: "token") { token = try scanner.string() }
                 if scanner.key(is: "version") { version = try scanner.int() }
@@ -46,7 +46,7 @@ struct MessageFields {
         }
     }
 
-    private mutating func readPlace(
+    private mutating func readJoinFields(
         _ scanner: inout JSONScanner, _ kind: ClientMessageKind
     ) throws(JSONError) {
         if scanner.key(is: "name") { name = try scanner.string() }

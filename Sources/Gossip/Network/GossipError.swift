@@ -16,7 +16,7 @@ public enum GossipError: Error, Equatable, CustomStringConvertible {
     public var description: String {
         switch self {
         case .taken(let address):
-            "gossip cannot listen on \(address): the port is taken; --gossip names another"
+            "gossip cannot listen on \(address): the port is taken; choose another with --gossip"
         case .notPermitted(let address): "gossip cannot listen on \(address): not permitted"
         case .unknownHost(let host): "gossip cannot use \(host): no such host"
         case .listening(let address, let errno):
@@ -26,7 +26,7 @@ public enum GossipError: Error, Equatable, CustomStringConvertible {
         case .stateDirectoryInUse(let path):
             "state directory \(path): another node uses it; each node needs one of its own"
         case .nameTaken(let name, let address):
-            "a node named \(name) is in the cluster already, at \(address); --name gives another"
+            "a node named \(name) is in the cluster already, at \(address); choose another name with --name"
         }
     }
 

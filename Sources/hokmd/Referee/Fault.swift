@@ -2,7 +2,7 @@
 /// of the game.
 public struct Fault: Equatable, Sendable, CustomStringConvertible {
     /// The requirement that was broken.
-    public enum Law: String, Sendable, CaseIterable {
+    public enum Requirement: String, Sendable, CaseIterable {
         /// A frame is not a JSON object, or a field is missing or has the wrong type.
         case malformed
         /// The version did not increase from one frame of a viewer to the next.
@@ -62,7 +62,7 @@ public struct Fault: Equatable, Sendable, CustomStringConvertible {
         case wrongRefusal
     }
 
-    public let law: Law
+    public let law: Requirement
     /// The number of the viewer who received the message.
     public let viewer: Int
     /// The version of the frame. For a message without one, the version of the viewer's last frame.

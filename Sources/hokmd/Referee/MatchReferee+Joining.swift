@@ -3,7 +3,7 @@ import JSON
 /// Checks `joined`: the seat, the token, and that the state agrees with the events so far.
 extension MatchReferee {
     mutating func receivedJoined(_ message: JSONValue, by index: Int) {
-        let asked = answer(message, by: index)?.message
+        let request = matchRequest(message, by: index)?.message
         guard let room = message["room"]?.string, let version = message["version"]?.int,
             let resumed = message["resumed"]?.bool, version >= 0
         else {
@@ -12,9 +12,9 @@ extension MatchReferee {
         }
         if viewers[index].isJoined { report(.joining, "joined twice: \(message)", index) }
         let seat = message.seat("seat")
-        checkSeat(seat, message, asked: asked, by: index)
+        checkSeat(seat, message, request: request, by: index)
         if let known = viewers.compactMap(\.room).first, known != room {
-            report(.joining, "room \(room), it was \(known)", index)
+            report(.joining, "room \(room), expected \(known)", index)
         }
         viewers[index].room = room
         viewers[index].isJoined = true
@@ -31,23 +31,23 @@ extension MatchReferee {
     }
 
     private mutating func checkSeat(
-        _ seat: Int?, _ message: JSONValue, asked: JSONValue?, by index: Int
+        _ seat: Int?, _ message: JSONValue, request: JSONValue?, by index: Int
     ) {
         let token = message["token"]?.string
         if message["seat"]?.isNull != true, seat == nil {
             report(.joining, "no seat: \(message)", index)
         }
         if (seat == nil) != (token?.isEmpty != false) {
-            report(.joining, "a seat and a token go together: \(message)", index)
+            report(.joining, "only one of seat and token is set: \(message)", index)
         }
         if let known = viewers[index].view.seat, seat != known {
-            report(.joining, "seat \(seat.map(String.init) ?? "none"), it was \(known)", index)
+            report(.joining, "seat \(seat.map(String.init) ?? "none"), expected \(known)", index)
         }
-        if let wanted = asked?["seat"]?.int, seat != wanted {
-            report(.joining, "asked for seat \(wanted): \(message)", index)
+        if let requested = request?["seat"]?.int, seat != requested {
+            report(.joining, "asked for seat \(requested): \(message)", index)
         }
-        if asked?["type"]?.string == "watch", seat != nil {
-            report(.joining, "a spectator has no seat: \(message)", index)
+        if request?["type"]?.string == "watch", seat != nil {
+            report(.joining, "a spectator got a seat: \(message)", index)
         }
         if let seat,
             viewers.indices.contains(where: {
@@ -58,7 +58,7 @@ extension MatchReferee {
             report(.joining, "seat \(seat) is another connection's: \(message)", index)
         }
         if let token, token == viewers[index].token {
-            report(.joining, "the token is the one before", index)
+            report(.joining, "the token was not renewed", index)
         }
         if let token { viewers[index].token = token }
     }
@@ -66,8 +66,8 @@ extension MatchReferee {
     /// Handles a `joined` after which the missed events follow.
     private mutating func resume(_ message: JSONValue, at version: Int, by index: Int) {
         if viewers[index].resumeVersion != version {
-            let asked = viewers[index].resumeVersion.map { "version \($0)" } ?? "nothing"
-            report(.joining, "resumed at \(version), asked was \(asked)", index)
+            let request = viewers[index].resumeVersion.map { "version \($0)" } ?? "nothing"
+            report(.joining, "resumed at \(version), but the client requested \(request)", index)
         }
         if let state = message["state"], !state.isNull {
             report(.joining, "resumed with a state: \(message)", index)

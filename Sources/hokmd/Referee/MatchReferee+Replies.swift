@@ -25,17 +25,17 @@ extension MatchReferee {
     }
 
     mutating func receivedReply(_ message: JSONValue, _ type: String, by index: Int) {
-        let asked = answer(message, by: index)
+        let request = matchRequest(message, by: index)
         switch type {
-        case "ok": receivedOK(message, asked: asked, by: index)
+        case "ok": receivedOK(message, request: request, by: index)
         case "error":
             guard let code = message["code"]?.string, message["message"]?.string != nil else {
                 return report(.malformed, "no code or message: \(message)", index)
             }
-            guard let asked, Self.checkable.contains(code) else { return }
-            let refusals = viewers[index].view.refusals(of: asked.message)
-            if !asked.refusals.union(refusals).contains(code) {
-                report(.wrongRefusal, "\(code) to \(asked.message)", index)
+            guard let request, Self.checkable.contains(code) else { return }
+            let refusals = viewers[index].view.refusals(of: request.message)
+            if !request.refusals.union(refusals).contains(code) {
+                report(.wrongRefusal, "\(code) to \(request.message)", index)
             }
         case "queued" where message["position"]?.int == nil:
             report(.malformed, "no position: \(message)", index)
@@ -46,28 +46,28 @@ extension MatchReferee {
     }
 
     private mutating func receivedOK(
-        _ message: JSONValue, asked: ViewerState.Request?, by index: Int
+        _ message: JSONValue, request: ViewerState.Request?, by index: Int
     ) {
         guard let version = message["version"]?.int else {
             return report(.malformed, "no version: \(message)", index)
         }
         // A player who left does not get the event about it.
-        let hasLeft = asked?.message["type"]?.string == "leave"
+        let hasLeft = request?.message["type"]?.string == "leave"
         if version > viewers[index].version, !hasLeft {
             report(.okBeforeFrame, "\(message) after version \(viewers[index].version)", index)
         }
-        if let card = asked?.message.card("card"), asked?.message["type"]?.string == "play",
+        if let card = request?.message.card("card"), request?.message["type"]?.string == "play",
             !viewers[index].view.ownPlayed.joined().contains(card)
         {
-            report(.okWithoutMove, "\(message) to \(asked?.message ?? nil)", index)
+            report(.okWithoutMove, "\(message) to \(request?.message ?? nil)", index)
         }
     }
 
     /// The request that a message replies to. It expects no other reply then.
-    mutating func answer(_ message: JSONValue, by index: Int) -> ViewerState.Request? {
+    mutating func matchRequest(_ message: JSONValue, by index: Int) -> ViewerState.Request? {
         guard let value = message["re"], !value.isNull else { return nil }
         guard let id = value.int, let request = viewers[index].requests[id] else {
-            report(.reply, "to nothing, or again: \(message)", index)
+            report(.reply, "reply to an unknown or answered request: \(message)", index)
             return nil
         }
         // `queued` comes again with each new position, until the player gets a seat.

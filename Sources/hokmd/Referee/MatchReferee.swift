@@ -96,12 +96,14 @@ public struct MatchReferee: Sendable {
             }
             for id in viewer.requests.keys.sorted() {
                 let message = viewer.requests[id]?.message ?? nil
-                report(.reply, "none to \(message)", index)
+                report(.reply, "no reply to \(message)", index)
             }
         }
     }
 
-    mutating func report(_ law: Fault.Law, _ detail: String, _ viewer: Int, version: Int? = nil) {
+    mutating func report(
+        _ law: Fault.Requirement, _ detail: String, _ viewer: Int, version: Int? = nil
+    ) {
         guard faults.count < Self.faultsMax else { return }
         let version = version ?? viewers[viewer].version
         faults.append(Fault(law: law, viewer: viewer, version: version, detail: detail))

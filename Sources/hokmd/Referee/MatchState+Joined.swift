@@ -47,7 +47,7 @@ extension MatchState {
         guard let other = MatchState(state: state) else { return ["incomplete: \(state)"] }
         var found: [String] = []
         func compare<Value: Equatable>(_ field: String, _ sent: Value, _ known: Value) {
-            if sent != known { found.append("\(field) is \(sent), it was \(known)") }
+            if sent != known { found.append("\(field) is \(sent), expected \(known)") }
         }
         compare("phase", other.due, due)
         compare("target", other.target, target)
@@ -68,13 +68,13 @@ extension MatchState {
     private func compareOccupant(_ seat: Int, _ sent: Occupant?, _ found: inout [String]) {
         let known = seats[seat]
         // After a player left, the seat may be free or have a bot. The protocol allows both.
-        if let known, known.isLeft, sent?.isBot != false { return }
+        if let known, known.hasLeft, sent?.isBot != false { return }
         let isEqual =
             sent?.name == known?.name && sent?.isBot == known?.isBot
             && (sent?.isBot == true || sent?.isOnline == known?.isOnline)
         if !isEqual {
-            let words = [sent, known].map { $0.map { "\($0)" } ?? "empty" }
-            found.append("seat \(seat) is \(words[0]), it was \(words[1])")
+            let texts = [sent, known].map { $0.map { "\($0)" } ?? "empty" }
+            found.append("seat \(seat) is \(texts[0]), expected \(texts[1])")
         }
     }
 }

@@ -23,7 +23,7 @@ extension MatchState {
             if !draw.isEmpty {
                 findings.append(Finding(.hakemDraw, "a draw in a later hand: \(event)"))
             }
-        default: report(event, &findings)
+        default: reportUnexpected(event, &findings)
         }
         hakem = seat
         due = .deal
@@ -45,7 +45,7 @@ extension MatchState {
     }
 
     mutating func applyDeal(_ event: JSONValue, _ findings: inout [Finding]) {
-        if due != .deal { report(event, &findings) }
+        if due != .deal { reportUnexpected(event, &findings) }
         guard let number = event.number("hand") else {
             findings.append(Finding(.malformed, "no hand in \(event)"))
             return
@@ -83,9 +83,9 @@ extension MatchState {
                 && (event.number("ply") ?? (isTrump ? 0 : -1)) == ply
             if !isRight {
                 let expected = "seat \(turn ?? -1), hand \(hand ?? -1), ply \(ply)"
-                findings.append(Finding(.turn, "\(event) where it is \(expected)"))
+                findings.append(Finding(.turn, "\(event), expected \(expected)"))
             }
-        default: report(event, &findings)
+        default: reportUnexpected(event, &findings)
         }
         if let left = event["deadline_ms"], !left.isNull,
             !(0...300_000).contains(left.int ?? -1)
@@ -97,7 +97,7 @@ extension MatchState {
     }
 
     mutating func applyTrump(_ event: JSONValue, _ findings: inout [Finding]) {
-        if due != .trump { report(event, &findings) }
+        if due != .trump { reportUnexpected(event, &findings) }
         guard let seat = event.seat("seat"), let suit = event.suit("suit") else {
             findings.append(Finding(.malformed, "no seat or suit in \(event)"))
             return
@@ -112,7 +112,7 @@ extension MatchState {
     }
 
     mutating func applyPlayed(_ event: JSONValue, _ findings: inout [Finding]) {
-        if due != .play { report(event, &findings) }
+        if due != .play { reportUnexpected(event, &findings) }
         guard let seat = event.seat("seat"), let card = event.card("card") else {
             findings.append(Finding(.malformed, "no seat or card in \(event)"))
             return
@@ -136,7 +136,7 @@ extension MatchState {
     }
 
     mutating func applyTrick(_ event: JSONValue, _ findings: inout [Finding]) {
-        if due != .trick { report(event, &findings) }
+        if due != .trick { reportUnexpected(event, &findings) }
         guard let winner = event.seat("winner"), let sent = event.pair("tricks") else {
             findings.append(Finding(.malformed, "no winner or tricks in \(event)"))
             return
@@ -144,10 +144,12 @@ extension MatchState {
         if let expected = trickWinner(trick, trump: trump), winner != expected {
             let cards = trick.map { "\($0.seat):\($0.card)" }
             findings.append(
-                Finding(.trickWinner, "\(winner) of \(cards), it is \(expected)"))
+                Finding(.trickWinner, "seat \(winner) won \(cards), expected \(expected)"))
         }
         tricks[winner % 2] += 1
-        if sent != tricks { findings.append(Finding(.trickCount, "\(sent), it is \(tricks)")) }
+        if sent != tricks {
+            findings.append(Finding(.trickCount, "tricks are \(sent), expected \(tricks)"))
+        }
         tricks = sent
         trick = []
         turn = winner
@@ -155,7 +157,7 @@ extension MatchState {
     }
 
     mutating func applyHand(_ event: JSONValue, _ findings: inout [Finding]) {
-        if due != .hand { report(event, &findings) }
+        if due != .hand { reportUnexpected(event, &findings) }
         guard let winner = event["winner"]?.int, (0...1).contains(winner),
             let points = event.number("points"), let kot = event["kot"]?.string,
             let sent = event.pair("score")
@@ -183,7 +185,7 @@ extension MatchState {
     }
 
     mutating func applyMatch(_ event: JSONValue, _ findings: inout [Finding]) {
-        if due != .match { report(event, &findings) }
+        if due != .match { reportUnexpected(event, &findings) }
         let winner = score.firstIndex { $0 >= target }
         if winner == nil || event["winner"]?.int != winner || event.pair("score") != score {
             findings.append(Finding(.matchResult, "\(event) with \(score) of \(target)"))
@@ -191,8 +193,8 @@ extension MatchState {
         due = .over
     }
 
-    private func report(_ event: JSONValue, _ findings: inout [Finding]) {
-        findings.append(Finding(.eventOrder, "\(event) stands where \(due.rawValue) was due"))
+    private func reportUnexpected(_ event: JSONValue, _ findings: inout [Finding]) {
+        findings.append(Finding(.eventOrder, "expected \(due.rawValue), got \(event)"))
     }
 
     private func isHex(_ text: String?, bytes: ClosedRange<Int>) -> Bool {

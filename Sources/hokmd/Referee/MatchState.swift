@@ -30,7 +30,7 @@ struct MatchState {
         var isBot: Bool
         var isOnline: Bool
         /// The player left, and no event has named a successor yet.
-        var isLeft = false
+        var hasLeft = false
     }
 
     var due = Due.start
@@ -63,7 +63,7 @@ struct MatchState {
         for event in events { apply(event, &findings) }
         if !due.isStable {
             findings.append(
-                Finding(.eventOrder, "the frame ends where \(due.rawValue) was due"))
+                Finding(.eventOrder, "expected \(due.rawValue), but the frame ends"))
         }
         return findings
     }
@@ -87,7 +87,7 @@ struct MatchState {
     private mutating func applySocial(_ event: JSONValue, _ findings: inout [Finding]) {
         if !due.isStable {
             findings.append(
-                Finding(.eventOrder, "\(event) stands where \(due.rawValue) is due"))
+                Finding(.eventOrder, "expected \(due.rawValue), got \(event)"))
         }
         guard let seat = event.seat("seat") else {
             findings.append(Finding(.malformed, "no seat in \(event)"))
@@ -108,7 +108,7 @@ struct MatchState {
             if seats[seat] == nil {
                 findings.append(Finding(.seating, "the seat was empty: \(event)"))
             }
-            seats[seat]?.isLeft = true
+            seats[seat]?.hasLeft = true
         case "said" where event["text"]?.string?.isEmpty != false:
             findings.append(Finding(.malformed, "no text in \(event)"))
         case "emoted" where event["emote"]?.string?.isEmpty != false:
@@ -124,7 +124,7 @@ struct MatchState {
             findings.append(Finding(.malformed, "no name or bot in \(event)"))
             return
         }
-        if let occupant = seats[seat], !occupant.isBot, !occupant.isLeft {
+        if let occupant = seats[seat], !occupant.isBot, !occupant.hasLeft {
             findings.append(Finding(.seating, "\(occupant.name) sits there already: \(event)"))
         }
         seats[seat] = Occupant(name: name, isBot: isBot, isOnline: true)

@@ -1,6 +1,6 @@
 /// A card as the protocol writes it: a rank and a suit, `"AS"`.
 ///
-/// This is not the `RefereeCard` of `Game`. The referee shares no code with the server whose rules it
+/// This is not the `Card` of `Game`. The referee shares no code with the server whose rules it
 /// checks, so that no mistake is in both.
 public struct RefereeCard: Hashable, Sendable, CustomStringConvertible {
     static let ranks = Array("23456789TJQKA")

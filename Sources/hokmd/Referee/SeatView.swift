@@ -7,7 +7,7 @@ import JSON
 /// moves.
 struct SeatView {
     /// How many cards the next event, `cards`, must have.
-    private enum Owed {
+    private enum ExpectedCards {
         case nothing, five, thirteen
     }
 
@@ -17,7 +17,7 @@ struct SeatView {
     var hand: Int?
     /// The cards that the viewer holds.
     private(set) var cards: [RefereeCard] = []
-    private var owed = Owed.nothing
+    private var expectedCards = ExpectedCards.nothing
     private var trick: [PlacedCard] = []
     private var turn: Turn?
     /// The cards that this seat played in the current hand and in the previous one.
@@ -39,7 +39,7 @@ struct SeatView {
         hakem = state.seat("hakem")
         hand = state.number("hand")
         trick = state.placed("trick") ?? []
-        owed = .nothing
+        expectedCards = .nothing
         dealt = nil
         cards = parse(state["cards"], &findings)
         if seat == nil, !cards.isEmpty {
@@ -63,15 +63,15 @@ struct SeatView {
         var findings: [Finding] = []
         for event in events {
             let type = event["type"]?.string
-            if owed != .nothing, type != "cards" {
+            if expectedCards != .nothing, type != "cards" {
                 findings.append(Finding(.dealing, "no cards came after the deal or the trump"))
-                owed = .nothing
+                expectedCards = .nothing
             }
             switch type {
             case "hakem": hakem = event.seat("seat")
             case "deal": applyDeal(event)
             case "cards": applyCards(event, &findings)
-            case "trump": owed = seat == nil ? .nothing : .thirteen
+            case "trump": expectedCards = seat == nil ? .nothing : .thirteen
             case "turn": applyTurn(event)
             case "played": applyPlayed(event, &findings)
             case "trick": trick = []
@@ -79,9 +79,9 @@ struct SeatView {
             default: break
             }
         }
-        if owed != .nothing {
+        if expectedCards != .nothing {
             findings.append(Finding(.dealing, "no cards came after the deal or the trump"))
-            owed = .nothing
+            expectedCards = .nothing
         }
         return findings
     }
@@ -90,12 +90,12 @@ struct SeatView {
         hand = event.number("hand")
         ownPlayed = [[], ownPlayed[0]]
         (cards, trick, turn, dealt) = ([], [], nil, nil)
-        owed = seat != nil && seat == hakem ? .five : .nothing
+        expectedCards = seat != nil && seat == hakem ? .five : .nothing
     }
 
     private mutating func applyCards(_ event: JSONValue, _ findings: inout [Finding]) {
         let sent = parse(event["cards"], &findings)
-        switch owed {
+        switch expectedCards {
         case .nothing:
             findings.append(
                 Finding(
@@ -105,15 +105,16 @@ struct SeatView {
             findings.append(Finding(.dealing, "\(sent.count) cards: \(event)"))
         case .five, .thirteen: break
         }
-        if owed == .thirteen {
+        if expectedCards == .thirteen {
             let lost = cards.filter { !sent.contains($0) }
             if !lost.isEmpty {
-                findings.append(Finding(.privateCards, "\(lost) were there before the trump"))
+                findings.append(
+                    Finding(.privateCards, "\(lost) disappeared when the trump was named"))
             }
             dealt = Set(sent)
         }
         cards = sent
-        owed = .nothing
+        expectedCards = .nothing
     }
 
     private mutating func applyTurn(_ event: JSONValue) {

@@ -22,14 +22,14 @@ import Testing
         return evidence
     }
 
-    @Test func `who has just come takes a member of the view that nobody told it of to be gone`() {
+    @Test func `a node that has just joined soon counts an unknown member of the view as gone`() {
         let newcomer = evidence(missingSince: .milliseconds(100), others: 2)
         #expect(
             newcomer.gone(dead, instance: 1) == Instant.origin.advanced(by: .milliseconds(1_100)))
         #expect(newcomer.gone(NodeID(name: "n0"), instance: 1) == nil)
     }
 
-    @Test func `who is alone, or has been there for long, waits ten seconds`() {
+    @Test func `a single or long-running node waits ten seconds for an unknown member`() {
         let alone = evidence(missingSince: .milliseconds(100), others: 0)
         #expect(
             alone.gone(dead, instance: 1) == Instant.origin.advanced(by: .milliseconds(10_100)))

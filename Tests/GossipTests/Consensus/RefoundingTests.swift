@@ -37,7 +37,7 @@ import Testing
         return (machine, random)
     }
 
-    @Test func `a node that nobody is left to decide with founds its cluster anew`() throws {
+    @Test func `a node founds its cluster again when all other voters have ended`() throws {
         var (machine, random) = machine()
         #expect(!machine.seesMajority)
         let effects = machine.handle(.ended(launched), now: .origin, using: &random)
@@ -59,7 +59,7 @@ import Testing
     }
 
     @Test(arguments: ["one still runs", "another node is there", "it joined others"])
-    func `a node that may have others to decide with waits for them`(why: String) {
+    func `a node waits while other voters may still run`(why: String) {
         var (machine, random) = machine(
             founders: why == "it joined others" ? 0 : 1,
             sees: why == "another node is there" ? ["b1"] : [])

@@ -22,7 +22,7 @@ import Testing
                 number: 10, promised: ballot, accepted: Accepted(ballot: ballot, view: next)))
     }
 
-    @Test func `what a voter wrote down is read back`() throws {
+    @Test func `a voter's stored record is read back unchanged`() throws {
         #expect(try Promises(decoding: record.encode()) == record)
         let empty = Promises(disk: 1)
         #expect(try Promises(decoding: empty.encode()) == empty)
@@ -38,7 +38,7 @@ import Testing
         }
     }
 
-    @Test func `a number after which none can come is refused`() throws {
+    @Test func `a number that can't be increased is refused`() throws {
         let last = View(number: .max, lineage: view.lineage, servers: [], voters: view.voters)
         let ballot = Ballot(round: .max, proposer: NodeID(rawValue: 1))
         for body in [ViewMessage.Body.chosen(last), .prepare(ballot, view)] {

@@ -10,7 +10,7 @@ import Testing
         var evidence: Evidence
         var view: View
         var now = Instant.origin.advanced(by: .seconds(100))
-        private var lives: UInt64 = 0
+        private var instances: UInt64 = 0
 
         /// - Parameter voters: the voters of the first view. All of them have been present for
         ///   long.
@@ -20,20 +20,20 @@ import Testing
             view = View(
                 number: 1, lineage: 1 << 40, servers: [],
                 voters: Voters(voters.map { VoterID(node: NodeID(name: $0), disk: 1) }))
-            for name in voters { note(name) }
+            for name in voters { record(name) }
             pass(.seconds(10))
         }
 
-        mutating func note(
+        mutating func record(
             _ name: String, _ status: MemberStatus = .alive, disk: UInt64 = 1,
             state: Metadata.State = .ready, isNewLife: Bool = false
         ) {
-            if isNewLife { lives += 1 }
+            if isNewLife { instances += 1 }
             let modes: Metadata.Modes = name.hasPrefix("b") ? .balancer : .server
             evidence.update(
                 Member(
                     name: name, address: Network.address(1),
-                    incarnation: Incarnation(instance: 1 + lives), status: status,
+                    incarnation: Incarnation(instance: 1 + instances), status: status,
                     metadata: Metadata(modes: modes, state: state, capacity: 1, disk: disk)),
                 heard: status == .alive ? now : nil, now: now)
         }
@@ -42,7 +42,7 @@ import Testing
         ///
         /// - Returns: the voters of each of these views.
         @discardableResult
-        mutating func settle() -> [Voters] {
+        mutating func applyPlans() -> [Voters] {
             var steps: [Voters] = []
             while let next = ViewPlan(evidence: evidence, now: now).next(after: view) {
                 if next.voters != view.voters { steps.append(next.voters) }
@@ -54,7 +54,7 @@ import Testing
         @discardableResult
         mutating func pass(_ time: Duration) -> [Voters] {
             now = now.advanced(by: time)
-            return settle()
+            return applyPlans()
         }
 
         var names: Set<NodeID> { Set(view.voters.members.map(\.node)) }
@@ -64,7 +64,7 @@ import Testing
 
     @Test func `a new server votes once it was there for three seconds`() {
         var observer = Observer(["b1"])
-        for name in ["s1", "s2"] { observer.note(name) }
+        for name in ["s1", "s2"] { observer.record(name) }
         observer.pass(.milliseconds(2_900))
         #expect(observer.names == ids("b1"))
         #expect(observer.view.servers.count == 2)
@@ -78,26 +78,26 @@ import Testing
     /// Regression: six such servers were enough to leave a cluster without a majority forever.
     @Test func `servers that crash after they joined never vote`() {
         var observer = Observer(["b1"])
-        observer.note("s1")
+        observer.record("s1")
         for number in 0..<20 {
-            observer.note("x\(number)")
+            observer.record("x\(number)")
             #expect(observer.pass(.milliseconds(200)).isEmpty)
             // Some crashes are detected late.
             observer.pass(.milliseconds(number % 4 * 400))
-            observer.note("x\(number)", .failed)
+            observer.record("x\(number)", .failed)
             #expect(observer.pass(.milliseconds(100)).isEmpty)
         }
         #expect(observer.names == ids("b1"))
     }
 
-    @Test func `a dead voter goes before another comes`() {
+    @Test func `a dead voter is removed before a new one is added`() {
         var observer = Observer(["b1", "b2", "b3"])
-        observer.note("s1")
+        observer.record("s1")
         observer.pass(.seconds(5))
-        observer.note("b3")
-        observer.note("b3", .failed)
+        observer.record("b3")
+        observer.record("b3", .failed)
         // It is not certain yet that b3 is dead.
-        #expect(observer.settle().isEmpty)
+        #expect(observer.applyPlans().isEmpty)
         let steps = observer.pass(.seconds(2))
         #expect(observer.names == ids("b1", "b2", "s1"))
         for voters in steps {
@@ -106,10 +106,10 @@ import Testing
         }
     }
 
-    @Test func `voters stay while the one that makes them odd proves stable`() {
+    @Test func `an even set of voters stays until a new member is stable`() {
         var observer = Observer(["b1", "b2", "b3", "b4", "b5"])
-        observer.note("b5", .failed)
-        observer.note("s1")
+        observer.record("b5", .failed)
+        observer.record("s1")
         observer.pass(.seconds(2))
         #expect(observer.names == ids("b1", "b2", "b3", "b4"))
         observer.pass(.seconds(1))
@@ -118,12 +118,12 @@ import Testing
 
     @Test func `a node that restarts with its disk has proved stable, one with another has not`() {
         var observer = Observer(["b1", "b2", "b3"])
-        for name in ["b2", "b3"] { observer.note(name, .failed) }
+        for name in ["b2", "b3"] { observer.record(name, .failed) }
         observer.pass(.seconds(2))
         #expect(observer.names == ids("b1"))
-        observer.note("b2", isNewLife: true)
-        observer.note("b3", disk: 2, isNewLife: true)
-        observer.settle()
+        observer.record("b2", isNewLife: true)
+        observer.record("b3", disk: 2, isNewLife: true)
+        observer.applyPlans()
         #expect(!observer.names.contains(NodeID(name: "b3")))
         observer.pass(.seconds(3))
         #expect(observer.names == ids("b1", "b2", "b3"))
@@ -131,13 +131,13 @@ import Testing
 
     @Test func `the last voter that leaves gives its vote to a new node, if there is no other`() {
         var observer = Observer(["b1"])
-        observer.note("s1")
-        observer.note("b1", state: .draining)
-        observer.settle()
+        observer.record("s1")
+        observer.record("b1", state: .draining)
+        observer.applyPlans()
         #expect(observer.names == ids("s1"))
     }
 
-    @Test func `those who were started together with the founders vote at once`() {
+    @Test func `nodes that start together with the founders vote at once`() {
         for (founders, count) in [(1, 1), (2, 3), (3, 5)] {
             var evidence = Evidence(
                 own: NodeID(name: "n0"), timing: ViewTiming(), founders: founders, now: .origin)
@@ -161,13 +161,13 @@ import Testing
     ) {
         var observer = Observer((0..<others).map { "b\($0)" })
         let names = (0..<launched).map { "auto-\($0 + 1)" }
-        for name in names { observer.note(name, disk: 0) }
+        for name in names { observer.record(name, disk: 0) }
         func offering() -> [String] {
             let plan = VoterSelection(evidence: observer.evidence, now: observer.now)
             return names.filter { plan.needsLaunchedVoter(NodeID(name: $0), in: observer.view) }
         }
         #expect(offering().count == wanted)
-        for name in offering() { observer.note(name) }
+        for name in offering() { observer.record(name) }
         observer.pass(.seconds(3))
         #expect(observer.view.voters.members.count == [1, 1, 3, 3, 5][min(others + wanted, 5) - 1])
         let people = Set((0..<others).map { NodeID(name: "b\($0)") })
@@ -177,7 +177,7 @@ import Testing
 
     @Test func `a launched server keeps its vote while another voter is missing`() {
         var observer = Observer(["b1", "b2", "auto-1"])
-        observer.note("b2", .failed)
+        observer.record("b2", .failed)
         func isWanted() -> Bool {
             VoterSelection(evidence: observer.evidence, now: observer.now)
                 .needsLaunchedVoter(NodeID(name: "auto-1"), in: observer.view)

@@ -44,7 +44,7 @@ import Testing
 
     /// The machine took the time since the clock's origin for time during which it was suspended,
     /// and extended every suspicion by it: after a month of uptime, by a month.
-    @Test func `a failed member that is heard of makes no suspicion longer`() throws {
+    @Test func `a record of a failed member extends no suspicion`() throws {
         let now = start.advanced(by: .seconds(86_400))
         var machine = try machine(now: now)
         machine.apply(member("n1", .alive), from: NodeID(name: "n1"))
@@ -59,7 +59,7 @@ import Testing
     }
 
     /// Only the member's new incarnation was stored, so nodes kept sending to its old address.
-    @Test func `newer word of a failed member that has moved is taken as a whole`() throws {
+    @Test func `a newer record of a failed member also updates its address`() throws {
         var machine = try machine(now: start)
         machine.apply(member("n1", .failed, counter: 1, at: 1), from: NodeID(name: "n2"))
         machine.apply(member("n1", .failed, counter: 2, at: 7), from: NodeID(name: "n2"))
@@ -69,7 +69,7 @@ import Testing
     /// Some nodes knew only the instance that had left, others only a newer one that had failed.
     /// When they exchanged their tables a minute later, the dead member became alive and suspect
     /// again.
-    @Test func `who left and failed in a later life is not held alive for it`() throws {
+    @Test func `a member that left and failed as a later instance does not become alive`() throws {
         var machine = try machine(now: start)
         let gone = NodeID(name: "n1")
         machine.apply(member("n2", .alive), from: NodeID(name: "n2"))
@@ -87,8 +87,8 @@ import Testing
     }
 
     /// Two instances of one node, both started after a clock had gone back, chose the same number.
-    @Test func `two lives that pass the same former one do not meet`() throws {
-        var lives: Set<UInt64> = []
+    @Test func `two instances that skip the same former one get different numbers`() throws {
+        var instances: Set<UInt64> = []
         for seed in 0..<20 as Range<UInt64> {
             let configuration = SWIMConfiguration(
                 name: "n0", cluster: "c", address: Network.address(0), instance: 5,
@@ -96,12 +96,12 @@ import Testing
             var machine = SWIM(configuration, generator: Randomness(seed: seed), now: start)
             machine.outlive(1_000, now: start)
             #expect(machine.own.incarnation.instance > 1_000)
-            lives.insert(machine.own.incarnation.instance)
+            instances.insert(machine.own.incarnation.instance)
         }
-        #expect(lives.count > 15)
+        #expect(instances.count > 15)
     }
 
-    @Test func `a life is outlived once, and not by one that leaves`() throws {
+    @Test func `a newer instance is adopted once, and not by a leaving node`() throws {
         var machine = try machine(now: start)
         machine.outlive(4, now: start)
         #expect(machine.own.incarnation.instance == 5)
@@ -112,7 +112,7 @@ import Testing
     }
 
     /// When a member's request for the table was resent from another address, that address got it.
-    @Test func `a wish for a table that comes from elsewhere is not granted`() {
+    @Test func `a table request from another address is ignored`() {
         var network = Network(seed: 3)
         for index in 0..<2 { network.start(index) }
         network.run(for: .seconds(2))
@@ -140,7 +140,7 @@ import Testing
     }
 
     /// Joining took four packets. With a third of all packets lost, one attempt in four succeeded.
-    @Test func `who was asked for proof gives it again without being asked`() {
+    @Test func `a challenged node repeats its cookie without another challenge`() {
         var network = Network(seed: 4)
         for index in 0..<2 { network.start(index) }
         var packet: [UInt8] = []
@@ -182,7 +182,7 @@ import Testing
 
     /// A node whose clock had gone back was neither the instance in the view nor a newer one, so it
     /// never served again.
-    @Test func `a life that the view remembers as a later one is to be outlived`() {
+    @Test func `a node adopts a newer instance if the view lists a later one`() {
         let view = View(
             number: 3, lineage: 1 << 40,
             servers: [View.Server(id: NodeID(name: "n0"), instance: 50)],
@@ -200,7 +200,7 @@ import Testing
     /// With two of five voters dead, the other three must all agree. Each had proposed a view that
     /// another one had refused, because that voter had not detected the failures yet. Then each
     /// waited for the dead voters' answers instead of asking the living ones again.
-    @Test func `who refused a proposal is asked again while others are silent`() {
+    @Test func `a voter that disagreed gets the request again while others are silent`() {
         func voter(_ index: Int) -> Member {
             Member(
                 name: "v\(index)", address: Network.address(index),
@@ -256,7 +256,7 @@ import Testing
 
     /// A draining voter chose the view without itself, and left before the only voter of that view
     /// had received it. That voter then waited forever for the one that had left.
-    @Test func `who gave its vote away stays until those who vote instead know it`() {
+    @Test func `a former voter stays until the new voters have the view`() {
         let before = View(number: 13, lineage: 1 << 40, servers: [], voters: voters([0, 1]))
         let after = View(number: 14, lineage: 1 << 40, servers: [], voters: voters([1]))
         var (machine, random) = machine(with: before)
@@ -266,21 +266,21 @@ import Testing
         }
         #expect(machine.isNeeded)
         let other = NodeID(name: "n1")
-        func say(_ body: ViewMessage.Body) -> [ViewEffect] {
+        func receive(_ body: ViewMessage.Body) -> [ViewEffect] {
             let message = ViewMessage(lineage: 1 << 40, body)
             return machine.handle(.message(message, from: other), now: start, using: &random)
         }
-        let told = say(.chosen(after))
+        let receiveView = receive(.chosen(after))
         #expect(!machine.isVoter)
         #expect(machine.isNeeded)
         let word = ViewEffect.send(ViewMessage(lineage: 1 << 40, .chosen(after)), to: other)
-        #expect(told.contains(word))
-        _ = say(.have(13))
+        #expect(receiveView.contains(word))
+        _ = receive(.have(13))
         #expect(machine.isNeeded)
         // The node repeats the message until it is answered.
         let later = start.advanced(by: .seconds(1))
         #expect(machine.handle(.tick, now: later, using: &random).contains(word))
-        _ = say(.have(14))
+        _ = receive(.have(14))
         #expect(!machine.isNeeded)
         // After a restart the node can't know whether the voters have received the view.
         let (next, _) = self.machine(with: after)
@@ -305,22 +305,22 @@ import Testing
         }
     }
 
-    @Test func `who is told what it has on disk answers that it has it`() {
+    @Test func `a node confirms a view that it already has on disk`() {
         let view = View(number: 4, lineage: 1 << 40, servers: [], voters: voters([1]))
         var (machine, random) = machine(with: nil, founders: 0)
         _ = machine.handle(.start, now: start, using: &random)
         let other = NodeID(name: "n1")
         let word = ViewMessage(lineage: 1 << 40, .chosen(view))
         let answer = ViewEffect.send(ViewMessage(lineage: 1 << 40, .have(4)), to: other)
-        func told() -> [ViewEffect] {
+        func receiveView() -> [ViewEffect] {
             machine.handle(.message(word, from: other), now: start, using: &random)
         }
-        let first = told()
+        let first = receiveView()
         #expect(!first.contains(answer))
         for case .persist(_, let token) in first {
             _ = machine.handle(.persisted(token: token), now: start, using: &random)
         }
-        #expect(told().contains(answer))
+        #expect(receiveView().contains(answer))
     }
 
     /// A node became a voter when it was already dead, but its failure was not detected yet. The

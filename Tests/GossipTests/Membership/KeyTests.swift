@@ -14,7 +14,7 @@ import Testing
         return try #require(reports.first)
     }
 
-    @Test func `a key is removed when nobody has used it for a minute, and no sooner`() throws {
+    @Test func `a key is removed only after it was unused for a minute`() throws {
         var network = Network(seed: 6)
         for index in 0..<3 { network.start(index) }
         network.run(for: .seconds(2))
@@ -43,7 +43,7 @@ import Testing
     /// The node's key file has both keys, the old one first. Regression: the other nodes rejected
     /// its packets as foreign, since they no longer had that key.
     @Test(arguments: [true, false])
-    func `who was away while its first key was removed comes back by the other`(
+    func `a node that missed the removal of its primary key returns with its other key`(
         isRestarted: Bool
     ) throws {
         var network = Network(seed: 8)

@@ -40,7 +40,7 @@ import Testing
         #expect(try Metadata(from: &reader) == expected)
     }
 
-    @Test func `ids are hashes of names and incarnations sort by life first`() {
+    @Test func `ids are hashes of names and incarnations sort by instance first`() {
         #expect(NodeID(name: "s1") == NodeID(name: "s1"))
         #expect(NodeID(name: "s1") != NodeID(name: "s2"))
         #expect(NodeID(rawValue: 10).description == "000000000000000a")

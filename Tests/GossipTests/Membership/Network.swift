@@ -22,16 +22,16 @@ struct Network {
         }
     }
 
-    private enum Parcel {
+    private enum Payload {
         case datagram([UInt8], from: Address)
         case request([UInt8], id: UInt32, from: Int)
         case reply([UInt8]?, id: UInt32, isRefused: Bool)
     }
 
-    private struct Flight {
+    private struct Delivery {
         var at: Instant
         var to: Address
-        var parcel: Parcel
+        var payload: Payload
     }
 
     var now = Instant(nanoseconds: 1_000_000_000)
@@ -42,7 +42,7 @@ struct Network {
     /// Before this time, requests to such a host fail without a refusal.
     var refusesFrom = Instant.origin
     var random: Randomness
-    private var flights: [Flight] = []
+    private var deliveries: [Delivery] = []
     static let key = Key(bytes: [UInt8](repeating: 5, count: 32))!
 
     init(seed: UInt64) { random = Randomness(seed: seed) }
@@ -73,7 +73,7 @@ struct Network {
             drain()
             var next = end
             for node in nodes where node.isUp { next = min(next, node.machine.nextDeadline) }
-            for flight in flights { next = min(next, flight.at) }
+            for delivery in deliveries { next = min(next, delivery.at) }
             now = max(now, next)
             guard next < end else { break }
             deliver()
@@ -114,10 +114,12 @@ struct Network {
         }
     }
 
-    private mutating func send(_ parcel: Parcel, to target: Address) {
-        if case .datagram = parcel, Int.random(in: 0..<100, using: &random) < lossPercent { return }
+    private mutating func send(_ payload: Payload, to target: Address) {
+        if case .datagram = payload, Int.random(in: 0..<100, using: &random) < lossPercent {
+            return
+        }
         let delay = random.duration(in: .microseconds(100)...(.milliseconds(3)))
-        flights.append(Flight(at: now.advanced(by: delay), to: target, parcel: parcel))
+        deliveries.append(Delivery(at: now.advanced(by: delay), to: target, payload: payload))
     }
 
     private func isCut(_ address: Address, from other: Address) -> Bool {
@@ -128,17 +130,17 @@ struct Network {
     }
 
     private mutating func deliver() {
-        let due = flights.filter { $0.at <= now }
-        flights.removeAll { $0.at <= now }
-        for flight in due {
-            let index = nodes.firstIndex { $0.isUp && $0.address == flight.to }
-            switch flight.parcel {
+        let due = deliveries.filter { $0.at <= now }
+        deliveries.removeAll { $0.at <= now }
+        for delivery in due {
+            let index = nodes.firstIndex { $0.isUp && $0.address == delivery.to }
+            switch delivery.payload {
             case .datagram(let bytes, let source):
-                guard let index, !isCut(flight.to, from: source) else { continue }
+                guard let index, !isCut(delivery.to, from: source) else { continue }
                 nodes[index].machine.receive(bytes.span.bytes, from: source, now: now)
             case .request(let bytes, let id, let source):
                 var reply: [UInt8] = []
-                let isCut = isCut(flight.to, from: nodes[source].address)
+                let isCut = isCut(delivery.to, from: nodes[source].address)
                 let isAnswered =
                     !isCut
                     && index.map {

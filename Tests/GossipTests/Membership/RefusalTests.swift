@@ -29,7 +29,7 @@ import Testing
     }
 
     @Test(arguments: 1...20 as ClosedRange<UInt64>)
-    func `it may end some milliseconds after its links`(seed: UInt64) {
+    func `a process that ends shortly after its links is detected too`(seed: UInt64) {
         var network = killed(of: 5, hinted: 4, seed: seed)
         network.refusesFrom = network.now.advanced(by: .milliseconds(10))
         network.run(for: .milliseconds(400))
@@ -40,14 +40,14 @@ import Testing
     }
 
     @Test(arguments: 1...20 as ClosedRange<UInt64>)
-    func `of two, the other needs nobody's word beside the machine's`(seed: UInt64) {
+    func `in a cluster of two a refused connection needs no second accuser`(seed: UInt64) {
         var network = killed(of: 2, hinted: 1, seed: seed)
         network.run(for: .milliseconds(400))
         #expect(network.status(of: 1, at: 0) == .failed)
     }
 
     @Test(arguments: 1...20 as ClosedRange<UInt64>)
-    func `a machine that says nothing is given the time that it always was`(seed: UInt64) {
+    func `a silent machine gets the full time of a suspicion`(seed: UInt64) {
         var network = killed(of: 5, hinted: 4, seed: seed, refuses: false)
         network.run(for: .milliseconds(700))
         for index in 0..<4 { #expect(network.status(of: 4, at: index)?.isPresent == true) }
@@ -56,7 +56,7 @@ import Testing
     /// Found by cluster seed 1023094843403: a node had been suspended during a suspicion. Then its
     /// connections to the suspect were refused every few hundred milliseconds, and each refusal
     /// postponed the end of the suspicion by as long as the node had been suspended.
-    @Test func `who is refused again and again is failed all the same`() {
+    @Test func `repeated refusals do not postpone the failure`() {
         var now = Instant(nanoseconds: 0)
         var suspicion = Suspicion(
             accuser: NodeID(name: "n1"), isOwn: true, present: 5, timing: Timing(), now: now)
@@ -74,7 +74,7 @@ import Testing
     }
 
     @Test(arguments: 1...20 as ClosedRange<UInt64>)
-    func `a process that comes back at once is never the one that was held gone`(seed: UInt64) {
+    func `a process that restarts at once is not mistaken for the ended one`(seed: UInt64) {
         var network = killed(of: 5, hinted: 4, seed: seed)
         network.run(for: .milliseconds(150))
         network.start(4, life: 2)
@@ -85,7 +85,7 @@ import Testing
         #expect(entry?.refused == nil)
     }
 
-    @Test func `one that others reach is not suspected by whom it refuses`() throws {
+    @Test func `a refused connection starts no suspicion while helpers reach the member`() throws {
         var network = Network(seed: 7)
         network.refuses = true
         for index in 0..<5 { network.start(index) }
@@ -134,7 +134,7 @@ import Testing
         #expect(machine.pollEvent() == nil)
     }
 
-    @Test func `a refusal of the former life is no word against the new`() throws {
+    @Test func `a refusal by the former instance does not count against the new one`() throws {
         var (machine, request, now) = try asking(seed: 2)
         var member = try #require(machine.table[NodeID(name: "n4")]?.member)
         member.incarnation = Incarnation(instance: 2)
@@ -147,7 +147,7 @@ import Testing
         #expect(now.duration(to: try #require(entry.suspicion?.deadline)) >= .milliseconds(799))
     }
 
-    @Test func `a probe of the former life ends without a word against the new`() throws {
+    @Test func `a probe of the former instance does not count against the new one`() throws {
         var (machine, _, now) = try asking(seed: 3)
         var member = try #require(machine.table[NodeID(name: "n4")]?.member)
         member.incarnation = Incarnation(instance: 2)
@@ -158,7 +158,7 @@ import Testing
         #expect(machine.table[member.id]?.member.status == .alive)
     }
 
-    @Test func `a refusal is forgotten after a second, and when the member is heard`() throws {
+    @Test func `a refusal expires after a second, or when the member sends a packet`() throws {
         for isHeard in [false, true] {
             var (machine, request, now) = try asking(seed: 4)
             let member = try #require(machine.table[NodeID(name: "n4")]?.member)
@@ -198,7 +198,7 @@ import Testing
         #expect(network.nodes[0].machine.table[target]?.refused == nil)
     }
 
-    @Test func `who was told by the machine itself removes it sooner than who only heard of it`() {
+    @Test func `a voter whose own connection was refused removes the member sooner`() {
         let now = Instant(nanoseconds: 5_000_000_000)
         let id = NodeID(name: "s1")
         var evidence = Evidence(own: NodeID(name: "own"), timing: ViewTiming(), now: .origin)

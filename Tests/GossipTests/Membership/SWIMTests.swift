@@ -12,7 +12,7 @@ import Testing
     }
 
     @Test(arguments: 1...5 as ClosedRange<UInt64>)
-    func `ten that start at once all see all within a second`(seed: UInt64) {
+    func `ten nodes that start at once find each other within a second`(seed: UInt64) {
         var network = cluster(of: 10, seed: seed)
         network.run(for: .seconds(1))
         for index in 0..<10 { #expect(network.all(0..<10, see: index, as: .alive)) }
@@ -35,7 +35,7 @@ import Testing
     }
 
     @Test(arguments: 1...5 as ClosedRange<UInt64>)
-    func `one that crashes is failed for all within three seconds, and nobody else is`(
+    func `only the crashed node is failed, on all members within three seconds`(
         seed: UInt64
     ) {
         var network = cluster(of: 10, seed: seed)
@@ -46,7 +46,7 @@ import Testing
         for index in 0..<9 { #expect(network.all(0..<9, see: index, as: .alive)) }
     }
 
-    @Test func `a restarted node comes back as a newer life`() {
+    @Test func `a restarted node comes back as a newer instance`() {
         var network = cluster(of: 5, seed: 3)
         network.run(for: .seconds(2))
         network.nodes[4].isUp = false
@@ -110,7 +110,7 @@ import Testing
     /// Regression: the second node was admitted after it had proved its address. Then both nodes
     /// kept adopting a newer instance than the other's, and the view changed each time.
     @Test(arguments: 1...5 as ClosedRange<UInt64>)
-    func `a second node of a living one's name changes nothing until that one is gone`(
+    func `a second node with a live member's name changes nothing until that one is gone`(
         seed: UInt64
     ) {
         var network = Network(seed: seed)
@@ -149,7 +149,7 @@ import Testing
         #expect(failures.isEmpty)
     }
 
-    @Test func `with a fifth of the packets lost nobody is held dead in ten minutes`() {
+    @Test func `with a fifth of the packets lost no member fails in ten minutes`() {
         var network = cluster(of: 6, seed: 8, lossPercent: 20)
         network.run(for: .seconds(600))
         let failures = network.nodes.flatMap(\.events).filter {

@@ -28,7 +28,7 @@ import Testing
         return snapshot
     }
 
-    @Test func `who faces players is ready only while a server is in sight`() {
+    @Test func `a node that accepts players is ready only while a server is present`() {
         let (first, second) = (member("s1", .server), member("s2", .server))
         let dead = [member("s1", .server, .failed), member("s2", .server, .failed)]
         let own = member("b", .balancer)
@@ -40,7 +40,7 @@ import Testing
         #expect(snapshot([own] + dead, serving: dead).detachment == nil)
     }
 
-    @Test func `where nobody replaces a server that is gone, it takes a pair of them`() {
+    @Test func `without a majority a node is ready only while two servers are present`() {
         let (own, first) = (member("b", .balancer), member("s1", .server))
         let (second, dead) = (member("s2", .server), member("s2", .server, .failed))
         let third = member("s3", .server, .failed)
@@ -57,7 +57,7 @@ import Testing
         #expect(single.notReadyReason == nil)
     }
 
-    @Test func `a server is ready once this life of it is given rooms`() {
+    @Test func `a server is ready once this instance of it is given rooms`() {
         let (own, other) = (member("s1", .server, playerPort: 8080), member("s2", .server))
         #expect(snapshot([own, other], serving: [other]).notReadyReason != nil)
         #expect(snapshot([own, other], serving: [own, other]).notReadyReason == nil)
@@ -66,7 +66,7 @@ import Testing
         #expect(snapshot([restarted, other], serving: [own, other]).notReadyReason != nil)
     }
 
-    @Test func `who drains waits for a server that will take rooms, and for no other`() {
+    @Test func `a draining server waits only for a server that will take rooms`() {
         let (own, other) = (member("s1", .server), member("s2", .server))
         #expect(snapshot([own, other], serving: [own]).hasHeir)
         #expect(!snapshot([own, member("b", .balancer)], serving: [own]).hasHeir)
@@ -82,13 +82,13 @@ import Testing
 
     /// Regression: three nodes that only had each other's addresses met, and then waited forever
     /// without reporting why.
-    @Test func `who has no cluster yet says what it waits for`() {
+    @Test func `a node without a cluster reports what it waits for`() {
         var snapshot = snapshot([member("a", .all), member("b", .all)], serving: [])
         #expect(snapshot.lack(founders: 3) == nil)
         snapshot.view = nil
-        #expect(snapshot.lack(founders: 0)?.hasPrefix("none answers") == true)
+        #expect(snapshot.lack(founders: 0)?.hasPrefix("no seed answers") == true)
         snapshot.hasJoined = true
         #expect(snapshot.lack(founders: 0)?.contains("bootstrap-expect") == true)
-        #expect(snapshot.lack(founders: 3)?.hasPrefix("2 of the 3 nodes") == true)
+        #expect(snapshot.lack(founders: 3)?.hasPrefix("2 of the 3 founding nodes") == true)
     }
 }

@@ -56,7 +56,7 @@ import Testing
         }
     }
 
-    @Test func `who leaves is seen to have left by all, and never as failed`() async throws {
+    @Test func `all members see a leaving node as left, never as failed`() async throws {
         try await TestCluster.run { cluster in
             let nodes = try await cluster.start(count: 4)
             let failures = Mutex<[String]>([])
@@ -95,7 +95,7 @@ import Testing
         }
     }
 
-    @Test func `a name is looked up, and a seed that is none does no harm`() async throws {
+    @Test func `a seed's name is resolved, and an invalid seed does no harm`() async throws {
         try await TestCluster.run { cluster in
             let first = try await cluster.start("n0")
             let seeds = [
@@ -107,7 +107,7 @@ import Testing
         }
     }
 
-    @Test func `IPv6 does as well`() async throws {
+    @Test func `nodes join over IPv6`() async throws {
         try await TestCluster.run { cluster in
             let loopback = SeedAddress(host: "::1", port: 0)
             do {
@@ -134,7 +134,7 @@ import Testing
         }
     }
 
-    @Test func `what one announces is heard by each of the others once`() async throws {
+    @Test func `each other node receives an announcement once`() async throws {
         try await TestCluster.run { cluster in
             let nodes = try await cluster.start(count: 3)
             let heard = Mutex<[String]>([])
@@ -171,7 +171,7 @@ import Testing
         }
     }
 
-    @Test func `what a node says of itself is known to the others`() async throws {
+    @Test func `a node's metadata reaches the other nodes`() async throws {
         try await TestCluster.run { cluster in
             let nodes = try await cluster.start(count: 2)
             nodes[1].update {
@@ -190,7 +190,9 @@ import Testing
         }
     }
 
-    @Test func `subscribers hear on their own loop, first what is`() async throws {
+    @Test func `subscribers receive updates on their own loop, the current state first`()
+        async throws
+    {
         try await TestCluster.run { cluster in
             let node = try await cluster.start("n0")
             let other = try await cluster.start("n1", join: [node.seed])
@@ -205,7 +207,9 @@ import Testing
         }
     }
 
-    @Test func `nodes that only join each other say that nobody founds the cluster`() async throws {
+    @Test func `nodes that only join each other report that no node founds the cluster`()
+        async throws
+    {
         try await TestCluster.run { cluster in
             let nowhere = SeedAddress(host: "127.0.0.1", port: 9)
             let first = try await cluster.start("n0", join: [nowhere]) {

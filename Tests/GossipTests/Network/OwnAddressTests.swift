@@ -22,15 +22,14 @@ import Testing
         return machine
     }
 
-    @Test func `a founder in a network that leads nowhere tells its interface's address`() throws {
+    @Test func `a founder without a default route announces its interface's address`() throws {
         let machine = try machine("10.1.1.5", hasDefaultRoute: false)
         #expect(machine.towards(seeds: [], members: []) == (try address("10.1.1.5")))
     }
 
     /// Debian's installer writes the machine's own name into /etc/hosts, with the address
     /// 127.0.1.1.
-    @Test func `a node that is its own first seed by way of its hosts file is no exception`() throws
-    {
+    @Test func `a seed that the hosts file maps to loopback does not decide the address`() throws {
         let machine = try machine("10.1.1.5", hasDefaultRoute: false)
         let seeds = [[try address("127.0.1.1")], [try address("10.1.1.6")]]
         #expect(machine.towards(seeds: seeds, members: []) == (try address("10.1.1.5")))
@@ -38,7 +37,7 @@ import Testing
         #expect(machine.towards(seeds: [seeds[0], []], members: []) == (try address("10.1.1.5")))
     }
 
-    @Test func `loopback is for who joins there, and who has nothing else yet`() throws {
+    @Test func `loopback is announced only with local seeds or without another address`() throws {
         let loopback = try address("127.0.0.1")
         #expect(try machine("10.1.1.5").towards(seeds: [[loopback]], members: []) == loopback)
         #expect(try machine(nil).towards(seeds: [], members: []) == loopback)
@@ -56,7 +55,7 @@ import Testing
         #expect(machine.ofMember(home: home, others: [other]) == home)
     }
 
-    @Test func `this machine's own are found`() throws {
+    @Test func `the addresses of this machine are found`() throws {
         let machine = OwnAddress(bound: try address("::"))
         for own in machine.interfaces() {
             #expect(!own.isLoopback && machine.ofMember(home: own, others: []) == own)

@@ -53,7 +53,7 @@ import Testing
 
     /// Regression: on SIGHUP a node returned to keys that the others no longer had, and was
     /// isolated.
-    @Test func `a key file that could not be written says nothing when it is read again`()
+    @Test func `an outdated read-only key file changes nothing when it is read again`()
         async throws
     {
         try await TestCluster.run { cluster in

@@ -9,7 +9,7 @@ import Testing
 @testable import Gossip
 
 /// Thrown when an expected event does not arrive in time.
-struct Late: Error, CustomStringConvertible {
+struct TimedOut: Error, CustomStringConvertible {
     let what: String
     let snapshot: ClusterSnapshot
 
@@ -34,7 +34,7 @@ extension GossipService {
             if condition(update.snapshot) { promise.succeed(update.snapshot) }
         }
         let timer = eventLoop.scheduleTask(in: patience) {
-            promise.fail(Late(what: what, snapshot: self.snapshot))
+            promise.fail(TimedOut(what: what, snapshot: self.snapshot))
         }
         defer {
             subscription.cancel()
@@ -52,7 +52,7 @@ extension GossipService {
             initialDelay: .zero, delay: .milliseconds(10)
         ) { _ in if condition(self) { promise.succeed() } }
         let timer = eventLoop.scheduleTask(in: patience) {
-            promise.fail(Late(what: what, snapshot: self.snapshot))
+            promise.fail(TimedOut(what: what, snapshot: self.snapshot))
         }
         defer {
             task.cancel()

@@ -6,7 +6,8 @@ import Testing
 
 /// Tests of the state that a node keeps across a restart.
 @Suite(.serialized) struct StateShellTests {
-    @Test func `a node with its state comes back to its cluster, as a later life`() async throws {
+    @Test func `a node with its state comes back to its cluster, as a later instance`() async throws
+    {
         let folder = try TemporaryFolder()
         try await TestCluster.run { cluster in
             let first = try await cluster.start("n0")
@@ -56,7 +57,7 @@ import Testing
     }
 
     /// The node's disk has the cluster that it founded before it was told which nodes to join.
-    @Test func `who founded a cluster alone joins another when it is told to`() async throws {
+    @Test func `a former single node joins another cluster when it gets seeds`() async throws {
         let folder = try TemporaryFolder()
         try await TestCluster.run { cluster in
             let first = try await cluster.start("n0")
@@ -123,7 +124,7 @@ import Testing
         #expect(try StateDirectory(path: folder.path).load().instance == future + 1)
     }
 
-    @Test func `damaged promises make a new voter, and are said`() async throws {
+    @Test func `damaged promises make a new voter, and are logged`() async throws {
         let folder = try TemporaryFolder()
         let promises = Promises(disk: 77)
         try StateDirectory(path: folder.path).save(promises)
@@ -143,7 +144,7 @@ import Testing
 
     /// Regression: a voter could not write its promises on a full disk, so the cluster could lose
     /// its quorum.
-    @Test func `promises are written over blocks that the disk has given before`() throws {
+    @Test func `writing promises reuses allocated disk blocks`() throws {
         let folder = try TemporaryFolder()
         let directory = try StateDirectory(path: folder.path)
         func blocks() -> Set<ino_t> {
@@ -163,7 +164,7 @@ import Testing
         }
     }
 
-    @Test func `a state directory that cannot be is refused with its reason`() async throws {
+    @Test func `an unusable state directory is refused with the reason`() async throws {
         try await TestCluster.run { cluster in
             let path = "/proc/none/state"
             await #expect(throws: GossipError.stateDirectory(path: path, errno: ENOENT)) {

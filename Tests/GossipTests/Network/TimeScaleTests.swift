@@ -5,7 +5,7 @@ import Testing
 @testable import Gossip
 
 @Suite struct TimeScaleTests {
-    @Test func `a node whose time is a fifth has lived five times as long`() {
+    @Test func `a time scale of a fifth makes the clock five times as fast`() {
         let fast = TimeScale(0.2)
         let time = NIODeadline.uptimeNanoseconds(3_000_000_000)
         #expect(fast.instant(time) == Instant(nanoseconds: 15_000_000_000))
@@ -22,7 +22,7 @@ import Testing
         }
     }
 
-    @Test func `a time of the node's lasts the factor of it, and never stays never`() {
+    @Test func `durations are scaled by the factor, and never stays never`() {
         #expect(TimeScale(0.2).duration(.milliseconds(600)) == .milliseconds(120))
         #expect(TimeScale(4).amount(.seconds(1)) == .seconds(4))
         for factor in [0.01, 1, 100] {

@@ -44,7 +44,7 @@ import Testing
 
     /// Regression: three names that could not be resolved took 45 seconds, before the node listened
     /// and again before its process ended.
-    @Test func `a name that is not answered holds up no other, and no end`() async throws {
+    @Test func `a slow name lookup delays neither other lookups nor closing`() async throws {
         let answer = DispatchSemaphore(value: 0)
         let seeds = ["dead", "known"].map { SeedAddress(host: $0, port: 1) }
         let names = SeedNames(seeds, eventLoop: loop) { seed in

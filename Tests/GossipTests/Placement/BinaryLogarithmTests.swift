@@ -13,7 +13,7 @@ import Testing
         }
     }
 
-    @Test func `scarcity follows the logarithm and never rises with the hash`() {
+    @Test func `the result follows the logarithm and never rises with the hash`() {
         var previous = BinaryLogarithm.negativeLog(of: 0, table: table)
         #expect(previous == 64 << 36)
         for step in 1...100_000 as ClosedRange<UInt64> {

@@ -19,7 +19,7 @@ import Testing
 
     let keys = (0..<20_000).map { PlacementKey(code: UInt32($0) &* 2_654_435_761 >> 2) }
 
-    @Test func `nobody owns a room where nobody serves`() {
+    @Test func `a view without serving servers places no room`() {
         #expect(Rendezvous([]).place(keys[0]) == nil)
         #expect(Rendezvous([]).owner(of: keys[0]) == nil)
     }

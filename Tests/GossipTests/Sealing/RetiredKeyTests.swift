@@ -35,7 +35,7 @@ import Testing
         #expect(ring.primary == keys[0] && !ring.isRevoked(keys[0].id))
     }
 
-    @Test func `who lacks a key learns what opens its seat tokens, and not the key`() throws {
+    @Test func `a member that lacks a key receives only the part that opens seat tokens`() throws {
         let ring = Keyring(primary: keys[0], accepted: [keys[1]], generation: 1)
         var newcomer = Keyring(primary: keys[0])
         newcomer.merge(ring.retiredForOthers(wallClock: now), wallClock: now)

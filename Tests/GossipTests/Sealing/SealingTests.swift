@@ -47,7 +47,7 @@ import Testing
         }
     }
 
-    @Test func `a number is taken once, and those too old never`() {
+    @Test func `a sequence number is accepted once, and never if it is too old`() {
         var window = ReplayWindow(startingAt: 5_000)
         #expect(!window.isFresh(5_000) && !window.isFresh(4_999) && window.isFresh(5_001))
         window.mark(5_010)
@@ -73,11 +73,11 @@ import Testing
         ("", Keyring.FileError.empty), ("# nothing\n", .empty), ("AAAA", .badKey(line: 1)),
         ("\n\nnot a key", .badKey(line: 3)),
     ])
-    func `a key file that is none says where`(text: String, error: Keyring.FileError) {
+    func `an invalid key file is refused with the line`(text: String, error: Keyring.FileError) {
         #expect(throws: error) { try Keyring(file: text) }
     }
 
-    @Test func `the primary stays, and a ring is never empty or without end`() throws {
+    @Test func `the primary key can't be removed, and a keyring's size is limited`() throws {
         var ring = Keyring(primary: key)
         #expect(throws: Keyring.Refusal.isPrimary) { try ring.remove(key.id) }
         #expect(throws: Keyring.Refusal.unknownKey) { try ring.use(1, generation: 1) }

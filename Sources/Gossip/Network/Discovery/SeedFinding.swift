@@ -48,8 +48,8 @@ extension SeedFinding: CustomStringConvertible {
         case .answersByStreamOnly:
             "\(seed) answers by TCP and not by UDP: let UDP through, both ways"
         case .hasOurAddress:
-            "another node answers at \(seed), which this node tells others to be its own address: "
-                + "advertise must name one that leads here"
+            "another node answers at \(seed), which this node announces as its own address: "
+                + "set advertise to an address of this node"
         }
     }
 }
@@ -59,11 +59,11 @@ extension ClusterSnapshot {
     public var refusal: String? {
         if let nameTakenBy {
             return "name taken: a live node named \(own.name) is at \(nameTakenBy); "
-                + "if this one is a copy of it stop one of the two, else give this one another name"
+                + "if this node is a copy of it, stop one of the two; otherwise rename this node"
         }
         if isUnreached {
-            return "other nodes are in sight, and don't reach this one at \(own.address): "
-                + "open that port by UDP, or have advertise name an address that leads here"
+            return "this node reaches other nodes, but they can't reach it at \(own.address): "
+                + "open that port for UDP, or set advertise to an address of this node"
         }
         return seedFindings.first(where: \.isRefusal)?.description
     }

@@ -36,7 +36,7 @@ extension GossipDriver {
             publisher.isChanged = true
             publisher.events.append(.isolated(isIsolated))
             if isIsolated {
-                log.error("isolated", metadata: ["reason": "no other node hears this one"])
+                log.error("isolated", metadata: ["reason": "no other node answers this one"])
             } else {
                 log.notice("heard again")
             }
@@ -193,7 +193,8 @@ extension GossipDriver {
                 ])
         case .muted:
             log.error(
-                "no more a voter", metadata: ["reason": "the state directory takes no promises"])
+                "no more a voter",
+                metadata: ["reason": "promises can't be written to the state directory"])
             // The other voters see from the missing disk id that they need another voter.
             offerVote(disk: 0, now: now)
         case .offer(let disk):

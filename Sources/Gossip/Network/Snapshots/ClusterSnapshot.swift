@@ -57,7 +57,7 @@ public struct ClusterSnapshot: Sendable, Equatable {
     public var detachment: String? {
         if isLeaving || own.state == .draining { return "draining" }
         if let refusal { return refusal }
-        if isIsolated { return "isolated: no other node hears this one" }
+        if isIsolated { return "isolated: no other node answers this one" }
         guard let view else {
             return "not in a cluster yet" + (seedProblems.map { ": \($0)" } ?? "")
         }
@@ -83,13 +83,13 @@ public struct ClusterSnapshot: Sendable, Equatable {
         guard view == nil else { return nil }
         let count = present.count
         if count < founders {
-            return "\(count) of the \(founders) nodes that found it are here: "
+            return "\(count) of the \(founders) founding nodes are present: "
                 + (seedProblems
-                    ?? "the others are out of reach, or of another cluster or key")
+                    ?? "the others are unreachable, or have another cluster name or key")
         }
         return hasJoined
-            ? "nobody founds it: start one node without join, or all with bootstrap-expect"
-            : "none answers: \(seedProblems ?? "out of reach, or of another cluster or key")"
+            ? "no node founds the cluster: start one node without join, or all with bootstrap-expect"
+            : "no seed answers: \(seedProblems ?? "unreachable, or another cluster name or key")"
     }
 
     /// Whether there are servers for new rooms.

@@ -88,9 +88,9 @@ package struct BoundSocket: Sendable {
 }
 
 extension SocketAddress {
-    /// Where to listen, as a setting names it; nil if there is no such host. Blocks while a name is looked up.
+    /// The address to listen on; nil if the host does not exist. Blocks while a name is looked up.
     ///
-    /// The resolver gets names only: on a machine with IPv6 alone it maps 127.0.0.1 into that.
+    /// Only names go to the resolver: on an IPv6-only machine it would map 127.0.0.1 into IPv6.
     package static func listening(on host: String, port: Int) -> SocketAddress? {
         (try? SocketAddress(ipAddress: host, port: port))
             ?? (try? SocketAddress.makeAddressResolvingHost(host, port: port))

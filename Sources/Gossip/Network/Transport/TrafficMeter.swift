@@ -51,7 +51,8 @@ package final class TrafficMeter: ChannelDuplexHandler, Sendable {
         context.write(data, promise: promise)
     }
 
-    /// As many as event loops are likely to be: meters beyond that share them, which is slower and still right.
+    /// One counter for each likely event loop. Further meters share counters, which is slower but
+    /// correct.
     private static let counters = (0..<64).map { _ in Counter() }
     private static let metersMade = Atomic<Int>(0)
 

@@ -6,7 +6,7 @@ import Testing
 /// Runs view machines on virtual time. Messages are lost, repeated and reordered, and nodes crash,
 /// with or without the loss of their disks. It records the document that each view number has, and
 /// reports a fault if a node gets another one.
-struct ViewSoup {
+struct ViewCluster {
     /// A bug that a test injects to prove that the checks find it.
     enum Mistake { case none, promiseNotWrittenDown }
 
@@ -25,17 +25,17 @@ struct ViewSoup {
         }
     }
 
-    private struct Flight {
+    private struct Delivery {
         var at: Instant
         var to: Int
         var event: ViewEvent
-        var life: UInt64?
+        var targetInstance: UInt64?
     }
 
     var now = Instant.origin
     private var nodes: [Node] = []
     private let ids: [NodeID]
-    private var flights: [Flight] = []
+    private var deliveries: [Delivery] = []
     var random: Randomness
     var lossPercent = 10
     var delayMax = Duration.milliseconds(80)
@@ -103,9 +103,10 @@ struct ViewSoup {
         let dead = member(index)
         for other in nodes.indices where nodes[other].isUp {
             let at = now.advanced(by: random.duration(in: .zero...spread))
-            let life = nodes[other].instance
+            let targetInstance = nodes[other].instance
             for event in [ViewEvent.member(dead, heard: now), .refused(dead.id)] {
-                flights.append(Flight(at: at, to: other, event: event, life: life))
+                deliveries.append(
+                    Delivery(at: at, to: other, event: event, targetInstance: targetInstance))
             }
         }
     }
@@ -137,14 +138,18 @@ struct ViewSoup {
         while true {
             var next = end
             for node in nodes where node.isUp { next = min(next, node.machine.nextDeadline) }
-            for flight in flights { next = min(next, flight.at) }
+            for delivery in deliveries { next = min(next, delivery.at) }
             now = max(now, next)
             guard next < end else { return }
-            let due = flights.filter { $0.at <= now }
-            flights.removeAll { $0.at <= now }
-            for flight in due where nodes[flight.to].isUp {
-                if let life = flight.life, life != nodes[flight.to].instance { continue }
-                handle(flight.event, at: flight.to)
+            let due = deliveries.filter { $0.at <= now }
+            deliveries.removeAll { $0.at <= now }
+            for delivery in due where nodes[delivery.to].isUp {
+                if let targetInstance = delivery.targetInstance,
+                    targetInstance != nodes[delivery.to].instance
+                {
+                    continue
+                }
+                handle(delivery.event, at: delivery.to)
             }
             for index in nodes.indices where nodes[index].isUp {
                 if nodes[index].machine.nextDeadline <= now { handle(.tick, at: index) }
@@ -159,12 +164,13 @@ struct ViewSoup {
                 if mistake != .promiseNotWrittenDown || promises.view != nodes[index].disk.view {
                     nodes[index].disk = promises
                 }
-                fly(.persisted(token: token), to: index, life: nodes[index].instance)
+                schedule(.persisted(token: token), to: index, targetInstance: nodes[index].instance)
             case .send(let message, let target):
                 guard let other = ids.firstIndex(of: target) else { continue }
                 for _ in 0..<Int.random(in: 1...2, using: &random)
                 where Int.random(in: 0..<100, using: &random) >= lossPercent {
-                    fly(.message(message, from: Self.id(index)), to: other, life: nil)
+                    schedule(
+                        .message(message, from: Self.id(index)), to: other, targetInstance: nil)
                 }
             case .install(let view): check(view, at: index)
             case .majority, .foreign, .opposed, .outlive, .muted, .offer, .refounded: break
@@ -172,9 +178,12 @@ struct ViewSoup {
         }
     }
 
-    private mutating func fly(_ event: ViewEvent, to index: Int, life: UInt64?) {
+    private mutating func schedule(_ event: ViewEvent, to index: Int, targetInstance: UInt64?) {
         let delay = random.duration(in: .microseconds(50)...delayMax)
-        flights.append(Flight(at: now.advanced(by: delay), to: index, event: event, life: life))
+        deliveries.append(
+            Delivery(
+                at: now.advanced(by: delay), to: index, event: event, targetInstance: targetInstance
+            ))
     }
 
     /// Checks invariant V1: one document per view number, and a node's view number never decreases.

@@ -5,16 +5,16 @@ import Testing
 
 /// Tests of members that were replaced by a newer instance while they were unreachable, and of
 /// nodes that could be mistaken for such members.
-@Suite struct NamesakeTests {
+@Suite struct NameConflictTests {
     private let name = NodeID(name: "n1")
 
-    private func isToldSo(_ node: Network.Node) -> Bool {
+    private func hasLostName(_ node: Network.Node) -> Bool {
         node.events.contains { if case .nameTaken = $0 { true } else { false } }
     }
 
     /// Regression: the replaced node kept running, and accepted players whom it never seated.
     @Test(arguments: [(1, true), (2, true), (3, false), (4, false)] as [(UInt64, Bool)])
-    func `who was replaced while it was cut off or slept is told so when it is back`(
+    func `a node that was replaced while cut off or suspended is notified on its return`(
         seed: UInt64, isCut: Bool
     ) {
         var network = Network(seed: seed)
@@ -28,7 +28,7 @@ import Testing
         (network.nodes[1].isCut, network.nodes[1].isUp) = (false, true)
         network.run(for: .seconds(10))
         #expect(network.nodes[1].events.contains(.nameTaken(by: Network.address(4))))
-        #expect(!isToldSo(network.nodes[4]))
+        #expect(!hasLostName(network.nodes[4]))
         for index in [0, 2, 3] {
             let member = network.nodes[index].machine.table[name]?.member
             #expect(member?.address == Network.address(4) && member?.status == .alive)
@@ -38,7 +38,7 @@ import Testing
     /// Regression: the node that was cut off together with the replaced one spread an instance of
     /// it that was newer than the replacement.
     @Test(arguments: 1...20 as ClosedRange<UInt64>)
-    func `who was replaced while it was cut off with another does not end the one that did`(
+    func `a replaced node that was cut off with another does not stop its replacement`(
         seed: UInt64
     ) {
         var network = Network(seed: seed)
@@ -52,12 +52,12 @@ import Testing
         for index in 1...2 { network.nodes[index].isCut = false }
         network.run(for: .seconds(15))
         #expect(network.nodes[1].events.contains(.nameTaken(by: Network.address(5))))
-        #expect(!isToldSo(network.nodes[5]))
+        #expect(!hasLostName(network.nodes[5]))
         #expect(network.nodes[2].machine.table[name]?.member.address == Network.address(5))
     }
 
     @Test(arguments: 1...5 as ClosedRange<UInt64>)
-    func `who starts elsewhere while its former life is held alive is not ended for that`(
+    func `a node that restarts at another address is not stopped by its former instance`(
         seed: UInt64
     ) throws {
         var network = Network(seed: seed)
@@ -77,7 +77,7 @@ import Testing
         #expect(network.nodes[5].machine.table[name]?.member.address == Network.address(6))
     }
 
-    @Test func `a member believes no word that answers nothing it has asked`() {
+    @Test func `a member ignores a name conflict report that answers none of its pings`() {
         var network = Network(seed: 7)
         for index in 0..<3 { network.start(index) }
         network.run(for: .seconds(2))
@@ -99,6 +99,6 @@ import Testing
             #expect(network.nodes[1].machine.nameConflict.nameLoss == nil)
             network.run(for: .milliseconds(50))
         }
-        #expect(!isToldSo(network.nodes[1]))
+        #expect(!hasLostName(network.nodes[1]))
     }
 }

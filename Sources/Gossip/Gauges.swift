@@ -42,13 +42,15 @@ extension SWIM {
     }
 
     public var gauges: Gauges {
-        Gauges(
-            members: node.table.entries.count, peers: node.peers.count,
-            outbox: node.outgoing.packets.count,
-            events: node.events.count, outstanding: node.outgoing.pings.count,
-            probes: detector.probes.count,
-            relays: relays.count, requests: node.outgoing.requests.count,
-            news: node.news.items.count,
-            announcements: node.announcements.count)
+        mutating get {
+            Gauges(
+                members: node.table.entries.count, peers: node.peers.count,
+                outbox: node.outgoing.packets.count,
+                events: node.events.count, outstanding: node.outgoing.pings.count,
+                probes: detector.probes.count,
+                relays: relays.count, requests: node.outgoing.requests.count,
+                news: node.news.items.count,
+                announcements: node.announcements.count)
+        }
     }
 }

@@ -1,13 +1,13 @@
-public import Core
+package import Core
 
 /// The state that all parts of `SWIM` share: the member table, the time, and the queues for
-/// packets and events. The parts take it `inout` even to read it, so that it is never copied.
-@usableFromInline
-struct LocalNode: Sendable {
+/// packets and events. The parts take it `inout` even to read it, to avoid copies.
+package struct LocalNode: Sendable {
+    let id: NodeID
     let timing: Timing
-    @usableFromInline var now: Instant
-    @usableFromInline var table: MemberTable
-    @usableFromInline var counters = GossipCounters()
+    package internal(set) var now: Instant
+    package internal(set) var table: MemberTable
+    var counters = GossipCounters()
     var generator: Randomness
     var peers = Peers()
     var keyring: Keyring
@@ -31,6 +31,7 @@ struct LocalNode: Sendable {
                 name: configuration.name, address: configuration.address,
                 incarnation: Incarnation(instance: configuration.instance),
                 metadata: configuration.metadata), now: now)
+        id = table.own.id
     }
 
     var own: Member { table.own }

@@ -9,7 +9,7 @@ internal import Core
 extension SWIM {
     /// Applies a full record that any member sent.
     mutating func apply(_ record: Member, from source: NodeID) {
-        guard record.id != node.own.id else {
+        guard record.id != node.id else {
             refuter.applyToSelf(record, node: &node)
             return
         }
@@ -38,7 +38,7 @@ extension SWIM {
         if node.table.entries.count >= GossipLimits.membersMax, !node.forgetOldest() { return }
         node.table.insert(record, now: node.now)
         if record.status == .suspect, let position = node.table.position(of: record.id) {
-            detector.beginSuspicion(position, by: node.own.id, isOwn: false, node: &node)
+            detector.beginSuspicion(position, by: node.id, isOwn: false, node: &node)
         }
         if record.status == .failed { detector.reconnector.scheduleContact(node: &node) }
         node.spread(.member(record.id))
@@ -101,17 +101,17 @@ extension SWIM {
     mutating func applySuspect(
         _ id: NodeID, _ incarnation: Incarnation, by accuser: NodeID, from source: NodeID
     ) {
-        guard id != node.own.id else {
+        guard id != node.id else {
             // If another member suspects the current incarnation, this node may be slow. A
             // refutation raises the incarnation, so each suspicion counts only once.
-            if node.isPresent(accuser), incarnation == node.own.incarnation {
+            if node.isPresent(accuser), incarnation == node.table.ownIncarnation {
                 detector.awareness.worsen()
             }
             refuter.refute(incarnation, isFailure: false, node: &node)
             return
         }
         guard let position = node.table.position(of: id), node.isPresent(accuser),
-            accuser != node.own.id
+            accuser != node.id
         else {
             return
         }
@@ -122,12 +122,12 @@ extension SWIM {
     }
 
     mutating func applyFailed(_ id: NodeID, _ incarnation: Incarnation, by accuser: NodeID) {
-        guard id != node.own.id else {
+        guard id != node.id else {
             refuter.refute(incarnation, isFailure: true, node: &node)
             return
         }
         guard let position = node.table.position(of: id), node.isPresent(accuser),
-            accuser != node.own.id,
+            accuser != node.id,
             node.table.entries[position].member.incarnation == incarnation
         else { return }
         switch node.table.entries[position].member.status {
@@ -138,7 +138,7 @@ extension SWIM {
     }
 
     mutating func applyLeft(_ id: NodeID, _ incarnation: Incarnation) {
-        guard id != node.own.id else {
+        guard id != node.id else {
             refuter.refute(incarnation, isFailure: false, node: &node)
             return
         }

@@ -50,7 +50,7 @@ extension SWIM {
         guard source.isProven else { return }
         switch message {
         case .ping(let token, let target, _, let introduces):
-            guard target == nil || target == node.own.id else { return }
+            guard target == nil || target == node.id else { return }
             answerPing(token, introduces: introduces, source: source)
         case .ack(let token, let hash):
             handleAck(token, hash: hash, from: source)
@@ -77,7 +77,7 @@ extension SWIM {
         case .leaveAck(let token):
             leaving?.handleAck(token, from: source.id, node: &node)
         case .announcement(let announcement):
-            guard announcement.origin != node.own.id, let key = node.announcements.add(announcement)
+            guard announcement.origin != node.id, let key = node.announcements.add(announcement)
             else {
                 return
             }
@@ -161,7 +161,7 @@ extension SWIM {
         guard let ping = node.outgoing.pings.close(sequence: sequence, from: source.address) else {
             return
         }
-        guard knownInstance >= node.own.incarnation.instance else {
+        guard knownInstance >= node.table.ownIncarnation.instance else {
             node.outgoing.cookies.add(cookie, from: source.address, now: node.now)
             // An ack of the original ping may still arrive, so the new ping has the same purpose.
             var again = node.ping(

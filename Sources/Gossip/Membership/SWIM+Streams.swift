@@ -67,10 +67,10 @@ extension SWIM {
             keyManager.handleAnswer(answer, from: source.id, node: &node)
         case .keys(let keys, let generation):
             keyManager.adopt(keys, generation: generation, node: &node)
-        case .suspect(node.own.id, let incarnation, let accuser):
-            applySuspect(node.own.id, incarnation, by: accuser, from: source.id)
-        case .failed(node.own.id, let incarnation, let accuser):
-            applyFailed(node.own.id, incarnation, by: accuser)
+        case .suspect(node.id, let incarnation, let accuser):
+            applySuspect(node.id, incarnation, by: accuser, from: source.id)
+        case .failed(node.id, let incarnation, let accuser):
+            applyFailed(node.id, incarnation, by: accuser)
         default:
             break
         }
@@ -92,7 +92,7 @@ extension SWIM {
         of request: StreamRequest, cookie: UInt64, knownInstance: UInt64
     ) {
         guard !request.isRetry else { return }
-        if knownInstance >= node.own.incarnation.instance {
+        if knownInstance >= node.table.ownIncarnation.instance {
             node.adoptInstance(after: knownInstance)
         }
         node.request(request.to, target: request.target, request.kind, cookie: cookie)
@@ -134,7 +134,7 @@ extension SWIM {
             var first = try Message(from: &reader)
             if case .proof = first { first = try Message(from: &reader) }
             guard case .ping(let token, let target, _, _) = first,
-                target == nil || target == node.own.id
+                target == nil || target == node.id
             else { return false }
             var replies: [Message] = []
             while reader.remaining > 0 {
@@ -173,8 +173,8 @@ extension SWIM {
         guard let member = node.table[id]?.member else { return nil }
         switch member.status {
         case .alive, .left: return nil
-        case .suspect: return .suspect(id, member.incarnation, by: node.own.id)
-        case .failed: return .failed(id, member.incarnation, by: node.own.id)
+        case .suspect: return .suspect(id, member.incarnation, by: node.id)
+        case .failed: return .failed(id, member.incarnation, by: node.id)
         }
     }
 }

@@ -13,7 +13,8 @@ public import Core
 /// `SWIM` passes each input to the part of the protocol that handles it. Each part has its own
 /// state, and all of them work on one `LocalNode`.
 public struct SWIM: Sendable {
-    @usableFromInline var node: LocalNode
+    /// The simulator's checks read this after every step, since a getter may copy the machine.
+    package internal(set) var node: LocalNode
     var opener: PacketOpener
     var packetWriter: PacketWriter
     var detector: FailureDetector
@@ -42,10 +43,9 @@ public struct SWIM: Sendable {
 
     // MARK: State
 
-    /// Read in place, without a copy: the simulator checks the table after every step.
-    @inlinable public var table: MemberTable { _read { yield node.table } }
-    @inlinable public var counters: GossipCounters { node.counters }
-    @inlinable public var now: Instant { node.now }
+    public var table: MemberTable { node.table }
+    public var counters: GossipCounters { node.counters }
+    public var now: Instant { node.now }
     public var own: Member { node.table.own }
     public var keyring: Keyring { node.keyring }
     public var awareness: Awareness { detector.awareness }
@@ -108,7 +108,7 @@ public struct SWIM: Sendable {
             entry.member.metadata = metadata
             entry.member.incarnation.counter &+= 1
         }
-        node.spread(.member(node.own.id))
+        node.spread(.member(node.id))
     }
 
     /// Announces a new address of this node. The instance stays the same, so other members don't
@@ -122,7 +122,7 @@ public struct SWIM: Sendable {
             entry.member.address = address
             entry.member.incarnation.counter &+= 1
         }
-        node.spread(.member(node.own.id))
+        node.spread(.member(node.id))
         // Other nodes on this machine moved with it. Each of them would search for the others at
         // the old address.
         let neighbours = node.table.entries.dropFirst().map(\.member.address)
@@ -136,7 +136,7 @@ public struct SWIM: Sendable {
     public mutating func outlive(_ instance: UInt64, now: Instant) {
         begin(now)
         defer { end() }
-        guard instance > node.own.incarnation.instance, !node.isLeaving else { return }
+        guard instance > node.table.ownIncarnation.instance, !node.isLeaving else { return }
         node.adoptInstance(after: instance)
     }
 
@@ -196,7 +196,7 @@ public struct SWIM: Sendable {
         begin(now)
         defer { end() }
         let key = node.announcements.make(
-            bytes, origin: node.own.id, instance: node.own.incarnation.instance)
+            bytes, origin: node.id, instance: node.table.ownIncarnation.instance)
         guard let announcement = node.announcements[key] else { return }
         // Gossip alone might not reach every member, since all copies of an item may go to the same
         // few.
@@ -231,7 +231,7 @@ public struct SWIM: Sendable {
         }
         detector.cancelProbes()
         refuter.cancelRevival()
-        node.spread(.member(node.own.id))
+        node.spread(.member(node.id))
         leaving = LeaveAnnouncement(now: now, node: &node)
         leaving?.step(node: &node)
     }

@@ -100,7 +100,7 @@ struct FailureDetector: Sendable {
         var left = node.timing.outageProbes
         for id in node.table.suspects where left > 0 {
             guard let position = node.table.position(of: id),
-                node.table.entries[position].suspicion?.accusers.contains(node.own.id) == false,
+                node.table.entries[position].suspicion?.accusers.contains(node.id) == false,
                 !probes.contains(where: { $0.target == id })
             else { continue }
             startProbe(position, isHinted: false, node: &node)
@@ -274,7 +274,7 @@ struct FailureDetector: Sendable {
             startProbe(position, isHinted: true, node: &node)
             return
         }
-        suspect(position, probe.incarnation, by: node.own.id, node: &node)
+        suspect(position, probe.incarnation, by: node.id, node: &node)
     }
 
     /// Handles the result of a stream probe.
@@ -313,13 +313,13 @@ struct FailureDetector: Sendable {
         case .alive:
             node.counters.suspicions += 1
             node.table.update(position) { $0.member.status = .suspect }
-            beginSuspicion(position, by: accuser, isOwn: accuser == node.own.id, node: &node)
+            beginSuspicion(position, by: accuser, isOwn: accuser == node.id, node: &node)
             node.table.annotate(position) { $0.since = node.now }
             node.news.removeAll(of: member.id)
             spreadSuspicion(of: member.id, by: accuser, node: &node)
             node.emit(.member(node.table.entries[position].member, was: .alive))
             if node.refusal(at: position) != nil { node.news.nextRound = node.now }
-            if accuser == node.own.id {
+            if accuser == node.id {
                 node.enqueue(node.ping(member.address, target: member.id, for: .contact))
             }
         case .suspect:

@@ -27,7 +27,7 @@ struct ProbeRelays: Sendable {
     ) {
         guard node.isTrusted(source), relays.count < GossipLimits.relaysMax,
             let entry = node.table[target],
-            target != node.own.id, !relays.contains(where: { $0.token == token })
+            target != node.id, !relays.contains(where: { $0.token == token })
         else { return }
         relays.append(
             Relay(

@@ -17,7 +17,7 @@ struct Refuter: Sendable {
 
     mutating func applyToSelf(_ record: Member, node: inout LocalNode) {
         guard !node.isLeaving else { return }
-        if record.incarnation.instance > node.own.incarnation.instance {
+        if record.incarnation.instance > node.table.ownIncarnation.instance {
             if record.address == node.own.address {
                 node.adoptInstance(after: record.incarnation.instance)
             } else {
@@ -25,7 +25,7 @@ struct Refuter: Sendable {
             }
             return
         }
-        if record.status != .alive || record.incarnation > node.own.incarnation {
+        if record.status != .alive || record.incarnation > node.table.ownIncarnation {
             refute(record.incarnation, isFailure: record.status == .failed, node: &node)
         }
     }
@@ -33,8 +33,8 @@ struct Refuter: Sendable {
     /// Refutes a claim by raising this node's incarnation. It does so at once if this node is
     /// suspected, and after a revival if it is considered failed.
     mutating func refute(_ incarnation: Incarnation, isFailure: Bool, node: inout LocalNode) {
-        guard !node.isLeaving, incarnation.instance == node.own.incarnation.instance,
-            incarnation.counter >= node.own.incarnation.counter
+        guard !node.isLeaving, incarnation.instance == node.table.ownIncarnation.instance,
+            incarnation.counter >= node.table.ownIncarnation.counter
         else { return }
         guard !isFailure else {
             beginRevival(node: &node)
@@ -49,7 +49,7 @@ struct Refuter: Sendable {
         node.table.update(0) {
             $0.member.incarnation.counter = Swift.max($0.member.incarnation.counter, counter) &+ 1
         }
-        node.spread(.member(node.own.id))
+        node.spread(.member(node.id))
         node.news.nextRound = node.now
     }
 
@@ -84,7 +84,7 @@ struct Refuter: Sendable {
             isSecondMember
             || (revival.answers >= 3 && revival.started.duration(to: node.now) >= .seconds(1))
         self.revival = isEnough ? nil : revival
-        if isEnough { raiseIncarnation(after: node.own.incarnation.counter, node: &node) }
+        if isEnough { raiseIncarnation(after: node.table.ownIncarnation.counter, node: &node) }
     }
 
     mutating func cancelRevival() { revival = nil }

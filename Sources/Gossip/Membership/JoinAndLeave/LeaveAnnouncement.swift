@@ -29,7 +29,7 @@ struct LeaveAnnouncement: Sendable {
             node.emit(.leaveDone(missing: awaited))
             return
         }
-        let message = Message.leave(token: token, node.own.incarnation)
+        let message = Message.leave(token: token, node.table.ownIncarnation)
         for id in awaited {
             guard let address = node.table[id]?.member.address else { continue }
             node.enqueue(OutgoingPacket(to: address, recipient: id, message: message))

@@ -31,7 +31,7 @@ struct KeyManager: Sendable {
             order: order,
             missing: node.table.entries.dropFirst().filter { $0.member.status.isPresent }
                 .map(\.member.id),
-            answers: [node.own.id: answer], next: now,
+            answers: [node.id: answer], next: now,
             deadline: now.advanced(by: Self.keyOperationMax))
         stepKeyOperation(node: &node)
     }

@@ -40,6 +40,7 @@ public struct MemberTable: Sendable {
     }
 
     public var own: Member { entries[0].member }
+    var ownIncarnation: Incarnation { entries[0].member.incarnation }
 
     public func position(of id: NodeID) -> Int? { index[id] }
 

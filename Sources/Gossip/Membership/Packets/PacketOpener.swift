@@ -50,7 +50,7 @@ struct PacketOpener: Sendable {
         // replay too.
         if (isKnownInstance
             && place.map { node.peers.all[$0].window.isFresh(header.sequence) } == false)
-            || (header.sender == node.own.id && header.instance <= node.own.incarnation.instance)
+            || (header.sender == node.id && header.instance <= node.table.ownIncarnation.instance)
         {
             node.counters.packetsReplayed += 1
             return .dropped
@@ -72,7 +72,7 @@ struct PacketOpener: Sendable {
             node.peers.recordPacket(header.sequence, at: place, now: node.now)
             source.isProven = true
         } else if tableInstance == header.instance, header.instance == known,
-            header.sender != node.own.id
+            header.sender != node.id
         {
             // Other members have verified this instance, and sent its record to this node.
             admit(source, proven: nil, node: &node)
@@ -124,7 +124,7 @@ struct PacketOpener: Sendable {
             && challenge.accepts(
                 cookie, from: source.id, instance: source.instance, at: source.address,
                 now: node.now):
-            if source.id == node.own.id {
+            if source.id == node.id {
                 sendNameInUse(source, holder: node.own.address, pingToken: pingToken, node: &node)
                 return .dropped
             }
@@ -140,7 +140,7 @@ struct PacketOpener: Sendable {
             source.isProven = true
             return nil
         case .ack(let token, _)
-        where source.instance >= known && source.id != node.own.id
+        where source.instance >= known && source.id != node.id
             && isExpected(token, from: source, node: &node)
             && node.holder(of: source, at: claimed) == nil:
             admit(source, proven: source.address, node: &node)

@@ -45,7 +45,7 @@ struct PacketWriter: Sendable {
     ) {
         node.keyUses.record(key.id, at: node.now)
         let header = PacketHeader(
-            keyID: key.id, sender: node.own.id, instance: node.own.incarnation.instance,
+            keyID: key.id, sender: node.id, instance: node.table.ownIncarnation.instance,
             sequence: sequence == 0 ? node.outgoing.nextSequence() : sequence)
         seal.seal(writer.bytes, header: header, key: key, using: &node.generator, into: &buffer)
     }
@@ -101,9 +101,9 @@ struct PacketWriter: Sendable {
         switch member.status {
         case .alive, .left: return
         case .suspect:
-            let accuser = node.table.entries[position].suspicion?.accusers.first ?? node.own.id
+            let accuser = node.table.entries[position].suspicion?.accusers.first ?? node.id
             message = .suspect(recipient, member.incarnation, by: accuser)
-        case .failed: message = .failed(recipient, member.incarnation, by: node.own.id)
+        case .failed: message = .failed(recipient, member.incarnation, by: node.id)
         }
         piece.removeAll()
         message.encode(into: &piece)

@@ -181,13 +181,13 @@ import Testing
             for node in [a, b] {
                 for _ in 0..<2 { _ = await node.next(startingWith: "up") }
             }
-            try await a.on { $0.begin(5) }
+            try await a.on { $0.adoptNewerInstance(5) }
             for _ in 0..<2 { _ = await b.next(startingWith: "up") }
             let known = try await b.on { hub in hub.links.map(\.peer.instance) }
             #expect(known.count { $0 == 5 } == 2)
             // An earlier instance changes nothing.
-            try await a.on { $0.begin(4) }
-            #expect(try await a.on { $0.identity.instance } == 5)
+            try await a.on { $0.adoptNewerInstance(4) }
+            #expect(try await a.on { $0.hello.instance } == 5)
         }
     }
 }

@@ -16,7 +16,7 @@ import Testing
             eventLoop: loop, identity: LinkIdentity(name: "b", cluster: "c", instance: 1),
             keyring: Keyring(primary: new, accepted: [old]),
             logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
-        let connection = LinkConnection(id: hub.nextID(), role: .accepted, hub: hub)
+        let connection = LinkConnection(id: LinkID(1), role: .accepted, hub: hub)
         let channel = EmbeddedChannel(handler: connection, loop: loop)
         try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
         if isRemoved { try hub.update(keyring: Keyring(primary: new)) }

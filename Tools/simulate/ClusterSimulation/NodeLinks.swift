@@ -3,12 +3,8 @@ internal import Gossip
 internal import Link
 internal import Simulation
 
-/// The simulator's identifier of a connection. The product's `Link` module has a type of the same
-/// name.
-
-/// Simulates the connections of one node, as the product's `LinkHub` keeps them. The node connects
-/// to every present server and reconnects after a loss. It also accepts connections from other
-/// nodes. The first frame (hello) names the purpose for which the connecting node opened it.
+/// Connects the product's `LinkRegistry` to the simulated network, as `LinkHub` connects it to
+/// sockets. It replaces only the transport: connecting, the exchange of hellos and their timeouts.
 final class NodeLinks {
     /// An established connection.
     struct Way: Equatable {
@@ -29,55 +25,79 @@ final class NodeLinks {
         case frame(Way, FrameType, [UInt8])
     }
 
-    private struct Errand: Hashable, Comparable {
-        let node: NodeID
+    /// A node has one registry for each purpose, as the product has one `LinkHub` for each.
+    private final class Hub {
         let purpose: LinkPurpose
+        var registry: LinkRegistry
+        var connections: [HubLinkID: Connection] = [:]
 
-        func _rawHashValue(seed: Int) -> Int {
-            (node.rawValue ^ UInt64(purpose.rawValue)).plainHash(seed: seed)
+        init(_ purpose: LinkPurpose, instance: UInt64) {
+            self.purpose = purpose
+            registry = LinkRegistry(instance: instance)
+        }
+    }
+
+    private final class Connection {
+        enum State {
+            case connecting
+            case awaitingHello(WorldLinkID)
+            case up(Way)
         }
 
-        static func < (one: Errand, other: Errand) -> Bool {
-            (one.node, one.purpose.rawValue) < (other.node, other.purpose.rawValue)
+        unowned let hub: Hub
+        let id: HubLinkID
+        let node: NodeID
+        let isDialled: Bool
+        var state = State.connecting
+        /// When the connection ends unless it has reached its next state.
+        var deadline = Instant.never
+
+        init(_ id: HubLinkID, of hub: Hub, to node: NodeID, isDialled: Bool) {
+            (self.id, self.hub, self.node, self.isDialled) = (id, hub, node, isDialled)
+        }
+
+        var socket: WorldLinkID? {
+            switch state {
+            case .connecting: nil
+            case .awaitingHello(let socket): socket
+            case .up(let way): way.id
+            }
         }
     }
 
-    private final class Dial {
-        var redial: Redial
-        var link: WorldLinkID?
-        /// When to give up the current attempt if the connection is not established by then.
-        var until = Instant.never
-
-        init(_ redial: Redial) { self.redial = redial }
-    }
-
-    private enum Stage {
-        /// Opened by this node, which has sent its hello.
-        case greeting(Errand)
-        /// Accepted from another node, whose hello has not arrived.
-        case accepted
-        case up(Way)
-    }
+    private static let timing = LinkTiming()
 
     private let own: NodeID
-    private var instance: UInt64
-    private let purposes: [LinkPurpose]
-    private let timing = LinkTiming()
-    private var dials: [Errand: Dial] = [:]
-    /// The earliest deadline in `dials`; nil if it has to be computed again.
-    private var dueAt: Instant?
-    /// Unanswered attempts to connect to each node, in the order in which they were made.
-    private var opening: [NodeID: [LinkPurpose]] = [:]
-    private var links: [WorldLinkID: (node: NodeID, stage: Stage)] = [:]
+    private let listeningHub: Hub
+    private let diallingHubs: [Hub]
+    private var sockets: [WorldLinkID: Connection] = [:]
+    /// The connections that are not established yet, oldest first.
+    private var pending: [Connection] = []
+    /// All established connections, in the order in which they were established.
+    private(set) var ways: [Way] = []
     private(set) var effects: [ActorEffect] = []
     private(set) var news: [News] = []
-    /// The newest view of this node, which each hello contains.
-    var view: UInt64 = 0
+    private(set) var nextDeadline = Instant.never
 
+    /// - Parameter purposes: the node dials every server once for each of these.
     init(own: NodeID, instance: UInt64, purposes: [LinkPurpose]) {
         self.own = own
-        self.instance = instance
-        self.purposes = purposes
+        diallingHubs = purposes.map { Hub($0, instance: instance) }
+        listeningHub = diallingHubs.first { $0.purpose == .node } ?? Hub(.node, instance: instance)
+    }
+
+    private var hubs: [Hub] { [listeningHub] + diallingHubs.filter { $0 !== listeningHub } }
+
+    /// The number of this node's newest view.
+    var view: UInt64 {
+        get { listeningHub.registry.view }
+        set { for hub in hubs { hub.registry.view = newValue } }
+    }
+
+    /// The state of the connections that this node dialled, for the trace.
+    var summary: [String] {
+        ways.filter(\.isOurs).map { "\($0.node).\($0.purpose.rawValue) up" }
+            + pending.filter(\.isDialled).map { "\($0.node).\($0.hub.purpose.rawValue) dialling" }
     }
 
     func takeEffects() -> [ActorEffect] {
@@ -90,169 +110,47 @@ final class NodeLinks {
         return news
     }
 
-    var nextDeadline: Instant {
-        if let dueAt { return dueAt }
-        var next = Instant.never
-        for dial in dials.values { next = min(next, dial.redial.deadline, dial.until) }
-        dueAt = next
-        return next
-    }
+    // MARK: Calls of the node
 
-    /// Continues with a newer instance number, and reconnects everything.
+    /// Continues with a newer instance number.
     func begin(_ instance: UInt64, now: Instant, using generator: inout Randomness) {
-        self.instance = instance
-        for link in links.keys.sorted(by: { $0.number < $1.number }) {
-            closeMisbehavingLink(link, now: now, using: &generator)
+        for hub in hubs {
+            perform(hub.registry.adoptNewerInstance(instance), of: hub, now: now, using: &generator)
         }
     }
 
-    /// Connects to a member if it is a present server, and disconnects otherwise.
     func note(_ member: Gossip.Member, now: Instant) {
         guard member.id != own else { return }
-        dueAt = nil
-        let isThere = member.status.isPresent && member.metadata.modes.contains(.server)
-        for purpose in purposes {
-            let errand = Errand(node: member.id, purpose: purpose)
-            if isThere, dials[errand] == nil {
-                dials[errand] = Dial(Redial(timing: timing, now: now))
-            } else if !isThere, let dial = dials.removeValue(forKey: errand) {
-                if let link = dial.link { close(link) }
-            }
+        // A link that ends here is not dialled again, so no back-off is drawn.
+        var generator = Randomness(seed: 0)
+        for hub in diallingHubs {
+            let changes = hub.registry.updateMember(
+                member.id, status: member.status, modes: member.metadata.modes,
+                address: member.address, now: now)
+            perform(changes, of: hub, now: now, using: &generator)
         }
     }
 
     func wake(now: Instant, using generator: inout Randomness) {
         guard nextDeadline <= now else { return }
-        dueAt = nil
-        for errand in dials.keys.sorted() {
-            guard let dial = dials[errand] else { continue }
-            if dial.until <= now {
-                // The attempt was neither refused nor answered.
-                opening[errand.node]?.removeAll { $0 == errand.purpose }
-                if let link = dial.link { close(link) }
-                dial.link = nil
-                dial.until = .never
-                dial.redial.ended(now: now, using: &generator)
-            } else if dial.redial.begin(now: now) {
-                dial.until = now.advanced(by: timing.connectMax + timing.handshakeMax)
-                opening[errand.node, default: []].append(errand.purpose)
-                effects.append(.open(errand.node))
-            }
+        for connection in pending where connection.deadline <= now {
+            end(connection, .noHello, now: now, using: &generator)
+        }
+        for hub in diallingHubs {
+            perform(hub.registry.tick(now: now), of: hub, now: now, using: &generator)
         }
     }
 
-    func opened(_ link: WorldLinkID, with node: NodeID, isOurs: Bool, now: Instant) {
-        guard isOurs else {
-            links[link] = (node, .accepted)
-            return
-        }
-        guard let purpose = opening[node]?.first else { return effects.append(.close(link)) }
-        opening[node]?.removeFirst()
-        let errand = Errand(node: node, purpose: purpose)
-        guard let dial = dials[errand], dial.link == nil else {
-            return effects.append(.close(link))
-        }
-        dueAt = nil
-        dials[errand]?.link = link
-        dials[errand]?.until = now.advanced(by: timing.helloMax)
-        links[link] = (node, .greeting(errand))
-        sayHello(purpose, on: link)
-    }
-
-    func openFailed(_ node: NodeID, now: Instant, using generator: inout Randomness) {
-        guard let purpose = opening[node]?.first else { return }
-        opening[node]?.removeFirst()
-        end(Errand(node: node, purpose: purpose), nil, now: now, using: &generator)
-    }
-
-    func closed(_ link: WorldLinkID, now: Instant, using generator: inout Randomness) {
-        guard let entry = links.removeValue(forKey: link) else { return }
-        switch entry.stage {
-        case .greeting(let errand): end(errand, link, now: now, using: &generator)
-        case .accepted: break
-        case .up(let way):
-            news.append(.down(way))
-            guard way.isOurs else { return }
-            end(Errand(node: way.node, purpose: way.purpose), link, now: now, using: &generator)
-        }
-    }
-
-    /// Handles the end of an attempt or of a connection that this node opened. Events of attempts
-    /// that were given up earlier are ignored.
-    private func end(
-        _ errand: Errand, _ link: WorldLinkID?, now: Instant, using generator: inout Randomness
-    ) {
-        guard dials[errand]?.link == link else { return }
-        dueAt = nil
-        dials[errand]?.link = nil
-        dials[errand]?.until = .never
-        dials[errand]?.redial.ended(now: now, using: &generator)
-    }
-
-    // MARK: Frames
-
-    func received(
-        _ bytes: [UInt8], on link: WorldLinkID, now: Instant, using generator: inout Randomness
-    ) {
-        guard let type = bytes.first, let entry = links[link] else { return }
-        switch entry.stage {
-        case .up(let way):
-            news.append(.frame(way, FrameType(rawValue: type), bytes))
-        case .greeting(let errand):
-            guard let hello = SimulatedHello(bytes) else { return }
-            guard isWelcome(hello, from: errand.node, now: now, using: &generator) else {
-                return closeMisbehavingLink(link, now: now, using: &generator)
-            }
-            dueAt = nil
-            dials[errand]?.redial.succeeded(now: now)
-            dials[errand]?.until = .never
-            rise(
-                Way(
-                    id: link, node: errand.node, isOurs: true, purpose: errand.purpose,
-                    instance: hello.instance), hello)
-        case .accepted:
-            guard let hello = SimulatedHello(bytes) else { return }
-            guard
-                isWelcome(
-                    hello, from: entry.node, replacing: hello.purpose, now: now, using: &generator)
-            else { return close(link) }
-            sayHello(.node, on: link)
-            rise(
-                Way(
-                    id: link, node: entry.node, isOurs: false, purpose: hello.purpose,
-                    instance: hello.instance), hello)
-        }
-    }
-
-    /// Decides whether to accept a hello, as `LinkHub.objection` does. The connections of an older
-    /// instance of the peer are closed. So is an earlier connection that the peer opened for the
-    /// same purpose.
-    private func isWelcome(
-        _ hello: SimulatedHello, from node: NodeID, replacing purpose: LinkPurpose? = nil,
-        now: Instant, using generator: inout Randomness
-    ) -> Bool {
-        let others = ways.filter { $0.node == node }
-        guard others.allSatisfy({ $0.instance <= hello.instance }) else { return false }
-        for other in others {
-            let isSame = !other.isOurs && other.purpose == purpose
-            guard other.instance < hello.instance || isSame else { continue }
-            closeMisbehavingLink(other.id, now: now, using: &generator)
-        }
-        return true
-    }
-
-    private func rise(_ way: Way, _ hello: SimulatedHello) {
-        links[way.id] = (way.node, .up(way))
-        news.append(.up(way, view: hello.view))
-    }
-
-    private func sayHello(_ purpose: LinkPurpose, on link: WorldLinkID) {
-        let hello = SimulatedHello(purpose: purpose, instance: instance, view: view)
-        effects.append(.send(link, hello.bytes))
+    /// The established connection that this node dialled to another one for a purpose.
+    func way(to node: NodeID, _ purpose: LinkPurpose) -> WorldLinkID? {
+        guard let hub = diallingHubs.first(where: { $0.purpose == purpose }),
+            let id = hub.registry.link(to: node)
+        else { return nil }
+        return hub.connections[id]?.socket
     }
 
     func send(_ type: FrameType, _ payload: [UInt8], on link: WorldLinkID) {
-        guard case .up = links[link]?.stage else { return }
+        guard case .up = sockets[link]?.state else { return }
         var frame: [UInt8] = []
         frame.reserveCapacity(1 + payload.count)
         frame.append(type.rawValue)
@@ -260,74 +158,148 @@ final class NodeLinks {
         effects.append(.send(link, frame))
     }
 
-    /// The established connection that this node opened to another one for a purpose.
-    func way(to node: NodeID, _ purpose: LinkPurpose) -> WorldLinkID? {
-        guard let link = dials[Errand(node: node, purpose: purpose)]?.link,
-            case .up = links[link]?.stage
-        else { return nil }
-        return link
-    }
-
-    /// All established connections, in the order in which they were opened.
-    var ways: [Way] {
-        links.keys.sorted { $0.number < $1.number }.compactMap { id in
-            if case .up(let way) = links[id]?.stage { way } else { nil }
-        }
-    }
-
-    /// The state of the connections that this node opened, for the trace.
-    var summary: [String] {
-        dials.sorted { $0.key < $1.key }.map { errand, dial in
-            let isUp = way(to: errand.node, errand.purpose) != nil
-            return "\(errand.node).\(errand.purpose.rawValue) "
-                + (isUp ? "up" : "\(dial.redial.state) \(dial.until.nanoseconds)")
-        }
-    }
-
-    /// Closes a connection on purpose. It is not reopened.
-    func close(_ link: WorldLinkID) {
-        guard let entry = links.removeValue(forKey: link) else { return }
-        effects.append(.close(link))
-        if case .up(let way) = entry.stage { news.append(.down(way)) }
-    }
-
-    /// Closes a connection after an error. It is opened again.
     func closeMisbehavingLink(
         _ link: WorldLinkID, now: Instant, using generator: inout Randomness
     ) {
-        effects.append(.close(link))
-        closed(link, now: now, using: &generator)
-    }
-}
-
-/// The first frame on a connection.
-private struct SimulatedHello {
-    var purpose: LinkPurpose
-    var instance: UInt64
-    var view: UInt64
-
-    init(purpose: LinkPurpose, instance: UInt64, view: UInt64) {
-        self.purpose = purpose
-        self.instance = instance
-        self.view = view
+        guard let connection = sockets[link] else { return }
+        end(connection, .malformed("refused by the node"), now: now, using: &generator)
     }
 
-    init?(_ frame: [UInt8]) {
-        var reader = WireReader(frame.span.bytes)
-        do throws(WireError) {
-            guard try reader.byte() == 0 else { return nil }
-            purpose = LinkPurpose(rawValue: try reader.byte())
-            instance = try reader.varint()
-            view = try reader.varint()
-        } catch { return nil }
+    // MARK: Events of the network
+
+    func opened(_ link: WorldLinkID, with node: NodeID, isOurs: Bool, now: Instant) {
+        guard let connection = isOurs ? oldestAttempt(to: node) : accept(from: node) else {
+            return effects.append(.close(link))
+        }
+        sockets[link] = connection
+        connection.state = .awaitingHello(link)
+        connection.deadline = now.advanced(by: Self.timing.helloMax)
+        if isOurs { sendHello(of: connection.hub, on: link) }
+        updateDeadline()
     }
 
-    var bytes: [UInt8] {
-        var writer = WireWriter(reserving: 24)
-        writer.byte(0)
-        writer.byte(purpose.rawValue)
-        writer.varint(instance)
-        writer.varint(view)
-        return writer.bytes
+    func openFailed(_ node: NodeID, now: Instant, using generator: inout Randomness) {
+        guard let connection = oldestAttempt(to: node) else { return }
+        end(connection, .unreachable("no answer"), now: now, using: &generator)
+    }
+
+    func closed(_ link: WorldLinkID, now: Instant, using generator: inout Randomness) {
+        guard let connection = sockets.removeValue(forKey: link) else { return }
+        end(connection, .lost, now: now, using: &generator)
+    }
+
+    func received(
+        _ bytes: [UInt8], on link: WorldLinkID, now: Instant, using generator: inout Randomness
+    ) {
+        guard let type = bytes.first, let connection = sockets[link] else { return }
+        if case .up(let way) = connection.state {
+            return news.append(.frame(way, FrameType(rawValue: type), bytes))
+        }
+        guard let hello = SimulatedHello(bytes) else { return }
+        let hub = connection.hub
+        let remote = LinkEndpoint(
+            node: connection.node, instance: hello.instance, purpose: hello.purpose)
+        switch hub.registry.admission(of: remote, on: connection.id) {
+        case .refused(let ending): end(connection, ending, now: now, using: &generator)
+        case .admitted(let changes):
+            perform(changes, of: hub, now: now, using: &generator)
+            hub.registry.established(connection.id, with: remote, now: now)
+            establish(connection, on: link, hello)
+        }
+    }
+
+    // MARK: Connections
+
+    private func perform(
+        _ changes: [LinkRegistry.Effect], of hub: Hub, now: Instant,
+        using generator: inout Randomness
+    ) {
+        for change in changes {
+            switch change {
+            case .dial(let id, let node, _):
+                let connection = Connection(id, of: hub, to: node, isDialled: true)
+                connection.deadline = now.advanced(
+                    by: Self.timing.connectMax + Self.timing.handshakeMax)
+                add(connection)
+                effects.append(.open(node))
+            case .close(let id, let ending):
+                guard let connection = hub.connections[id] else { continue }
+                end(connection, ending, now: now, using: &generator)
+            }
+        }
+        updateDeadline()
+    }
+
+    private func pass(_ hint: GossipHint?) {
+        switch hint {
+        case .alive(let node): effects.append(.heard(node))
+        case .fetchView(let number, let node): effects.append(.newerView(number, at: node))
+        // The world itself starts a probe when it closes a link.
+        case .probe: break
+        case nil: break
+        }
+    }
+
+    /// The network's answer names only the node, so it counts for the oldest attempt.
+    private func oldestAttempt(to node: NodeID) -> Connection? {
+        pending.first { $0.node == node && $0.socket == nil }
+    }
+
+    private func accept(from node: NodeID) -> Connection? {
+        guard let id = listeningHub.registry.accept() else { return nil }
+        let connection = Connection(id, of: listeningHub, to: node, isDialled: false)
+        add(connection)
+        return connection
+    }
+
+    private func add(_ connection: Connection) {
+        connection.hub.connections[connection.id] = connection
+        pending.append(connection)
+    }
+
+    private func sendHello(of hub: Hub, on link: WorldLinkID) {
+        let hello = SimulatedHello(
+            purpose: hub.purpose, instance: hub.registry.instance, view: hub.registry.view)
+        effects.append(.send(link, hello.bytes))
+    }
+
+    private func establish(_ connection: Connection, on link: WorldLinkID, _ hello: SimulatedHello)
+    {
+        let hub = connection.hub
+        if !connection.isDialled { sendHello(of: hub, on: link) }
+        let way = Way(
+            id: link, node: connection.node, isOurs: connection.isDialled,
+            purpose: connection.isDialled ? hub.purpose : hello.purpose, instance: hello.instance)
+        connection.state = .up(way)
+        pending.removeAll { $0 === connection }
+        ways.append(way)
+        news.append(.up(way, view: hello.view))
+        for hint in hub.registry.hintsAfterLinkUp(to: way.node, view: hello.view) { pass(hint) }
+        updateDeadline()
+    }
+
+    private func end(
+        _ connection: Connection, _ ending: LinkEnding, now: Instant,
+        using generator: inout Randomness
+    ) {
+        let hub = connection.hub
+        hub.connections[connection.id] = nil
+        hub.registry.ended(connection.id, ending, now: now, using: &generator)
+        if let link = connection.socket, sockets.removeValue(forKey: link) != nil {
+            effects.append(.close(link))
+        }
+        if case .up(let way) = connection.state {
+            ways.removeAll { $0.id == way.id }
+            news.append(.down(way))
+            pass(hub.registry.probeAfterLinkLoss(to: way.node, ending))
+        } else {
+            pending.removeAll { $0 === connection }
+        }
+        updateDeadline()
+    }
+
+    private func updateDeadline() {
+        nextDeadline = pending.reduce(.never) { min($0, $1.deadline) }
+        for hub in diallingHubs { nextDeadline = min(nextDeadline, hub.registry.deadline) }
     }
 }

@@ -1,5 +1,4 @@
 public import Core
-internal import Gossip
 
 /// Decides when to dial a node. The first attempt is immediate. The waits after failures double and
 /// are partly random, so that nodes which lost the same peer do not all dial it at the same moment.
@@ -47,7 +46,7 @@ public struct Redial: Equatable, Sendable {
     }
 
     /// Allows an immediate attempt, because the node has a new address.
-    public mutating func hurry(now: Instant) {
+    public mutating func resetBackoff(now: Instant) {
         failures = 0
         if case .waiting = state { state = .waiting(until: now) }
     }

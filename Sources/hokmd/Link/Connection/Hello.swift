@@ -1,41 +1,6 @@
 public import Core
 internal import Gossip
 
-/// The versions of the link protocol that a node supports.
-public struct ProtocolRange: Equatable, Sendable, CustomStringConvertible {
-    public var oldest: UInt16
-    public var newest: UInt16
-
-    public init(_ range: ClosedRange<UInt16>) {
-        oldest = range.lowerBound
-        newest = range.upperBound
-    }
-
-    /// The versions that this build supports.
-    public static let ours = ProtocolRange(1...1)
-
-    /// Returns the newest version that both nodes support.
-    public func common(with other: ProtocolRange) -> UInt16? {
-        let version = min(newest, other.newest)
-        return version >= max(oldest, other.oldest) ? version : nil
-    }
-
-    public var description: String { "\(oldest)-\(newest)" }
-}
-
-/// The purpose of a link. It tells the accepting node which frames to expect.
-public struct LinkPurpose: RawRepresentable, Hashable, Sendable {
-    public let rawValue: UInt8
-
-    public init(rawValue: UInt8) { self.rawValue = rawValue }
-
-    /// Between servers: rooms and views.
-    public static let node = LinkPurpose(rawValue: 1)
-    /// From one event loop of a gateway: players' sessions.
-    public static let gateway = LinkPurpose(rawValue: 2)
-    public static let scaler = LinkPurpose(rawValue: 3)
-}
-
 /// The first frame in each direction, with which a node introduces itself.
 ///
 /// Its first fields never change, so that nodes without a common version can still report the

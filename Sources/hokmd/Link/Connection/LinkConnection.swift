@@ -63,7 +63,7 @@ extension LinkConnection {
             return context.fireUserInboundEventTriggered(event)
         }
         keyID = done.keyID
-        if let id = done.keyID, !hub.keys.contains(id) { return end(.keyRemoved) }
+        if let id = done.keyID, !hub.tls.keys.contains(id) { return end(.keyRemoved) }
         perform(machine.secured(now: hub.now))
     }
 
@@ -125,7 +125,7 @@ extension LinkConnection {
         case .sayHello: sayHello()
         case .ping: say(.ping, ByteBuffer())
         case .greeted(let peer):
-            if let objection = hub.objection(to: peer, from: self) {
+            if let objection = hub.admit(peer, on: id) {
                 perform(machine.refuse(objection))
             } else {
                 perform(machine.accept(now: hub.now))
@@ -136,7 +136,7 @@ extension LinkConnection {
                 id: id, direction: machine.role == .accepted ? .accepted : .dialled, peer: peer,
                 version: machine.version ?? 0)
             self.link = link
-            hub.isUp(self, link)
+            hub.linkEstablished(link)
         case .end(let ending, let saysHello):
             if saysHello { sayHello() }
             finish(ending)
@@ -170,7 +170,7 @@ extension LinkConnection {
         outbound = ByteBuffer()
         if isWatched {
             isWatched = false
-            hub.hasEnded(self, link, ending)
+            hub.connectionEnded(self, link, ending)
         }
     }
 
@@ -206,7 +206,7 @@ extension LinkConnection {
         let effect = machine.queued(bytes: bytes, now: hub.now)
         if case .end(let ending, _) = effect {
             // The owner is told later, because it is the caller of this method.
-            hub.finishLater(self, ending)
+            hub.flushQueue.finishLater(self, ending)
             return false
         }
         waitingBytes += bytes
@@ -227,7 +227,7 @@ extension LinkConnection {
     private func flushLater() {
         guard !isOnFlushList else { return }
         isOnFlushList = true
-        hub.flushLater(self)
+        hub.flushQueue.flushLater(self)
     }
 
     /// Writes the collected frames at the end of the tick.

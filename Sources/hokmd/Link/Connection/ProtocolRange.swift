@@ -1,0 +1,21 @@
+/// The versions of the link protocol that a node supports.
+public struct ProtocolRange: Equatable, Sendable, CustomStringConvertible {
+    public var oldest: UInt16
+    public var newest: UInt16
+
+    public init(_ range: ClosedRange<UInt16>) {
+        oldest = range.lowerBound
+        newest = range.upperBound
+    }
+
+    /// The versions that this build supports.
+    public static let ours = ProtocolRange(1...1)
+
+    /// Returns the newest version that both nodes support.
+    public func common(with other: ProtocolRange) -> UInt16? {
+        let version = min(newest, other.newest)
+        return version >= max(oldest, other.oldest) ? version : nil
+    }
+
+    public var description: String { "\(oldest)-\(newest)" }
+}

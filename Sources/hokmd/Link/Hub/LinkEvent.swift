@@ -1,0 +1,12 @@
+public import Core
+public import NIOCore
+
+/// The events that a hub reports to its owner, on its event loop.
+public enum LinkEvent {
+    case up(Link)
+    /// An established link has ended, and the frames sent on it may not have arrived. Gossip should
+    /// probe the node, unless the ending is `closed` or `superseded`.
+    case down(Link, LinkEnding)
+    /// A frame. The payload is valid only during the call, so copy it to keep it.
+    case frame(FrameType, ByteBuffer, on: LinkID, from: NodeID)
+}

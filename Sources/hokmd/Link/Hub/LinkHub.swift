@@ -1,0 +1,347 @@
+public import Core
+public import Gossip
+public import Logging
+public import NIOCore
+
+/// The links between this node and others, on one event loop.
+///
+/// `LinkRegistry` decides which links there are, and the hub carries that out with sockets.
+///
+/// A node dials the links on which it sends, and the peer answers on the same link. Two nodes that
+/// dial each other at the same time therefore need no rule for which connection to keep
+/// (`docs/decisions/links.md`). All methods and callbacks run on the event loop.
+public final class LinkHub {
+    public let eventLoop: any EventLoop
+    private let identity: LinkIdentity
+    public let timing: LinkTiming
+    let timeScale: TimeScale
+    public let limits: LinkLimits
+    /// The number of the newest view that this node knows. New links send it in their hello.
+    public var view: UInt64 {
+        get { registry.view }
+        set { registry.view = newValue }
+    }
+    /// Called for each link event and frame. The callback may call every method of the hub.
+    public var onEvent: (LinkEvent) -> Void = { _ in }
+    public internal(set) var counters = LinkCounters()
+
+    private var registry: LinkRegistry
+    /// All links that have not ended, whether established or not.
+    private var connections: [LinkID: LinkConnection] = [:]
+    private(set) var tls: LinkTLS
+    let flushQueue: FlushQueue
+    private let sockets: LinkSockets
+    /// Counts the bytes of the links that this hub dials.
+    private let meter = TrafficMeter()
+    private var log: LinkLog
+    private var generator: Randomness
+    private var timer: Scheduled<Void>?
+    private var timerAt = Instant.never
+
+    public init(
+        eventLoop: any EventLoop, identity: LinkIdentity, keyring: Keyring,
+        timing: LinkTiming = LinkTiming(), timeScale: TimeScale = .real,
+        limits: LinkLimits = LinkLimits(), generator: Randomness = .system(), logger: Logger
+    ) throws(TLSError) {
+        eventLoop.preconditionInEventLoop()
+        self.eventLoop = eventLoop
+        self.identity = identity
+        self.timing = timing
+        self.timeScale = timeScale
+        self.limits = limits
+        self.generator = generator
+        registry = LinkRegistry(instance: identity.instance, timing: timing, limits: limits)
+        flushQueue = FlushQueue(eventLoop: eventLoop)
+        sockets = LinkSockets(eventLoop: eventLoop)
+        log = LinkLog(logger: logger)
+        tls = try LinkTLS(
+            eventLoop: eventLoop, keyring: keyring,
+            handshakeTimeMax: timeScale.duration(timing.handshakeMax),
+            incomingHandshakesMax: limits.handshakesMax, logger: logger)
+    }
+
+    /// Counters of the incoming and the outgoing TLS handshakes.
+    public var handshakeCounters: (accepted: TLSCounters, dialled: TLSCounters) {
+        (tls.accepting.counters, tls.dialling.counters)
+    }
+
+    /// The established links.
+    public var links: [Link] { connections.values.compactMap(\.link) }
+
+    /// Replaces the keyring. New links use its primary key, and links whose key was removed are
+    /// ended.
+    public func update(keyring: Keyring) throws(TLSError) {
+        try tls.update(keyring: keyring)
+        for connection in Array(connections.values) {
+            guard let id = connection.keyID, !tls.keys.contains(id) else { continue }
+            connection.end(.keyRemoved)
+        }
+    }
+
+    /// Uses the cluster's new keys. If OpenSSL refuses them, the old ones stay in use.
+    public func use(_ keyring: Keyring) {
+        do throws(TLSError) {
+            try update(keyring: keyring)
+        } catch {
+            log.logger.error("keys refused for links", metadata: ["reason": "\(error)"])
+        }
+    }
+}
+
+// MARK: - Opening and closing links
+
+extension LinkHub {
+    /// Accepts links on this address.
+    ///
+    /// - Returns: the address. If port 0 was requested, it contains the port that the kernel chose.
+    public func listen(on address: Address) -> EventLoopFuture<Address> {
+        eventLoop.preconditionInEventLoop()
+        return sockets.listen(on: address, initializer: accept)
+    }
+
+    /// Keeps a link to every present server, and to no other node.
+    ///
+    /// - Parameter excluded: the server of this process, which is reached without a link.
+    public func keepLinks(to snapshot: ClusterSnapshot, except excluded: NodeID?) {
+        eventLoop.preconditionInEventLoop()
+        adoptNewerInstance(snapshot.own.instance)
+        for member in snapshot.members where member.id != excluded {
+            perform(
+                registry.updateMember(
+                    member.id, status: member.status, modes: member.modes,
+                    address: member.linkAddress, now: now))
+        }
+    }
+
+    func adoptNewerInstance(_ instance: UInt64) { perform(registry.adoptNewerInstance(instance)) }
+
+    /// Keeps a link to this node. A changed address is used from the next attempt on.
+    public func setPeer(_ node: NodeID, _ address: Address) {
+        eventLoop.preconditionInEventLoop()
+        perform(registry.setPeer(node, address, now: now))
+    }
+
+    /// Stops dialling this node and closes the link to it. Links that the node dialled remain.
+    public func removePeer(_ node: NodeID) {
+        eventLoop.preconditionInEventLoop()
+        perform(registry.removePeer(node))
+    }
+
+    /// Why there is no link to this node. `nil` if there is one or no attempt has ended yet.
+    public func trouble(with node: NodeID) -> LinkEnding? { registry.lastFailure(of: node) }
+
+    /// Ends a link whose peer sent invalid data, or more than can be stored. Both nodes notice the
+    /// end and start again with a new link.
+    public func closeMisbehavingLink(_ id: LinkID, _ reason: String) {
+        connections[id]?.end(.malformed(reason))
+    }
+
+    /// Ends all links in an orderly way and stops accepting and dialling. Completes when all are
+    /// closed.
+    public func stop() -> EventLoopFuture<Void> {
+        eventLoop.preconditionInEventLoop()
+        let closed = sockets.stop()
+        perform(registry.stop())
+        return closed
+    }
+
+    private func perform(_ effects: [LinkRegistry.Effect]) {
+        for effect in effects {
+            switch effect {
+            case .dial(let id, let node, let address): dial(id, node, address)
+            case .close(let id, let ending): connections[id]?.end(ending)
+            }
+        }
+    }
+
+    private func dial(_ id: LinkID, _ node: NodeID, _ address: Address) {
+        let connection = LinkConnection(id: id, role: .dialled(node), hub: self)
+        connections[id] = connection
+        counters.dialled += 1
+        sockets.connect(
+            to: address, timeout: timeScale.amount(timing.connectMax),
+            initializer: { [self] channel in
+                let handler = try tls.diallingHandler()
+                try channel.pipeline.syncOperations.addHandlers([meter, handler, connection])
+            }, onFailure: connection.end)
+    }
+
+    private func accept(_ channel: any Channel) throws {
+        guard let id = registry.accept() else {
+            counters.refusedCrowd += 1
+            return channel.close(mode: .all, promise: nil)
+        }
+        let connection = LinkConnection(id: id, role: .accepted, hub: self)
+        connections[id] = connection
+        counters.accepted += 1
+        do {
+            let handler = try tls.acceptingHandler()
+            try channel.pipeline.syncOperations.addHandlers([handler, connection])
+        } catch {
+            connection.end(.failed("\(error)"))
+            throw error
+        }
+    }
+}
+
+// MARK: - Events of connections
+
+extension LinkHub {
+    /// Checks a peer's hello, and closes the links that the new one replaces.
+    ///
+    /// - Returns: the reason to refuse the peer, or `nil`.
+    func admit(_ peer: Hello, on id: LinkID) -> LinkEnding? {
+        switch registry.admission(of: LinkEndpoint(peer), on: id) {
+        case .refused(let ending): return ending
+        case .admitted(let effects):
+            perform(effects)
+            return nil
+        }
+    }
+
+    func linkEstablished(_ link: Link) {
+        registry.established(link.id, with: LinkEndpoint(link.peer), now: now)
+        counters.up += 1
+        log.up(link)
+        onEvent(.up(link))
+    }
+
+    /// - Parameter link: `nil` if the connection ended before its link was established.
+    func connectionEnded(_ connection: LinkConnection, _ link: Link?, _ ending: LinkEnding) {
+        connections[connection.id] = nil
+        registry.ended(connection.id, ending, now: now, using: &generator)
+        if connection.role != .accepted { wake(at: registry.deadline) }
+        counters.count(ending, role: connection.role, wasUp: link != nil)
+        guard let link else { return log.failed(connection, ending, now: now) }
+        log.down(link, ending)
+        onEvent(.down(link, ending))
+    }
+}
+
+// MARK: - Hints for gossip
+
+extension LinkHub {
+    /// Informs gossip of a link that was established or lost.
+    public func report(_ event: LinkEvent, to gossip: GossipService) {
+        switch event {
+        case .up(let link):
+            for hint in registry.hintsAfterLinkUp(to: link.node, view: link.peer.view) {
+                pass(hint, to: gossip)
+            }
+        case .down(let link, let ending):
+            pass(registry.probeAfterLinkLoss(to: link.node, ending), to: gossip)
+        case .frame: break
+        }
+    }
+
+    /// Fetches a newer view from the node that has it.
+    public func learn(_ number: UInt64, at node: NodeID, by gossip: GossipService) {
+        pass(registry.hint(forView: number, at: node), to: gossip)
+    }
+
+    private func pass(_ hint: GossipHint?, to gossip: GossipService) {
+        switch hint {
+        case .alive(let node): gossip.heard(node)
+        case .probe(let node): gossip.hint(node)
+        case .fetchView(let number, let node): gossip.newerView(number, at: node)
+        case nil: break
+        }
+    }
+}
+
+// MARK: - Sending
+
+extension LinkHub {
+    /// Sends a frame to a node, at the end of the event loop's tick.
+    ///
+    /// - Returns: `false` if there is no link, or if its queue is full. In the second case the link
+    ///   ends.
+    @discardableResult
+    public func send(_ type: FrameType, _ payload: ByteBuffer, to node: NodeID) -> Bool {
+        send(type, payload, on: connection(to: node))
+    }
+
+    @discardableResult
+    public func send(_ type: FrameType, _ payload: RawSpan, to node: NodeID) -> Bool {
+        send(type, payload, on: connection(to: node))
+    }
+
+    /// Sends a frame on a particular link. Used to answer a request on the link that it came on.
+    @discardableResult
+    public func send(_ type: FrameType, _ payload: ByteBuffer, on id: LinkID) -> Bool {
+        send(type, payload, on: connections[id])
+    }
+
+    @discardableResult
+    public func send(_ type: FrameType, _ payload: RawSpan, on id: LinkID) -> Bool {
+        send(type, payload, on: connections[id])
+    }
+
+    /// Whether there is a link on which frames to this node can be sent.
+    public func isUp(_ node: NodeID) -> Bool { registry.link(to: node) != nil }
+
+    private func connection(to node: NodeID) -> LinkConnection? {
+        registry.link(to: node).flatMap { connections[$0] }
+    }
+
+    private func send(
+        _ type: FrameType, _ payload: ByteBuffer, on connection: LinkConnection?
+    ) -> Bool {
+        guard let connection, connection.admit(type, payloadBytes: payload.readableBytes) else {
+            counters.framesUnsent += 1
+            return false
+        }
+        connection.append(type, payload)
+        return true
+    }
+
+    private func send(
+        _ type: FrameType, _ payload: RawSpan, on connection: LinkConnection?
+    ) -> Bool {
+        guard let connection, connection.admit(type, payloadBytes: payload.byteCount) else {
+            counters.framesUnsent += 1
+            return false
+        }
+        connection.append(type, payload)
+        return true
+    }
+
+}
+
+// MARK: - Time
+
+extension LinkHub {
+    /// The monotonic clock.
+    var now: Instant { timeScale.instant(eventLoop.now) }
+
+    var hello: Hello {
+        Hello(
+            protocols: identity.protocols, cluster: identity.cluster, name: identity.name,
+            instance: registry.instance, view: view, purpose: identity.purpose,
+            loop: identity.loop)
+    }
+
+    /// Schedules a check of the deadlines for this time, but not before the next timer tick.
+    func wake(at deadline: Instant) {
+        guard deadline < timerAt else { return }
+        let time = max(deadline, now.advanced(by: timing.tick))
+        guard time < timerAt else { return }
+        timer?.cancel()
+        timerAt = time
+        timer = eventLoop.assumeIsolated().scheduleTask(deadline: timeScale.deadline(time)) {
+            self.timerFired()
+        }
+    }
+
+    private func timerFired() {
+        timer = nil
+        timerAt = .never
+        let now = now
+        for connection in Array(connections.values) { connection.tick(now: now) }
+        for connection in connections.values { connection.pingAlong(now: now) }
+        perform(registry.tick(now: now))
+        var next = registry.deadline
+        for connection in connections.values { next = min(next, connection.deadline) }
+        wake(at: next)
+    }
+}

@@ -1,0 +1,207 @@
+package import Core
+package import Gossip
+
+/// Decides which links one event loop of a node has: which members it dials and when, which links
+/// it accepts, replaces and closes, and what gossip learns from them.
+///
+/// It does no I/O. `LinkHub` drives it with sockets, and the simulator with its virtual network.
+/// The driver must call `ended` for every `LinkID` that it gets, also after a `close` effect.
+package struct LinkRegistry: Sendable {
+    package enum Effect: Equatable, Sendable {
+        case dial(LinkID, NodeID, Address)
+        case close(LinkID, LinkEnding)
+    }
+
+    /// The answer to a peer's hello.
+    package enum Admission: Equatable, Sendable {
+        /// Carry out the effects, which close the replaced links, and then call `established`.
+        case admitted([Effect])
+        case refused(LinkEnding)
+    }
+
+    /// A node to which this node keeps a link.
+    private struct Peer {
+        var address: Address
+        var redial: Redial
+        /// The link, or the current attempt to establish it.
+        var link: LinkID?
+        /// Why the latest link or attempt ended.
+        var lastEnding: LinkEnding?
+    }
+
+    private struct Entry {
+        let role: LinkMachine.Role
+        /// `nil` until the link is established.
+        var remote: LinkEndpoint?
+    }
+
+    /// The instance number of this node. New links send it in their hello.
+    package private(set) var instance: UInt64
+    /// The number of this node's newest view. New links send it in their hello.
+    package var view: UInt64 = 0
+
+    private let timing: LinkTiming
+    private let acceptedMax: Int
+    private var peers: [NodeID: Peer] = [:]
+    /// All links that have not ended, whether established or not.
+    private var links: [LinkID: Entry] = [:]
+    /// The established links that this node dialled. Every send looks its link up here.
+    private var outgoing: [NodeID: LinkID] = [:]
+    private var acceptedCount = 0
+    private var lastID: UInt64 = 0
+    private var isStopped = false
+
+    package init(
+        instance: UInt64, timing: LinkTiming = LinkTiming(), limits: LinkLimits = LinkLimits()
+    ) {
+        self.instance = instance
+        self.timing = timing
+        acceptedMax = limits.acceptedMax
+    }
+
+    /// The established link on which this node sends to another one.
+    package func link(to node: NodeID) -> LinkID? { outgoing[node] }
+
+    /// Why there is no link to this node. `nil` if there is one or no attempt has ended yet.
+    package func lastFailure(of node: NodeID) -> LinkEnding? {
+        outgoing[node] == nil ? peers[node]?.lastEnding : nil
+    }
+
+    // MARK: Dialling
+
+    /// Keeps a link to a member while it is a present server, and no longer.
+    package mutating func updateMember(
+        _ node: NodeID, status: MemberStatus, modes: Metadata.Modes, address: Address?, now: Instant
+    ) -> [Effect] {
+        guard status.isPresent, modes.contains(.server), let address else {
+            return removePeer(node)
+        }
+        return setPeer(node, address, now: now)
+    }
+
+    /// Keeps a link to this node. A changed address is used from the next attempt on.
+    mutating func setPeer(_ node: NodeID, _ address: Address, now: Instant) -> [Effect] {
+        guard peers[node]?.address != address else { return [] }
+        var peer = peers[node] ?? Peer(address: address, redial: Redial(timing: timing, now: now))
+        peer.address = address
+        peer.redial.resetBackoff(now: now)
+        peers[node] = peer
+        return tick(now: now)
+    }
+
+    /// Stops dialling this node and closes the link to it. Links that the node dialled remain.
+    mutating func removePeer(_ node: NodeID) -> [Effect] {
+        guard let link = peers.removeValue(forKey: node)?.link else { return [] }
+        return [.close(link, .closed)]
+    }
+
+    /// When `tick` must be called next.
+    package var deadline: Instant {
+        peers.values.reduce(.never) { min($0, $1.redial.deadline) }
+    }
+
+    /// Dials the peers whose back-off is over.
+    package mutating func tick(now: Instant) -> [Effect] {
+        // Effects are sorted here and below, so that a simulated run can be repeated.
+        let due = peers.compactMap { $1.redial.deadline <= now ? $0 : nil }.sorted()
+        return due.compactMap { node in
+            guard var peer = peers[node], peer.redial.begin(now: now) else { return nil }
+            let id = addLink(.dialled(node))
+            peer.link = id
+            peers[node] = peer
+            return .dial(id, node, peer.address)
+        }
+    }
+
+    // MARK: The start and end of a link
+
+    /// Registers an incoming connection. Returns `nil` if the driver must close it instead.
+    package mutating func accept() -> LinkID? {
+        guard acceptedCount < acceptedMax, !isStopped else { return nil }
+        acceptedCount += 1
+        return addLink(.accepted)
+    }
+
+    private mutating func addLink(_ role: LinkMachine.Role) -> LinkID {
+        lastID += 1
+        links[LinkID(lastID)] = Entry(role: role)
+        return LinkID(lastID)
+    }
+
+    /// Checks a peer that has sent its hello.
+    ///
+    /// The new link replaces all links of older instances of the peer. An incoming link also
+    /// replaces an earlier one from the same endpoint, whose end only the peer has noticed so far.
+    package func admission(of remote: LinkEndpoint, on id: LinkID) -> Admission {
+        let isIncoming = links[id]?.role == .accepted
+        var replaced: [LinkID] = []
+        for (otherID, entry) in links {
+            guard let other = entry.remote, other.node == remote.node else { continue }
+            if other.instance > remote.instance { return .refused(.formerInstance) }
+            let isDuplicate = isIncoming && entry.role == .accepted && other == remote
+            if other.instance < remote.instance || isDuplicate { replaced.append(otherID) }
+        }
+        return .admitted(close(replaced, .superseded))
+    }
+
+    package mutating func established(_ id: LinkID, with remote: LinkEndpoint, now: Instant) {
+        links[id]?.remote = remote
+        guard case .dialled(let node) = links[id]?.role else { return }
+        peers[node]?.redial.succeeded(now: now)
+        outgoing[node] = id
+    }
+
+    /// Handles the end of a link or of an attempt. A peer is dialled again after a back-off.
+    package mutating func ended(
+        _ id: LinkID, _ ending: LinkEnding, now: Instant,
+        using generator: inout some RandomNumberGenerator
+    ) {
+        switch links.removeValue(forKey: id)?.role {
+        case nil: break
+        case .accepted: acceptedCount -= 1
+        case .dialled(let node):
+            if outgoing[node] == id { outgoing[node] = nil }
+            guard var peer = peers[node], peer.link == id else { return }
+            peer.link = nil
+            peer.lastEnding = ending
+            peer.redial.ended(now: now, using: &generator)
+            peers[node] = peer
+        }
+    }
+
+    /// Continues as a newer instance of this node. All links are closed and dialled again, because
+    /// peers learn the instance only from a hello.
+    package mutating func adoptNewerInstance(_ instance: UInt64) -> [Effect] {
+        guard instance > self.instance else { return [] }
+        self.instance = instance
+        return close(links.keys, .closed)
+    }
+
+    /// Closes all links, and stops accepting and dialling.
+    mutating func stop() -> [Effect] {
+        isStopped = true
+        peers.removeAll()
+        return close(links.keys, .closed)
+    }
+
+    private func close(_ ids: some Sequence<LinkID>, _ ending: LinkEnding) -> [Effect] {
+        ids.sorted { $0.rawValue < $1.rawValue }.map { .close($0, ending) }
+    }
+
+    // MARK: Hints for gossip
+
+    /// A new link shows that the peer is alive, and its hello may name a newer view.
+    package func hintsAfterLinkUp(to node: NodeID, view: UInt64) -> [GossipHint] {
+        [hint(forView: view, at: node), .alive(node)].compactMap { $0 }
+    }
+
+    /// A lost link is the first sign of a dead node, unless this node closed it on purpose.
+    package func probeAfterLinkLoss(to node: NodeID, _ ending: LinkEnding) -> GossipHint? {
+        ending.isIntended ? nil : .probe(node)
+    }
+
+    /// Checks the view number in a peer's hello or batch of frames.
+    package func hint(forView number: UInt64, at node: NodeID) -> GossipHint? {
+        number > view ? .fetchView(number, from: node) : nil
+    }
+}

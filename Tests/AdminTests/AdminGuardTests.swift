@@ -12,8 +12,8 @@ import Testing
         _ method: AdminRequest.Method, _ path: String,
         _ headers: [String: [String]], body: [UInt8] = [], token: AdminToken? = nil
     ) -> Int? {
-        let guardian = AdminGuard(host: "ops.internal", token: token)
-        return guardian.refusal(
+        let accessGuard = AdminGuard(host: "ops.internal", token: token)
+        return accessGuard.refusal(
             of: AdminRequest(method, path, headers: headers, body: body))?.status
     }
 
@@ -21,7 +21,7 @@ import Testing
         "127.0.0.1:7801", "127.0.0.1", "127.8.9.1:80", "localhost:7801", "LocalHost", "[::1]:7801",
         "ops.internal:1",
     ])
-    func `our own names may be asked`(host: String) {
+    func `the port's own host names are accepted`(host: String) {
         #expect(status(["host": [host]]) == nil)
     }
 
@@ -29,7 +29,7 @@ import Testing
         "evil.example", "evil.example:7801", "127.0.0.1.evil.example", "localhost.evil.example",
         "128.0.0.1", "[::2]:1", "", "10.0.0.1",
     ])
-    func `a page whose name was rebound to us gets nothing`(host: String) {
+    func `a request after DNS rebinding is refused`(host: String) {
         #expect(status(["host": [host]]) == 421)
     }
 
@@ -65,7 +65,7 @@ import Testing
             (nil, 415), ("text/plain", 415), ("application/x-www-form-urlencoded", 415),
             ("application/json", nil), ("Application/JSON; charset=utf-8", nil),
         ] as [(String?, Int?)])
-    func `a body must be what no form can send`(type: String?, expected: Int?) {
+    func `a body must be JSON, which no form can send`(type: String?, expected: Int?) {
         var headers = ["host": ["localhost"]]
         headers["content-type"] = type.map { [$0] }
         #expect(status(.post, "/v1/drain", headers, body: Array("{}".utf8)) == expected)
@@ -78,7 +78,7 @@ import Testing
             ("Bearer correct-horse-battery", nil), ("bearer correct-horse-battery", nil),
             ("Bearer correct-horse-battery2", 401),
         ] as [(String?, Int?)])
-    func `with a token, whoever asks must show it`(value: String?, expected: Int?) {
+    func `with a token, every client must send it`(value: String?, expected: Int?) {
         var headers = ["host": ["far.example"]]
         headers["authorization"] = value.map { [$0] }
         #expect(status(headers, token: AdminToken("correct-horse-battery")) == expected)
@@ -104,7 +104,7 @@ import Testing
             ("", 0o600), ("0123456789abcdef 1\n", 0o600), ("0123456789abcdef\nmore\n", 0o600),
             (String(repeating: "x", count: 513), 0o600),
         ] as [(String, mode_t)])
-    func `another file is refused`(text: String, mode: mode_t) throws {
+    func `an invalid token file is refused`(text: String, mode: mode_t) throws {
         let folder = try TemporaryFolder()
         let file = folder.write("token", text, mode: mode)
         #expect(throws: AdminToken.FileError.self) { _ = try AdminToken(file: file) }

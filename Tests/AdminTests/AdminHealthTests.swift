@@ -90,7 +90,7 @@ import Testing
         }
     }
 
-    @Test func `a client that ends its half after the request gets its answer`() async throws {
+    @Test func `a client that half-closes after the request gets its answer`() async throws {
         try await withAdmin { _, port in
             let answer = try await exchange(
                 "GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n", port: port, endsOutput: true)

@@ -19,7 +19,7 @@ import Testing
             ("/v1/scaling/trace", .scalingTrace), ("/v1/keys", .keys),
             ("/v1/log-level", .logLevel),
         ] as [(String, AdminRoute)])
-    func `what is shown is got`(target: String, expected: AdminRoute) throws {
+    func `reports are routed by GET`(target: String, expected: AdminRoute) throws {
         #expect(try route(.get, target) == expected)
         #expect(try route(.head, target) == expected)
     }
@@ -38,17 +38,17 @@ import Testing
             ("/v1/keys/remove", "{\"id\":\"01\",\"now\":true}", .revokeKey(id: "01")),
             ("/v1/log-level", "{\"level\":\"debug\"}", .setLogLevel("debug")),
         ] as [(String, String, AdminAction)])
-    func `what is done is posted`(target: String, body: String, expected: AdminAction) throws {
+    func `actions are routed by POST`(target: String, body: String, expected: AdminAction) throws {
         #expect(try route(.post, target, body) == .perform(expected))
     }
 
     @Test(arguments: ["/v1", "/v1/", "/v1/nothing", "/metrics/", "//healthz", "/v1/keys/list", ""])
-    func `nothing else is here`(target: String) {
+    func `other paths are not found`(target: String) {
         #expect(throws: AdminRequestError.self) { _ = try route(.get, target) }
         #expect(throws: AdminRequestError.self) { _ = try route(.post, target) }
     }
 
-    @Test func `looking is not posted, and doing is not got`() {
+    @Test func `the wrong method is refused`() {
         #expect(throws: AdminRequestError.method("GET, HEAD")) {
             _ = try route(.post, "/v1/status")
         }
@@ -66,7 +66,7 @@ import Testing
         ("/v1/announce", "{\"text\":\" \\u200b\"}"),
         ("/v1/announce", "{\"text\":\"\\u001b[2J\"}"),
     ])
-    func `a body that makes no sense is refused`(target: String, body: String) {
+    func `an invalid body is refused`(target: String, body: String) {
         #expect {
             _ = try route(.post, target, body)
         } throws: {
@@ -75,7 +75,7 @@ import Testing
         }
     }
 
-    @Test func `an announcement has a length`() throws {
+    @Test func `the length of an announcement is limited`() throws {
         let longest = String(repeating: "ا", count: AdminLimits.announcementBytesMax / 2)
         #expect(
             try route(.post, "/v1/announce", "{\"text\":\"\(longest)\"}")

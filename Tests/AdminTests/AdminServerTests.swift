@@ -51,7 +51,7 @@ import Testing
         }
     }
 
-    @Test func `what a scaler has measured is a table, and nothing where there is none`()
+    @Test func `the scaling trace is CSV, and is missing without a scaler`()
         async throws
     {
         try await withAdmin { source, port in
@@ -126,7 +126,7 @@ import Testing
     }
 
     @Test(arguments: ["\u{0}\u{1}\u{2}\r\n\r\n", "GET\r\n\r\n", "GET / HTTP/9.9\r\n\r\n"])
-    func `what is no HTTP ends the connection`(text: String) async throws {
+    func `invalid HTTP ends the connection`(text: String) async throws {
         try await withAdmin { _, port in
             let answer = try await exchange(text, port: port)
             #expect(answer.text.isEmpty || answer.status >= 400)

@@ -154,7 +154,7 @@ let auditKey = AuditKey(bytes: Array(0..<32)).unsafelyUnwrapped
         #expect(findings(two.storage.bytes, head: two.head).isEmpty)
     }
 
-    @Test func `what a full disk swallowed is on record afterwards`() throws {
+    @Test func `entries lost to a full disk are recorded as a gap`() throws {
         var writer = try log(["a"])
         writer.storage.disk.room = 0
         for _ in 0..<3 {

@@ -46,7 +46,7 @@ import Testing
             }
             #expect(rename(path, "\(path).1") == 0)
             if round.isMultiple(of: 2) { try copy("/dev/null", to: path) }
-            log.follow()
+            log.reopenIfNeeded()
         }
         await log.close()
         #expect(AuditFiles(path).rotated == (1...4).reversed().map { "\(path).\($0)" })
@@ -78,7 +78,7 @@ import Testing
         let (log, path) = (try open(), try path())
         try await record(3, in: log)
         #expect(unlink(path) == 0)
-        log.follow()
+        log.reopenIfNeeded()
         try await record(1, in: log)
         await log.close()
         let found = try findings()
@@ -109,7 +109,7 @@ import Testing
         #expect(metric("hokmd_audit_writable") == 0 && metric("hokmd_audit_lost_total") == 2)
 
         #expect(rmdir(path) == 0)
-        log.follow()
+        log.reopenIfNeeded()
         try await record(1, in: log)
         #expect(metric("hokmd_audit_writable") == 1 && log.fault == nil)
         await log.close()

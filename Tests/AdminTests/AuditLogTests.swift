@@ -30,7 +30,8 @@ import Testing
         #expect(AuditFiles(path).rotated.count >= 2)
     }
 
-    @Test func `the oldest files go beyond the bound, which is on record and no cut`() async throws
+    @Test func `the oldest files are deleted beyond the limit, and the log records it`()
+        async throws
     {
         let folder = try TemporaryFolder()
         let path = "\(folder.path)/audit.log"
@@ -55,7 +56,7 @@ import Testing
         #expect(try verify(path, isWhole: false).findings.isEmpty)
     }
 
-    @Test func `a log that somebody moved away goes on in a new file`() async throws {
+    @Test func `a log that was moved continues in a new file`() async throws {
         let folder = try TemporaryFolder()
         let path = "\(folder.path)/audit.log"
         let log = try AuditLog(path: path, node: "s1", log: quiet, fileBytesMax: 700)
@@ -115,7 +116,7 @@ import Testing
         #expect(!text.contains("hush"))
     }
 
-    @Test func `with a full disk nothing is done, and everything is seen`() async throws {
+    @Test func `with a full disk actions are refused, and reports still work`() async throws {
         let folder = try TemporaryFolder()
         let path = "\(folder.path)/audit.log"
         // Writing to this device fails as to a disk without room.
@@ -137,7 +138,7 @@ import Testing
         await log.close()
     }
 
-    @Test func `a token that was shown is a login on record`() async throws {
+    @Test func `a valid token is recorded as a login`() async throws {
         let folder = try TemporaryFolder()
         let token = folder.write("token", "0123456789abcdef\n")
         let log = try AuditLog(path: "\(folder.path)/audit.log", node: "s1", log: quiet)

@@ -27,7 +27,7 @@ import Testing
                 # HELP hokmd_load Load\\\\ of\\nnow.
                 # TYPE hokmd_load gauge
                 hokmd_load 0.25
-                # HELP hokmd_metrics_dropped_total Series that found no place: too many of a name, or a name of another kind.
+                # HELP hokmd_metrics_dropped_total Series that were dropped because of a limit or a conflicting metric type.
                 # TYPE hokmd_metrics_dropped_total counter
                 hokmd_metrics_dropped_total 0
                 # HELP hokmd_moves_total Moves.
@@ -163,7 +163,7 @@ import Testing
         "# HELP a A.\n# TYPE a histogram\na_bucket{le=\"1\"} 1\na_sum 1\na_count 1\n",
         "# HELP a A.\n# TYPE a histogram\na_bucket{le=\"1\"} 2\na_bucket{le=\"+Inf\"} 1\na_sum 1\na_count 1\n",
     ])
-    func `the parser of these tests bites`(text: String) {
+    func `the parser of these tests refuses invalid input`(text: String) {
         #expect(throws: ExpositionParser.Fault.self) { _ = try ExpositionParser(text) }
     }
 }

@@ -69,7 +69,7 @@ import Testing
         #expect(Set(names).isDisjoint(with: counted))
     }
 
-    @Test func `without a certificate there is no word of its end`() async {
+    @Test func `without a certificate there is no expiry metric`() async {
         let registry = MetricsRegistry()
         _ = NodeMetrics(registry)
         let text = String(decoding: await registry.exposition(), as: UTF8.self)
@@ -87,7 +87,7 @@ import Testing
         return String(decoding: bytes, as: UTF8.self).split(separator: "\n")
     }
 
-    @Test func `every alarm has a row in the manual, with an alert that there is`() throws {
+    @Test func `every alarm has a row in the manual, with an existing alert`() throws {
         let rows = try lines(of: "docs/alarms.md").filter { $0.hasPrefix("| `") }
             .map { $0.split(separator: "|").map { $0.filter { $0 != "`" && $0 != " " } } }
         #expect(rows.map { $0[0] }.sorted() == AlarmKind.allCases.map(\.rawValue).sorted())

@@ -40,7 +40,7 @@ import Testing
                 """)
     }
 
-    @Test func `what is wrong is said on the screen`() throws {
+    @Test func `the status screen shows problems`() throws {
         var status = Sample.status
         status.notReadyReason = "no quorum"
         status.hasQuorum = false
@@ -155,7 +155,7 @@ import Testing
         return try await NIOSingletons.posixBlockingThreadPool.runIfActive { try body(client) }
     }
 
-    @Test func `it brings what the port has`() async throws {
+    @Test func `the client returns the port's report`() async throws {
         try await withAdmin { _, port in
             let report = try await ask(port: port) { try $0.get("/v1/rooms/0A1B2C") }
             #expect(report.value["owner"] == "s1")
@@ -209,7 +209,7 @@ import Testing
         }
     }
 
-    @Test func `who asks a port that speaks TLS is told so`() async throws {
+    @Test func `the error for a TLS port names the cause`() async throws {
         let server = try await ServerBootstrap(group: NIOSingletons.posixEventLoopGroup)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
@@ -231,7 +231,7 @@ import Testing
         "", "HTTP/1.1", "SSH-2.0-OpenSSH\r\n\r\n", "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n{}",
         "HTTP/1.1 x OK\r\n\r\n",
     ])
-    func `what is no answer is none`(text: String) {
+    func `an invalid response is not parsed`(text: String) {
         #expect(AdminClient.answer(in: Array(text.utf8)) == nil)
     }
 

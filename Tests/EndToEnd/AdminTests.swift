@@ -158,10 +158,10 @@ extension EndToEnd {
             let file = "\(folder.path)/audit.log"
             try await withServer(["--audit-log", file]) { server in
                 #expect(rename(file, "\(file).1") == 0)
-                try await look(until: "there is a new log") { access(file, F_OK) == 0 }
+                try await poll(until: "there is a new log") { access(file, F_OK) == 0 }
                 #expect(unlink(file) == 0)
                 server.send(SIGHUP)
-                try await look(until: "there is another") { access(file, F_OK) == 0 }
+                try await poll(until: "there is another") { access(file, F_OK) == 0 }
                 let metrics = try await RawConnection.get("/metrics", port: server.adminPort).text
                 #expect(metrics.contains("\nhokmd_audit_writable 1\n"))
             }

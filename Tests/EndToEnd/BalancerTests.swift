@@ -42,7 +42,7 @@ extension EndToEnd {
                 // server itself.
                 let admin = try #require(fleet.servers.first?.address(of: "admin"))
                 let port = try #require(admin.split(separator: ":").last.flatMap { Int($0) })
-                try await look(until: "a server knows of the balancer's connections") {
+                try await poll(until: "a server knows of the balancer's connections") {
                     let status = try await RawConnection.get("/v1/status", port: port).body
                     return try JSONValue.parse(Array(status.utf8))["connections"] == 16
                 }
@@ -68,7 +68,7 @@ extension EndToEnd {
             [0x81, 0x80 | UInt8(text.utf8.count), 0, 0, 0, 0] + Array(text.utf8)
         }
 
-        @Test func `who was held too long is sent away with 1013, and his token is still good`()
+        @Test func `a player held too long is closed with 1013, and the token stays valid`()
             async throws
         {
             try await withFleet(servers: 1, ["--hold", "3s"]) { fleet, port in
@@ -83,7 +83,7 @@ extension EndToEnd {
                 }
                 server.resume()
                 for guest in 0..<4 {
-                    let joined = try await comeBack(&party, guest)
+                    let joined = try await returnToSeat(&party, guest)
                     #expect(joined["seat"] == .int(Int64(guest)))
                     #expect(joined["resumed"] == true)
                 }
@@ -94,7 +94,7 @@ extension EndToEnd {
 
         /// Reconnects until the player is seated again, as a client does after code 1013 (try again
         /// later).
-        private func comeBack(_ party: inout Party, _ guest: Int) async throws -> JSONValue {
+        private func returnToSeat(_ party: inout Party, _ guest: Int) async throws -> JSONValue {
             while true {
                 do {
                     let joined = try await party.resume(guest)

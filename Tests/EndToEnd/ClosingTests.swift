@@ -23,7 +23,7 @@ extension EndToEnd {
                 ([0x88, 0x82, 0, 0, 0, 0, 0x03, 0xED], 1002),  // a Close with 1005
                 ([0x88, 0x82, 0, 0, 0, 0, 0x03, 0xE8], 1000),  // a Close with 1000
             ] as [([UInt8], Int)])
-        func `a frame that may not be ends the connection with its code`(
+        func `an invalid frame ends the connection with its code`(
             frame: [UInt8], code: Int
         ) async throws {
             try await withServer { server in
@@ -60,7 +60,7 @@ extension EndToEnd {
             return Array(frame.dropLast(2)) + pad + Array("\"}".utf8)
         }
 
-        @Test(.tags(.slow)) func `who takes no seat for ten seconds is closed with 4003`()
+        @Test(.tags(.slow)) func `a client without a seat is closed with 4003 after ten seconds`()
             async throws
         {
             try await withServer { server in

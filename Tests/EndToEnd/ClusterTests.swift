@@ -37,8 +37,8 @@ extension EndToEnd {
                 for node in [nodes[0], nodes[1], nodes[4]] {
                     try await node.wait("member", "status=left", "node=n3")
                     try await node.wait("view installed", "servers=3", "voters=3")
-                    #expect(!node.hasSaid("status=failed", "node=n3"))
-                    #expect(!node.hasSaid("status=suspect", "node=n3"))
+                    #expect(!node.hasLogged("status=failed", "node=n3"))
+                    #expect(!node.hasLogged("status=suspect", "node=n3"))
                 }
             }
         }
@@ -107,8 +107,7 @@ extension EndToEnd {
         }
 
         @Test(arguments: [["keygen", "--out"], ["--audit-log"]])
-        func `a disk that takes no secret is left without half a one`(words: [String]) async throws
-        {
+        func `a failed write leaves no partial key file`(words: [String]) async throws {
             let folder = try TemporaryFolder()
             let path = folder.path + "/secret"
             // No file may grow, as on a full disk.
@@ -135,12 +134,12 @@ extension EndToEnd {
                 let keyless = try await ClusterNode.start(
                     "x0", join: first, environment: ["HOKMD_TESTING=1"], ["--time-scale", "0.2"])
                 add(keyless)
-                #expect(keyless.hasSaid("warning"))
+                #expect(keyless.hasLogged("warning"))
                 let second = try await ClusterNode.start("n1", join: first, flags)
                 add(second)
                 try await first.wait("member", "node=n1", "status=alive")
                 try await keyless.wait("no cluster yet", "seeds=\(first.gossip)")
-                #expect(!first.hasSaid("node=x0"))
+                #expect(!first.hasLogged("node=x0"))
 
                 chmod(path, 0o644)
                 first.process.send(SIGHUP)

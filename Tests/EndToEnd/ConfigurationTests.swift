@@ -142,7 +142,7 @@ extension EndToEnd {
                 ),
                 (["--admin", "127.0.0.1:0", "--tls-cert", "/nowhere"], 64, "--tls-key"),
             ] as [([String], Int32, String)])
-        func `what no node can start with is refused before others meet it`(
+        func `an unusable configuration is refused before the node joins`(
             flags: [String], code: Int32, reason: String
         ) async throws {
             let process = try await ServerProcess.spawn(
@@ -168,7 +168,7 @@ extension EndToEnd {
                 #expect(try await second.ended() == .exit(1))
                 #expect(
                     try await second.remainingErrors() == [
-                        "hokmd: port players: \(address): taken; --players names another"
+                        "hokmd: port players: \(address): taken; choose another with --players"
                     ])
                 let third = try await ServerProcess.spawn([
                     "--players", address, "--admin", "127.0.0.1:0",

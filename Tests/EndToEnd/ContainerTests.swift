@@ -88,7 +88,7 @@ extension EndToEnd {
                 node.forget()
                 kill(orphan, SIGKILL)
                 // A zombie would still receive signals.
-                try await look(until: "the orphan is reaped") { kill(orphan, 0) != 0 }
+                try await poll(until: "the orphan is reaped") { kill(orphan, 0) != 0 }
                 // If the exit status of its scripts got lost, the scaler would launch no other
                 // server.
                 try await node.wait("scaling", "action=launch:auto-2")
@@ -111,7 +111,7 @@ extension EndToEnd {
                 program: asFirstProcess[0])
             do {
                 var descriptor: CInt = -1
-                try await look(until: "the configuration is being read") {
+                try await poll(until: "the configuration is being read") {
                     descriptor = open(path, O_WRONLY | O_NONBLOCK | O_CLOEXEC)
                     return descriptor >= 0
                 }

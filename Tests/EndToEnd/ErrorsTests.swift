@@ -75,7 +75,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func `a stranger's bad message gets its error and the socket stays open`()
+        @Test func `a bad message before a seat gets its error and the socket stays open`()
             async throws
         {
             try await withServer { server in

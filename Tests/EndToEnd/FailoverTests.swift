@@ -26,15 +26,18 @@ extension EndToEnd {
         }
 
         /// How many faults the test injects. The environment variable `HAVOC` overrides it.
-        private static let blows = getenv("HAVOC").flatMap { Int(String(cString: $0)) } ?? 4
+        private static let injectedFaults =
+            getenv("HAVOC").flatMap { Int(String(cString: $0)) } ?? 4
 
-        @Test func `nodes die while others come, go and doze, and nothing is lost`() async throws {
+        @Test func `nodes die while others join, drain and stall, and nothing is lost`()
+            async throws
+        {
             try await withStorm(SimulatedClients.Options()) { storm in
-                for _ in 0..<Self.blows { _ = try await storm.injectCombinedFault() }
+                for _ in 0..<Self.injectedFaults { _ = try await storm.injectCombinedFault() }
             }
         }
 
-        @Test func `nodes that do everything die with rooms and sockets, and players come back`()
+        @Test func `nodes in mode all die with rooms and sockets, and players reconnect`()
             async throws
         {
             let statistics = try await withStorm(SimulatedClients.Options(), all: 3) { storm in
@@ -44,7 +47,7 @@ extension EndToEnd {
             #expect(spread.times.count > 0 && spread.max < .seconds(5), "\(spread)")
         }
 
-        @Test func `an owner that sleeps and wakes finds its rooms elsewhere and says nothing`()
+        @Test func `a resumed owner finds its rooms taken over and sends nothing`()
             async throws
         {
             try await withStorm(SimulatedClients.Options(), timeScale: 0.5) { storm in

@@ -12,13 +12,13 @@ extension EndToEnd {
                 var party = Party(port: server.port)
                 try await party.sitDown(options: ["target": 2, "turn_seconds": 0])
                 try await party.play(until: { $0.referee.version > 20 })
-                let before = try await party.look()
+                let before = try await party.currentState()
                 let shown = try #require(before["state"])
                 for (text, code) in Self.garbage(of: party, in: shown) {
                     let found = try await party.provoke(0, text: Array(text.utf8))
                     #expect(code.contains(found), "\(found) to \(text)")
                 }
-                #expect(try await party.look() == before)
+                #expect(try await party.currentState() == before)
                 // A player who reconnects is also sent the same state.
                 try await party.drop(3)
                 let state = try await party.resume(3, version: 0)["state"]
@@ -80,28 +80,30 @@ extension EndToEnd {
             return list
         }
 
-        @Test func `strangers' mutated messages change nothing in a room`() async throws {
+        @Test func `mutated messages of clients without a seat change nothing in a room`()
+            async throws
+        {
             print("seed \(seed)")
             try await withServer { server in
                 var party = Party(port: server.port)
                 try await party.sitDown(options: ["target": 1, "turn_seconds": 0])
                 try await party.play(until: { $0.referee.version > 20 })
-                let before = try await party.look()
+                let before = try await party.currentState()
                 let room = try before.text("room")
                 let token = party.referee.token(of: 0) ?? ""
                 for round in 0..<25 {
                     var crowd = Party(port: server.port, seed: seed &+ UInt64(round))
-                    let stranger = try await crowd.arrive()
+                    let outsider = try await crowd.arrive()
                     for _ in 0..<30 {
                         let bytes = Self.mutant(room: room, token: token, using: &crowd.generator)
-                        crowd.send(stranger, text: bytes)
+                        crowd.send(outsider, text: bytes)
                     }
                     // The server answers with an error, or closes the connection if the bytes are
                     // not valid UTF-8.
-                    _ = try? await crowd.ask(stranger, ["type": "ping"])
-                    if crowd.guests[stranger].isOpen { try await crowd.drop(stranger) }
+                    _ = try? await crowd.ask(outsider, ["type": "ping"])
+                    if crowd.guests[outsider].isOpen { try await crowd.drop(outsider) }
                 }
-                #expect(try await party.look() == before)
+                #expect(try await party.currentState() == before)
                 try await party.play()
                 try await party.expectNoFaults()
             }
@@ -140,7 +142,7 @@ extension EndToEnd {
                 var party = Party(port: server.port)
                 try await party.sitDown(options: ["target": 1, "turn_seconds": 0])
                 try await party.play(until: { $0.referee.version > 10 })
-                let before = try await party.look()
+                let before = try await party.currentState()
                 var generator = SplitMix64(seed: seed)
                 var pending: [RawConnection] = []
                 for round in 0..<60 {
@@ -151,7 +153,7 @@ extension EndToEnd {
                     connection.send(Self.noise(using: &generator))
                     pending.append(connection)
                 }
-                #expect(try await party.look() == before)
+                #expect(try await party.currentState() == before)
                 for connection in pending { connection.drop() }
                 try await party.play()
                 try await party.expectNoFaults()
@@ -211,7 +213,7 @@ extension EndToEnd {
 extension Party {
     /// The state that a new spectator receives, without the fields that differ from one request to
     /// the next.
-    mutating func look() async throws -> JSONValue {
+    mutating func currentState() async throws -> JSONValue {
         var other = Party(port: port)
         let spectator = try await other.arrive()
         let room = JSONValue.string(referee.room(of: 0) ?? "")

@@ -24,7 +24,7 @@ extension EndToEnd {
             let new = try #require(try await keys(admin).first { !old.contains($0) })
             _ = try await command(["keys", "use", new] + admin)
             let removed = try #require(old.first)
-            try await look(until: "no node uses the old key") {
+            try await poll(until: "no node uses the old key") {
                 try await hokmd(["keys", "remove", removed] + admin).ending == .exit(0)
             }
             #expect(try await keys(admin) == [new])
@@ -93,16 +93,16 @@ extension EndToEnd {
                 let removed = try await rotate(to: "\(folder.path)/new", admin)
 
                 let second = try await start("b2", key: "new", join: server)
-                let door = try await second.waitForPort("players")
-                func comeBack(_ guest: Int) async throws -> JSONValue {
-                    var alone = Party(port: door)
+                let playerPort = try await second.waitForPort("players")
+                func returnToSeat(_ guest: Int) async throws -> JSONValue {
+                    var alone = Party(port: playerPort)
                     let token = party.referee.token(of: guest) ?? ""
                     return try await alone.ask(
                         try await alone.arrive(),
                         ["type": "resume", "token": .string(token), "version": 0])
                 }
                 for guest in 0..<3 {
-                    let answer = try await comeBack(guest)
+                    let answer = try await returnToSeat(guest)
                     #expect(answer["type"] == "joined", "\(answer)")
                 }
 
@@ -111,9 +111,9 @@ extension EndToEnd {
                 let asked = try await hokmd(["keys", "remove", removed, "--now"] + admin)
                 #expect(asked.ending == .exit(1))
                 #expect(asked.errors.contains { $0.contains("can't return to their seats") })
-                #expect(try await comeBack(0)["type"] == "joined")
+                #expect(try await returnToSeat(0)["type"] == "joined")
                 _ = try await command(["keys", "remove", removed, "--now", "--yes"] + admin)
-                #expect(try await comeBack(3)["code"] == "bad_token")
+                #expect(try await returnToSeat(3)["code"] == "bad_token")
                 let again = try await hokmd(["keys", "add", "\(folder.path)/old"] + admin)
                 #expect(again.ending == .exit(1))
             }

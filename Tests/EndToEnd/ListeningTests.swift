@@ -5,7 +5,7 @@ import Testing
 extension EndToEnd {
     /// Tests of the options with which a node opens its ports.
     @Suite struct ListeningTests {
-        @Test func `a crowd that comes back at once finds room in the queue of every port`()
+        @Test func `the accept queue of every port holds a burst of connections`()
             async throws
         {
             let node = try await ClusterNode.start(

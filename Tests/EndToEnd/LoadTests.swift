@@ -37,9 +37,9 @@ extension EndToEnd {
         @Test func `a ramp is played, judged and drawn`() async throws {
             let folder = try Folder()
             try await withServer { server in
-                let picture = "\(folder.path)/ramp.svg"
+                let chart = "\(folder.path)/ramp.svg"
                 let outcome = try await load(
-                    ["ramp", "--players", "4-12", "--duration", "2s", "--json", "--plot", picture]
+                    ["ramp", "--players", "4-12", "--duration", "2s", "--json", "--plot", chart]
                         + target(server))
                 #expect(outcome.ending == .exit(0), "SEED=\(seed) \(outcome)")
                 let report = outcome.report
@@ -60,12 +60,14 @@ extension EndToEnd {
             return try JSONValue.parse(Array(status.utf8))["players"]?.int ?? 0
         }
 
-        @Test func `a burst with bots is told to people, and minds no announcement`() async throws {
+        @Test func `a burst with bots prints a text report, and ignores announcements`()
+            async throws
+        {
             try await withServer { server in
                 let run = try await ServerProcess.spawn(
                     ["load", "burst", "--size", "10", "--bots", "--duration", "1s"]
                         + target(server))
-                try await look(until: "somebody plays") { try await players(at: server) > 0 }
+                try await poll(until: "somebody plays") { try await players(at: server) > 0 }
                 let announced = try await ServerProcess.spawn([
                     "announce", "Tea at five", "--admin", "127.0.0.1:\(server.adminPort)",
                 ])
@@ -89,11 +91,11 @@ extension EndToEnd {
                 try await clients.startPlaying()
                 #expect(try await players(at: server) == 8)
                 _ = try await clients.abort()
-                try await look(until: "nobody has a seat") { try await players(at: server) == 0 }
+                try await poll(until: "nobody has a seat") { try await players(at: server) == 0 }
             }
         }
 
-        @Test func `wss is played where the certificate is good, or nobody asks`() async throws {
+        @Test func `wss works with a valid certificate, or with --insecure`() async throws {
             let folder = try Folder()
             let (certificate, key) = ("\(folder.path)/cert.pem", "\(folder.path)/key.pem")
             let made = try ChildProcess.start([
@@ -122,7 +124,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func `a bound that is passed ends with 1 and the reason, the report all the same`()
+        @Test func `an exceeded limit exits with 1 and the reason, after the report`()
             async throws
         {
             try await withServer { server in
@@ -145,7 +147,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func `where nobody plays it ends with 69, and what makes no sense with 64`()
+        @Test func `load exits with 69 without a server, and with 64 for bad arguments`()
             async throws
         {
             let (port, admin) = try await withServer { ($0.port, $0.adminPort) }
@@ -258,7 +260,7 @@ extension EndToEnd {
                     - {name: large, when: max(memory) > 0.01%, for: 0s, do: up 1}
                 """,
             ])
-        func `in a cluster of its own every kind of rule is driven and heard`(
+        func `in a test cluster every kind of rule is triggered`(
             rules: String
         ) async throws {
             let folder = try Folder()
@@ -301,8 +303,8 @@ extension EndToEnd {
             #expect(outcome.ending == .exit(0), "SEED=\(seed) \(outcome)")
             let report = outcome.report
             #expect(report["lost_moves"] == 0 && report["closed_sockets"] == 0)
-            let blows = report["blows"]?.array?.compactMap { $0["name"]?.string }
-            #expect(blows == ["kill -9", "drain", "join", "scale out", "scale in"])
+            let injectedFaults = report["blows"]?.array?.compactMap { $0["name"]?.string }
+            #expect(injectedFaults == ["kill -9", "drain", "join", "scale out", "scale in"])
         }
     }
 }

@@ -23,7 +23,7 @@ extension EndToEnd {
             _ node: ClusterNode, since begin: ContinuousClock.Instant
         ) async throws {
             try await node.wait("listening", "admin=")
-            try await look(until: "\(node.name) is ready") { try await node.isReady }
+            try await poll(until: "\(node.name) is ready") { try await node.isReady }
             let time = ContinuousClock.now - begin
             #expect(time < Self.readyMax)
         }
@@ -55,7 +55,7 @@ extension EndToEnd {
                 try await again.wait("view installed", "serving=1")
                 #expect(try await again.isReady)
                 try await again.wait("view installed", "serving=3")
-                #expect(!again.hasSaid("majority", "seen=false"))
+                #expect(!again.hasLogged("majority", "seen=false"))
                 _ = try await again.end(by: SIGTERM)
             }
         }
@@ -82,7 +82,7 @@ extension EndToEnd {
                 let last = try await ClusterNode.start("s2", join: balancer)
                 add(last)
                 try await waitUntilReady(last, since: begin)
-                #expect(!balancer.hasSaid("majority", "seen=false"))
+                #expect(!balancer.hasLogged("majority", "seen=false"))
             }
         }
     }

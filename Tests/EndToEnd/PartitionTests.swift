@@ -12,17 +12,17 @@ extension EndToEnd {
         /// Cuts these connections until `isSeen` holds, and for one more second. Then the network
         /// is restored and every client has to play on.
         private func part(
-            _ ways: (Fleet) -> [(source: Node, target: Node)], until isSeen: (Fleet) -> Bool
+            _ directions: (Fleet) -> [(source: Node, target: Node)], until isSeen: (Fleet) -> Bool
         ) async throws {
             var options = SimulatedClients.Options()
             options.tables = 5
             let network = try await VirtualNetwork()
             try await withStorm(options, network: network) { storm in
-                let ways = ways(storm.fleet)
-                for way in ways { try await network.cut(way.source, to: way.target) }
+                let directions = directions(storm.fleet)
+                for way in directions { try await network.cut(way.source, to: way.target) }
                 try await until("somebody sees that the network is cut") { isSeen(storm.fleet) }
                 try await pause(.seconds(1))
-                for way in ways { try await network.connect(way.source, to: way.target) }
+                for way in directions { try await network.connect(way.source, to: way.target) }
                 try await storm.fleet.waitForStableView(within: .seconds(60))
                 try await storm.clients.waitForMoves()
             }
@@ -50,7 +50,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func `two halves that cannot hear each other never both go on with a room`()
+        @Test func `the two halves of a partition never both continue a room`()
             async throws
         {
             try await part { fleet in
@@ -64,7 +64,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func `a server hears all and is heard by nobody`() async throws {
+        @Test func `a server can receive but not send`() async throws {
             try await part { fleet in
                 let mute = fleet.servers[0]
                 return fleet.running.filter { $0 !== mute }.map { (mute, $0) }
@@ -73,7 +73,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func `a balancer is heard by all and hears nobody, and its players are held`()
+        @Test func `a balancer can send but not receive, and its players are held`()
             async throws
         {
             try await part { fleet in

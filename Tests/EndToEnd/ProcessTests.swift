@@ -48,7 +48,7 @@ extension EndToEnd {
             ("/v1/status", 404), ("/../etc/passwd", 404), ("/%2e%2e/etc/passwd", 404),
             ("//healthz", 404),
         ])
-        func `the player port answers HTTP as PROTOCOL.md says`(
+        func `the player port answers HTTP as the protocol specifies`(
             path: String, status: Int
         ) async throws {
             try await withServer { server in

@@ -23,7 +23,7 @@ extension EndToEnd {
             let port = try await node.waitForPort("admin")
             var last = ""
             do {
-                try await look(until: "the reason is named") {
+                try await poll(until: "the reason is named") {
                     let ready = try await RawConnection.get("/readyz", port: port)
                     last = ready.body
                     guard ready.status == 503, words.allSatisfy(ready.body.contains) else {
@@ -46,7 +46,7 @@ extension EndToEnd {
         /// Copies a state folder. A running node replaces its files, so one may disappear before it
         /// is copied; then the copy is repeated.
         private func copy(_ folder: String, to other: String) async throws {
-            try await look(until: "\(folder) is copied") {
+            try await poll(until: "\(folder) is copied") {
                 let copy = try await ServerProcess.spawn(
                     ["-aT", folder, other], program: "/bin/cp")
                 return try await copy.ended() == .exit(0)
@@ -81,8 +81,8 @@ extension EndToEnd {
                 _ = try await original.end(by: SIGKILL)
                 first.forget()
                 try await first.wait("member", "node=s2", "status=failed")
-                let heir = try await start("s2", ["--state-dir", other + "2"])
-                add(heir)
+                let replacement = try await start("s2", ["--state-dir", other + "2"])
+                add(replacement)
                 try await first.wait("view installed", "serving=2")
             }
         }
@@ -100,10 +100,10 @@ extension EndToEnd {
                 let first = try await start("s1", key)
                 add(first)
                 let seed = first.gossip
-                let stranger = try await start(
+                let outsider = try await start(
                     "x1", join: first, ["--key-file", "\(folder.path)/other"])
-                add(stranger)
-                try await expect(["\(seed) refuses", "key"], alarm: "refused", at: stranger)
+                add(outsider)
+                try await expect(["\(seed) refuses", "key"], alarm: "refused", at: outsider)
                 let foreigner = try await start("x2", join: first, key + ["--cluster", "other"])
                 add(foreigner)
                 try await expect(["\(seed) refuses", "name"], alarm: "refused", at: foreigner)
@@ -149,7 +149,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func `a server whose link port is out of reach names who can't get there`()
+        @Test func `a server with an unreachable link port names the peer that can't connect`()
             async throws
         {
             try await withCluster { add in

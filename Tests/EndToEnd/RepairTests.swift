@@ -93,7 +93,7 @@ extension EndToEnd {
                 #expect(try await alarm() == 1)
                 #expect(try await node.metric("hokmd_audit_writable") == 0)
                 #expect(Instances.of(scope: scope).keys.sorted() == ["auto-2"])
-                #expect(!node.hasSaid("scaling", "action=launch:auto-3"))
+                #expect(!node.hasLogged("scaling", "action=launch:auto-3"))
 
                 try await limitFiles(of: node, to: "unlimited:")
                 try await node.wait("scaling", "action=launch:auto-3")

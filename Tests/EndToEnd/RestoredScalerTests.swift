@@ -25,7 +25,7 @@ extension EndToEnd {
                 let first = try await start(former)
                 add(first)
                 try await first.wait("view installed", "serving=3")
-                try await look(until: "both launches are reported as done") {
+                try await poll(until: "both launches are reported as done") {
                     try outcomes(in: "\(former).log") == [
                         "launch:auto-1 done", "launch:auto-2 done",
                     ]

@@ -46,14 +46,15 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow)) func `one that never gets ready is taken back, on record`() async throws
+        @Test(.tags(.slow)) func `a release that never gets ready is rolled back and recorded`()
+            async throws
         {
             try await withBadRelease(doing: "exec sleep 1000") { node, servers, audit in
                 try await node.wait("view installed", "serving=4")
                 #expect(servers.started.count == 6, "\(servers.started)")
                 let bad = servers.started[2..<4]
                 for name in bad {
-                    try await look(until: "\(name) is ended") { servers.running[name] == nil }
+                    try await poll(until: "\(name) is ended") { servers.running[name] == nil }
                     #expect(servers.calls.contains("launch \(name) "))
                 }
                 for name in servers.started[4...] {
@@ -69,7 +70,8 @@ extension EndToEnd {
         }
 
         /// The server ends before it can report its version.
-        @Test(.tags(.slow)) func `after one that ends at its start the former one is launched`()
+        @Test(.tags(.slow))
+        func `after a release that exits at its start the previous one is launched`()
             async throws
         {
             try await withBadRelease(doing: "exit 1") { node, servers, _ in

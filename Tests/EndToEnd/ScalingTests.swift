@@ -103,7 +103,7 @@ extension EndToEnd {
         }
 
         @Test(.tags(.slow))
-        func `with players servers come, without them they go, and who stays notices nothing`()
+        func `servers scale with the players, and remaining players notice nothing`()
             async throws
         {
             let file = try policy("{min: 1, max: 6, maxUp: 6, maxDown: 6}", players: 2)
@@ -171,7 +171,8 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow)) func `with one they stay, and the scaler's next life finds them`()
+        @Test(.tags(.slow))
+        func `with a state directory servers stay, and the restarted scaler finds them`()
             async throws
         {
             let file = try policy("{min: 2, max: 5}")
@@ -214,7 +215,7 @@ extension EndToEnd {
                 let node = try await ClusterNode.start(
                     "s1", mode: "scaler", environment: ["HOKMD_DRY_RUN=false"], ["--policy", file])
                 add(node)
-                try await look(until: "the launch is under way") {
+                try await poll(until: "the launch is under way") {
                     servers.calls.contains("launch auto-1 ")
                 }
                 #expect(try await node.end(by: SIGTERM, within: .seconds(30)) == .exit(0))

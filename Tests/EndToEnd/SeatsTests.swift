@@ -5,7 +5,7 @@ import Testing
 extension EndToEnd {
     /// Tests of joining, leaving and reconnecting.
     @Suite struct SeatsTests {
-        @Test func `whoever resumes is shown exactly what was missed`() async throws {
+        @Test func `a resuming player gets exactly the missed events`() async throws {
             try await withServer { server in
                 var party = Party(port: server.port)
                 try await party.sitDown(options: ["target": 3, "turn_seconds": 0])
@@ -22,8 +22,8 @@ extension EndToEnd {
                 #expect(joined["state"]?.isNull == true)
                 try await party.play()
                 try await party.expectNoFaults()
-                let said = party.guests[2].messages.filter { $0.has("said") }
-                #expect(said.count == 3)
+                let printedText = party.guests[2].messages.filter { $0.has("said") }
+                #expect(printedText.count == 3)
             }
         }
 
@@ -83,7 +83,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func `who leaves is closed with 1000 and a bot plays on`() async throws {
+        @Test func `a leaving player is closed with 1000 and a bot plays on`() async throws {
             try await withServer { server in
                 var party = Party(port: server.port)
                 try await party.sitDown(options: ["target": 2])
@@ -96,7 +96,7 @@ extension EndToEnd {
             }
         }
 
-        @Test func `who leaves before the match frees the seat`() async throws {
+        @Test func `leaving before the match frees the seat`() async throws {
             try await withServer { server in
                 var party = Party(port: server.port)
                 let host = try await party.arrive()
@@ -128,8 +128,8 @@ extension EndToEnd {
                             message.events("played").contains { $0["seat"] == 1 }
                         } >= 2
                     })
-                let said = try await party.ask(1, ["type": "say", "text": "still here"])
-                #expect(said["type"] == "ok")
+                let printedText = try await party.ask(1, ["type": "say", "text": "still here"])
+                #expect(printedText["type"] == "ok")
                 try await party.expectNoFaults()
             }
         }

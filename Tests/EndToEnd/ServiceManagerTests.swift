@@ -5,7 +5,9 @@ import Testing
 extension EndToEnd {
     /// Tests of a node under a service manager: notifications, signals, logs and files.
     @Suite struct ServiceManagerTests {
-        @Test func `the manager hears of readiness, life, reloads and the end`() async throws {
+        @Test func `the manager is notified of readiness, heartbeats, reloads and the stop`()
+            async throws
+        {
             let folder = try TemporaryFolder()
             let manager = try ManagerSocket(path: "\(folder.path)/notify")
             let node = try await ServerProcess.spawn(
@@ -143,7 +145,7 @@ extension EndToEnd {
             #expect(try await file.ended() == .exit(1))
             #expect(
                 try await file.remainingErrors() == [
-                    "hokmd: state folder: \(key): it is no folder"
+                    "hokmd: state folder: \(key): not a folder"
                 ])
             // A run under another user can leave files that this user can't open. Root can open any
             // file, so the test uses a symbolic link to itself, which root can't open either.
@@ -160,7 +162,7 @@ extension EndToEnd {
             #expect(try await bad.ended() == .exit(1))
             #expect(
                 try await bad.remainingErrors() == [
-                    "hokmd: key file: key file \(key): others may read it; allow it with chmod 600 to its owner only"
+                    "hokmd: key file: key file \(key): others may read it; restrict it with chmod 600"
                 ])
             let node = try await ServerProcess.spawn(["--key-file", key])
             #expect(try await node.ended() == .exit(78))

@@ -31,7 +31,7 @@ extension EndToEnd {
         }
 
         @Test(.tags(.slow))
-        func `when the one that acts is killed at a launch, the other ends it and begins no other`()
+        func `when the active scaler is killed in a launch, the other completes only that one`()
             async throws
         {
             let servers = try ScriptedServers()
@@ -72,12 +72,12 @@ extension EndToEnd {
                 for node in [first, other] { node.forget() }
                 _ = try policy(servers, min: 3)
                 try await first.wait("scaling", "action=launch:auto-3")
-                try await look(until: "the launch is under way") {
+                try await poll(until: "the launch is under way") {
                     servers.calls.contains("launch auto-3 ")
                 }
                 #expect(try await first.end(by: SIGKILL) == .signal(SIGKILL))
                 try await other.wait("scaling", "action=launch:auto-3")
-                servers.goOn()
+                servers.resume()
                 try await other.wait("view installed", "serving=3")
                 #expect(servers.started.sorted() == ["auto-1", "auto-2", "auto-3"])
 
@@ -89,12 +89,12 @@ extension EndToEnd {
                     let scaling = try await RawConnection.get("/v1/scaling", port: admin).body
                     return try JSONValue.parse(Array(scaling.utf8))["acting"]?.string
                 }
-                try await look(until: "a server knows who acts") { try await told() == other.name }
+                try await poll(until: "a server knows who acts") { try await told() == other.name }
 
                 // The second scaler knows the first two servers well enough to replace one, under a
                 // new name.
                 kill(try #require(servers.running["auto-1"]), SIGKILL)
-                try await look(until: "the next is started") { servers.started.count == 4 }
+                try await poll(until: "the next is started") { servers.started.count == 4 }
                 #expect(servers.started.last == "auto-4")
                 try await other.wait(until: "three are ready again") {
                     try await other.metric(#"hokmd_scaler_instances{state="ready"}"#) == 3

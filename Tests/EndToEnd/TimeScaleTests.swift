@@ -41,7 +41,7 @@ extension EndToEnd {
             }
         }
 
-        @Test(.tags(.slow)) func `with four times the time a sleeper is missed four times as late`()
+        @Test(.tags(.slow)) func `at time scale 4 a suspended node is detected four times as late`()
             async throws
         {
             let fleet = try await Fleet(binary: ServerProcess.binary, timeScale: 4)

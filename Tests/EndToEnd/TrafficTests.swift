@@ -48,7 +48,7 @@ extension EndToEnd {
                     }
                 }
                 defer { load.cancel() }
-                try await look(until: "the scaler sees what is sent") {
+                try await poll(until: "the scaler sees what is sent") {
                     try rates(in: decisions).contains {
                         $0["network_out", default: 0] > 20_000 && $0["network_in", default: 0] > 0
                     }

@@ -34,7 +34,7 @@ import Testing
         }
     }
 
-    @Test func `mutated bytes never trap, and what is taken has one way to be written`() throws {
+    @Test func `mutated bytes never trap, and an accepted batch has one encoding`() throws {
         var draw = FrameDraw(seed: frameSeed)
         for round in 0..<4_000 {
             var bytes = FrameBatch.encode(many(&draw) { $0.gatewayFrame() }, view: 300)[0]
@@ -68,11 +68,13 @@ import Testing
         }
     }
 
-    @Test func `nothing said is no batch`() {
+    @Test func `no frames give no batch`() {
         #expect(FrameBatch<RoomFrame>.encode([], view: 3) == [])
     }
 
-    @Test func `a crowd is told by several frames and a table's message is written once`() throws {
+    @Test func `a large audience is split into frames, and a table's message is encoded once`()
+        throws
+    {
         let crowd = (0..<10_000).map { SessionID(UInt64($0)) }
         let bytes = FrameBatch.encode(
             [RoomFrame.paused(crowd, true), .output(crowd, version: nil, message: [1])], view: 1)
@@ -106,7 +108,7 @@ import Testing
     }
 
     @Test(arguments: [0x06, 0x0F, 0x12, 0x20, 0x80] as [UInt8])
-    func `a frame of no kind, or with parts that its kind has not, is refused`(head: UInt8) {
+    func `a frame with an unknown kind or invalid flags is refused`(head: UInt8) {
         let bytes: [UInt8] = [1, head] + [UInt8](repeating: 0, count: 40)
         #expect(throws: WireError.badValue) {
             try FrameBatch<GatewayFrame>(decoding: bytes.span.bytes)

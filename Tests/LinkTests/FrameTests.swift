@@ -33,20 +33,20 @@ import Testing
                 #expect(Int(type.rawValue) == 16 + texts.count)
                 texts.append(String(buffer: payload))
             }
-            reader.settle()
+            reader.releaseInput()
         }
         #expect(texts == Self.texts)
         #expect(reader.partialBytes == 0)
     }
 
-    @Test func `what is kept of a frame does not change with the memory it came in`() throws {
+    @Test func `a partial frame is copied out of the receive buffer`() throws {
         var reader = FrameReader(payloadBytesMax: 100)
         var shared = ByteBuffer()
         LinkFrame.append(.firstFree, ByteBuffer(string: "hello"), to: &shared)
         reader.feed(shared.getSlice(at: 0, length: 7) ?? ByteBuffer())
         let early = try reader.next()
         #expect(early?.0 == nil)
-        reader.settle()
+        reader.releaseInput()
         let rest = ByteBuffer(buffer: shared.getSlice(at: 7, length: 3) ?? ByteBuffer())
         shared.clear()
         shared.writeRepeatingByte(0, count: 10)
@@ -73,7 +73,7 @@ import Testing
         #expect(hello.node == NodeID(name: "s1"))
     }
 
-    @Test func `no beginning of a hello is one, nor is other people's`() throws {
+    @Test func `a truncated or foreign hello is refused`() throws {
         var writer = WireWriter()
         Hello(cluster: "c", name: "s1", instance: 7).encode(into: &writer)
         for count in 0..<writer.bytes.count {

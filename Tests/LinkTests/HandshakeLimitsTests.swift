@@ -22,7 +22,7 @@ import Testing
         #expect(pair.loop.pending == 0)
     }
 
-    @Test func `who says nothing at all is waited for no longer`() throws {
+    @Test func `a client that sends nothing has the same timeout`() throws {
         let pair = try TLSPair()
         pair.connect()
         pair.eventLoop.advanceTime(by: .seconds(11))
@@ -35,7 +35,7 @@ import Testing
         #expect(pair.listener.isActive && pair.dialler.isActive)
     }
 
-    @Test func `what is no TLS is refused at once`() throws {
+    @Test func `bytes that are not TLS are refused at once`() throws {
         let pair = try TLSPair()
         pair.connect()
         try pair.listener.writeInbound(ByteBuffer(string: "GET / HTTP/1.1\r\n\r\n"))
@@ -75,7 +75,7 @@ import Testing
             return channel
         }
         #expect(channels.map(\.isActive) == [false, false, true, true, true])
-        #expect(tls.counters.crowdedOut == 2)
+        #expect(tls.counters.evicted == 2)
         #expect(tls.pending == 3)
     }
 
@@ -92,11 +92,11 @@ import Testing
         #expect(pair.diallerLog.done != nil && pair.listenerLog.done != nil)
     }
 
-    @Test func `who plays is heard while a storm of handshakes waits for its turn`() throws {
+    @Test func `open connections are served while many handshakes wait`() throws {
         let pair = try TLSPair().connected()
-        let stranger = try TLSPair()
-        stranger.connect()
-        let hello = try stranger.dialler.allOutbound()
+        let outsider = try TLSPair()
+        outsider.connect()
+        let hello = try outsider.dialler.allOutbound()
         pair.eventLoop.advanceTime(by: .milliseconds(4))
         pair.loop.budget.workMax = .zero
         let context = try TLSContext.accepting(LinkKeys(keyring: Keyring(primary: key(1))))
@@ -107,7 +107,7 @@ import Testing
             try channel.writeInbound(hello)
             return channel
         }
-        pair.dialler.say("my move")
+        pair.dialler.send("my move")
         try pair.pump()
         #expect(pair.listenerLog.text == "my move")
         // Each window allows at least one step.
@@ -126,7 +126,7 @@ import Testing
         let reads = Reads()
         try pair.listener.pipeline.syncOperations.addHandler(reads, position: .first)
         pair.connect()
-        pair.dialler.say("hello")
+        pair.dialler.send("hello")
         try pair.listener.writeInbound(try pair.dialler.allOutbound())
         try pair.dialler.writeInbound(try pair.listener.allOutbound())
         pair.loop.budget.workMax = .zero
@@ -144,8 +144,8 @@ import Testing
     @Test func `messages behind a handshake that waited are not taken for a part of it`() throws {
         let pair = try TLSPair()
         pair.connect()
-        let said = String(repeating: "y", count: pair.loop.limits.handshakeBytesMax + 1)
-        pair.dialler.say(said)
+        let output = String(repeating: "y", count: pair.loop.limits.handshakeBytesMax + 1)
+        pair.dialler.send(output)
         try pair.listener.writeInbound(try pair.dialler.allOutbound())
         try pair.dialler.writeInbound(try pair.listener.allOutbound())
         pair.loop.budget.workMax = .zero
@@ -154,7 +154,7 @@ import Testing
         pair.loop.budget.workMax = .milliseconds(2)
         pair.eventLoop.advanceTime(by: .milliseconds(8))
         #expect(pair.listenerLog.error == nil)
-        #expect(pair.listenerLog.text == said)
+        #expect(pair.listenerLog.text == output)
     }
 
     /// Counts how often the channel is asked to read.

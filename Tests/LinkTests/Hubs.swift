@@ -57,7 +57,7 @@ final class Node: Sendable {
                 keyring: settings.keyring, timing: settings.timing, limits: settings.limits,
                 logger: Logger(label: "test") { _ in LineLog(lines: lines) })
             hub.view = 7
-            hub.onEvent = { [unowned hub] event in hear(event, hub, lines) }
+            hub.onEvent = { [unowned hub] event in receive(event, hub, lines) }
             return (
                 NIOLoopBound(hub, eventLoop: eventLoop),
                 hub.listen(on: Address(ipv4: 0x7F00_0001, port: settings.port))
@@ -67,7 +67,7 @@ final class Node: Sendable {
     }
 
     /// Answers frames of type 17 on the link that they came on, and only counts frames of type 18.
-    private static func hear(
+    private static func receive(
         _ event: LinkEvent, _ hub: LinkHub, _ lines: AsyncStream<String>.Continuation
     ) {
         switch event {

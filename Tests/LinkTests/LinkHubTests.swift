@@ -31,7 +31,7 @@ import Testing
         }
     }
 
-    @Test func `two who dial each other have a link each`() async throws {
+    @Test func `two nodes that dial each other have a link each`() async throws {
         try await withNodes([("a", settings()), ("b", settings())]) { nodes in
             let (a, b) = (nodes[0], nodes[1])
             try await a.dial(b)
@@ -85,7 +85,7 @@ import Testing
         }
     }
 
-    @Test func `a node that comes back is linked again, in its new life`() async throws {
+    @Test func `a restarted node is linked again as a new instance`() async throws {
         try await withNodes([("a", settings())]) { nodes in
             let a = nodes[0]
             let b = try await Node.start("b")
@@ -93,7 +93,8 @@ import Testing
             _ = await a.next(startingWith: "up")
             try await b.stop()
             #expect(
-                await a.next(startingWith: "down") == "down b dialled: the peer says: it leaves")
+                await a.next(startingWith: "down")
+                    == "down b dialled: closed by the peer: it no longer needs the link")
             #expect(try await !a.on { $0.isUp(b.id) })
             let again = try await Node.start(
                 "b",
@@ -107,7 +108,7 @@ import Testing
         }
     }
 
-    @Test func `a peer that is wanted no more is told, and not dialled again`() async throws {
+    @Test func `a removed peer gets a close frame and is not dialled again`() async throws {
         try await withNodes([("a", settings()), ("b", settings())]) { nodes in
             let (a, b) = (nodes[0], nodes[1])
             try await a.dial(b)
@@ -117,12 +118,13 @@ import Testing
             try await a.on { $0.removePeer(id) }
             #expect(await a.next(startingWith: "down") == "down b dialled: closed")
             #expect(
-                await b.next(startingWith: "down") == "down a accepted: the peer says: it leaves")
+                await b.next(startingWith: "down")
+                    == "down a accepted: closed by the peer: it no longer needs the link")
             #expect(try await a.on { $0.counters.dialled } == 1)
         }
     }
 
-    @Test func `versions that do not meet are told on both sides`() async throws {
+    @Test func `incompatible versions are reported on both sides`() async throws {
         let old = settings { $0.protocols = ProtocolRange(1...2) }
         let new = settings { $0.protocols = ProtocolRange(3...4) }
         try await withNodes([("a", old), ("b", new)]) { nodes in
@@ -143,7 +145,7 @@ import Testing
             let (a, b, x) = (nodes[0], nodes[1], nodes[2])
             try await a.dial(b)
             let lines = Set([await a.next(), await b.next()])
-            #expect(lines.contains("log link refused: the peer is of another cluster: c"))
+            #expect(lines.contains("log link refused: the peer belongs to another cluster: c"))
             let (id, address) = (b.id, x.address)
             try await a.on { hub in
                 hub.removePeer(id)
@@ -154,7 +156,7 @@ import Testing
         }
     }
 
-    @Test func `a later life takes the links of an earlier one, which gets none any more`()
+    @Test func `a newer instance replaces the links of an older one, which is then refused`()
         async throws
     {
         let later = settings { $0.instance = 2 }
@@ -165,15 +167,17 @@ import Testing
             try await second.dial(b)
             #expect(
                 await b.next(startingWith: "down")
-                    == "down a accepted: a newer link took its place")
+                    == "down a accepted: replaced by a newer link")
             #expect(await b.next(startingWith: "up") == "up a accepted view 7")
             let line = await first.next(startingWith: "log link failed")
             #expect(
-                line == "log link failed: the peer says: it has heard from a later life of ours")
+                line
+                    == "log link failed: closed by the peer: it is linked to a newer instance of this node"
+            )
         }
     }
 
-    @Test func `a node that goes on as a later life greets its peers anew as that`() async throws {
+    @Test func `a node that adopts a newer instance reconnects with it`() async throws {
         try await withNodes([("a", settings()), ("b", settings())]) { nodes in
             let (a, b) = (nodes[0], nodes[1])
             try await a.dial(b)

@@ -30,7 +30,7 @@ import Testing
         return writer.bytes
     }
 
-    private func hear(
+    private func receive(
         _ machine: inout LinkMachine, _ type: FrameType, _ payload: [UInt8] = [], at time: Int
     ) -> LinkMachine.Effect {
         machine.received(type, payload: payload.span.bytes, now: at(time))
@@ -40,29 +40,29 @@ import Testing
     private func up(limits: LinkLimits = LinkLimits()) -> LinkMachine {
         var machine = listener(b, limits: limits)
         _ = machine.secured(now: at(0))
-        _ = hear(&machine, .hello, bytes(a), at: 0)
+        _ = receive(&machine, .hello, bytes(a), at: 0)
         _ = machine.accept(now: at(0))
         return machine
     }
 
-    @Test func `who dialled speaks first, and the answer is the acceptance`() {
+    @Test func `the dialling side sends its hello first, and the answer accepts it`() {
         var one = dialler(a)
         var other = listener(b)
-        var said = [one.secured(now: at(0)), other.secured(now: at(0))]
-        #expect(said == [.sayHello, .nothing])
-        said = [hear(&other, .hello, bytes(a), at: 1), other.accept(now: at(1))]
-        #expect(said == [.greeted(a), .up(a, sayHello: true)])
+        var output = [one.secured(now: at(0)), other.secured(now: at(0))]
+        #expect(output == [.sendHello, .nothing])
+        output = [receive(&other, .hello, bytes(a), at: 1), other.accept(now: at(1))]
+        #expect(output == [.helloReceived(a), .up(a, sendHello: true)])
         #expect(!one.isUp && other.isUp)
-        said = [hear(&one, .hello, bytes(b), at: 2), one.accept(now: at(2))]
-        #expect(said == [.greeted(b), .up(b, sayHello: false)])
+        output = [receive(&one, .hello, bytes(b), at: 2), one.accept(now: at(2))]
+        #expect(output == [.helloReceived(b), .up(b, sendHello: false)])
         #expect(one.version == 1)
-        #expect(hear(&one, .firstFree, at: 3) == .deliver)
+        #expect(receive(&one, .firstFree, at: 3) == .deliver)
     }
 
     @Test func `a frame that takes long to arrive is no silence`() {
         var machine = up()
         for time in stride(from: 100, to: 1_100, by: 100) {
-            if time == 500 { machine.heard(now: at(time)) }
+            if time == 500 { machine.receivedBytes(now: at(time)) }
             _ = machine.tick(now: at(time))
             #expect(machine.isUp, "after \(time) ms")
         }
@@ -70,7 +70,7 @@ import Testing
         #expect(machine.hasEnded)
     }
 
-    @Test func `when the versions do not meet both ends say which they are`() {
+    @Test func `with incompatible versions both ends report both ranges`() {
         var old = a
         old.protocols = ProtocolRange(1...2)
         var new = b
@@ -80,34 +80,34 @@ import Testing
         _ = one.secured(now: at(0))
         _ = other.secured(now: at(0))
         let refusal = LinkEnding.versions(ours: new.protocols, theirs: old.protocols)
-        #expect(hear(&other, .hello, bytes(old), at: 1) == .end(refusal, sayHello: true))
+        #expect(receive(&other, .hello, bytes(old), at: 1) == .end(refusal, sendHello: true))
         let mirrored = LinkEnding.versions(ours: old.protocols, theirs: new.protocols)
-        #expect(hear(&one, .hello, bytes(new), at: 2) == .end(mirrored))
+        #expect(receive(&one, .hello, bytes(new), at: 2) == .end(mirrored))
         #expect("\(mirrored)" == "no protocol version in common: we speak 1-2, they 3-4")
     }
 
-    @Test func `a peer that is not who it should be is refused`() {
+    @Test func `a peer with the wrong identity is refused`() {
         let cases: [(Hello, LinkEnding)] = [
             (Hello(cluster: "d", name: "b", instance: 1), .cluster("d")),
-            (Hello(cluster: "c", name: "a", instance: 1), .ourselves),
+            (Hello(cluster: "c", name: "a", instance: 1), .sameName),
             (Hello(cluster: "c", name: "x", instance: 1), .wrongNode("x")),
         ]
         for (peer, ending) in cases {
             var machine = dialler(a)
             _ = machine.secured(now: at(0))
-            #expect(hear(&machine, .hello, bytes(peer), at: 1) == .end(ending))
+            #expect(receive(&machine, .hello, bytes(peer), at: 1) == .end(ending))
             #expect(machine.hasEnded)
         }
     }
 
-    @Test func `anything but a hello comes too early`() {
+    @Test func `any other frame before the hello is refused`() {
         var machine = listener(b)
         _ = machine.secured(now: at(0))
-        let effect = hear(&machine, .firstFree, at: 1)
+        let effect = receive(&machine, .firstFree, at: 1)
         #expect(effect == .end(.malformed("frame 16 before the hello")))
     }
 
-    @Test func `a hello that does not come is waited for a second`() {
+    @Test func `the hello times out after a second`() {
         var machine = listener(b)
         _ = machine.secured(now: at(0))
         #expect(machine.deadline == at(1_000))
@@ -115,7 +115,7 @@ import Testing
         #expect(effects == [.nothing, .end(.noHello)])
     }
 
-    @Test func `who has said nothing for 200 ms pings, and a ping wants no answer`() {
+    @Test func `a ping is sent after 200 ms without a frame, and needs no answer`() {
         var machine = up()
         #expect(machine.deadline == at(200))
         var effects = [machine.tick(now: at(199)), machine.tick(now: at(200))]
@@ -123,43 +123,43 @@ import Testing
         #expect(machine.deadline == at(400))
         _ = machine.queued(bytes: 10, now: at(390))
         #expect(machine.deadline == at(590))
-        effects = [hear(&machine, .ping, at: 400), hear(&machine, .pong, at: 401)]
+        effects = [receive(&machine, .ping, at: 400), receive(&machine, .pong, at: 401)]
         #expect(effects == [.nothing, .nothing])
         // Messages from the peer do not postpone the next ping of this end.
         #expect(machine.deadline == at(590))
     }
 
-    @Test func `links that are silent come into step with the one that pings first`() {
+    @Test func `idle links synchronise their pings`() {
         var machines = [up(), up()]
         _ = machines[1].queued(bytes: 10, now: at(90))
         let effects = [
             machines[0].tick(now: at(200)), machines[1].tick(now: at(200)),
-            machines[1].pingAlong(now: at(200)), machines[0].pingAlong(now: at(200)),
+            machines[1].pingEarly(now: at(200)), machines[0].pingEarly(now: at(200)),
         ]
         #expect(effects == [.ping, .nothing, .ping, .nothing])
         #expect(machines.allSatisfy { $0.deadline == at(400) })
         _ = machines[1].queued(bytes: 10, now: at(310))
-        #expect(machines[1].pingAlong(now: at(400)) == .nothing, "it was heard just now")
+        #expect(machines[1].pingEarly(now: at(400)) == .nothing, "it was heard just now")
     }
 
-    @Test func `who was silent for 600 ms is gone`() {
+    @Test func `a link ends after 600 ms of silence`() {
         var machine = up()
         var effects: [LinkMachine.Effect] = []
         for time in [200, 400, 599, 600] { effects.append(machine.tick(now: at(time))) }
         #expect(effects == [.ping, .ping, .nothing, .end(.silent)])
     }
 
-    @Test func `any frame is a sign of life`() {
+    @Test func `any frame resets the silence timeout`() {
         var machine = up()
         var effects: [LinkMachine.Effect] = []
         for time in stride(from: 200, through: 3_000, by: 200) {
-            _ = hear(&machine, time.isMultiple(of: 400) ? .pong : .firstFree, at: time)
+            _ = receive(&machine, time.isMultiple(of: 400) ? .pong : .firstFree, at: time)
             effects.append(machine.tick(now: at(time)))
         }
         #expect(effects.allSatisfy { $0 == .ping })
     }
 
-    @Test func `who slept itself does not take the others for silent at once`() {
+    @Test func `a stalled event loop gives its peers more time`() {
         var machine = up()
         _ = machine.tick(now: at(200))
         // A pause of ten seconds. Bytes that arrived meanwhile have not been read yet.
@@ -168,7 +168,7 @@ import Testing
         #expect(machine.tick(now: at(10_400)) == .end(.silent))
     }
 
-    @Test func `much may wait for as long as the socket takes some of it`() {
+    @Test func `the queue may exceed its limit while the socket makes progress`() {
         var limits = LinkLimits()
         limits.queueBytesMax = 100
         var machine = up(limits: limits)
@@ -197,15 +197,15 @@ import Testing
         #expect(effects == Array(repeating: .nothing, count: 5) + [.end(.overflow)])
     }
 
-    @Test func `the other end's reason is told, also one that we do not know`() {
-        for goodbye in Goodbye.allCases {
+    @Test func `the peer's close reason is reported, also an unknown one`() {
+        for close in CloseReason.allCases {
             var machine = up()
-            let effect = hear(&machine, .goodbye, [goodbye.rawValue], at: 1)
-            #expect(effect == .end(.told(goodbye)))
+            let effect = receive(&machine, .close, [close.rawValue], at: 1)
+            #expect(effect == .end(.closedByPeer(close)))
         }
         for payload in [[200], []] as [[UInt8]] {
             var machine = up()
-            #expect(hear(&machine, .goodbye, payload, at: 1) == .end(.told(nil)))
+            #expect(receive(&machine, .close, payload, at: 1) == .end(.closedByPeer(nil)))
         }
     }
 
@@ -213,7 +213,8 @@ import Testing
         var machine = up()
         #expect(machine.refuse(.closed) == .end(.closed))
         let effects = [
-            machine.refuse(.lost), hear(&machine, .firstFree, at: 1), machine.tick(now: at(9_000)),
+            machine.refuse(.lost), receive(&machine, .firstFree, at: 1),
+            machine.tick(now: at(9_000)),
             machine.queued(bytes: 1, now: at(1)), machine.secured(now: at(1)),
         ]
         #expect(effects.allSatisfy { $0 == .nothing })
@@ -248,7 +249,7 @@ import Testing
         #expect(redial.deadline == .never)
     }
 
-    @Test func `only a link that held for a second makes the next attempt a first one`() {
+    @Test func `only a link that lasted a second resets the back-off`() {
         var random = Randomness(seed: 4)
         var redial = Redial(timing: LinkTiming(), now: .origin)
         for _ in 0..<20 {

@@ -60,9 +60,9 @@ import Testing
     }
 
     @Test func `keys change while links stand, and a removed key ends its links`() async throws {
-        var stranger = Node.Settings()
-        stranger.keyring = Keyring(primary: key(2))
-        try await withNodes([("a", stranger), ("b", Node.Settings())]) { nodes in
+        var outsider = Node.Settings()
+        outsider.keyring = Keyring(primary: key(2))
+        try await withNodes([("a", outsider), ("b", Node.Settings())]) { nodes in
             let (a, b) = (nodes[0], nodes[1])
             try await a.dial(b)
             let refusal = await b.next()
@@ -80,7 +80,7 @@ import Testing
         }
     }
 
-    @Test func `strangers who only connect are bounded, and nobody else waits for them`()
+    @Test func `idle unauthenticated connections are limited and delay no peer`()
         async throws
     {
         var few = Node.Settings()
@@ -88,20 +88,20 @@ import Testing
         try await withNodes([("a", Node.Settings()), ("b", few)]) { nodes in
             let (a, b) = (nodes[0], nodes[1])
             let target = try SocketAddress(ipAddress: "127.0.0.1", port: Int(b.address.port))
-            var strangers: [any Channel] = []
+            var outsiders: [any Channel] = []
             for _ in 0..<20 {
-                strangers.append(
+                outsiders.append(
                     try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
                         .connect(to: target).get())
             }
             try await a.dial(b)
             #expect(await a.next(startingWith: "up") == "up b dialled view 7")
-            #expect(try await b.on { $0.handshakeCounters.accepted.crowdedOut } >= 16)
-            for stranger in strangers { try? await stranger.close() }
+            #expect(try await b.on { $0.handshakeCounters.accepted.evicted } >= 16)
+            for outsider in outsiders { try? await outsider.close() }
         }
     }
 
-    @Test func `more links than the limit are closed before a word is said`() async throws {
+    @Test func `connections above the limit are closed before the handshake`() async throws {
         var few = Node.Settings()
         few.limits.acceptedMax = 1
         try await withNodes([("a", Node.Settings()), ("b", few), ("d", Node.Settings())]) { nodes in
@@ -110,7 +110,7 @@ import Testing
             _ = await a.next(startingWith: "up")
             try await d.dial(b)
             #expect(await d.next() != nil)
-            #expect(try await b.on { $0.counters.refusedCrowd } >= 1)
+            #expect(try await b.on { $0.counters.refusedAtLimit } >= 1)
             #expect(try await a.on { $0.links.count } == 1)
         }
     }

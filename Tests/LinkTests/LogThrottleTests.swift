@@ -4,7 +4,7 @@ import Link
 import Testing
 
 @Suite struct LogThrottleTests {
-    @Test func `a line is let through once in its interval and says how many were not`() {
+    @Test func `a line is logged once per interval, with the number of suppressed ones`() {
         var throttle = LogThrottle(interval: .seconds(10))
         let asked = [("a", 0), ("a", 1), ("a", 9), ("b", 9), ("a", 10)]
         var answers: [Int?] = []

@@ -5,15 +5,15 @@ import NIOEmbedded
 import Testing
 
 @Suite struct TLSClosingTests {
-    @Test func `what was said before close_notify is read before the end is seen`() throws {
+    @Test func `data before close_notify is delivered before the end`() throws {
         let pair = try TLSPair(keepsHalfClosed: true).connected()
-        pair.dialler.say("last words")
+        pair.dialler.send("last words")
         pair.dialler.close(mode: .output, promise: nil)
         try pair.listener.writeInbound(try pair.dialler.allOutbound())
         #expect(pair.listenerLog.log == ["done", "read 10", "inputClosed"])
         #expect(pair.listener.isActive)
         // The other direction is still open.
-        pair.listener.say("and mine")
+        pair.listener.send("and mine")
         #expect(recordLengths(try pair.listener.allOutbound()) == [8 + 17])
     }
 
@@ -31,7 +31,7 @@ import Testing
         }
     }
 
-    @Test func `a handshake whose last word cannot be sent is not done`() throws {
+    @Test func `a handshake fails if its last message cannot be sent`() throws {
         let pair = try TLSPair()
         // The three flushes: at the start, with the listener's hello, and after the dialler's last
         // message.
@@ -43,18 +43,18 @@ import Testing
         #expect(pair.loop.pending == 0)
     }
 
-    @Test func `who keeps no half of a connection answers close_notify and closes`() throws {
+    @Test func `without half-closure, close_notify is answered and the channel closes`() throws {
         let pair = try TLSPair().connected()
-        pair.dialler.say("last words")
+        pair.dialler.send("last words")
         pair.dialler.close(mode: .output, promise: nil)
         try pair.listener.writeInbound(try pair.dialler.allOutbound())
         #expect(pair.listenerLog.log == ["done", "read 10", "inactive"])
         #expect(recordLengths(try pair.listener.allOutbound()) == [2 + 17])
     }
 
-    @Test func `closing says close_notify after what was flushed, and drops what was not`() throws {
+    @Test func `closing sends close_notify after flushed data, and drops the rest`() throws {
         let pair = try TLSPair(keepsHalfClosed: true).connected()
-        pair.dialler.say("flushed")
+        pair.dialler.send("flushed")
         let promise = pair.eventLoop.makePromise(of: Void.self)
         pair.dialler.write(ByteBuffer(string: "unflushed"), promise: promise)
         pair.dialler.close(promise: nil)
@@ -70,7 +70,7 @@ import Testing
         #expect(pair.loop.counters.broken == 0)
     }
 
-    @Test func `a transport that ends in a handshake is told as that`() throws {
+    @Test func `a disconnect during the handshake is reported as such`() throws {
         let pair = try TLSPair()
         pair.connect()
         pair.listener.pipeline.fireChannelInactive()
@@ -90,9 +90,9 @@ import Testing
 
     @Test func `a record that was tampered with ends the connection with an alert`() throws {
         let pair = try TLSPair().connected()
-        pair.dialler.say("genuine")
+        pair.dialler.send("genuine")
         try pair.pump()
-        pair.dialler.say("altered")
+        pair.dialler.send("altered")
         var bytes = try pair.dialler.allOutbound()
         let last = bytes.writerIndex - 1
         bytes.setInteger(bytes.getInteger(at: last, as: UInt8.self)! ^ 1, at: last)

@@ -7,13 +7,13 @@ import Testing
 @testable import Link
 
 @Suite struct TLSHandlerTests {
-    @Test func `two who know the key speak TLS 1.3 and learn which key it was`() throws {
+    @Test func `peers with the same key use TLS 1.3 and report the key's id`() throws {
         let pair = try TLSPair().connected()
         let expected = TLSHandshakeDone(version: .tls13, isResumed: false, keyID: key(1).id)
         #expect(pair.diallerLog.done == expected)
         #expect(pair.listenerLog.done == expected)
-        pair.dialler.say("hello")
-        pair.listener.say("welcome")
+        pair.dialler.send("hello")
+        pair.listener.send("welcome")
         try pair.pump()
         #expect(pair.listenerLog.text == "hello")
         #expect(pair.diallerLog.text == "welcome")
@@ -21,7 +21,7 @@ import Testing
         #expect(pair.loop.pending == 0)
     }
 
-    @Test func `who does not know the key gets no further than the handshake`() throws {
+    @Test func `a peer without the key fails the handshake`() throws {
         let pair = try TLSPair(dialling: Keyring(primary: key(2)))
         pair.connect()
         try pair.pump()
@@ -38,10 +38,10 @@ import Testing
         #expect(pair.listenerLog.done?.keyID == key(2).id)
     }
 
-    @Test func `what is written before the handshake is over is said after it`() throws {
+    @Test func `data written during the handshake is sent after it`() throws {
         let pair = try TLSPair()
         pair.connect()
-        pair.dialler.say("early")
+        pair.dialler.send("early")
         let first = try #require(try pair.dialler.readOutbound(as: ByteBuffer.self))
         #expect(try pair.dialler.readOutbound(as: ByteBuffer.self) == nil)
         try pair.listener.writeInbound(first)
@@ -75,7 +75,7 @@ import Testing
         #expect(pair.listenerLog.text == String(repeating: "0123456789", count: 10))
     }
 
-    @Test func `what is more than a record goes into full ones`() throws {
+    @Test func `data longer than a record is split into full records`() throws {
         let pair = try TLSPair().connected()
         for _ in 0..<4 {
             pair.dialler.write(ByteBuffer(repeating: 7, count: 10_000), promise: nil)
@@ -106,11 +106,11 @@ import Testing
         #expect(pair.diallerLog.received == ByteBuffer(repeating: 2, count: 3_000_000))
     }
 
-    @Test func `memory of ours that the channel still holds is not written over`() throws {
+    @Test func `a buffer that the channel still holds is not overwritten`() throws {
         let pair = try TLSPair().connected()
-        pair.dialler.say("first")
-        pair.dialler.say("second")
-        pair.listener.say("other")
+        pair.dialler.send("first")
+        pair.dialler.send("second")
+        pair.listener.send("other")
         try pair.pump()
         #expect(pair.listenerLog.text == "firstsecond")
         #expect(pair.diallerLog.text == "other")
@@ -122,17 +122,17 @@ import Testing
         try pair.listener.pipeline.syncOperations.addHandler(
             keeper, position: .after(handler(pair)))
         for text in ["one", "two", "three"] {
-            pair.dialler.say(text)
+            pair.dialler.send(text)
             try pair.pump()
         }
         #expect(keeper.kept.map { String(buffer: $0) } == ["one", "two", "three"])
     }
 
-    @Test func `who asked for bytes and got a part of a record only is not forgotten`() throws {
+    @Test func `a read request is repeated after a partial record`() throws {
         let pair = try TLSPair().connected()
         let counter = ReadCounter()
         try pair.listener.pipeline.syncOperations.addHandler(counter, position: .first)
-        pair.dialler.say("hello")
+        pair.dialler.send("hello")
         var bytes = try pair.dialler.allOutbound()
         let part = bytes.readSlice(length: 10) ?? ByteBuffer()
         pair.listener.read()
@@ -150,7 +150,7 @@ import Testing
         #expect(PEM_read_bio_X509(nothing, nil, nil, nil) == nil)
         BIO_free(nothing)
         #expect(ERR_peek_error() != 0)
-        pair.dialler.say("hello")
+        pair.dialler.send("hello")
         try pair.pump()
         #expect(pair.listenerLog.text == "hello")
         #expect(pair.listener.isActive)

@@ -126,7 +126,7 @@ extension EmbeddedChannel {
         connect(to: nowhere, promise: nil)
     }
 
-    func say(_ text: String) {
+    func send(_ text: String) {
         writeAndFlush(ByteBuffer(string: text), promise: nil)
     }
 }

@@ -7,8 +7,8 @@ import Testing
 @Suite struct CheckTests {
     @Test(
         arguments: [
-            (0, CheckFinding.Outcome.error, "c.pem: not good before 1970-01-01T00:16:40"),
-            (1_000, .warning, "c.pem: good until 1970-01-02"),
+            (0, CheckFinding.Outcome.error, "c.pem: not valid before 1970-01-01T00:16:40"),
+            (1_000, .warning, "c.pem: valid until 1970-01-02"),
             (100_000, .error, "c.pem: expired 1970-01-02T03:46:40"),
         ] as [(Int64, CheckFinding.Outcome, String)])
     func `a certificate is good between its dates`(
@@ -47,7 +47,7 @@ import Testing
         #expect(MachineCheck.acceptQueue(allowed: 4_096).outcome == .ok)
     }
 
-    @Test func `programs read what people read`() throws {
+    @Test func `the JSON and the table have the same findings`() throws {
         let findings = [
             CheckFinding("clock", .ok, "synchronised"),
             CheckFinding("key file", .error, "k: others may read it"),

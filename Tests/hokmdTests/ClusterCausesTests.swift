@@ -50,8 +50,8 @@ import Testing
         #expect(
             causes(snapshot([own, left] + failed)) == [
                 "node_failed":
-                    "1 node failed: s1. Start again what is to come back; `hokmd forget s1` gives up on "
-                    + "what is not."
+                    "1 node failed: s1. Restart each one, or remove it with `hokmd forget s1`."
+
             ])
         let launched = causes(snapshot([own, member("auto-7", .server, .failed)] + [failed[1]]))
         #expect(launched["node_failed"]?.hasPrefix("1 server that the scaler launched") == true)
@@ -63,7 +63,7 @@ import Testing
         ]
         #expect(
             causes(snapshot(members, quorum: false))["no_quorum"]
-                == "Too few voters are in sight (2 of 3 are missing: s2, s3), so no server is added or "
+                == "Too few voters are reachable (2 of 3 are missing: s2, s3), so no server is added or "
                 + "replaced.")
     }
 

@@ -29,11 +29,11 @@ import Testing
         return snapshot
     }
 
-    @Test func `of servers that are drained one after the other at once the last one stays`() {
+    @Test func `quick drain orders leave the last server serving`() {
         let snapshot = snapshot([server("s1"), server("s2"), server("s3")])
         var orders = DrainOrders()
         let answers = snapshot.members.map { orders.order($0, in: snapshot, now: now) }
-        #expect(answers == [.ordered, .ordered, .noHeir])
+        #expect(answers == [.ordered, .ordered, .noOtherServer])
         // The first ones may be told again.
         #expect(orders.order(snapshot.members[0], in: snapshot, now: now) == .ordered)
         // Nobody heard of it, or they would say that they drain.
@@ -44,12 +44,12 @@ import Testing
     @Test(arguments: [
         (MemberStatus.failed, Metadata.State.ready), (.left, .ready), (.alive, .draining),
     ])
-    func `who is gone or drains itself takes no rooms, whatever the view says`(
+    func `a failed or draining server does not count as remaining, whatever the view`(
         status: MemberStatus, state: Metadata.State
     ) {
         let snapshot = snapshot([server("s1"), server("s2", status, state: state)])
         var orders = DrainOrders()
-        #expect(orders.order(snapshot.members[0], in: snapshot, now: now) == .noHeir)
+        #expect(orders.order(snapshot.members[0], in: snapshot, now: now) == .noOtherServer)
     }
 
     @Test func `without a majority nothing drains`() {

@@ -10,7 +10,7 @@ import Testing
         ("ws://example.org/", "ws://example.org:80"), ("ws://[::1]", "ws://[::1]:80"),
         ("wss://[::1]:9/v1/play", "wss://[::1]:9"),
     ])
-    func `a place to play is read`(text: String, meaning: String) throws {
+    func `a target URL is parsed`(text: String, meaning: String) throws {
         #expect(try #require(LoadTarget(argument: text)).text == meaning)
     }
 
@@ -18,11 +18,11 @@ import Testing
         "", "127.0.0.1:8080", "http://a", "ws://", "ws://a:0", "ws://a:99999", "ws://a/other",
         "ws://a b",
     ])
-    func `what is no such place is refused`(text: String) {
+    func `an invalid target URL is refused`(text: String) {
         #expect(LoadTarget(argument: text) == nil)
     }
 
-    @Test func `players go from a number to no smaller one`() {
+    @Test func `a range of players must not descend`() {
         #expect(PlayersArgument(argument: "10-1000")?.range == 10...1_000)
         #expect(PlayersArgument(argument: "7-7")?.range == 7...7)
         #expect(PlayersArgument(argument: "1-100000") != nil)
@@ -32,7 +32,7 @@ import Testing
         }
     }
 
-    @Test func `one time to think is spread around, two are kept`() {
+    @Test func `a single think time becomes a range, and a range is kept`() {
         #expect(
             ThinkArgument(argument: "1s")?.bounds == .milliseconds(500)...(.milliseconds(1_500)))
         #expect(

@@ -20,7 +20,7 @@ import Testing
         "[]:80", "[1.2.3.4]:80", "a b:80", "a/b:80", "[::1:80", "a:٣", "http://a:80", "a\u{0}:80",
         "\(String(repeating: "a", count: 254)):80",
     ])
-    func `what is no host with a port is refused`(text: String) {
+    func `an invalid host and port is refused`(text: String) {
         #expect(throws: InvalidValue.self) { try HostPort(text: text) }
     }
 
@@ -37,7 +37,7 @@ import Testing
     }
 
     @Test(arguments: ["", "..", "1s..", "..1s", "1s..2s..3s", "1..2", "2s..1s", "1s-2s"])
-    func `what is no range of times is refused`(text: String) {
+    func `an invalid range of times is refused`(text: String) {
         #expect(throws: InvalidValue.self) { try DurationRange(text: text) }
     }
 
@@ -45,7 +45,7 @@ import Testing
         "", "example.org", "ftp://a", "https://", "https://a/b", "https://a//", "null",
         "https://a b",
     ])
-    func `what is no origin is refused`(text: String) {
+    func `an invalid origin is refused`(text: String) {
         #expect(throws: InvalidValue.self) { try Origin(text: text) }
     }
 }

@@ -29,7 +29,7 @@ import YAML
         }
     }
 
-    @Test func `nothing said means the defaults`() throws {
+    @Test func `without options the defaults apply`() throws {
         #expect(try settings() == Settings())
         #expect(try settings(file: "# only a comment\n").players == Settings().players)
     }
@@ -43,7 +43,7 @@ import YAML
         #expect(template.flags[index + 1] == "3")
     }
 
-    @Test func `a flag beats the variable, which beats the file`() throws {
+    @Test func `a flag overrides the variable, which overrides the file`() throws {
         let file = "loops: 1\nbots: easy\nlog-level: error\n"
         let variables = ["HOKMD_LOOPS": "2", "HOKMD_BOTS": "strong"]
         let all = try settings(["--loops", "3"], variables: variables, file: file)
@@ -59,16 +59,16 @@ import YAML
         #expect(settings.name?.text == "other.yaml")
     }
 
-    @Test func `variables that no option has are found, and those of the scaler are none`() {
+    @Test func `unknown variables are found, except those of the scaler`() {
         let names = [
             "PATH", "HOKMD_PLAYRES", "HOKMD_PLAYERS", "HOKMD_TESTING", "HOKMD_INSTANCE_SCOPE",
             "HOKMD_TIME_SCALE", "HOKMD_ADMIN_TOKEN_FILE",
         ]
-        #expect(Settings.strangers(among: names) == ["HOKMD_PLAYRES"])
-        #expect(Settings.environment.contains("PATH"))
+        #expect(EnvironmentVariables.unknown(among: names) == ["HOKMD_PLAYRES"])
+        #expect(EnvironmentVariables.names.contains("PATH"))
     }
 
-    @Test func `nobody is joined at port 0`() throws {
+    @Test func `a join address with port 0 is refused`() throws {
         #expect(refusal(["--join", "a:0"])?.contains("a port from 1") == true)
         #expect(try settings(["--join", "a:1"]).join.map(\.text) == ["a:1"])
     }
@@ -190,7 +190,7 @@ import YAML
         #expect(refusal(variables: ["HOKMD_LOG_LEVEL": ""]) == nil)
     }
 
-    @Test func `what is wrong on the command line is said before what is wrong in the file`() {
+    @Test func `errors on the command line are reported before errors in the file`() {
         #expect(refusal(["--loops", "x"], file: "quux: 1")?.hasPrefix("--loops") == true)
     }
 

@@ -55,6 +55,6 @@ struct CommandOrder {
     }
 
     private static func takesValue(_ flag: String) -> Bool {
-        Settings.table.contains { $0.flag == flag && $0.arity != .truth }
+        Settings.table.contains { $0.flag == flag && $0.arity != .boolean }
     }
 }

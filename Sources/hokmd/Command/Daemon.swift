@@ -30,7 +30,7 @@ struct Daemon: Sendable {
         if settings.timeScale != .real {
             log.warning("time is scaled", metadata: ["factor": "\(settings.timeScale.factor)"])
         }
-        for name in Settings.strangers(among: Settings.environment) {
+        for name in EnvironmentVariables.unknown() {
             log.warning("unknown variable", metadata: ["name": "\(name)"])
         }
         let system = SystemName.current
@@ -48,7 +48,7 @@ struct Daemon: Sendable {
         for name in settings.unusedVariables {
             log.warning(
                 "variable not used",
-                metadata: ["name": "\(name)", "reason": "the configuration file says otherwise"])
+                metadata: ["name": "\(name)", "reason": "the configuration file takes precedence"])
         }
         if !isHidden { log.warning("core dumps", metadata: ["reason": "the kernel allows them"]) }
         let connectionsMax = raiseDescriptors(log)
@@ -167,7 +167,7 @@ struct Daemon: Sendable {
     ) {
         // Also needed if the configuration is refused: logrotate(8) sends SIGHUP after it has
         // renamed the log.
-        node.audit?.follow()
+        node.audit?.reopenIfNeeded()
         do {
             let settings = try reload()
             let keyring = try KeyFile.keyring(of: settings)

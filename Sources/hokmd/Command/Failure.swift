@@ -35,7 +35,7 @@ extension Failure {
     static func listening(_ address: HostPort, flag: String, _ error: IOError) -> Failure {
         let reason =
             error.errnoCode == EADDRINUSE
-            ? "the port is taken; \(flag) names another"
+            ? "the port is taken; choose another with \(flag)"
             : BoundSocket.reason(error.errnoCode)
         return Failure(.unavailable, "cannot listen on \(address.text): \(reason)")
     }
@@ -56,17 +56,17 @@ extension Failure {
         if code.isSuccess {
             print(Hokmd.fullMessage(for: error))
         } else {
-            say(Hokmd.message(for: error))
+            printError(Hokmd.message(for: error))
         }
         Glibc.exit(code.rawValue)
     }
 
     private static func end(_ failure: Failure) -> Never {
-        say(failure.reason)
+        printError(failure.reason)
         Glibc.exit(failure.code.rawValue)
     }
 
-    private static func say(_ reason: String) {
+    private static func printError(_ reason: String) {
         let line = reason.split(whereSeparator: \.isNewline).joined(separator: "; ")
         let bytes = Array("hokmd: \(line)\n".utf8)
         write(STDERR_FILENO, bytes, bytes.count)

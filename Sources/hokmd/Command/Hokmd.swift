@@ -11,8 +11,8 @@ struct Hokmd: AsyncParsableCommand {
             hokmd <command>
             """,
         discussion: """
-            Every flag can also stand in the file that --config names, or in a variable HOKMD_…; a \
-            flag beats the variable beats the file.
+            Every option can also be set in the file that --config names, or in a variable HOKMD_…. \
+            Flags override variables, and variables override the file.
 
             \(Settings.help)
             """,

@@ -3,7 +3,7 @@ import ArgumentParser
 /// `hokmd run`: runs the node until it is told to stop.
 struct RunCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "run", abstract: "Runs the node; what hokmd does without a command.",
+        commandName: "run", abstract: "Runs the node. This is the default command.",
         shouldDisplay: false)
 
     @OptionGroup var arguments: SettingsArguments

@@ -75,7 +75,7 @@ final class ClusterNode {
     }
 
     /// Whether one of the lines that were read so far has all these words.
-    func hasSaid(_ words: String...) -> Bool {
+    func hasLogged(_ words: String...) -> Bool {
         lines.contains { ClusterNode.holds($0, words) }
     }
 

@@ -121,7 +121,7 @@ struct Party {
 
     mutating func reply(to id: Int, of guest: Int) async throws -> JSONValue {
         while true {
-            guard let (from, message) = try await takeIn("a reply to \(id)") else {
+            guard let (from, message) = try await receiveNext("a reply to \(id)") else {
                 guard guests[guest].isOpen else {
                     throw ConnectionLost(code: guests[guest].closeCode)
                 }
@@ -137,7 +137,7 @@ struct Party {
         _ guest: Int, for what: String, _ matches: (JSONValue) -> Bool
     ) async throws -> JSONValue {
         while true {
-            guard let (from, message) = try await takeIn(what) else {
+            guard let (from, message) = try await receiveNext(what) else {
                 guard guests[guest].isOpen else {
                     throw ConnectionLost(code: guests[guest].closeCode)
                 }
@@ -149,12 +149,12 @@ struct Party {
 
     /// Reads messages until the condition holds.
     mutating func wait(_ what: String, until isEnough: (Party) -> Bool) async throws {
-        while !isEnough(self) { _ = try await takeIn(what) }
+        while !isEnough(self) { _ = try await receiveNext(what) }
     }
 
     /// Waits until the guest's connection ends, and returns its close code.
     mutating func waitForClose(_ guest: Int) async throws -> Int? {
-        while guests[guest].isOpen { _ = try await takeIn("a close") }
+        while guests[guest].isOpen { _ = try await receiveNext("a close") }
         return guests[guest].closeCode
     }
 
@@ -164,7 +164,7 @@ struct Party {
             for stray in strays {
                 if case .closed(let code) = stray.incoming { return code }
             }
-            _ = try await takeIn("the close of an old connection")
+            _ = try await receiveNext("the close of an old connection")
         }
     }
 
@@ -175,11 +175,11 @@ struct Party {
         let players = players ?? Array(guests.indices)
         for guest in players { move(guest) }
         while !referee.isOver, !isEnough(self) {
-            guard let (guest, _) = try await takeIn("the match to go on") else { continue }
+            guard let (guest, _) = try await receiveNext("the match to go on") else { continue }
             if players.contains(guest) { move(guest) }
         }
         while guests.contains(where: { $0.move != nil && $0.isOpen }) {
-            _ = try await takeIn("the last replies")
+            _ = try await receiveNext("the last replies")
         }
     }
 
@@ -216,7 +216,7 @@ struct Party {
     }
 
     /// Reads the next message. Returns nil if it is from a replaced connection or is not a message.
-    private mutating func takeIn(_ what: String) async throws -> (Int, JSONValue)? {
+    private mutating func receiveNext(_ what: String) async throws -> (Int, JSONValue)? {
         let arrival = try await mailbox.next(within: patience, what)
         guard let guest = guests.firstIndex(where: { $0.connection == arrival.connection }) else {
             strays.append((arrival.connection, arrival.incoming))

@@ -104,12 +104,12 @@ private final class FrameReader: ChannelInboundHandler {
     typealias InboundIn = WebSocketFrame
     typealias OutboundOut = WebSocketFrame
 
-    private let take: (Incoming) -> Void
+    private let handler: (Incoming) -> Void
     private var message: [UInt8] = []
     private var code: Int?
 
-    init(_ take: @escaping (Incoming) -> Void) {
-        self.take = take
+    init(_ handler: @escaping (Incoming) -> Void) {
+        self.handler = handler
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
@@ -120,12 +120,12 @@ private final class FrameReader: ChannelInboundHandler {
             message += payload.readableBytesView
             guard frame.fin else { return }
             if let value = try? JSONValue.parse(message) {
-                take(.message(value))
+                handler(.message(value))
             } else {
-                take(.strange(message))
+                handler(.strange(message))
             }
             message = []
-        case .binary: take(.strange(Array(payload.readableBytesView)))
+        case .binary: handler(.strange(Array(payload.readableBytesView)))
         case .ping: answer(.pong, payload, context)
         case .connectionClose:
             code = payload.readInteger(as: UInt16.self).map(Int.init)
@@ -142,7 +142,7 @@ private final class FrameReader: ChannelInboundHandler {
     }
 
     func channelInactive(context: ChannelHandlerContext) {
-        take(.closed(code))
+        handler(.closed(code))
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {

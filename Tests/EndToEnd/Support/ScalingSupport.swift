@@ -26,7 +26,7 @@ extension ClusterNode {
         until what: String, _ holds: () async throws -> Bool
     ) async throws {
         do {
-            try await look(until: what, holds)
+            try await poll(until: what, holds)
         } catch let timeout as Timeout {
             throw Timeout(what: "\(timeout.what), but \((try? await page("/v1/scaling")) ?? "-")")
         }
@@ -34,7 +34,7 @@ extension ClusterNode {
 }
 
 /// Polls until the condition holds. Throws `Timeout` after `patience`.
-func look(until what: String, _ holds: () async throws -> Bool) async throws {
+func poll(until what: String, _ holds: () async throws -> Bool) async throws {
     let loop = NIOSingletons.posixEventLoopGroup.next()
     let end = NIODeadline.now() + patience
     while try await !holds() {

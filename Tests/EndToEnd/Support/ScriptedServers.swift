@@ -33,9 +33,9 @@ final class ScriptedServers {
         try write("#!/bin/sh\n\(words)\n", to: file("release-\(version)"), mode: 0o755)
     }
 
-    /// Makes launches that have begun wait until `goOn` is called.
+    /// Makes launches that have begun wait until `resume` is called.
     func hold() throws { try write("", to: file("hold")) }
-    func goOn() { unlink(file("hold")) }
+    func resume() { unlink(file("hold")) }
 
     /// The calls of the script, each as `launch NAME VERSION`.
     var calls: [String] { lines(of: file("calls")) }

@@ -189,18 +189,18 @@ final class ServerProcess: Sendable {
 private final class Reader: ChannelInboundHandler, Sendable {
     typealias InboundIn = ByteBuffer
 
-    private let take: @Sendable ([UInt8]?) -> Void
+    private let handler: @Sendable ([UInt8]?) -> Void
 
-    init(_ take: @escaping @Sendable ([UInt8]?) -> Void) {
-        self.take = take
+    init(_ handler: @escaping @Sendable ([UInt8]?) -> Void) {
+        self.handler = handler
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        take(Array(unwrapInboundIn(data).readableBytesView))
+        handler(Array(unwrapInboundIn(data).readableBytesView))
     }
 
     func channelInactive(context: ChannelHandlerContext) {
-        take(nil)
+        handler(nil)
     }
 }
 
@@ -210,22 +210,22 @@ private final class Lines: Sendable {
     static let end = "\n"
 
     private let rest = Mutex<[UInt8]>([])
-    private let take: @Sendable (String) -> Void
+    private let handler: @Sendable (String) -> Void
 
-    init(_ take: @escaping @Sendable (String) -> Void) {
-        self.take = take
+    init(_ handler: @escaping @Sendable (String) -> Void) {
+        self.handler = handler
     }
 
     func add(_ bytes: [UInt8]?) {
         rest.withLock { rest in
             rest += bytes ?? []
             while let feed = rest.firstIndex(of: UInt8(ascii: "\n")) {
-                take(String(decoding: rest[..<feed], as: UTF8.self))
+                handler(String(decoding: rest[..<feed], as: UTF8.self))
                 rest.removeSubrange(...feed)
             }
             guard bytes == nil else { return }
-            if !rest.isEmpty { take(String(decoding: rest, as: UTF8.self)) }
-            take(Self.end)
+            if !rest.isEmpty { handler(String(decoding: rest, as: UTF8.self)) }
+            handler(Self.end)
         }
     }
 }

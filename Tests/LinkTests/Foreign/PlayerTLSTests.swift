@@ -73,7 +73,7 @@ import Testing
         ["-tls1_2", "-cipher", "ECDHE-ECDSA-AES128-SHA"], ["-groups", "X448"],
         ["-groups", "P-521"], ["-groups", "ffdhe2048"], ["-alpn", "h2"],
     ])
-    func `what is weaker than the profile, or not for us, finds no agreement`(
+    func `weak ciphers and other protocols fail the handshake`(
         flags: [String]
     ) async throws {
         try await withServer { server in
@@ -123,7 +123,7 @@ import Testing
         }
     }
 
-    @Test func `a ticket of another cluster, or of the day before yesterday, is no ticket`()
+    @Test func `a ticket of another cluster, or two days old, is not resumed`()
         async throws
     {
         let session = certificates.path("session")
@@ -188,7 +188,7 @@ import Testing
         }
     }
 
-    @Test func `a key with a pass phrase is refused, and nobody is asked for it`() async throws {
+    @Test func `a key with a pass phrase is refused without a prompt`() async throws {
         let result = try await Tool.run([
             "openssl", "pkey", "-in", certificates.path("ec.key"), "-aes128", "-passout",
             "pass:secret", "-out", certificates.path("locked.key"),

@@ -47,7 +47,7 @@ import Testing
         }
     }
 
-    @Test func `who ends his half is still answered`() async throws {
+    @Test func `a half-closed client still gets its answer`() async throws {
         try await TLSServer.with(.players(current)) { server in
             // `unwrap` sends close_notify and waits for the server's. With memory BIOs the script
             // can look at the connection in between.
@@ -75,7 +75,7 @@ import Testing
         }
     }
 
-    @Test func `who closes the transport without close_notify has ended too`() async throws {
+    @Test func `closing the transport without close_notify ends the input`() async throws {
         try await TLSServer.with(.players(current)) { server in
             let result = try await python(
                 """
@@ -91,7 +91,7 @@ import Testing
         }
     }
 
-    @Test func `who speaks no TLS is refused with an alert`() async throws {
+    @Test func `a client without TLS is refused with an alert`() async throws {
         try await TLSServer.with(.players(current)) { server in
             let result = try await python(
                 """

@@ -116,7 +116,7 @@ final class TLSServer: Sendable {
                 server()?.add(done)
             }
             guard let event = event as? ChannelEvent, event == .inputClosed else { return }
-            say("end after \(received.readableBytes) bytes\n", context)
+            send("end after \(received.readableBytes) bytes\n", context)
             context.close(mode: .all, promise: nil)
         }
 
@@ -125,13 +125,13 @@ final class TLSServer: Sendable {
             received.writeBuffer(&bytes)
             let text = String(buffer: received)
             if text.hasPrefix("GET"), text.hasSuffix("\r\n\r\n") {
-                say("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello", context)
+                send("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello", context)
             } else if text.hasPrefix("flood") {
                 context.writeAndFlush(
                     NIOAny(ByteBuffer(repeating: 0x61, count: 5_000_000)), promise: nil)
                 context.close(mode: .output, promise: nil)
             } else if text.contains("bye") {
-                say(text, context)
+                send(text, context)
                 context.close(mode: .all, promise: nil)
             }
         }
@@ -140,7 +140,7 @@ final class TLSServer: Sendable {
             if let error = error as? TLSError { server()?.add(error) }
         }
 
-        private func say(_ text: String, _ context: ChannelHandlerContext) {
+        private func send(_ text: String, _ context: ChannelHandlerContext) {
             context.writeAndFlush(NIOAny(ByteBuffer(string: text)), promise: nil)
         }
     }

@@ -106,7 +106,7 @@ import Testing
     }
 
     @Test(arguments: ["max 100000", "0 100000", "5 0", "x y", "5", "", "nan 5", "inf 5"])
-    func `what is no limit is none`(text: String) throws {
+    func `unlimited and invalid values give no limit`(text: String) throws {
         let found = try limits([
             "/proc/self/cgroup": "0::/", "/proc/self/mountinfo": Self.unified,
             "/sys/fs/cgroup/cpu.max": text, "/sys/fs/cgroup/memory.max": text,

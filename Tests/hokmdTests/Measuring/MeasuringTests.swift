@@ -3,25 +3,25 @@ import Testing
 @testable import hokmd
 
 @Suite struct MeasuringTests {
-    @Test func `the window tells how long all but a hundredth of the latest commits took`() {
+    @Test func `the window gives the 99th percentile of the latest commits`() {
         var window = LatencyWindow(bounds: [0.001, 0.01, 0.1])
         #expect(
-            window.note([5, 5, 5, 5]) == 0, "what came before the first look counts for nothing")
-        #expect(window.note([5, 5, 5, 5]) == 0)
+            window.add([5, 5, 5, 5]) == 0, "what came before the first look counts for nothing")
+        #expect(window.add([5, 5, 5, 5]) == 0)
         // A hundred of up to a millisecond, and one of up to 100.
-        #expect(abs(window.note([105, 5, 6, 5]) - 0.001) < 1e-9)
+        #expect(abs(window.add([105, 5, 6, 5]) - 0.001) < 1e-9)
         // Half of 100 are in the second part: the 99th is near its end.
-        let value = window.note([105, 105, 6, 5])
+        let value = window.add([105, 105, 6, 5])
         #expect(value > 0.009 && value <= 0.01)
-        #expect(window.note([105, 105, 6, 1_005]) == 0.1, "above the last bound, it is the bound")
+        #expect(window.add([105, 105, 6, 1_005]) == 0.1, "above the last bound, it is the bound")
     }
 
-    @Test func `what is older than its looks is forgotten`() {
+    @Test func `samples older than the window are dropped`() {
         var window = LatencyWindow(bounds: [0.001, 0.01])
-        _ = window.note([0, 0, 0])
-        #expect(window.note([0, 10, 0]) > 0)
-        for _ in 0..<LatencyWindow.looksMax { _ = window.note([0, 10, 0]) }
-        #expect(window.note([0, 10, 0]) == 0)
+        _ = window.add([0, 0, 0])
+        #expect(window.add([0, 10, 0]) > 0)
+        for _ in 0..<LatencyWindow.samplesMax { _ = window.add([0, 10, 0]) }
+        #expect(window.add([0, 10, 0]) == 0)
     }
 
     @Test func `bytes of disks are those that the kernel read and wrote, not those of all files`()
@@ -43,7 +43,7 @@ import Testing
         #expect(MachineMetrics.DiskTraffic("read_bytes: x") == nil)
     }
 
-    @Test func `this machine says what it has`() throws {
+    @Test func `this machine's resources can be read`() throws {
         let machine = Machine()
         #expect(machine.cores > 0 && machine.threads >= 1)
         #expect(try #require(machine.memoryBytes) > 1_000_000)

@@ -33,6 +33,6 @@ package struct Alarm: AdminReport {
     }
 
     private static func time(secondsAgo age: Int) -> String {
-        RFC3339.text(nanoseconds: AuditClock.nanoseconds - Int64(age) * 1_000_000_000)
+        RFC3339.text(nanoseconds: SystemClock.nanoseconds - Int64(age) * 1_000_000_000)
     }
 }

@@ -11,7 +11,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case noServers = "no_servers"
     case noScaler = "no_scaler"
     case nodeFailed = "node_failed"
-    case muteVoter = "mute_voter"
+    case votingDisabled = "mute_voter"
     case foundedApart = "founded_apart"
     case roomsUnreplicated = "rooms_unreplicated"
     case roomsPaused = "rooms_paused"
@@ -43,7 +43,8 @@ package enum AlarmKind: String, CaseIterable, Sendable {
             .keyFileNotWritten, .scalerLaunchesFail, .scalerProvisionerSilent, .scalerAuditFails,
             .scalerPlayersCollapsed:
             .critical
-        case .noScaler, .nodeFailed, .muteVoter, .foundedApart, .roomsUnreplicated, .policyRefused,
+        case .noScaler, .nodeFailed, .votingDisabled, .foundedApart, .roomsUnreplicated,
+            .policyRefused,
             .scalerNotSaved, .scalerTerminationsFail, .scalerDrainSlow, .scalerBadRelease,
             .scalerForeignInstances, .scalerBudgetSpent, .scalerBudgetBelowMinimum,
             .scalerAtMaximum, .scalerFlapping, .scalerMetricsMissing:

@@ -15,7 +15,7 @@ struct AuditChain {
     }
 
     /// A gap or an interruption that the log must record.
-    enum Debt: Equatable, Sendable {
+    enum Gap: Equatable, Sendable {
         /// Entries could not be written.
         case lost(count: UInt64, reason: String, since: String)
         /// Entries were in the file, but are missing now.
@@ -27,28 +27,28 @@ struct AuditChain {
     }
 
     private(set) var head: Head
-    private(set) var debts: [Debt]
+    private(set) var pendingGaps: [Gap]
     private let node: String
     private let key: AuditKey
     private var pending: Head?
 
-    init(head: Head, debts: [Debt] = [], node: String, key: AuditKey) {
+    init(head: Head, pendingGaps: [Gap] = [], node: String, key: AuditKey) {
         self.head = head
-        self.debts = debts
+        self.pendingGaps = pendingGaps
         self.node = node
         self.key = key
     }
 
-    var isInDebt: Bool { !debts.isEmpty }
+    var hasPendingGaps: Bool { !pendingGaps.isEmpty }
 
     /// Adds a gap that the next lines will record.
-    mutating func owe(_ debt: Debt) { debts.append(debt) }
+    mutating func add(_ gap: Gap) { pendingGaps.append(gap) }
 
     /// Returns the lines to write: the recorded gaps, and then the event if there is one.
     mutating func lines(for event: AuditEvent?, time: String) -> [UInt8] {
         var next = head
         var bytes: [UInt8] = []
-        for event in debts.map(\.event) + [event].compactMap(\.self) {
+        for event in pendingGaps.map(\.event) + [event].compactMap(\.self) {
             let entry = AuditEntry(
                 event, sequence: next.sequence + 1, time: time, node: node, after: next.mac,
                 key: key)
@@ -63,7 +63,7 @@ struct AuditChain {
         guard let pending else { return }
         head = pending
         self.pending = nil
-        debts = []
+        pendingGaps = []
     }
 
     /// Handles a failed write.
@@ -73,20 +73,20 @@ struct AuditChain {
     ///   - isLost: whether the lines included an event, and not only records of gaps.
     mutating func failed(_ reason: String, torn: Int, time: String, isLost: Bool = true) {
         pending = nil
-        if torn > 0 { debts.append(.torn(bytes: torn)) }
+        if torn > 0 { pendingGaps.append(.torn(bytes: torn)) }
         guard isLost else { return }
-        for index in debts.indices {
-            if case .lost(let count, let reason, let since) = debts[index] {
-                debts[index] = .lost(count: count + 1, reason: reason, since: since)
+        for index in pendingGaps.indices {
+            if case .lost(let count, let reason, let since) = pendingGaps[index] {
+                pendingGaps[index] = .lost(count: count + 1, reason: reason, since: since)
                 return
             }
         }
-        debts.append(.lost(count: 1, reason: reason, since: time))
+        pendingGaps.append(.lost(count: 1, reason: reason, since: time))
     }
 }
 
-extension AuditChain.Debt {
-    static let gap = "gap"
+extension AuditChain.Gap {
+    static let eventName = "gap"
     /// The name of the first entry in a file, if this program did not close the previous file
     /// itself.
     static let continued = "continued"
@@ -95,12 +95,13 @@ extension AuditChain.Debt {
         switch self {
         case .lost(let count, let reason, let since):
             AuditEvent(
-                Self.gap,
+                Self.eventName,
                 [("kind", "lost"), ("count", "\(count)"), ("reason", reason), ("since", since)])
         case .cut(let from, let through):
-            AuditEvent(Self.gap, [("kind", "cut"), ("from", "\(from)"), ("through", "\(through)")])
+            AuditEvent(
+                Self.eventName, [("kind", "cut"), ("from", "\(from)"), ("through", "\(through)")])
         case .torn(let bytes):
-            AuditEvent(Self.gap, [("kind", "torn"), ("bytes", "\(bytes)")])
+            AuditEvent(Self.eventName, [("kind", "torn"), ("bytes", "\(bytes)")])
         case .displaced(let change, let sequence):
             AuditEvent(
                 Self.continued, [("after", "\(sequence)"), ("file", "\(change.rawValue)")])

@@ -21,7 +21,7 @@ package final class AuditKey: @unchecked Sendable {
                 "\(file): \(String(cString: strerror(errno)).lowercased())"
             case .exposed(let file):
                 "\(file): others may read this secret; chmod 600 \(file)"
-            case .malformed(let file): "\(file): wanted are 64 hexadecimal digits"
+            case .malformed(let file): "\(file): expected 64 hexadecimal digits"
             }
         }
     }

@@ -1,4 +1,3 @@
-internal import Glibc
 package import Logging
 internal import NIOPosix
 internal import Synchronization
@@ -58,7 +57,7 @@ package final class AuditLog: Sendable {
     /// Continues the log if its file was moved, deleted or emptied, and tries again if the last
     /// write failed. So an alarm ends without waiting for the next operator action, and no entry is
     /// lost. To be called once a second, and after SIGHUP.
-    package func follow() {
+    package func reopenIfNeeded() {
         thread.submit { outcome in
             guard outcome == .active, self.state.withLock({ $0.writer.isBehind }) else { return }
             try? self.append(nil, syncs: true)
@@ -95,12 +94,12 @@ package final class AuditLog: Sendable {
                 Double(head.sequence)),
             MetricFamily(
                 "hokmd_audit_lost_total", .counter,
-                "Entries that could not be written; their gap is on record.", Double(lost)),
+                "Entries that could not be written; the log records the gap.", Double(lost)),
         ]
     }
 
     private func append(_ event: AuditEvent?, syncs: Bool) throws(AuditFault) {
-        let time = RFC3339.text(nanoseconds: AuditClock.nanoseconds)
+        let time = RFC3339.text(nanoseconds: SystemClock.nanoseconds)
         let (fault, wasAlarmed, head) = state.withLock { state -> (AuditFault?, Bool, AuditHead) in
             let wasAlarmed = state.fault != nil
             do throws(AuditFault) {
@@ -122,15 +121,5 @@ package final class AuditLog: Sendable {
         if let event, syncs {
             log.info("audit", metadata: ["event": "\(event.name)", "head": "\(head.text)"])
         }
-    }
-}
-
-/// The system's time of day, for display to people.
-package enum AuditClock {
-    /// Since 1970, UTC.
-    package static var nanoseconds: Int64 {
-        var time = timespec()
-        clock_gettime(CLOCK_REALTIME, &time)
-        return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
     }
 }

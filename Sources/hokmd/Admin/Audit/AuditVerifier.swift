@@ -96,7 +96,7 @@ package struct AuditVerifier {
     }
 
     private mutating func follow(_ entry: AuditEntry, file: String, line: Int) {
-        forgiveTornLine(entry)
+        acceptTornLine(entry)
         reportBroken()
         let displaced = Self.displacement(by: entry)
         if let last, let previous {
@@ -115,7 +115,7 @@ package struct AuditVerifier {
                 findings.append(.unchained(sequence: 1, file: file, line: line))
             }
         }
-        if entry.event.name == AuditChain.Debt.gap {
+        if entry.event.name == AuditChain.Gap.eventName {
             let text = entry.event.fields.map { "\($0.key) \($0.value)" }.joined(separator: ", ")
             findings.append(.gap(sequence: entry.sequence, text: text))
         }
@@ -131,7 +131,7 @@ package struct AuditVerifier {
     }
 
     private static func displacement(by entry: AuditEntry) -> Finding? {
-        guard entry.event.name == AuditChain.Debt.continued else { return nil }
+        guard entry.event.name == AuditChain.Gap.continued else { return nil }
         func field(_ key: String) -> String? {
             entry.event.fields.first { $0.key == key }?.value
         }
@@ -141,8 +141,8 @@ package struct AuditVerifier {
         return .displaced(after: after, change: change, time: entry.time)
     }
 
-    private mutating func forgiveTornLine(_ entry: AuditEntry) {
-        guard entry.event.name == AuditChain.Debt.gap,
+    private mutating func acceptTornLine(_ entry: AuditEntry) {
+        guard entry.event.name == AuditChain.Gap.eventName,
             let bytes = entry.event.fields.first(where: { $0.key == "bytes" })?.value,
             let index = broken.firstIndex(where: { "\($0.bytes)" == bytes })
         else { return }
@@ -169,26 +169,4 @@ extension AuditVerifier.Finding {
         default: "\(file) was \(change) (noticed at \(time))"
         }
     }
-}
-
-/// The number and the MAC of the last entry that a node has written. It is stored beside the log.
-package struct AuditHead: Equatable, Sendable {
-    package var sequence: UInt64
-    package var mac: AuditMAC
-
-    package init(sequence: UInt64, mac: AuditMAC) {
-        self.sequence = sequence
-        self.mac = mac
-    }
-
-    /// Parses `SEQUENCE:MAC`, the format of the head file and of the daemon's log.
-    package init?(text: some StringProtocol) {
-        let parts = text.split(separator: ":", maxSplits: 1)
-        guard parts.count == 2, let sequence = UInt64(parts[0]), sequence < UInt64(Int64.max),
-            let mac = AuditMAC(hex: parts[1].prefix { !$0.isWhitespace })
-        else { return nil }
-        self.init(sequence: sequence, mac: mac)
-    }
-
-    package var text: String { "\(sequence):\(mac)" }
 }

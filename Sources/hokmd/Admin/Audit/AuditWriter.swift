@@ -19,7 +19,7 @@ struct AuditWriter<Storage: AuditStorage> {
         filesMax: Int = .max, node: String, key: AuditKey
     ) {
         var end = AuditChain.Head.start
-        var debts: [AuditChain.Debt] = []
+        var pendingGaps: [AuditChain.Gap] = []
         var lines = contents.split(separator: 0x0A, omittingEmptySubsequences: false)
         let torn = lines.popLast().map(\.count) ?? 0
         while let line = lines.popLast() {
@@ -29,16 +29,16 @@ struct AuditWriter<Storage: AuditStorage> {
             }
             // Skips complete lines that are not entries: the verifier reports them.
         }
-        if torn > 0 { debts.append(.torn(bytes: torn)) }
+        if torn > 0 { pendingGaps.append(.torn(bytes: torn)) }
         if let head, head.sequence > end.sequence {
-            debts.append(.cut(from: end.sequence + 1, through: head.sequence))
+            pendingGaps.append(.cut(from: end.sequence + 1, through: head.sequence))
             end = AuditChain.Head(sequence: head.sequence, mac: head.mac)
         }
         self.storage = storage
         self.bytesMax = bytesMax
         self.filesMax = filesMax
         mustEndLine = torn > 0
-        chain = AuditChain(head: end, debts: debts, node: node, key: key)
+        chain = AuditChain(head: end, pendingGaps: pendingGaps, node: node, key: key)
     }
 
     /// Whether the file ends with an unfinished line.
@@ -54,7 +54,7 @@ struct AuditWriter<Storage: AuditStorage> {
     ///   - syncs: whether to return only once the data would survive a power failure.
     mutating func append(_ event: AuditEvent?, time: String, syncs: Bool) throws(AuditFault) {
         do throws(AuditFault) {
-            try follow()
+            try reopenIfNeeded()
             let isFull = storage.bytesCount >= bytesMax
             if isFull { try storage.rotate(last: chain.head.sequence) }
             try write(event, time: time)
@@ -73,12 +73,12 @@ struct AuditWriter<Storage: AuditStorage> {
     var isBehind: Bool { !isWritable || storage.change() != nil }
 
     /// Reopens the log's path if the file there was moved, deleted or emptied.
-    private mutating func follow() throws(AuditFault) {
+    private mutating func reopenIfNeeded() throws(AuditFault) {
         guard let change = storage.change() else { return }
         let torn = try storage.reopen()
-        chain.owe(.displaced(change, after: chain.head.sequence))
+        chain.add(.displaced(change, after: chain.head.sequence))
         mustEndLine = torn > 0
-        if torn > 0 { chain.owe(.torn(bytes: torn)) }
+        if torn > 0 { chain.add(.torn(bytes: torn)) }
     }
 
     private mutating func write(_ event: AuditEvent?, time: String) throws(AuditFault) {

@@ -7,7 +7,7 @@ struct AuditedActions: Sendable {
     /// Nil if the node has no audit log. Actions are then only in the daemon's log.
     var audit: AuditLog?
     var log: Logger
-    private let denials = Denials()
+    private let throttle = RefusalThrottle()
 
     init(audit: AuditLog?, log: Logger) {
         self.audit = audit
@@ -42,7 +42,7 @@ struct AuditedActions: Sendable {
 
     /// Records a request that the admin port refused.
     func refused(_ status: Int, path: String, peer: String) {
-        guard let suppressed = denials.next(at: AuditClock.nanoseconds) else { return }
+        guard let suppressed = throttle.next(at: SystemClock.nanoseconds) else { return }
         let fields = [
             ("status", "\(status)"), ("path", String(path.prefix(100))), ("from", peer),
             ("suppressed", "\(suppressed)"),
@@ -69,7 +69,7 @@ struct AuditedActions: Sendable {
 
 /// Limits the log to one refused request per second, so that a client can't fill the disk with
 /// them.
-private final class Denials: Sendable {
+private final class RefusalThrottle: Sendable {
     private struct State {
         var last = Int64.min
         var suppressed = 0

@@ -17,7 +17,8 @@ struct AdminGuard: Sendable {
         // Health probes send any `Host` or none, and the response reveals only the node's health.
         guard !request.isHealthCheck else { return nil }
         guard let host = request.header("host") else {
-            return AdminResponse(400, error: "invalid", reason: "needs one Host")
+            return AdminResponse(
+                400, error: "invalid", reason: "exactly one Host header is required")
         }
         // With a token, requests from other pages fail anyway, and a remote node can be reached
         // under many names.
@@ -80,18 +81,5 @@ struct AdminGuard: Sendable {
         let lower = authority.lowercased()
         if lower.hasPrefix("[") { return String(lower.dropFirst().prefix { $0 != "]" }) }
         return String(lower.prefix { $0 != ":" })
-    }
-}
-
-/// Recognizes this machine's loopback names and addresses, which no other machine can reach.
-package enum Loopback {
-    package static func includes(_ host: String) -> Bool {
-        let host = host.lowercased()
-        if host == "localhost" || host == "::1" { return true }
-        // An IPv4-mapped address, as an IPv6 socket reports it (RFC 4291, section 2.5.5.2).
-        let mapped = "::ffff:"
-        let ipv4 = host.dropFirst(host.hasPrefix(mapped) ? mapped.count : 0)
-        let parts = ipv4.split(separator: ".", omittingEmptySubsequences: false)
-        return parts.count == 4 && parts[0] == "127" && parts.allSatisfy { UInt8($0) != nil }
     }
 }

@@ -64,7 +64,7 @@ final class AdminHandler: ChannelInboundHandler {
         state = .finishing
         let response = AdminResponse(
             413, error: "invalid",
-            reason: "a body has at most \(AdminLimits.bodyBytesMax) bytes")
+            reason: "a body may have at most \(AdminLimits.bodyBytesMax) bytes")
         write(response, to: head, closes: true, context: context)
     }
 

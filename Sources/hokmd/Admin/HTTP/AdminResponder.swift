@@ -3,7 +3,7 @@ internal import Logging
 /// Answers admin requests: checks access, finds the route, and gets the data from the source. It
 /// handles no sockets.
 struct AdminResponder: Sendable {
-    var guardian: AdminGuard
+    var accessGuard: AdminGuard
     var source: any AdminSource
     /// Returns the metrics in Prometheus' text format.
     var metrics: @Sendable () async -> [UInt8]
@@ -13,11 +13,11 @@ struct AdminResponder: Sendable {
     func respond(
         to request: AdminRequest, from peer: String, isFirst: Bool
     ) async -> AdminResponse {
-        if let refusal = guardian.refusal(of: request) {
+        if let refusal = accessGuard.refusal(of: request) {
             actions.refused(refusal.status, path: request.path, peer: peer)
             return refusal
         }
-        if isFirst, guardian.token != nil, request.headers["authorization"] != nil {
+        if isFirst, accessGuard.token != nil, request.headers["authorization"] != nil {
             actions.loggedIn(peer: peer)
         }
         do throws(AdminRequestError) {

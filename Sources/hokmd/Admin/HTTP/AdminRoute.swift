@@ -75,7 +75,7 @@ enum AdminRoute: Equatable, Sendable {
             PlayerText.isVisible(text)
         else {
             throw .invalid(
-                "an announcement has 1 to \(AdminLimits.announcementBytesMax) bytes, something to read and no line break"
+                "an announcement must have 1 to \(AdminLimits.announcementBytesMax) bytes, visible text and no line break"
             )
         }
         return text
@@ -84,28 +84,9 @@ enum AdminRoute: Equatable, Sendable {
     private static func limit(_ request: AdminRequest) throws(AdminRequestError) -> Int {
         guard let text = request.parameter("limit") else { return AdminLimits.roomsMax }
         guard let limit = Int(text), (1...AdminLimits.roomsMax).contains(limit) else {
-            throw .invalid("limit is from 1 to \(AdminLimits.roomsMax)")
+            throw .invalid("limit must be from 1 to \(AdminLimits.roomsMax)")
         }
         return limit
-    }
-}
-
-/// Why a request has no route.
-enum AdminRequestError: Error, Equatable, Sendable {
-    case notFound
-    /// The path exists, but only for these methods.
-    case method(String)
-    case invalid(String)
-
-    var response: AdminResponse {
-        switch self {
-        case .notFound: AdminResponse(404, error: "not_found", reason: "nothing is here")
-        case .method(let methods):
-            AdminResponse(
-                405, error: "invalid", reason: "only \(methods)",
-                headers: [AdminResponse.Header("Allow", methods)])
-        case .invalid(let reason): AdminResponse(400, error: "invalid", reason: reason)
-        }
     }
 }
 

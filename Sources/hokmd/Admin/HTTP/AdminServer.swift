@@ -6,44 +6,6 @@ internal import NIOHTTP1
 internal import NIOPosix
 internal import Synchronization
 
-/// Why the admin port does not start. Its description is one line for people.
-package enum AdminStartError: Error, Equatable, CustomStringConvertible {
-    /// The address is not loopback, and the token or the TLS certificate that this requires is
-    /// missing.
-    case unprotected(address: String, lacks: [String])
-    case token(AdminToken.FileError)
-
-    package var description: String {
-        switch self {
-        case .unprotected(let address, let lacks):
-            "the admin port may not listen on \(address) without \(lacks.joined(separator: " and ")); use 127.0.0.1"
-        case .token(let error): error.description
-        }
-    }
-}
-
-/// Where and how the admin port listens.
-package struct AdminConfiguration: Sendable {
-    /// A host name, an IPv4 or an IPv6 address.
-    package var host: String
-    /// 0 selects a free port.
-    package var port: Int
-    package var tokenFile: String?
-    /// Creates the TLS handlers of a connection, on its event loop; nil for no TLS.
-    package var secure: Secure?
-
-    package typealias Secure = @Sendable (any Channel) throws -> [any ChannelHandler]
-
-    package init(
-        host: String, port: Int, tokenFile: String? = nil, secure: Secure? = nil
-    ) {
-        self.host = host
-        self.port = port
-        self.tokenFile = tokenFile
-        self.secure = secure
-    }
-}
-
 /// The admin port: an HTTP/1.1 server on event loops that process no players' messages.
 package final class AdminServer: Sendable {
     /// The address, with the port that the kernel chose if the configuration has port 0.
@@ -73,7 +35,7 @@ package final class AdminServer: Sendable {
         }
         let token = try protection(configuration, wanted)
         let responder = AdminResponder(
-            guardian: AdminGuard(host: configuration.host, token: token), source: source,
+            accessGuard: AdminGuard(host: configuration.host, token: token), source: source,
             metrics: { await metrics.exposition() },
             actions: AuditedActions(audit: audit, log: log))
         let connections = AdminConnections()

@@ -21,7 +21,7 @@ package struct AdminToken: Sendable {
             case .exposed(let file):
                 "\(file): others may read this secret; chmod 600 \(file)"
             case .malformed(let file):
-                "\(file): wanted is one line of 16 to 512 characters without spaces"
+                "\(file): expected one line of 16 to 512 characters without spaces"
             }
         }
     }

@@ -54,7 +54,7 @@ package final class HistogramCell: Sendable {
         precondition(
             (1...Self.boundsMax).contains(bounds.count)
                 && zip(bounds, bounds.dropFirst()).allSatisfy { $0 < $1 },
-            "a histogram has 1 to \(Self.boundsMax) rising bounds")
+            "a histogram needs 1 to \(Self.boundsMax) ascending bounds")
         self.bounds = bounds
         counters = InlineArray { _ in Atomic(0) }
     }

@@ -17,20 +17,20 @@ package enum Collectors {
         let refusals = GatewayCounters.Event.allCases.filter { !flow.contains($0) }
         return [
             MetricFamily(
-                "hokmd_gateway_connections", .gauge, "Connections to the player port now.",
+                "hokmd_gateway_connections", .gauge, "Open connections to the player port.",
                 Double(connections)),
             MetricFamily(
                 "hokmd_gateway_connections_accepted_total", .counter,
                 "Connections to the player port that were accepted.", total(.connections)),
             MetricFamily(
                 "hokmd_gateway_connections_lost_total", .counter,
-                "Connections that ended without a goodbye.", total(.lost)),
+                "Connections that ended without a WebSocket close frame.", total(.lost)),
             MetricFamily(
                 "hokmd_gateway_requests_total", .counter, "HTTP requests at the player port.",
                 total(.requests)),
             MetricFamily(
                 "hokmd_gateway_upgrades_total", .counter,
-                "Connections that turned into a WebSocket.", total(.upgrades)),
+                "Connections upgraded to WebSocket.", total(.upgrades)),
             MetricFamily(
                 "hokmd_gateway_messages_total", .counter, "Messages from players.",
                 total(.messages)),
@@ -40,72 +40,84 @@ package enum Collectors {
                 total(.lossNotices)),
             MetricFamily(
                 "hokmd_gateway_refusals_total", .counter,
-                "What the player port turned away or cut off, by reason.", by: "reason",
+                "Connections and messages that the player port refused, by reason.", by: "reason",
                 refusals.map { ($0.name, total($0)) }),
         ]
     }
 
     /// Metrics of this node's rooms and of their replication.
-    package static func rooms(_ figures: RoomsTotals) -> [MetricFamily] {
-        let counters = figures.counters
+    package static func rooms(_ rooms: RoomsTotals) -> [MetricFamily] {
+        let counters = rooms.counters
         let gauges: [(String, String, Int)] = [
-            ("hokmd_players", "People with a seat.", counters.players),
-            ("hokmd_players_max", "People who may have a seat here.", figures.capacity),
-            ("hokmd_queue_players", "Players who wait for a table.", figures.queueLength),
-            ("hokmd_rooms", "Rooms that this node owns.", figures.rooms),
-            ("hokmd_room_copies", "Copies of other servers' rooms.", figures.copies),
+            ("hokmd_players", "Human players with a seat.", counters.players),
+            ("hokmd_players_max", "The player capacity of this server.", rooms.capacity),
+            ("hokmd_queue_players", "Players who wait for a table.", rooms.queueLength),
+            ("hokmd_rooms", "Rooms that this node owns.", rooms.rooms),
+            ("hokmd_room_copies", "Copies of other servers' rooms.", rooms.copies),
             (
                 "hokmd_rooms_unreplicated", "Rooms of this node without a copy elsewhere.",
-                figures.unreplicatedRooms
+                rooms.unreplicatedRooms
             ),
             (
                 "hokmd_rooms_paused",
-                "Rooms of this node that cannot go on, as a partner is out of reach.",
-                figures.pausedRooms
+                "Rooms of this node that are paused because a successor is unreachable.",
+                rooms.pausedRooms
             ),
         ]
         let totals: [(String, String, UInt64)] = [
             ("rooms_opened", "Rooms that were opened here.", UInt64(counters.roomsOpened)),
             ("rooms_ended", "Rooms that have ended here.", UInt64(counters.roomsEnded)),
-            ("rooms_taken_up", "Rooms that another server ran.", UInt64(counters.roomsTakenOver)),
-            ("rooms_given_away", "Rooms that others run now.", UInt64(counters.roomsGivenAway)),
             (
-                "rooms_lost", "Rooms that ended as their newest state was gone.",
+                "rooms_taken_up", "Rooms taken over from other servers.",
+                UInt64(counters.roomsTakenOver)
+            ),
+            (
+                "rooms_given_away", "Rooms handed over to other servers.",
+                UInt64(counters.roomsGivenAway)
+            ),
+            (
+                "rooms_lost", "Rooms that ended because their newest state was lost.",
                 UInt64(counters.roomsWithStaleCopies + counters.recordsUnusable)
             ),
-            ("room_pauses", "Pauses that players were told of.", UInt64(counters.pauses)),
+            ("room_pauses", "Pauses reported to players.", UInt64(counters.pauses)),
             ("commits", "Moves and other changes that were committed.", counters.commits),
-            ("inputs", "What players asked of rooms.", UInt64(counters.inputs)),
+            ("inputs", "Player inputs that rooms received.", UInt64(counters.inputs)),
             (
-                "arrivals_refused", "Joins, resumes and spectators that were turned away.",
+                "arrivals_refused", "Joins, resumes and spectators that were refused.",
                 UInt64(counters.refusedArrivals)
             ),
             ("replication_copies", "Copies sent to successors.", counters.copiesSent),
             ("replication_bytes", "Bytes of copies, compressed.", counters.copyBytesSent),
-            ("replication_whole_copies", "Copies sent whole.", counters.copiesSentWhole),
-            ("replication_refused", "Copies a successor refused.", counters.copiesRefused),
-            ("replication_unreadable", "Copies that came damaged.", counters.copiesUnreadable),
             (
-                "replication_unusable_records", "Records that no room could be made from.",
+                "replication_whole_copies", "Copies sent without a base state.",
+                counters.copiesSentWhole
+            ),
+            ("replication_refused", "Copies a successor refused.", counters.copiesRefused),
+            (
+                "replication_unreadable", "Received copies that could not be decoded.",
+                counters.copiesUnreadable
+            ),
+            (
+                "replication_unusable_records", "Copies from which no room could be restored.",
                 UInt64(counters.recordsUnusable)
             ),
         ]
         return gauges.map { MetricFamily($0.0, .gauge, $0.1, Double($0.2)) }
             + totals.map { MetricFamily("hokmd_\($0.0)_total", .counter, $0.1, Double($0.2)) }
-            + links(figures.links)
+            + links(rooms.links)
     }
 
     /// Metrics of the links between the rooms of this node and other nodes.
     private static func links(_ counters: LinkCounters) -> [MetricFamily] {
         let totals: [(String, String, UInt64)] = [
-            ("up", "Links that came up.", counters.up),
-            ("down", "Links that broke.", counters.down),
-            ("refused", "Attempts of others that came to nothing.", counters.refused),
-            ("failed", "Attempts of ours that came to nothing.", counters.failed),
-            ("silent", "Links that fell silent.", counters.silent),
+            ("up", "Links that were established.", counters.up),
+            ("down", "Established links that ended.", counters.down),
+            ("refused", "Incoming link attempts that failed.", counters.refused),
+            ("failed", "Outgoing link attempts that failed.", counters.failed),
+            ("silent", "Links that timed out.", counters.silent),
             ("overflowed", "Links whose queue was full.", counters.overflowed),
             ("sent_bytes", "Bytes sent on links.", counters.bytesSent),
-            ("received_bytes", "Bytes that came on links.", counters.bytesReceived),
+            ("received_bytes", "Bytes received on links.", counters.bytesReceived),
         ]
         return totals.map {
             MetricFamily("hokmd_link_\($0.0)_total", .counter, $0.1, Double($0.2))
@@ -117,18 +129,21 @@ package enum Collectors {
         let single: [(String, String, UInt64)] = [
             ("packets_sent", "Packets that were sent.", counters.packetsSent),
             ("sent_bytes", "Bytes of packets that were sent.", counters.bytesSent),
-            ("packets_received", "Packets that came.", counters.packetsReceived),
-            ("received_bytes", "Bytes of packets that came.", counters.bytesReceived),
-            ("send_errors", "Packets that the system did not take.", counters.sendErrors),
+            ("packets_received", "Packets that were received.", counters.packetsReceived),
+            ("received_bytes", "Bytes of packets that were received.", counters.bytesReceived),
+            ("send_errors", "Packets that could not be sent.", counters.sendErrors),
             ("challenges_sent", "Challenges to unknown senders.", counters.challengesSent),
             ("probes", "Probes of members.", counters.probes),
             ("probes_failed", "Probes without an answer in time.", counters.probesFailed),
             ("suspicions", "Members that were suspected.", counters.suspicions),
             ("refutations", "Suspicions of this node that it refuted.", counters.refutations),
             ("failures", "Members that were declared failed.", counters.failures),
-            ("syncs", "Exchanges of whole tables.", counters.syncs),
+            ("syncs", "Exchanges of the whole member list.", counters.syncs),
             ("exchanges", "Exchanges over TCP.", counters.exchanges),
-            ("late_wakeups", "Wakeups so late that this node doubts itself.", counters.lateWakeups),
+            (
+                "late_wakeups", "Timers that fired so late that this node may have been stalled.",
+                counters.lateWakeups
+            ),
         ]
         let dropped: [(String, UInt64)] = [
             ("malformed", counters.packetsMalformed), ("foreign", counters.packetsForeign),
@@ -148,7 +163,7 @@ package enum Collectors {
                 dropped.map { ($0.0, Double($0.1)) }),
             MetricFamily(
                 "hokmd_gossip_overflows_total", .counter,
-                "What was dropped because a queue was full.", by: "queue",
+                "Items dropped because a queue was full.", by: "queue",
                 overflows.map { ($0.0, Double($0.1)) }),
         ]
     }
@@ -163,7 +178,7 @@ package enum Collectors {
         }
         return [
             MetricFamily(
-                "hokmd_ready", .gauge, "Whether the node can do its work.",
+                "hokmd_ready", .gauge, "Whether the node is ready, as /readyz reports.",
                 status.notReadyReason == nil ? 1 : 0),
             MetricFamily(
                 "hokmd_quorum", .gauge, "Whether the node sees a majority of the voters.",
@@ -174,10 +189,10 @@ package enum Collectors {
             MetricFamily(
                 "hokmd_members", .gauge, "Members as this node sees them.", by: "status", members),
             MetricFamily(
-                "hokmd_alarms", .gauge, "What an operator should look at.", by: "severity", alarms),
+                "hokmd_alarms", .gauge, "Active alarms, by severity.", by: "severity", alarms),
             MetricFamily(
                 "hokmd_alarm_active", .gauge,
-                "Whether an alarm stands in the cluster, as this node sees it.",
+                "Whether an alarm is active in the cluster, as this node sees it.",
                 samples: AlarmKind.allCases.map { kind in
                     MetricFamily.Sample(
                         status.alarms.contains { $0.name == kind.rawValue } ? 1 : 0,

@@ -16,13 +16,14 @@ package struct MetricsBackend: MetricsFactory {
     ) -> any CounterHandler {
         let name = Self.name(label, suffix: "_total")
         let labels = Self.labels(dimensions)
-        return Counting(name, labels, registry.counter(name, Self.help(label), labels: labels))
+        return CounterAdapter(
+            name, labels, registry.counter(name, Self.help(label), labels: labels))
     }
 
     package func makeMeter(label: String, dimensions: [(String, String)]) -> any MeterHandler {
         let name = Self.name(label)
         let labels = Self.labels(dimensions)
-        return Level(name, labels, registry.gauge(name, Self.help(label), labels: labels))
+        return GaugeAdapter(name, labels, registry.gauge(name, Self.help(label), labels: labels))
     }
 
     package func makeRecorder(
@@ -31,11 +32,12 @@ package struct MetricsBackend: MetricsFactory {
         let name = Self.name(label)
         let labels = Self.labels(dimensions)
         guard aggregate else {
-            return Level(name, labels, registry.gauge(name, Self.help(label), labels: labels))
+            return GaugeAdapter(
+                name, labels, registry.gauge(name, Self.help(label), labels: labels))
         }
         let bounds =
             name.hasSuffix("_bytes") ? HistogramCell.bytesBounds : HistogramCell.secondsBounds
-        return HistogramRecorder(
+        return HistogramAdapter(
             name, labels, registry.histogram(name, Self.help(label), bounds: bounds, labels: labels)
         )
     }
@@ -43,19 +45,23 @@ package struct MetricsBackend: MetricsFactory {
     package func makeTimer(label: String, dimensions: [(String, String)]) -> any TimerHandler {
         let name = Self.name(label, suffix: "_seconds")
         let labels = Self.labels(dimensions)
-        return HistogramRecorder(
+        return HistogramAdapter(
             name, labels, registry.histogram(name, Self.help(label), labels: labels))
     }
 
-    package func destroyCounter(_ handler: any CounterHandler) { forget(handler as? Counting) }
-    package func destroyMeter(_ handler: any MeterHandler) { forget(handler as? Level) }
-    package func destroyRecorder(_ handler: any RecorderHandler) {
-        forget(handler as? Level)
-        forget(handler as? HistogramRecorder)
+    package func destroyCounter(_ handler: any CounterHandler) {
+        unregister(handler as? CounterAdapter)
     }
-    package func destroyTimer(_ handler: any TimerHandler) { forget(handler as? HistogramRecorder) }
+    package func destroyMeter(_ handler: any MeterHandler) { unregister(handler as? GaugeAdapter) }
+    package func destroyRecorder(_ handler: any RecorderHandler) {
+        unregister(handler as? GaugeAdapter)
+        unregister(handler as? HistogramAdapter)
+    }
+    package func destroyTimer(_ handler: any TimerHandler) {
+        unregister(handler as? HistogramAdapter)
+    }
 
-    private func forget(_ series: (some Named)?) {
+    private func unregister(_ series: (some RegisteredSeries)?) {
         if let series { registry.remove(series.name, labels: series.labels) }
     }
 
@@ -87,13 +93,13 @@ package struct MetricsBackend: MetricsFactory {
 }
 
 /// The name and the labels under which a handler is registered, to remove it again.
-private protocol Named {
+private protocol RegisteredSeries {
     var name: String { get }
     var labels: [MetricFamily.Label] { get }
 }
 
 /// A swift-metrics counter, backed by a counter of the registry.
-private final class Counting: CounterHandler, Named {
+private final class CounterAdapter: CounterHandler, RegisteredSeries {
     let name: String
     let labels: [MetricFamily.Label]
     private let cell: CounterCell
@@ -109,7 +115,7 @@ private final class Counting: CounterHandler, Named {
 }
 
 /// A swift-metrics meter or recorder that keeps only the latest value, backed by a gauge.
-private final class Level: MeterHandler, RecorderHandler, Named {
+private final class GaugeAdapter: MeterHandler, RecorderHandler, RegisteredSeries {
     let name: String
     let labels: [MetricFamily.Label]
     private let cell: GaugeCell
@@ -129,7 +135,7 @@ private final class Level: MeterHandler, RecorderHandler, Named {
 }
 
 /// A swift-metrics recorder or timer, backed by a histogram.
-private final class HistogramRecorder: RecorderHandler, TimerHandler, Named {
+private final class HistogramAdapter: RecorderHandler, TimerHandler, RegisteredSeries {
     let name: String
     let labels: [MetricFamily.Label]
     private let cell: HistogramCell

@@ -77,7 +77,7 @@ package final class MetricsRegistry: Sendable {
         all.append(
             MetricFamily(
                 "hokmd_metrics_dropped_total", .counter,
-                "Series that found no place: too many of a name, or a name of another kind.",
+                "Series that were dropped because of a limit or a conflicting metric type.",
                 Double(dropped.value)))
         return Exposition.text(of: all)
     }

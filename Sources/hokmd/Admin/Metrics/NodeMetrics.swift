@@ -20,18 +20,18 @@ package struct NodeMetrics: Sendable {
     package init(_ registry: MetricsRegistry) {
         self.registry = registry
         commits = registry.histogram(
-            "hokmd_commit_seconds", "From a move's coming to its acknowledgement.")
+            "hokmd_commit_seconds", "Time from a move's arrival to its acknowledgement.")
         failovers = registry.histogram(
-            "hokmd_failover_seconds", "From an owner's loss to its successor's first commit.",
+            "hokmd_failover_seconds", "Time from an owner's loss to its successor's first commit.",
             bounds: Self.pauseBounds)
         pauses = registry.histogram(
-            "hokmd_room_pause_seconds", "How long rooms could not go on.",
+            "hokmd_room_pause_seconds", "How long rooms were paused.",
             bounds: Self.pauseBounds)
         tlsFailures = registry.counter(
             "hokmd_tls_failures_total", "TLS handshakes that failed.")
         func scaling(_ outcome: String) -> CounterCell {
             registry.counter(
-                "hokmd_scaler_actions_total", "What the scaler had done, by outcome.",
+                "hokmd_scaler_actions_total", "Scaler actions, by outcome.",
                 labels: [MetricFamily.Label("outcome", outcome)])
         }
         scalings = scaling("done")
@@ -44,7 +44,7 @@ package struct NodeMetrics: Sendable {
     package func certificateExpires(at seconds: Int64) {
         registry.gauge(
             "hokmd_tls_certificate_expiry_timestamp_seconds",
-            "Until when the players' certificate is good, since 1970."
+            "When the players' certificate expires, in seconds since 1970."
         ).set(Double(seconds))
     }
 }

@@ -28,15 +28,16 @@ package struct ProcessMetrics: Equatable, Sendable {
     package var families: [MetricFamily] {
         [
             MetricFamily(
-                "process_cpu_seconds_total", .counter, "User and system time that was spent.",
+                "process_cpu_seconds_total", .counter, "User and system CPU time.",
                 cpuSeconds),
             MetricFamily(
-                "process_resident_memory_bytes", .gauge, "Memory that is occupied.",
+                "process_resident_memory_bytes", .gauge, "Resident memory size.",
                 Double(residentBytes)),
             MetricFamily(
-                "process_open_fds", .gauge, "Descriptors that are open.", Double(openDescriptors)),
+                "process_open_fds", .gauge, "Open file descriptors.", Double(openDescriptors)),
             MetricFamily(
-                "process_max_fds", .gauge, "Descriptors that may be open.", Double(descriptorsMax)),
+                "process_max_fds", .gauge, "The limit of open file descriptors.",
+                Double(descriptorsMax)),
             MetricFamily("process_threads", .gauge, "Threads.", Double(threads)),
         ]
     }

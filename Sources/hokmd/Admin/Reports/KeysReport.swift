@@ -56,33 +56,3 @@ package struct KeysReport: AdminReport {
         writer.endObject()
     }
 }
-
-/// The result of an action.
-package struct ActionReport: AdminReport {
-    package var done: String
-
-    package init(done: String) {
-        self.done = done
-    }
-
-    package func write(to writer: inout JSONWriter) {
-        writer.beginObject()
-        writer.member("done", done)
-        writer.endObject()
-    }
-}
-
-/// The least important level that is logged.
-package struct LogLevelReport: AdminReport {
-    package var level: String
-
-    package init(level: String) {
-        self.level = level
-    }
-
-    package func write(to writer: inout JSONWriter) {
-        writer.beginObject()
-        writer.member("level", level)
-        writer.endObject()
-    }
-}

@@ -6,17 +6,17 @@ import JSON
 struct CheckCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "check",
-        abstract: "Says what is wrong with a configuration and this machine; takes a node's flags.",
+        abstract: "Checks a configuration and this machine; accepts a node's flags.",
         usage: "hokmd check [--json] [--config FILE] [flags]",
         discussion: """
-            Ends with 0 where a node would start, perhaps with warnings, and with 1 where it would \
+            Exits with 0 if a node would start, possibly with warnings, and with 1 if it would \
             not. Run it as the user that the node runs as.
             """)
 
     @OptionGroup var arguments: SettingsArguments
 
     func run() throws {
-        let isForPrograms = arguments.flags.contains("--json")
+        let printsJSON = arguments.flags.contains("--json")
         var given = arguments
         given.flags.removeAll { $0 == "--json" }
         let settings: Settings
@@ -24,7 +24,7 @@ struct CheckCommand: ParsableCommand {
             settings = try given.settings()
             if settings.mode.hasScaler { _ = try settings.scalingPolicy() }
         } catch let failure as Failure where failure.code == .badConfiguration {
-            if isForPrograms {
+            if printsJSON {
                 print(Self.json([CheckFinding("configuration", .error, failure.reason)]))
             }
             throw Failure(.failed, failure.reason)
@@ -32,15 +32,15 @@ struct CheckCommand: ParsableCommand {
         let file = settings.config?.text ?? "configuration"
         let findings =
             [CheckFinding("configuration", .ok, file)]
-            + Settings.strangers(among: Settings.environment).map {
+            + EnvironmentVariables.unknown().map {
                 CheckFinding("variable \($0)", .warning, "no option has this name")
             }
             + settings.unusedVariables.map {
-                CheckFinding("variable \($0)", .warning, "not used: the file says otherwise")
+                CheckFinding("variable \($0)", .warning, "not used: the file takes precedence")
             } + FilesCheck(settings: settings).findings
             + MachineCheck(settings: settings).findings
         let errors = findings.filter { $0.outcome == .error }
-        if isForPrograms {
+        if printsJSON {
             print(Self.json(findings))
         } else {
             print(Self.lines(findings, .standardOutput).joined(separator: "\n"))

@@ -10,7 +10,7 @@ struct CheckFinding: Equatable {
         var style: TextStyle {
             switch self {
             case .ok: .good
-            case .warning: .doubtful
+            case .warning: .warning
             case .error: .bad
             }
         }

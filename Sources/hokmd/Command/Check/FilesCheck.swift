@@ -38,7 +38,7 @@ struct FilesCheck {
             let ids = keyring.keys.map { Key.text(of: $0.id) }
             return CheckFinding(
                 subject, .ok,
-                "\(path): \(Quantities.counted(ids.count, "key")), sealing with \(ids[0])")
+                "\(path): \(Quantities.counted(ids.count, "key")), encrypting with \(ids[0])")
         } catch { return CheckFinding(subject, .error, error.reason) }
     }
 
@@ -48,7 +48,8 @@ struct FilesCheck {
             return CheckFinding(
                 subject, .warning, "none: this node is a new voter after each start")
         }
-        let place = Self.writable(path, subject, kept: "\(path)/promises.spare", isMade: true)
+        let place = Self.writable(
+            path, subject, spareFile: "\(path)/promises.spare", isCreated: true)
         guard place.outcome != .error else { return place }
         for name in ["lock", "owner", "instance", "promises", "peers"] {
             let file = "\(path)/\(name)"
@@ -73,14 +74,14 @@ struct FilesCheck {
         guard let path = settings.auditLog?.text else { return [] }
         let subject = "audit log"
         let folder = Self.parent(of: path)
-        let place = Self.writable(folder, subject, kept: "\(path).key", isMade: false)
+        let place = Self.writable(folder, subject, spareFile: "\(path).key", isCreated: false)
         guard place.outcome == .ok else { return [place] }
         for file in [path, "\(path).head"] {
             guard access(file, R_OK | W_OK) != 0, errno != ENOENT else { continue }
             return [CheckFinding(subject, .error, "\(file): \(SystemError.last)")]
         }
         guard access("\(path).key", F_OK) == 0 else {
-            return [CheckFinding(subject, .ok, "\(path): its key is made at the first start")]
+            return [CheckFinding(subject, .ok, "\(path): its key is created at the first start")]
         }
         do throws(AuditKey.FileError) {
             _ = try AuditKey(file: "\(path).key")
@@ -97,14 +98,14 @@ struct FilesCheck {
             } catch { return [CheckFinding(subject, .error, error.description)] }
         }
         guard !Loopback.includes(settings.admin.host) else { return [] }
-        var lacks: [String] = []
-        if settings.adminTokenFile == nil { lacks.append("admin-token-file") }
-        if settings.tlsCertificate == nil { lacks.append("tls-cert") }
-        guard !lacks.isEmpty else { return [] }
+        var missing: [String] = []
+        if settings.adminTokenFile == nil { missing.append("admin-token-file") }
+        if settings.tlsCertificate == nil { missing.append("tls-cert") }
+        guard !missing.isEmpty else { return [] }
         return [
             CheckFinding(
                 subject, .error,
-                "\(settings.admin.text) is beyond loopback: \(lacks.joined(separator: " and ")) must be set"
+                "\(settings.admin.text) is beyond loopback: \(missing.joined(separator: " and ")) must be set"
             )
         ]
     }
@@ -115,13 +116,15 @@ struct FilesCheck {
         do throws(Failure) {
             guard let named = try settings.certificate() else {
                 return settings.playersAddress.map { Loopback.includes($0.host) } ?? true
-                    ? [] : [CheckFinding(subject, .warning, "none: players connect in the clear")]
+                    ? [] : [CheckFinding(subject, .warning, "none: players connect without TLS")]
             }
             files = named
         } catch { return [CheckFinding(subject, .error, error.reason)] }
         do throws(TLSError) {
             guard let validity = try files.validity() else {
-                return [CheckFinding(subject, .error, "\(files.certificate): its dates are none")]
+                return [
+                    CheckFinding(subject, .error, "\(files.certificate): its dates are invalid")
+                ]
             }
             return [Self.finding(subject, files.certificate, validity, now: Int64(time(nil)))]
                 + exposed(files.key, subject)
@@ -132,7 +135,7 @@ struct FilesCheck {
         var status = stat()
         guard stat(path, &status) == 0, status.st_mode & 0o007 != 0 else { return [] }
         return [
-            CheckFinding(subject, .warning, "\(path): everybody may read this key; chmod o= it")
+            CheckFinding(subject, .warning, "\(path): all users can read this key; use chmod o=")
         ]
     }
 
@@ -146,7 +149,7 @@ struct FilesCheck {
         let until = RFC3339.text(nanoseconds: validity.until &* 1_000_000_000)
         guard now >= validity.from else {
             let from = RFC3339.text(nanoseconds: validity.from &* 1_000_000_000)
-            return CheckFinding(subject, .error, "\(file): not good before \(from)")
+            return CheckFinding(subject, .error, "\(file): not valid before \(from)")
         }
         guard now < validity.until else {
             return CheckFinding(subject, .error, "\(file): expired \(until)")
@@ -154,39 +157,39 @@ struct FilesCheck {
         let days = (validity.until - now) / 86_400
         return CheckFinding(
             subject, days < daysLeftMin ? .warning : .ok,
-            "\(file): good until \(until), \(Quantities.counted(Int(days), "day"))")
+            "\(file): valid until \(until), \(Quantities.counted(Int(days), "day"))")
     }
 
     /// Checks whether a folder exists and is writable, or could be created.
     ///
     /// - Parameters:
-    ///   - kept: a file with which a node can start even if the disk is full.
-    ///   - isMade: whether the node creates a missing folder when it starts.
+    ///   - spareFile: a file with which a node can start even if the disk is full.
+    ///   - isCreated: whether the node creates a missing folder when it starts.
     private static func writable(
-        _ path: String, _ subject: String, kept: String, isMade: Bool
+        _ path: String, _ subject: String, spareFile: String, isCreated: Bool
     ) -> CheckFinding {
         var status = stat()
         guard stat(path, &status) == 0 else {
-            guard errno == ENOENT, isMade else {
+            guard errno == ENOENT, isCreated else {
                 return CheckFinding(subject, .error, "\(path): \(SystemError.last)")
             }
             let above = parent(of: path)
             guard above != path else {
                 return CheckFinding(subject, .error, "\(path): \(SystemError.last)")
             }
-            let place = writable(above, subject, kept: kept, isMade: true)
+            let place = writable(above, subject, spareFile: spareFile, isCreated: true)
             return place.outcome == .ok
-                ? CheckFinding(subject, .ok, "\(path): made at the first start") : place
+                ? CheckFinding(subject, .ok, "\(path): created at the first start") : place
         }
         guard status.st_mode & S_IFMT == S_IFDIR else {
-            return CheckFinding(subject, .error, "\(path): it is no folder")
+            return CheckFinding(subject, .error, "\(path): not a folder")
         }
         guard access(path, W_OK | X_OK) == 0 else {
             return CheckFinding(subject, .error, "\(path): \(SystemError.last)")
         }
         var room = statvfs()
         guard statvfs(path, &room) != 0 || room.f_bavail > 0 || room.f_blocks == 0 else {
-            let outcome = access(kept, F_OK) == 0 ? CheckFinding.Outcome.warning : .error
+            let outcome = access(spareFile, F_OK) == 0 ? CheckFinding.Outcome.warning : .error
             return CheckFinding(subject, outcome, "\(path): the disk is full")
         }
         return CheckFinding(subject, .ok, path)

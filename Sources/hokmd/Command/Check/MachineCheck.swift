@@ -76,7 +76,7 @@ struct MachineCheck {
             return [
                 CheckFinding(
                     "port \(port.name)", .error,
-                    "\(port.wanted.text): this node's \(other.name) port is the same; --\(port.name) names another"
+                    "\(port.wanted.text): this node's \(other.name) port is the same; choose another with --\(port.name)"
                 )
             ]
         }
@@ -90,10 +90,10 @@ struct MachineCheck {
             case nil: return CheckFinding(subject, .ok, "\(address): free")
             case .taken where isRunning:
                 return CheckFinding(
-                    subject, .ok, "\(address): \(settings.nodeName) runs and has it")
+                    subject, .ok, "\(address): used by the running node \(settings.nodeName)")
             case .taken:
                 return CheckFinding(
-                    subject, .error, "\(address): taken; --\(port.name) names another")
+                    subject, .error, "\(address): taken; choose another with --\(port.name)")
             case let refusal?: return CheckFinding(subject, .error, refusal.description)
             }
         }
@@ -108,7 +108,8 @@ struct MachineCheck {
                 .ownAddress()
             return [
                 address.isUnspecified
-                    ? CheckFinding(subject, .warning, "\(host): other nodes cannot reach this")
+                    ? CheckFinding(
+                        subject, .warning, "\(host): other nodes cannot reach this address")
                     : CheckFinding(
                         subject, .ok, host == address.host ? host : "\(host): \(address.host)")
             ]
@@ -158,7 +159,7 @@ struct MachineCheck {
             ? CheckFinding("descriptors", .ok, text)
             : CheckFinding(
                 "descriptors", .warning,
-                "\(text) wants \(needed): only \(admitted) players are admitted; raise LimitNOFILE")
+                "\(text) needs \(needed): only \(admitted) players are admitted; raise LimitNOFILE")
     }
 
     /// Bytes for the cluster's keys: eight in a keyring and the keys derived from them, each on
@@ -168,7 +169,7 @@ struct MachineCheck {
     private var lockedMemory: CheckFinding {
         let subject = "locked memory"
         guard Key.generate() != nil else {
-            return CheckFinding(subject, .error, "there is none for keys: raise LimitMEMLOCK")
+            return CheckFinding(subject, .error, "none is available for keys: raise LimitMEMLOCK")
         }
         return hokmd_may_lock_memory(Self.lockedBytes) != 0
             ? CheckFinding(subject, .ok, "keys are not swapped out")
@@ -187,20 +188,20 @@ struct MachineCheck {
     private var clock: CheckFinding {
         guard time(nil) >= Self.earliest else {
             return CheckFinding(
-                "clock", .error, "it is wrong by years: no certificate or token would be good")
+                "clock", .error, "wrong by years: no certificate or token would be valid")
         }
         switch hokmd_clock_is_synchronised() {
         case 1: return CheckFinding("clock", .ok, "synchronised")
         case 0:
             return CheckFinding(
-                "clock", .warning, "nothing keeps it in step: install chrony or systemd-timesyncd")
-        default: return CheckFinding("clock", .ok, "right, as far as it is known")
+                "clock", .warning, "not synchronised: install chrony or systemd-timesyncd")
+        default: return CheckFinding("clock", .ok, "plausible; synchronisation is unknown")
         }
     }
 
     private var entropy: CheckFinding {
         hokmd_entropy_is_ready() != 0
             ? CheckFinding("entropy", .ok, "the kernel has enough")
-            : CheckFinding("entropy", .error, "the kernel has none yet: cards cannot be drawn")
+            : CheckFinding("entropy", .error, "the kernel has none yet: cards cannot be shuffled")
     }
 }

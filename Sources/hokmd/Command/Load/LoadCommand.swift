@@ -8,11 +8,11 @@ import YAML
 struct LoadCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "load",
-        abstract: "Puts players on a cluster and judges what they are shown.",
+        abstract: "Runs load tests with simulated players.",
         discussion: """
-            Every table is watched by a referee that shares no code with the game. Ends with 0 where \
-            all was well, 1 where a bound was passed or the referee found a fault, 69 where nobody \
-            hosts Hokm. Ctrl-C ends a run early, with its report.
+            A referee that shares no code with the game checks the messages of every table. Exits \
+            with 0 if the test passed, 1 if a limit was exceeded or the referee found a fault, and \
+            69 if no hokmd server answers. Ctrl-C ends a run early and prints its report.
             """,
         subcommands: [
             LoadRampCommand.self, LoadBurstCommand.self, LoadTriggersCommand.self,
@@ -23,15 +23,15 @@ struct LoadCommand: ParsableCommand {
 /// `hokmd load ramp`: adds players gradually.
 struct LoadRampCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "ramp", abstract: "Players come by and by, and stay.")
+        commandName: "ramp", abstract: "Adds players gradually.")
 
-    @Option(help: "From so many to so many, as in 10-1000; at most 100000.")
+    @Option(help: "The first and the last number of players, as in 10-1000; at most 100000.")
     var players: PlayersArgument
 
-    @Option(help: "Over how long they come.")
+    @Option(help: "The time over which players are added.")
     var duration = TimeArgument(.seconds(600))
 
-    @Option(help: "How long all of them play on.")
+    @Option(help: "How long all players continue after the ramp.")
     var plateau = TimeArgument(.zero)
 
     @OptionGroup var target: TargetOptions
@@ -55,12 +55,12 @@ struct LoadRampCommand: AsyncParsableCommand {
 /// `hokmd load burst`: adds all players at once.
 struct LoadBurstCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "burst", abstract: "Players come all at once, and play.")
+        commandName: "burst", abstract: "Adds all players at once.")
 
-    @Option(help: "How many.")
+    @Option(help: "The number of players.")
     var size: Int
 
-    @Option(help: "How long they play.")
+    @Option(help: "How long the test runs.")
     var duration = TimeArgument(.seconds(60))
 
     @OptionGroup var target: TargetOptions
@@ -69,7 +69,7 @@ struct LoadBurstCommand: AsyncParsableCommand {
 
     func validate() throws {
         guard (1...PlayersArgument.playersMax).contains(size) else {
-            throw ValidationError("--size is from 1 to \(PlayersArgument.playersMax)")
+            throw ValidationError("--size must be from 1 to \(PlayersArgument.playersMax)")
         }
     }
 
@@ -94,14 +94,14 @@ extension TargetOptions {
             try SocketAddress.makeAddressResolvingHost(address.host, port: address.port)
         }
         guard let resolved else {
-            throw Failure(.unavailable, "nobody at \(url.text): no such host")
+            throw Failure(.unavailable, "cannot connect to \(url.text): no such host")
         }
         let secure =
             url.isSecure ? try LoadTLS.secure(host: address.host, insecure: insecure) : nil
         let endpoint = Endpoint(address: resolved, authority: address.text, secure: secure)
         let loop = NIOSingletons.posixEventLoopGroup.next()
         if case .refused(let reason) = try await endpoint.probe(within: .seconds(10), on: loop) {
-            throw Failure(.unavailable, "nobody to play with at \(url.text): \(reason)")
+            throw Failure(.unavailable, "no hokmd player port at \(url.text): \(reason)")
         }
         return endpoint
     }

@@ -8,27 +8,27 @@ import NIOCore
 struct LoadContinuityCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "continuity",
-        abstract: "Plays in a cluster of its own while it kills, drains, adds and scales servers.",
+        abstract: "Plays in a test cluster while servers are killed, drained, added and scaled.",
         discussion: """
-            Starts 2 balancers, 3 servers and a scaler from this very program, on free ports of \
-            loopback, and ends them. In each round a server is killed and replaced, one is drained, \
-            one joins, and the scaler's policy is switched so that it starts two and takes them away. \
-            No acknowledged move may be lost and no player's socket closed.
+            Runs 2 balancers, 3 servers and a scaler on free loopback ports. In each round one \
+            server is killed and replaced, one is drained, one joins, and the scaler adds two and \
+            removes them again. The test fails if an acknowledged move is lost or a player's socket \
+            is closed.
             """)
 
-    @Option(help: "How many play.")
+    @Option(help: "The number of players.")
     var players = 40
 
-    @Option(help: "How often all of it is done.")
+    @Option(help: "The number of rounds.")
     var rounds = 3
 
-    @Option(help: "How long a player takes over a move: TIME, or TIME..TIME.")
+    @Option(help: "How long a player waits before a move: TIME, or TIME..TIME.")
     var think = ThinkArgument(DurationRange(.milliseconds(100), .milliseconds(300)))
 
     @Flag(
         help: """
-            Gives each node a network of its own and cuts a server off, too: needs root and the \
-            command `ip`.
+            Also cut a server off from the network, with a namespace for each node. Needs root and \
+            the command `ip`.
             """)
     var cut = false
 
@@ -37,10 +37,10 @@ struct LoadContinuityCommand: AsyncParsableCommand {
 
     func validate() throws {
         guard (1...2_000).contains(players) else {
-            throw ValidationError("--players is from 1 to 2000")
+            throw ValidationError("--players must be from 1 to 2000")
         }
         guard (1...1_000).contains(rounds) else {
-            throw ValidationError("--rounds is from 1 to 1000")
+            throw ValidationError("--rounds must be from 1 to 1000")
         }
     }
 
@@ -64,7 +64,7 @@ struct LoadContinuityCommand: AsyncParsableCommand {
                 onProgress: { progress.tell($0) })
         } catch {
             ChildProcess.killAll()
-            throw Failure(.failed, "no cluster to play in: \(error)")
+            throw Failure(.failed, "the test cluster failed: \(error)")
         }
         progress.end()
         try report.conclude(outcome)

@@ -5,10 +5,10 @@ import NIOCore
 
 /// Options for the simulated players, common to all load tests.
 struct PlayOptions: ParsableArguments {
-    @Flag(help: "One player at each table, with three bots of the server's; else four players.")
+    @Flag(help: "Seat one player and three server bots at each table, instead of four players.")
     var bots = false
 
-    @Option(help: "The seed of the players' moves and times; drawn if not given.")
+    @Option(help: "The seed of the players' moves and times; random by default.")
     var seed: UInt64?
 
     /// Points that win a match. It has no option, because operators test the server and not the
@@ -31,43 +31,45 @@ struct TargetOptions: ParsableArguments {
     @Option(help: "Where players connect: ws:// or wss://.")
     var url = LoadTarget(HostPort(host: "127.0.0.1", port: 8080))
 
-    @Flag(help: "With wss: take any certificate.")
+    @Flag(help: "With wss: accept any certificate.")
     var insecure = false
 
-    @Option(help: "How long a player takes over a move: TIME, or TIME..TIME.")
+    @Option(help: "How long a player waits before a move: TIME, or TIME..TIME.")
     var think = ThinkArgument(DurationRange(.seconds(1), .seconds(1)))
 
     func validate() throws {
         guard url.isSecure || !insecure else {
-            throw ValidationError("--insecure is for wss://")
+            throw ValidationError("--insecure needs a wss:// URL")
         }
     }
 }
 
 /// Options for the limits that a test must keep, and for its report.
 struct ReportOptions: ParsableArguments {
-    @Option(name: .customLong("max-p99"), help: "Fail above this time from a move to its event.")
+    @Option(
+        name: .customLong("max-p99"),
+        help: "Fail if the 99th percentile from a move to its event exceeds this time.")
     var p99Max: TimeArgument?
 
     @Option(
         name: .customLong("max-lost"),
-        help: "Fail with more acknowledged moves or rooms lost.")
+        help: "Fail if more acknowledged moves or rooms are lost.")
     var lostMax = 0
 
     @Option(
         name: .customLong("max-closed"),
-        help: "Fail with more players' sockets closed by the other side.")
+        help: "Fail if the server closes more players' sockets.")
     var closedMax = 0
 
     @Flag(help: "Print the report as JSON.")
     var json = false
 
-    @Option(help: ArgumentHelp("Draw the run into this file (SVG).", valueName: "FILE"))
+    @Option(help: ArgumentHelp("Write an SVG chart of the run to this file.", valueName: "FILE"))
     var plot: String?
 
     func validate() throws {
         guard lostMax >= 0, closedMax >= 0 else {
-            throw ValidationError("--max-lost and --max-closed are 0 or more")
+            throw ValidationError("--max-lost and --max-closed must not be negative")
         }
     }
 
@@ -83,9 +85,9 @@ struct ReportOptions: ParsableArguments {
                 : LoadScreen(report: report, bounds: bounds).lines(.standardOutput)
                     .joined(separator: "\n"))
         if let plot {
-            let picture = LoadPlot(title: report.title, samples: report.statistics.samples)
+            let chart = LoadPlot(title: report.title, samples: report.statistics.samples)
             do throws(SettingsError) {
-                try TextFile.write(picture.svg, to: plot)
+                try TextFile.write(chart.svg, to: plot)
             } catch { throw Failure(.failed, Failure(error).reason) }
         }
         guard failures.isEmpty else {

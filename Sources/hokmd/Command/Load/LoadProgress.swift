@@ -17,7 +17,7 @@ struct LoadProgress: Sendable {
             "p99 \(sample.p99.inMilliseconds)",
         ]
         if sample.refusals > 0 { words.append("refused \(sample.refusals)") }
-        words.append("wrong \(sample.problems)")
+        words.append("problems \(sample.problems)")
         let line = words.joined(separator: "  ")
         put(isTerminal ? "\r\(line)\u{1B}[K" : "\(line)\n")
     }

@@ -19,16 +19,16 @@ struct LoadScreen {
             "",
         ]
         lines += latencies(statistics.latencies).lines(style) + [""]
-        if !report.disruptions.isEmpty { lines += blows.lines(style) + [""] }
+        if !report.disruptions.isEmpty { lines += faults.lines(style) + [""] }
         lines += [
             "lost      \(statistics.lostMoves.count) moves, \(statistics.endedRooms.count) rooms",
             "closed    \(statistics.closedSockets.count) sockets",
-            "referee   \(statistics.faults.count) faults, \(statistics.unexpectedMessages.count) strange messages",
-            "pauses    \(Quantities.counted(statistics.waitingNotices, "notice")) of them",
+            "referee   \(statistics.faults.count) faults, \(statistics.unexpectedMessages.count) unexpected messages",
+            "pauses    \(Quantities.counted(statistics.waitingNotices, "notice"))",
             "own load  \(share) % of a processor",
         ]
         for (reason, count) in statistics.refusals.sorted(by: { $0.key < $1.key }) {
-            lines.append(style.text("refused   \(count) times: \(reason)", .doubtful))
+            lines.append(style.text("refused   \(count) times: \(reason)", .warning))
         }
         lines += report.problems.map { style.text($0, .bad) }
         let failures = report.failures(bounds)
@@ -58,16 +58,16 @@ struct LoadScreen {
         return table
     }
 
-    private var blows: TextTable {
+    private var faults: TextTable {
         var table = TextTable([
-            .init("BLOW"), .init("COUNT", number: true), .init("ROOMS THAT WAITED", number: true),
+            .init("FAULT"), .init("COUNT", number: true), .init("ROOMS THAT WAITED", number: true),
             .init("P50", number: true), .init("P99", number: true), .init("MAX", number: true),
         ])
-        for blow in report.disruptions {
-            let times = [blow.stalls.share(0.5), blow.stalls.share(0.99), blow.stalls.max]
+        for fault in report.disruptions {
+            let times = [fault.stalls.share(0.5), fault.stalls.share(0.99), fault.stalls.max]
             table.rows.append(
-                [.init(blow.name), .init("\(blow.count)"), .init("\(blow.stalls.times.count)")]
-                    + times.map { .init(blow.stalls.times.isEmpty ? "-" : $0.inMilliseconds) })
+                [.init(fault.name), .init("\(fault.count)"), .init("\(fault.stalls.times.count)")]
+                    + times.map { .init(fault.stalls.times.isEmpty ? "-" : $0.inMilliseconds) })
         }
         return table
     }

@@ -19,7 +19,7 @@ enum LoadTLS {
     static func secure(host: String, insecure: Bool) throws(Failure) -> Endpoint.Secure {
         let context: TLSContext
         do throws(TLSError) {
-            context = try .visiting(verifies: !insecure)
+            context = try .client(verifies: !insecure)
         } catch { throw Failure(.failed, error.description) }
         let loops = Loops()
         return { channel in

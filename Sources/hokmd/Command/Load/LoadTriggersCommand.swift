@@ -11,35 +11,38 @@ import YAML
 struct LoadTriggersCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "triggers",
-        abstract: "Drives each rule of a policy over its threshold and watches the decision.",
+        abstract: "Triggers each rule of a scaling policy and checks the scaler's decision.",
         discussion: """
-            What players can bring about is worked out from the policy's rules: so many players, so \
-            many new rooms a minute, so many who wait; for CPU, memory and times players come until \
-            the scaler measures it. With --plan it is only told. Otherwise it is done until the \
-            scaler's decisions, at the admin port, name the rule; one rule after the other. With \
-            --own all of it happens in a cluster that is started for it, whose servers also stand \
-            still for the sake of rules about errors. Ends with 1 where a rule was not heard of.
+            Calculates the load that each rule needs: a number of players, of new rooms a minute, \
+            or of waiting players. For CPU, memory and latency, players are added until the scaler \
+            measures the threshold. --plan only prints these loads. Otherwise each load is applied \
+            in turn until a decision at the admin port names its rule. --own uses a test cluster, \
+            whose servers are also suspended to trigger rules about errors. Exits with 1 if a rule \
+            was not triggered.
             """)
 
-    @Option(help: "The policy file; the same that the scaler has.")
+    @Option(help: "The policy file that the scaler uses.")
     var policy: String
 
-    @Flag(help: "Only tell which load each rule takes.")
+    @Flag(help: "Only print the load that each rule needs.")
     var plan = false
 
-    @Flag(help: "Starts a balancer, servers and a scaler of its own on free ports, and ends them.")
+    @Flag(help: "Run a test cluster with a balancer, servers and a scaler on free ports.")
     var own = false
 
-    @Option(help: "Servers that serve, for --plan (else the scaler says it) and --own (else 2).")
+    @Option(
+        help:
+            "The number of servers, for --plan (default: the policy's minimum) and --own (default: 2)."
+    )
     var servers: Int?
 
-    @Option(help: "With --own: players that each server may have.")
+    @Option(help: "With --own: the player capacity of each server.")
     var capacity = 100
 
-    @Option(name: .long, parsing: .upToNextOption, help: "Only these rules.")
+    @Option(name: .long, parsing: .upToNextOption, help: "Test only these rules.")
     var rule: [String] = []
 
-    @Option(help: "Players that may come, at most.")
+    @Option(help: "The maximum number of players.")
     var most = 1_000
 
     @Option(help: "How long to wait for a decision, beyond the time that the rule must hold.")
@@ -55,13 +58,13 @@ struct LoadTriggersCommand: AsyncParsableCommand {
 
     func validate() throws {
         guard (1...100_000).contains(most) else {
-            throw ValidationError("--most is from 1 to 100000")
+            throw ValidationError("--most must be from 1 to 100000")
         }
         guard servers.map({ (1...1_000).contains($0) }) ?? true else {
-            throw ValidationError("--servers is from 1 to 1000")
+            throw ValidationError("--servers must be from 1 to 1000")
         }
         guard (4...100_000).contains(capacity) else {
-            throw ValidationError("--capacity is from 4 to 100000")
+            throw ValidationError("--capacity must be from 4 to 100000")
         }
         guard !own || servers ?? 2 <= Self.ownServersMax else {
             throw ValidationError("--own takes at most \(Self.ownServersMax) servers")
@@ -77,7 +80,7 @@ struct LoadTriggersCommand: AsyncParsableCommand {
         guard !plan else {
             let plan = steps(policy, servers: servers ?? policy.limits.min)
             let rows = plan.map { ($0, Optional<TriggerOutcome>.none) }
-            return tell(rows)
+            return printRows(rows)
         }
         _ = DescriptorLimit.raise(to: most * 2 + 256)
         guard own else {
@@ -90,7 +93,7 @@ struct LoadTriggersCommand: AsyncParsableCommand {
                 policy: self.policy, servers: servers ?? 2, capacity: capacity)
         } catch {
             ChildProcess.killAll()
-            throw Failure(.failed, "no cluster to play in: \(error)")
+            throw Failure(.failed, "the test cluster failed: \(error)")
         }
         let outcome: Result<Void, any Error>
         do {
@@ -117,18 +120,18 @@ struct LoadTriggersCommand: AsyncParsableCommand {
         _ cluster: TriggerCluster?
     ) async throws {
         do {
-            try await until("a scaler that acts", within: Self.scalerTimeMax) {
+            try await until("an active scaler", within: Self.scalerTimeMax) {
                 try await Self.ask(client)["active"] == true
             }
         } catch is ConditionNotMet {
-            throw Failure(.unavailable, "no scaler acts at \(client.address.text)")
+            throw Failure(.unavailable, "no active scaler at \(client.address.text)")
         }
         let report = try await Self.ask(client)
         guard report["policy"] != .null else {
             throw Failure(
                 .unavailable,
-                "no scaler at \(client.address.text); --admin names the port of "
-                    + "\(report["acting"]?.string ?? "the one that acts")")
+                "no scaler at \(client.address.text); set --admin to the port of "
+                    + "\(report["acting"]?.string ?? "the active scaler")")
         }
         let run = TriggerRun(
             endpoint: endpoint, options: play.options(think: target.think),
@@ -139,7 +142,7 @@ struct LoadTriggersCommand: AsyncParsableCommand {
         let (stop, progress) = (await StopRequest.watch(), LoadProgress())
         let rows = try await run.run(isStopped: { stop.isMade }, progress)
         progress.end()
-        tell(rows)
+        printRows(rows)
         let unseen = rows.filter { $0.1?.isSeen != true }
         let silent = unseen.filter { if case .silent = $0.1 { true } else { false } }
         let others = unseen.filter { if case .silent = $0.1 { false } else { true } }
@@ -169,7 +172,7 @@ struct LoadTriggersCommand: AsyncParsableCommand {
 
     private typealias Row = (TriggerPlan.Step, TriggerOutcome?)
 
-    private func tell(_ rows: [Row]) {
+    private func printRows(_ rows: [Row]) {
         print(options.json ? Self.json(rows).description : Self.text(rows))
     }
 

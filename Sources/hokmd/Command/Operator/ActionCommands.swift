@@ -19,10 +19,10 @@ extension OperatorOptions {
 struct DrainCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "drain",
-        abstract: "Moves a node's rooms and players away, so that it may be stopped.",
-        discussion: "Returns once the drain has begun; `hokmd status` shows how it goes.")
+        abstract: "Moves a node's rooms and players away, so that it can be stopped.",
+        discussion: "Returns once the drain has begun; `hokmd status` shows its progress.")
 
-    @Argument(help: "The node; the one that is asked, if none is named.")
+    @Argument(help: "The node to drain; by default the one at --admin.")
     var node: String?
     @OptionGroup var options: OperatorOptions
 
@@ -32,9 +32,9 @@ struct DrainCommand: ParsableCommand {
 /// `hokmd forget`: removes a failed member that will not return.
 struct ForgetCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "forget", abstract: "Gives up on a failed member that will not come back.")
+        commandName: "forget", abstract: "Removes a failed member that will not come back.")
 
-    @Argument(help: "The member.")
+    @Argument(help: "The member's name.")
     var node: String
     @OptionGroup var options: OperatorOptions
 
@@ -46,7 +46,7 @@ struct AnnounceCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "announce", abstract: "Shows a line to every player at a table.")
 
-    @Argument(help: "The line.")
+    @Argument(help: "The text to show.")
     var text: String
     @OptionGroup var options: OperatorOptions
 
@@ -61,7 +61,7 @@ struct AnnounceCommand: ParsableCommand {
 struct LogLevelCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "log-level",
-        abstract: "Says from which level on the daemon logs, or changes it until its next reload.")
+        abstract: "Shows a node's log level, or changes it until its next reload.")
 
     @Argument(help: "\(LogLevel.placeholder)")
     var level: String?
@@ -69,7 +69,7 @@ struct LogLevelCommand: ParsableCommand {
 
     func validate() throws {
         guard let level, (try? LogLevel(text: level)) == nil else { return }
-        throw ValidationError("'\(level)' is none of \(LogLevel.placeholder)")
+        throw ValidationError("'\(level)' is not one of \(LogLevel.placeholder)")
     }
 
     func run() throws {

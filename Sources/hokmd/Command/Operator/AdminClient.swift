@@ -22,22 +22,22 @@ struct AdminClient {
     /// Sends a GET request and returns the JSON response. Throws a `Failure` for any status but
     /// 200.
     func get(_ path: String) throws(Failure) -> Report {
-        try report(of: try ask("GET", path, body: nil))
+        try report(of: try request("GET", path, body: nil))
     }
 
     /// Sends a GET request whose response is plain text or CSV.
     func getText(_ path: String) throws(Failure) -> String {
-        let answer = try ask("GET", path, body: nil)
+        let answer = try request("GET", path, body: nil)
         guard answer.status == 200 else {
             _ = try report(of: answer)
-            throw foreign
+            throw notAnAdminPort
         }
         return String(decoding: answer.body, as: UTF8.self)
     }
 
     /// Sends a POST request and returns the JSON response.
     func post(_ path: String, _ body: JSONValue) throws(Failure) -> Report {
-        try report(of: try ask("POST", path, body: body.bytes))
+        try report(of: try request("POST", path, body: body.bytes))
     }
 
     /// A JSON response: parsed for display to people, and unchanged for programs.
@@ -47,9 +47,9 @@ struct AdminClient {
     }
 
     private func report(of answer: Answer) throws(Failure) -> Report {
-        guard let value = try? JSONValue.parse(answer.body) else { throw foreign }
+        guard let value = try? JSONValue.parse(answer.body) else { throw notAnAdminPort }
         guard answer.status == 200 else {
-            guard let reason = value["reason"]?.string else { throw foreign }
+            guard let reason = value["reason"]?.string else { throw notAnAdminPort }
             throw Failure(.failed, reason)
         }
         var text = String(decoding: answer.body, as: UTF8.self)
@@ -57,11 +57,12 @@ struct AdminClient {
         return Report(value: value, text: text)
     }
 
-    private var foreign: Failure {
-        Failure(.unavailable, "what answers at \(address.text) is no hokmd")
+    private var notAnAdminPort: Failure {
+        Failure(.unavailable, "the server at \(address.text) is not a hokmd admin port")
     }
 
-    private func ask(_ method: String, _ path: String, body: [UInt8]?) throws(Failure) -> Answer {
+    private func request(_ method: String, _ path: String, body: [UInt8]?) throws(Failure) -> Answer
+    {
         guard token == nil || Loopback.includes(address.host) else {
             throw Failure(
                 .badUsage, "the token would cross the network in the clear to \(address.text)")
@@ -79,10 +80,10 @@ struct AdminClient {
         guard !bytes.isEmpty else {
             throw Failure(
                 .unavailable,
-                "\(address.text) hangs up: an admin port beyond loopback speaks TLS, which commands do "
-                    + "not; ask it with curl and the token")
+                "\(address.text) closed the connection: an admin port beyond loopback speaks TLS, "
+                    + "which commands do not support; use curl with the token")
         }
-        guard let answer = Self.answer(in: bytes) else { throw foreign }
+        guard let answer = Self.answer(in: bytes) else { throw notAnAdminPort }
         return answer
     }
 
@@ -123,7 +124,7 @@ struct AdminClient {
                 Glibc.send(descriptor, $0.baseAddress, $0.count, CInt(MSG_NOSIGNAL))
             }
             if count < 0, errno == EINTR { continue }
-            guard count > 0 else { throw silence }
+            guard count > 0 else { throw noResponse }
             rest = rest.dropFirst(count)
         }
     }
@@ -134,14 +135,14 @@ struct AdminClient {
         while true {
             let count = recv(descriptor, &part, part.count, 0)
             if count < 0, errno == EINTR { continue }
-            guard count >= 0 else { throw silence }
+            guard count >= 0 else { throw noResponse }
             guard count > 0 else { return bytes }
             bytes += part[..<count]
-            guard bytes.count <= Self.bytesMax else { throw foreign }
+            guard bytes.count <= Self.bytesMax else { throw notAnAdminPort }
         }
     }
 
-    private var silence: Failure {
+    private var noResponse: Failure {
         Failure(.unavailable, "the daemon at \(address.text) does not answer: \(SystemError.last)")
     }
 

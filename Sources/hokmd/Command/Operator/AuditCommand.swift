@@ -10,15 +10,15 @@ struct AuditCommand: ParsableCommand {
     struct Verify: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "verify",
-            abstract: "Finds any change, cut or gap in an audit log.",
+            abstract: "Detects changed or missing entries in an audit log.",
             discussion: """
                 With one FILE, the older files beside it are read as well (FILE.1, FILE-20261224), and \
-                FILE.head says where the log must reach. With several, only those are read, in whatever \
-                order they are given, and the log may begin with any entry. \
-                `--head` names an entry that is known from elsewhere, as the daemon's log has it.
+                the log must reach the entry in FILE.head. With several, only those are read, in any \
+                order, and the log may begin with any entry. `--head` names the last entry from another \
+                source, such as the daemon's log.
                 """)
 
-        @Argument(help: "The log's files. Those that are compressed: <(zcat FILE.gz)")
+        @Argument(help: "The log's files. Pass a compressed one as <(zcat FILE.gz)")
         var files: [String]
 
         @Option(help: "The log's key. (default: FILE.key beside one of the files)")
@@ -30,7 +30,7 @@ struct AuditCommand: ParsableCommand {
         func validate() throws {
             guard !files.isEmpty else { throw ValidationError("name a file") }
             if let head, AuditHead(text: head) == nil {
-                throw ValidationError("--head is SEQUENCE:MAC")
+                throw ValidationError("--head must be SEQUENCE:MAC")
             }
         }
 
@@ -56,7 +56,7 @@ struct AuditCommand: ParsableCommand {
             guard faults == 0 else {
                 for file in isWhole ? log.compressed : [] {
                     print(
-                        "\(file) is compressed and was not read: name the files, and it as <(zcat …)"
+                        "\(file) is compressed and was not read: list all files, this one as <(zcat …)"
                     )
                 }
                 throw Failure(.failed, "\(Quantities.counted(faults, "fault")) in the audit log")

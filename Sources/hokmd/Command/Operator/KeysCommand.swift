@@ -4,11 +4,11 @@ import JSON
 /// `hokmd keys`: lists and changes the cluster's keys, on all members at once.
 struct KeysCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "keys", abstract: "Changes the cluster keys while everything runs.",
+        commandName: "keys", abstract: "Changes the cluster keys without a restart.",
         discussion: """
-            To go over to a new key: `keys add` it, then `keys use` its id, then `keys remove` the \
-            old one. Each step asks every member, and says if one did not follow. Players keep their \
-            seats.
+            To change to a new key: `keys add` it, then `keys use` its id, then `keys remove` the \
+            old one. Each step is sent to every member, and reports those that did not apply it. \
+            Players keep their seats.
             """,
         subcommands: [List.self, Add.self, Use.self, Remove.self], defaultSubcommand: List.self)
 
@@ -26,8 +26,8 @@ struct KeysCommand: ParsableCommand {
 
     struct Add: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "add", abstract: "Has every member accept one more key.")
-        @Argument(help: "A file whose first key it is, as `hokmd keygen` writes it.")
+            commandName: "add", abstract: "Makes every member accept an additional key.")
+        @Argument(help: "A file from `hokmd keygen`; its first key is added.")
         var file: String
         @OptionGroup var options: OperatorOptions
 
@@ -37,7 +37,7 @@ struct KeysCommand: ParsableCommand {
                 bytes = try TextFile.readText(file)
             } catch { throw Failure(.badUsage, error.description) }
             guard let key = KeysCommand.firstKey(in: bytes) else {
-                throw Failure(.badUsage, "\(file): no key is in it")
+                throw Failure(.badUsage, "\(file): the file contains no key")
             }
             try options.perform("/v1/keys/add", [("key", key)])
         }
@@ -45,8 +45,8 @@ struct KeysCommand: ParsableCommand {
 
     struct Use: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "use", abstract: "Seals with an accepted key from now on.")
-        @Argument(help: "Its id, as `keys list` shows it.")
+            commandName: "use", abstract: "Encrypts with an accepted key from now on.")
+        @Argument(help: "The key's id, as `keys list` shows it.")
         var id: String
         @OptionGroup var options: OperatorOptions
 

@@ -5,21 +5,21 @@ import JSON
 extension KeysCommand {
     struct Remove: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "remove", abstract: "Accepts a key no longer.",
+            commandName: "remove", abstract: "Stops accepting a key.",
             discussion: """
                 Players who sat down while the key was in use can still come back to their seats: the \
-                nodes go on to open seat tokens made with it until the last one has expired, a day later.
+                nodes still accept seat tokens made with it until the last one has expired, a day later.
 
-                Whoever has a leaked key can make such tokens, and take any seat. `--now` ends them too, \
+                With a leaked key, an attacker can forge a token for any seat. `--now` revokes them too, \
                 and removes a key that is still in use elsewhere.
                 """)
 
-        @Argument(help: "Its id, as `keys list` shows it.")
+        @Argument(help: "The key's id, as `keys list` shows it.")
         var id: String
         @Flag(
-            help: "The key has leaked: ends the seat tokens made with it too. Asks before it does.")
+            help: "For a leaked key: also revoke its seat tokens. Asks for confirmation.")
         var now = false
-        @Flag(help: "Does not ask.")
+        @Flag(help: "Do not ask for confirmation.")
         var yes = false
         @OptionGroup var options: OperatorOptions
 
@@ -39,17 +39,17 @@ extension KeysCommand {
                 that they can't return to their seats, and bots play their turns.
 
                 """
-            say(effect)
+            prompt(effect)
             guard isatty(STDIN_FILENO) == 1 else {
-                throw Failure(.failed, "nothing was done: --yes agrees to that")
+                throw Failure(.failed, "nothing was done: confirm with --yes")
             }
-            say("Remove it now? [y/N] ")
+            prompt("Remove it now? [y/N] ")
             guard ["y", "yes"].contains(readLine()?.lowercased() ?? "") else {
                 throw Failure(.failed, "nothing was done")
             }
         }
 
-        private func say(_ text: String) {
+        private func prompt(_ text: String) {
             let bytes = Array(text.utf8)
             write(STDERR_FILENO, bytes, bytes.count)
         }

@@ -12,7 +12,7 @@ struct OperatorOptions: ParsableArguments {
         help: "The file with the admin port's token; also HOKMD_ADMIN_TOKEN_FILE.")
     var tokenFile: String?
 
-    @Flag(help: "Prints JSON, for programs.")
+    @Flag(help: "Print JSON.")
     var json = false
 
     /// The client for the selected admin port. Throws a `Failure` if the address or the token file
@@ -29,7 +29,7 @@ struct OperatorOptions: ParsableArguments {
             address = try HostPort(text: text)
         } catch { throw Failure(.badUsage, "\(name): \(error.reason)") }
         guard address.port > 0 else {
-            throw Failure(.badUsage, "\(name): port 0 is none to ask at")
+            throw Failure(.badUsage, "\(name): cannot connect to port 0")
         }
         return AdminClient(address: address, token: try token())
     }

@@ -5,22 +5,22 @@ import JSON
 /// `hokmd rooms`: lists the rooms with their servers and the state of their matches.
 struct RoomsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "rooms", abstract: "Lists the rooms, or shows one; never a card.")
+        commandName: "rooms", abstract: "Lists the rooms, or shows one. Cards are never shown.")
 
     @Argument(help: "The code of one room.")
     var code: String?
 
-    @Option(help: "Rooms to list, at most.")
+    @Option(help: "The maximum number of rooms to list.")
     var limit = 100
 
     @OptionGroup var options: OperatorOptions
 
     func validate() throws {
         guard (1...10_000).contains(limit) else {
-            throw ValidationError("--limit is from 1 to 10000")
+            throw ValidationError("--limit must be from 1 to 10000")
         }
         if let code, RoomCode(code) == nil {
-            throw ValidationError("'\(code)' is no room's code: six letters and digits")
+            throw ValidationError("'\(code)' is not a room code of six letters and digits")
         }
     }
 
@@ -54,7 +54,7 @@ struct RoomsCommand: ParsableCommand {
             table.rows.append([
                 .init(room["room"]?.string ?? "?"), .init(room["phase"]?.string ?? "ask the owner"),
                 .init(room["owner"]?.string ?? "?"),
-                copies.isEmpty ? .init("none", .doubtful) : .init(copies.joined(separator: " ")),
+                copies.isEmpty ? .init("none", .warning) : .init(copies.joined(separator: " ")),
                 number(room, "epoch"), number(room, "version"), number(room, "players"),
                 number(room, "bots"), number(room, "spectators"),
                 .init(room["paused"]?.string ?? "", .bad),

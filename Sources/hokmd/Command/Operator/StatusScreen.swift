@@ -60,7 +60,7 @@ struct StatusScreen {
         func count(_ key: String) -> Int { rooms?[key]?.int ?? 0 }
         let (bare, paused) = (count("unreplicated"), count("paused"))
         var parts = [plain("\(count("total")), \(count("replicated")) with a copy")]
-        parts.append(style.text("\(bare) without", bare > 0 ? .doubtful : .plain))
+        parts.append(style.text("\(bare) without", bare > 0 ? .warning : .plain))
         parts.append(style.text("\(paused) paused", paused > 0 ? .bad : .plain))
         return parts.joined(separator: ", ")
     }
@@ -101,65 +101,7 @@ struct StatusScreen {
                 let text = alarm["text"]?.string ?? alarm["name"]?.string ?? "?"
                 let age = alarm["age_seconds"]?.int.map { " (for \(Quantities.time(seconds: $0)))" }
                 return style.text(
-                    "\(severity): \(text)\(age ?? "")", severity == "critical" ? .bad : .doubtful)
+                    "\(severity): \(text)\(age ?? "")", severity == "critical" ? .bad : .warning)
             }
-    }
-}
-
-/// A decision of the scaler, summarized in one line.
-struct DecisionLine {
-    let text: String
-
-    init(_ value: JSONValue) {
-        let count = value["count"]?.int ?? 0
-        let action = value["action"]?.string ?? "?"
-        let what = action == "none" ? "nothing" : "\(action) \(count)"
-        let rule = value["rule"]?.string.map { " by \($0)" } ?? ""
-        let age = Quantities.time(seconds: value["age_seconds"]?.int ?? 0)
-        text = "\(what)\(rule) \(age) ago (\(value["reason"]?.string ?? "no reason given"))"
-    }
-}
-
-/// The table of nodes, one per row.
-struct NodeTable {
-    let nodes: [JSONValue]
-
-    func lines(_ style: TerminalStyle) -> [String] {
-        var table = TextTable([
-            .init("NODE"), .init("STATUS"), .init("STATE"), .init("MODES"), .init("ZONE"),
-            .init("VERSION"), .init("ROOMS", number: true), .init("PLAYERS", number: true),
-            .init("CONNECTIONS", number: true), .init("CPU", number: true),
-            .init("MEMORY", number: true),
-        ])
-        for node in nodes {
-            let cpu = node["cpu"]?.double.map { "\(Int(($0 * 100).rounded()))%" } ?? "-"
-            let memory = node["memory_bytes"]?.int.map(Quantities.bytes) ?? "-"
-            table.rows.append([
-                .init(node["node"]?.string ?? "?"), NodeTable.status(node), NodeTable.state(node),
-                .init((node["modes"]?.array ?? []).compactMap(\.string).joined(separator: "+")),
-                .init(node["zone"]?.string.flatMap { $0.isEmpty ? nil : $0 } ?? "-"),
-                .init(node["version"]?.string ?? "?"), .init("\(node["rooms"]?.int ?? 0)"),
-                .init("\(node["players"]?.int ?? 0)"), .init("\(node["connections"]?.int ?? 0)"),
-                .init(cpu), .init(memory),
-            ])
-        }
-        return table.lines(style)
-    }
-
-    static func status(_ node: JSONValue) -> TextTable.Cell {
-        let status = node["status"]?.string ?? "?"
-        let style: TextStyle =
-            switch status {
-            case "alive": .good
-            case "suspect": .doubtful
-            case "failed": .bad
-            default: .faint
-            }
-        return TextTable.Cell(status, style)
-    }
-
-    static func state(_ node: JSONValue) -> TextTable.Cell {
-        let state = node["state"]?.string ?? "?"
-        return TextTable.Cell(state, state == "ready" ? .plain : .doubtful)
     }
 }

@@ -2,14 +2,14 @@ import Glibc
 
 /// The meaning of a piece of text, which determines its colour on a terminal.
 enum TextStyle {
-    case plain, heading, good, doubtful, bad, faint
+    case plain, heading, good, warning, bad, faint
 
     fileprivate var code: String? {
         switch self {
         case .plain: nil
         case .heading: "1"
         case .good: "32"
-        case .doubtful: "33"
+        case .warning: "33"
         case .bad: "31"
         case .faint: "2"
         }

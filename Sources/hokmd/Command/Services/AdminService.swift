@@ -51,7 +51,7 @@ struct AdminService: Service {
                     $0, keyring: keyring, timeScale: gossip.timeScale, counted: node.counted,
                     log: log)
             }
-        if let tls { node.uses(tls) }
+        if let tls { node.register(tls) }
         let server = try await AdminServer.start(
             AdminConfiguration(
                 host: settings.admin.host, port: settings.admin.port,
@@ -60,7 +60,7 @@ struct AdminService: Service {
         let address = HostPort(
             host: server.address.ipAddress ?? settings.admin.host,
             port: server.address.port ?? settings.admin.port)
-        let refreshing = tls?.keepFresh(gossip, on: group.next())
+        let refreshing = tls?.startReloading(gossip, on: group.next())
         node.admin = address
         node.audit = audit
         // Gossip announces the port only if other nodes can reach it: when it listens on the
@@ -70,8 +70,8 @@ struct AdminService: Service {
         }
         log.info("listening", metadata: ["admin": "\(address.text)"])
         audit?.note(AuditEvent("started", [("version", Hokmd.version)]))
-        let record = audit.map(ClusterRecord.init)
-        let subscription = gossip.subscribe { record?.take($0.events) }
+        let auditor = audit.map(ClusterAuditor.init)
+        let subscription = gossip.subscribe { auditor?.record($0.events) }
         let measuring = try await NodeSampler.start(
             node, gossip: gossip, alarms: source.alarms, on: group.next())
         try? await gracefulShutdown()
@@ -84,14 +84,14 @@ struct AdminService: Service {
 }
 
 /// Records changes of the cluster in the audit log.
-private struct ClusterRecord: Sendable {
+private struct ClusterAuditor: Sendable {
     let audit: AuditLog
 
     init(_ audit: AuditLog) {
         self.audit = audit
     }
 
-    func take(_ events: [ClusterEvent]) {
+    func record(_ events: [ClusterEvent]) {
         for event in events {
             switch event {
             case .member(let member, let was) where was != member.status:

@@ -16,17 +16,17 @@ final class CounterReport: Sendable {
 
     /// Writes one line with the new refusals, or none if there were none.
     func log() {
-        let news = reported.withLock { reported in
-            var news: Logger.Metadata = [:]
+        let refusals = reported.withLock { reported in
+            var refusals: Logger.Metadata = [:]
             for event in GatewayCounters.Event.allCases where event.isRefusal {
                 let total = listener.total(event)
                 let since = total - (reported[event] ?? 0)
                 reported[event] = total
-                if since > 0 { news[event.name] = "\(since)" }
+                if since > 0 { refusals[event.name] = "\(since)" }
             }
-            return news
+            return refusals
         }
-        if !news.isEmpty { logger.notice("refused", metadata: news) }
+        if !refusals.isEmpty { logger.notice("refused", metadata: refusals) }
     }
 }
 

@@ -29,12 +29,11 @@ struct GameService: Service {
                 log: log) : nil
         do {
             let players = try await startPlayers(rooms, tokens)
-            node.runs(
+            node.markRunning(
                 LocalNode.Game(
-                    rooms: rooms?.service, listener: players?.listener,
-                    players: players?.address))
+                    rooms: rooms?.service, playerPort: players.map { ($0.listener, $0.address) }))
             try? await gracefulShutdown()
-            node.stops()
+            node.markStopping()
             await players?.stop(spread: settings.playersSpread)
         } catch {
             await rooms?.stop(drainTime: .zero)

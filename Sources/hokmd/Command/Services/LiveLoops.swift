@@ -21,7 +21,7 @@ final class LiveLoops: Sendable {
 
     /// Completes on `loop` once each event loop has run a task. It never completes while one of
     /// them is blocked.
-    func turn(on loop: any EventLoop) -> EventLoopFuture<Void> {
+    func probe(on loop: any EventLoop) -> EventLoopFuture<Void> {
         let turns = all.withLock { all in all.values.map { $0.submit {} } }
         return EventLoopFuture.andAllComplete(turns, on: loop)
     }

@@ -11,10 +11,10 @@ final class LocalNode: Sendable {
     struct Game: Sendable {
         /// Nil if the node hosts no rooms.
         var rooms: RoomsService?
-        /// Nil if the node has no player port. Then `players` is nil too.
-        var listener: PlayerListener?
-        /// The address for players.
-        var players: HostPort?
+        /// Nil if the node has no player port.
+        var playerPort: (listener: PlayerListener, address: HostPort)?
+
+        var listener: PlayerListener? { playerPort?.listener }
     }
 
     enum Phase: Sendable {
@@ -77,7 +77,7 @@ final class LocalNode: Sendable {
     }
 
     /// Registers certificates that `reloadCertificates` reads again.
-    func uses(_ tls: PlayerTLS) {
+    func register(_ tls: PlayerTLS) {
         certificates.withLock { $0.append(tls) }
     }
 
@@ -91,11 +91,11 @@ final class LocalNode: Sendable {
         set { scalerService.withLock { $0 = newValue } }
     }
 
-    func runs(_ game: Game) {
+    func markRunning(_ game: Game) {
         state.withLock { $0 = .running(game) }
     }
 
-    func stops() {
+    func markStopping() {
         state.withLock { phase in
             if case .running(let game) = phase { phase = .stopping(game) }
         }

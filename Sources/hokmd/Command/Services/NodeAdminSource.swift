@@ -67,6 +67,12 @@ struct NodeAdminSource: AdminSource {
 
     func logLevel() async -> String { output.level.text }
 
+    func keys() async -> KeysReport { await KeyActions(gossip: gossip).keys() }
+
+    func perform(_ action: AdminAction) async throws(AdminRefusal) -> String {
+        try await OperatorActions(node: node, gossip: gossip, output: output).perform(action)
+    }
+
     /// The metrics of the game, the cluster and the scaler.
     func families() async -> [MetricFamily] {
         var families = Collectors.cluster(await status())
@@ -169,7 +175,7 @@ struct NodeAdminSource: AdminSource {
     private var addresses: Addresses {
         let own = gossip.snapshot.own
         return Addresses(
-            players: node.game?.players?.text, gossip: own.address.description,
+            players: node.game?.playerPort?.address.text, gossip: own.address.description,
             link: own.linkAddress?.description, admin: node.admin?.text)
     }
 }

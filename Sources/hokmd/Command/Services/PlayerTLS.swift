@@ -41,10 +41,10 @@ final class PlayerTLS: Sendable {
         self.limits = limits
         self.counted = counted
         self.log = log
-        sayExpiry()
+        exportExpiry()
     }
 
-    private func sayExpiry() {
+    private func exportExpiry() {
         if let validity = certificates.validity {
             counted.certificateExpires(at: validity.until)
         }
@@ -93,7 +93,7 @@ final class PlayerTLS: Sendable {
     private func reload(_ read: () throws(TLSError) -> Bool) {
         do throws(TLSError) {
             guard try read() else { return }
-            sayExpiry()
+            exportExpiry()
             log.notice("certificate reloaded")
         } catch {
             log.error("certificate refused", metadata: ["reason": "\(error)"])
@@ -102,7 +102,7 @@ final class PlayerTLS: Sendable {
 
     /// Checks the files every two seconds on a background thread, and follows changes of the
     /// cluster's keys.
-    func keepFresh(_ gossip: GossipService, on eventLoop: any EventLoop) -> RepeatedTask {
+    func startReloading(_ gossip: GossipService, on eventLoop: any EventLoop) -> RepeatedTask {
         gossip.subscribe { self.use($0.keyring) }
         return eventLoop.scheduleRepeatedTask(
             initialDelay: Self.interval, delay: Self.interval

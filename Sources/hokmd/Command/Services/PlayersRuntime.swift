@@ -41,7 +41,7 @@ struct PlayersRuntime {
                     $0, keyring: keyring, timeScale: gossip.timeScale, counted: node.counted,
                     log: log)
             }
-            if let tls { node.uses(tls) }
+            if let tls { node.register(tls) }
             let listener = try await PlayerListener.start(
                 host: players.host, port: players.port, group: group,
                 limits: settings.gatewayLimits,
@@ -78,7 +78,7 @@ struct PlayersRuntime {
             node.loops.add(group)
             return PlayersRuntime(
                 listener: listener, address: address, group: group, links: loops, report: report,
-                reporting: reporting, refreshing: tls?.keepFresh(gossip, on: group.next()),
+                reporting: reporting, refreshing: tls?.startReloading(gossip, on: group.next()),
                 live: node.loops, rooms: rooms, numbers: numbers)
         } catch {
             try? await group.shutdownGracefully()

@@ -19,7 +19,7 @@ struct FlagParser {
             }
             if parts.count == 2 {
                 try add(setting, values: String(parts[1]))
-            } else if setting.arity == .truth {
+            } else if setting.arity == .boolean {
                 try add(setting, values: true.text)
             } else {
                 guard let value = rest.first, !value.hasPrefix("--") else {

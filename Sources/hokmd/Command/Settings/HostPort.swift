@@ -21,24 +21,24 @@ struct HostPort: SettingValue, Equatable {
                 "\(quoted(text)) is a URL where HOST:PORT belongs, as in \(quoted(address))")
         }
         guard let colon = text.lastIndex(of: ":") else {
-            throw InvalidValue(text, wanted: "HOST:PORT")
+            throw InvalidValue(text, expected: "HOST:PORT")
         }
         let digits = text[text.index(after: colon)...].utf8
         guard (1...5).contains(digits.count), digits.allSatisfy({ (0x30...0x39).contains($0) }),
             let port = Int(String(text[text.index(after: colon)...])), port <= 65_535
-        else { throw InvalidValue(text, wanted: "HOST:PORT, with a port from 0 to 65535,") }
+        else { throw InvalidValue(text, expected: "HOST:PORT, with a port from 0 to 65535,") }
         var host = text[..<colon]
         if host.hasPrefix("["), host.hasSuffix("]") {
             host = host.dropFirst().dropLast()
             guard host.contains(":"), host.utf8.allSatisfy(Self.isAddressByte) else {
-                throw InvalidValue(text, wanted: "[IPV6]:PORT")
+                throw InvalidValue(text, expected: "[IPV6]:PORT")
             }
         } else {
             guard !host.contains(":") else {
                 throw InvalidValue("\(text) needs brackets around its IPv6 address, as in [::1]:80")
             }
             guard (1...253).contains(host.utf8.count), host.utf8.allSatisfy(Self.isNameByte) else {
-                throw InvalidValue(text, wanted: "HOST:PORT")
+                throw InvalidValue(text, expected: "HOST:PORT")
             }
         }
         self.init(host: String(host), port: port)
@@ -79,7 +79,7 @@ struct PeerAddress: SettingValue, Equatable {
     init(text: String) throws(InvalidValue) {
         address = try HostPort(text: text)
         guard address.port > 0 else {
-            throw InvalidValue(text, wanted: "HOST:PORT, with a port from 1 to 65535,")
+            throw InvalidValue(text, expected: "HOST:PORT, with a port from 1 to 65535,")
         }
     }
 

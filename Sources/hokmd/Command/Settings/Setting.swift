@@ -6,7 +6,7 @@ struct Setting: Sendable {
     enum Arity: Sendable {
         case one
         /// One value, true or false. The flag without a value means true.
-        case truth
+        case boolean
         /// Any number of values: a repeated flag, a text with commas, or a list in the file.
         case list
     }
@@ -55,7 +55,7 @@ extension Setting {
         _ name: String, _ path: any WritableKeyPath<Settings, Value> & Sendable, _ help: String
     ) {
         self.init(
-            name: name, arity: Value.self == Bool.self ? .truth : .one,
+            name: name, arity: Value.self == Bool.self ? .boolean : .one,
             placeholder: Value.placeholder, defaultText: Settings()[keyPath: path].text,
             absent: nil, help: help, inFile: true, texts: { [$0[keyPath: path].text] }
         ) { settings, values throws(InvalidValue) in
@@ -121,7 +121,7 @@ extension Setting {
     }
 
     private static func single(_ values: [String]) throws(InvalidValue) -> String {
-        guard values.count == 1 else { throw InvalidValue("one value is wanted, not a list") }
+        guard values.count == 1 else { throw InvalidValue("expected one value, not a list") }
         return values[0]
     }
 }

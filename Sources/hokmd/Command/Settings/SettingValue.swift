@@ -20,8 +20,8 @@ struct InvalidValue: Error, Equatable {
         self.index = index
     }
 
-    init(_ text: String, wanted: String) {
-        self.init("\(quoted(text)) where \(wanted) belongs")
+    init(_ text: String, expected: String) {
+        self.init("\(quoted(text)) where \(expected) belongs")
     }
 }
 
@@ -32,7 +32,7 @@ extension Int: SettingValue {
         let digits = text.utf8.first == UInt8(ascii: "-") ? text.utf8.dropFirst() : text.utf8[...]
         guard !digits.isEmpty, digits.allSatisfy({ (0x30...0x39).contains($0) }),
             let value = Int(text)
-        else { throw InvalidValue(text, wanted: "a whole number") }
+        else { throw InvalidValue(text, expected: "a whole number") }
         self = value
     }
 
@@ -45,7 +45,7 @@ extension Bool: SettingValue {
     init(text: String) throws(InvalidValue) {
         // Shells and unit files often use 1 and 0.
         guard let value = Bool(word: text) ?? ["1": true, "0": false][text] else {
-            throw InvalidValue(text, wanted: "true or false")
+            throw InvalidValue(text, expected: "true or false")
         }
         self = value
     }
@@ -58,7 +58,7 @@ extension SettingValue where Self: RawRepresentable<String> & CaseIterable {
 
     init(text: String) throws(InvalidValue) {
         guard let value = Self(rawValue: text.lowercased()) else {
-            throw InvalidValue(text, wanted: "one of \(Self.placeholder)")
+            throw InvalidValue(text, expected: "one of \(Self.placeholder)")
         }
         self = value
     }

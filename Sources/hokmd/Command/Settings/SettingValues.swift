@@ -33,7 +33,7 @@ extension Duration: SettingValue {
 
     init(text: String) throws(InvalidValue) {
         guard let time = Duration(text: text[...]) else {
-            throw InvalidValue(text, wanted: "a time, as in 30s,")
+            throw InvalidValue(text, expected: "a time, as in 30s,")
         }
         self = time
     }
@@ -44,7 +44,7 @@ extension AddressNetwork: SettingValue {
 
     init(text: String) throws(InvalidValue) {
         guard let network = AddressNetwork(text) else {
-            throw InvalidValue(text, wanted: "a network, as in 10.0.0.0/8 or 2001:db8::/32,")
+            throw InvalidValue(text, expected: "a network, as in 10.0.0.0/8 or 2001:db8::/32,")
         }
         self = network
     }
@@ -59,7 +59,7 @@ struct FilePath: SettingValue, Equatable {
 
     init(text: String) throws(InvalidValue) {
         guard !text.isEmpty, !text.utf8.contains(0) else {
-            throw InvalidValue(text, wanted: "a file's name")
+            throw InvalidValue(text, expected: "a file's name")
         }
         self.text = text
     }
@@ -73,7 +73,7 @@ struct NodeName: SettingValue, Equatable {
 
     init(text: String) throws(InvalidValue) {
         guard (1...63).contains(text.utf8.count), text.utf8.allSatisfy(HostPort.isNameByte) else {
-            throw InvalidValue(text, wanted: "a name of letters, digits, '.', '_' and '-'")
+            throw InvalidValue(text, expected: "a name of letters, digits, '.', '_' and '-'")
         }
         self.text = text
     }
@@ -102,7 +102,8 @@ struct ZoneName: SettingValue, Equatable {
 
     init(text: String) throws(InvalidValue) {
         guard text.utf8.count <= 32, let name = try? NodeName(text: text) else {
-            throw InvalidValue(text, wanted: "a name of up to 32 letters, digits, '.', '_' and '-'")
+            throw InvalidValue(
+                text, expected: "a name of up to 32 letters, digits, '.', '_' and '-'")
         }
         self.text = name.text
     }
@@ -116,7 +117,7 @@ struct HostName: SettingValue, Equatable {
     init(text: String) throws(InvalidValue) {
         let bracketed = text.contains(":") && !text.hasPrefix("[") ? "[\(text)]" : text
         guard let host = try? HostPort(text: "\(bracketed):0") else {
-            throw InvalidValue(text, wanted: "a host's name or address")
+            throw InvalidValue(text, expected: "a host's name or address")
         }
         self.text = host.host
     }
@@ -129,7 +130,7 @@ struct FolderPath: SettingValue, Equatable {
 
     init(text: String) throws(InvalidValue) {
         guard !text.isEmpty, !text.utf8.contains(0) else {
-            throw InvalidValue(text, wanted: "a folder's name")
+            throw InvalidValue(text, expected: "a folder's name")
         }
         self.text = text
     }
@@ -143,7 +144,7 @@ struct DurationRange: SettingValue, Equatable {
 
     /// `lower` must not exceed `upper`.
     init(_ lower: Duration, _ upper: Duration) {
-        precondition(lower <= upper, "a range of times is upside down")
+        precondition(lower <= upper, "the lower bound must not exceed the upper bound")
         self.lower = lower
         self.upper = upper
     }
@@ -152,7 +153,7 @@ struct DurationRange: SettingValue, Equatable {
         let dots = text.indices.first { text[$0...].hasPrefix("..") }
         guard let lower = Duration(text: text[..<(dots ?? text.endIndex)]),
             let upper = Duration(text: dots.map { text[$0...].dropFirst(2) } ?? text[...])
-        else { throw InvalidValue(text, wanted: "a time or two, as in 500ms..1400ms,") }
+        else { throw InvalidValue(text, expected: "a time or two, as in 500ms..1400ms,") }
         guard lower <= upper else {
             throw InvalidValue("\(quoted(text)) has the longer time first")
         }
@@ -175,7 +176,7 @@ struct Origin: SettingValue, Equatable {
 
     init(text: String) throws(InvalidValue) {
         guard let text = text == "*" ? text : WebOrigin(text)?.description else {
-            throw InvalidValue(text, wanted: "an origin such as https://play.example.org")
+            throw InvalidValue(text, expected: "an origin such as https://play.example.org")
         }
         self.text = text
     }

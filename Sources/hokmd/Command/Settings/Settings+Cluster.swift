@@ -21,7 +21,7 @@ extension Settings {
     /// This server's weight in the placement of rooms: the number of rooms that it can host,
     /// multiplied by its `weight` in percent.
     private var placementWeight: UInt32 {
-        UInt32(clamping: max(1, capacity * weight / 100 / Settings.seatsARoom))
+        UInt32(clamping: max(1, capacity * weight / 100 / Settings.seatsPerRoom))
     }
 
     /// How this node identifies itself on links, with its current instance number.
@@ -39,7 +39,7 @@ extension Settings {
         return HostPort(host: isIPv6 ? "::1" : "127.0.0.1", port: wanted.port)
     }
 
-    private static let seatsARoom = 4
+    private static let seatsPerRoom = 4
 }
 
 extension HostPort {

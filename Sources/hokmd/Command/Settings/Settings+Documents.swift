@@ -3,7 +3,7 @@ extension Settings {
     static var defaultFile: String {
         var text = """
             # Every option of hokmd with its default. Start with `hokmd --config FILE`; `hokmd check
-            # --config FILE` says what is wrong with a file. A flag beats the variable beats the file.
+            # --config FILE` checks a file. Flags override variables, and variables override the file.
 
             """
         for setting in table where setting.inFile {
@@ -25,12 +25,12 @@ extension Settings {
             # Configuration
 
             Every option can be given in three ways: as a flag, as an environment variable, or as a
-            line of a YAML file that `--config FILE` (or `HOKMD_CONFIG`) names. A flag beats the
-            variable beats the file. [config/hokmd.yaml](../config/hokmd.yaml) is such a file, with
+            line of a YAML file that `--config FILE` (or `HOKMD_CONFIG`) names. Flags override
+            variables, and variables override the file. [config/hokmd.yaml](../config/hokmd.yaml) is such a file, with
             every default.
 
-            What is unknown or wrong is refused at start, in one line on standard error: for a file
-            with its line and column. `hokmd check --config FILE` says the same without starting.
+            An unknown option or invalid value is refused at start, in one line on standard error: for a file
+            with its line and column. `hokmd check --config FILE` reports the same without starting.
             A variable `HOKMD_…` that no option has is only a warning, since orchestrators set some by themselves.
 
             `HOKMD_ADMIN` and `HOKMD_ADMIN_TOKEN_FILE` also tell commands such as `hokmd status` which node to
@@ -59,7 +59,7 @@ extension Settings {
                 case (true, .list): "`\(setting.name): [\(placeholder)]`"
                 default: "`\(setting.name): \(placeholder)`"
                 }
-            let flag = setting.arity == .truth ? setting.flag : "\(setting.flag) \(placeholder)"
+            let flag = setting.arity == .boolean ? setting.flag : "\(setting.flag) \(placeholder)"
             let value = setting.defaultText.map { "`\($0)`" } ?? setting.absent ?? ""
             text += "| `\(flag)` | `\(setting.variable)` | \(key) | \(value) |\n"
         }
@@ -70,8 +70,8 @@ extension Settings {
             SIGTERM or SIGINT: players are told to reconnect (close code 1012), other servers take over the
             rooms, and the process ends with 0: in mode `all` within 5 seconds, else when `drain-spread` is over
             and the rooms have gone, for which it waits a minute at most. A second one ends it at once. SIGHUP
-            reads the configuration again and takes over `log-level`, the keys of `key-file` and the
-            certificates; what else has changed is named in the log and waits for a restart. A file that is
+            reads the configuration again and applies `log-level`, the keys of `key-file` and the
+            certificates; other changes are named in the log and wait for a restart. A file that is
             wrong is refused with a line in the log, and nothing changes.
 
             | exit code | meaning |
@@ -79,7 +79,7 @@ extension Settings {
             | 0 | stopped as asked |
             | 1 | it failed while running, or `hokmd check` found something wrong |
             | 64 | a flag or a variable is wrong |
-            | 69 | an address to listen on is taken or not ours, the name is taken, or `state-dir` cannot be used |
+            | 69 | an address to listen on is in use or not local, the name is taken, or `state-dir` cannot be used |
             | 78 | the configuration file is wrong, or a key, token, certificate or policy that it names |
             | 143 | a second SIGTERM ended it at once |
 
@@ -90,7 +90,7 @@ extension Settings {
     static var help: String {
         table.map { setting in
             let usage =
-                setting.arity == .truth ? setting.flag : "\(setting.flag) \(setting.placeholder)"
+                setting.arity == .boolean ? setting.flag : "\(setting.flag) \(setting.placeholder)"
             let value = setting.defaultText ?? setting.absent ?? ""
             let lines = wrapped("\(setting.help) (default: \(value))", width: 72)
             return "  \(usage)\n" + lines.map { "      \($0)\n" }.joined()

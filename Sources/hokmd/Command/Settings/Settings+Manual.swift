@@ -12,23 +12,24 @@ extension Settings {
             .Sh DESCRIPTION
             Every option of
             .Xr hokmd 1
-            can stand in the YAML file that
+            can be set in the YAML file that
             .Fl -config
             names, for the service
             .Pa /etc/hokmd/hokmd.yaml .
-            It can also be a flag or an environment variable: a flag beats the variable beats the file.
+            It can also be a flag or an environment variable.
+            Flags override variables, and variables override the file.
             .Ev HOKMD_ADMIN
             and
             .Ev HOKMD_ADMIN_TOKEN_FILE
             also tell commands which node to ask.
-            So a node prefers what its file has of its own about them, unless
+            So a value other than the default in a node's file overrides them, unless
             .Ev HOKMD_ADMIN
             has port 0 or all addresses.
             .Pp
             The file may be saved as UTF-8 or UTF-16, with any line ends.
-            What is unknown or wrong is refused at start, with its line and column;
+            An unknown option or invalid value is refused at start, with its line and column;
             .Ic hokmd check --config Ar FILE
-            says the same without starting, and looks at the machine too.
+            reports the same without starting, and checks the machine too.
             .Pp
             A time is written with its unit:
             .Li 250us , 500ms , 1.5s , 10m , 2h , 7d ;
@@ -75,7 +76,7 @@ extension Settings {
             bootstrap-expect: 3
             .Ed
             .Pp
-            A balancer, to which players come by wss:
+            A balancer, to which players connect by wss:
             .Bd -literal -offset indent
             mode: balancer
             name: b1

@@ -10,13 +10,13 @@ extension Settings {
     static let testTable: [Setting] = [
         Setting(
             "time-scale", \.timeScale, in: TimeScale(0.01)...TimeScale(100),
-            "Seconds of the world in one of this node's, the same on all nodes.")
+            "Real seconds per second of this node's clock. Must be the same on all nodes.")
     ]
 
     /// Throws if one of these options is used outside a test.
     func requireTest(_ variable: (String) -> String?) throws(SettingsError) {
         guard timeScale != .real, variable(Self.testVariable) != "1" else { return }
-        throw .flag("--time-scale is for tests only: it wants \(Self.testVariable)=1")
+        throw .flag("--time-scale is for tests only: it requires \(Self.testVariable)=1")
     }
 }
 
@@ -25,7 +25,7 @@ extension TimeScale: SettingValue {
 
     init(text: String) throws(InvalidValue) {
         guard let factor = Double(text), factor.isFinite, factor > 0 else {
-            throw InvalidValue(text, wanted: "a factor such as 0.2")
+            throw InvalidValue(text, expected: "a factor such as 0.2")
         }
         self.init(factor)
     }

@@ -52,116 +52,120 @@ struct Settings: Sendable, Equatable {
     static let table: [Setting] = [
         Setting(
             "mode", \.mode,
-            "What this node does: host rooms, face the players, add and remove servers, or all of it in one process."
+            "The node's role: `server` hosts rooms, `balancer` keeps the players' connections, `scaler` adds and removes servers, and `all` does everything in one process."
         ),
         Setting(
             "config", optional: \.config, absent: "no file", inFile: false,
-            "The file with further options."),
+            "The YAML configuration file."),
         Setting(
             "name", optional: \.name, absent: "the host's name",
-            "What this node is called, in logs and by other nodes: letters, digits, `.`, `_` and `-`. No two nodes of a cluster have one name."
+            "The node's name, unique in its cluster: letters, digits, `.`, `_` and `-`."
         ),
         Setting(
             "cluster", \.cluster,
-            "The cluster that this node belongs to; it never listens to nodes of another."),
+            "The name of the node's cluster. Nodes with another cluster name are ignored."),
         Setting(
             "join", list: \.join, absent: "none: this node founds a cluster",
-            "The `gossip` address of a node to join through; several may be given. They are asked until one answers, their names looked up anew each time."
+            "The `gossip` address of a node to join through; several may be given. They are tried until one answers, and host names are resolved again for each attempt."
         ),
         Setting(
             "gossip", \.gossip,
-            "Where nodes find each other, by UDP and TCP. Port 0 picks a free one. Without a `key-file` it is on loopback only."
+            "The UDP and TCP address on which nodes find each other. Port 0 picks a free port. Without a `key-file` it is on loopback only."
         ),
         Setting(
             "link", \.link,
-            "Where nodes connect to each other, by TCP. Without a `key-file` it is on loopback only."
+            "The TCP address on which a server accepts links from other nodes. Without a `key-file` it is on loopback only."
         ),
         Setting(
-            "advertise", optional: \.advertise, absent: "the address that leads to the others",
-            "The host that other nodes reach this one by, where that is not what it listens on."),
+            "advertise", optional: \.advertise,
+            absent: "the local address of the route to other nodes",
+            "The host at which other nodes reach this one, if it differs from the listening address."
+        ),
         Setting(
             "zone", optional: \.zone, absent: "none",
-            "The failure domain, such as a rack or a data centre: a room's copy is kept in another zone where there is one."
+            "The failure domain, such as a rack or a data centre: a room's copy is kept in another zone if there is one."
         ),
         Setting(
             "key-file", optional: \.keyFile, absent: "none: loopback only",
-            "The cluster's keys, one a line, the first to seal with; `hokmd keygen` makes one. No one else may be allowed to read the file. SIGHUP reads it anew."
+            "The file with the cluster's keys, one per line; the first one encrypts. `hokmd keygen` creates it. It must be readable by its owner only. SIGHUP reloads it."
         ),
         Setting(
             "state-dir", optional: \.stateDirectory, absent: "none",
-            "Where a node keeps what it has promised as a voter, and by which it comes back to its cluster. Without one it is a new voter after each start."
+            "The folder in which a node stores its votes and the data to rejoin its cluster. Without it, the node is a new voter after each start."
         ),
         Setting(
             "bootstrap-expect", \.bootstrapExpect, in: 0...200,
-            "How many nodes found the cluster together, once so many have met. 0: a node without `join` founds it alone, one with `join` never."
+            "The number of nodes that must meet to create a new cluster. With 0, a node without `join` creates one alone, and a node with `join` never does."
         ),
         Setting(
             "players", optional: \.players, absent: "0.0.0.0:8080 in the modes all and balancer",
-            "Where players connect, in a browser or by the protocol. Port 0 picks a free one, and the log says which."
+            "The address for players' browsers and WebSocket clients. Port 0 picks a free port, which is logged."
         ),
         Setting(
             "admin", \.admin,
-            "Where operators, scrapers and probes connect: `hokmd status`, `/metrics`, `/readyz`. Beyond loopback it needs a token and TLS. Port 0 picks a free one."
+            "The address for operators, scrapers and health probes: `hokmd status`, `/metrics`, `/readyz`. Beyond loopback it needs a token and TLS. Port 0 picks a free port."
         ),
         Setting(
             "admin-token-file", optional: \.adminTokenFile, absent: "no token",
-            "A file with one line, readable by its owner alone: what whoever asks at the admin port must show as `Authorization: Bearer …`."
+            "A file with the admin port's token on one line, readable by its owner only. Clients must send the token as `Authorization: Bearer …`."
         ),
         Setting(
             "audit-log", optional: \.auditLog, absent: "none",
-            "Where actions of operators are put on record, each entry chained to the one before by a key in `FILE.key`; `hokmd audit verify` checks it. While it cannot be written, actions are refused."
+            "The file that records operators' actions. Each entry is chained to the previous one with the key in `FILE.key`; `hokmd audit verify` checks it. While it cannot be written, actions are refused."
         ),
         Setting(
             "audit-files", \.auditFiles, in: 1...10_000,
-            "Older files of the audit log that are kept, 16 MiB each. When there is one more the oldest goes, which is put on record."
+            "How many older files of the audit log are kept, 16 MiB each. Beyond that the oldest is deleted, and the log records this."
         ),
         Setting(
             "policy", optional: \.policy, absent: "the shipped policy",
-            "How the scaler adds and removes servers, in the modes `scaler` and `all`: a file as `config/policy.yaml`. It is watched: a valid edit acts within a second, a mistake in it changes nothing and is logged with its place."
+            "The scaling policy in the modes `scaler` and `all`: a file like `config/policy.yaml`. A valid edit takes effect within a second. An invalid one changes nothing and is logged with its line and column."
         ),
         Setting(
             "dry-run", \.dryRun,
-            "The scaler decides and puts it on record, and does nothing, whatever the policy's mode."
+            "The scaler records its decisions but does not carry them out, whatever the policy's mode."
         ),
         Setting(
             "tls-cert", optional: \.tlsCertificate, absent: "no TLS",
-            "The player port's certificate with its chain, as PEM; the port then speaks HTTPS and wss only. Changed files are taken up within seconds, a broken one is refused and the one before stays."
+            "The player port's certificate with its chain, as PEM; the port then speaks HTTPS and wss only. Changed files are reloaded within seconds. If they are invalid, the previous certificate stays in use."
         ),
         Setting(
             "tls-key", optional: \.tlsKey, absent: "no TLS",
-            "The key of `tls-cert`, as PEM."),
+            "The private key of `tls-cert`, as PEM."),
         Setting(
             "loops", \.loops, in: 0...256,
-            "Event loops for players' connections, each with a thread. 0: one for each core that the process may use, in a container as many as its CPU limit allows."
+            "The number of event loops for players' connections, each with a thread. 0: one for each core that the process may use, in a container as many as its CPU limit allows."
         ),
         Setting(
             "capacity", \.capacity, in: 1...1_000_000,
-            "Players with a seat at once; above it, new ones are told that we are full."),
+            "The maximum number of seated players on this server. Further players get no seat on it."
+        ),
         Setting(
             "replicas", \.replicas, in: 2...3,
             """
-            How many servers hold each room, its owner among them. With 3, what was acknowledged \
-            survives two that fail at once, and each move waits for both; only a cluster of five \
-            nodes or more is sure to go on without them. The same on all servers.
+            How many servers hold each room, including its owner. With 3, acknowledged moves \
+            survive the failure of two servers at once, and each move waits for both copies. Only \
+            a cluster of five or more nodes is sure to continue after such a failure. Must be the \
+            same on all servers.
             """),
         Setting(
             "weight", \.weight, in: 1...1_000,
-            "This server's share of the new rooms, in percent of a usual one's: 10 for a canary that tries a new version on a tenth of them. Rooms that move when servers come and go keep to it as well."
+            "This server's share of new rooms, in percent of a normal server's share: 10 for a canary that tests a new version. It also applies to rooms that move when servers join or leave."
         ),
         Setting(
             "connections-max", \.connectionsMax, in: 1...1_000_000,
-            "Connections of players at once; more are refused with 503."),
+            "The maximum number of player connections; more are refused with 503."),
         Setting(
             "connections-per-address-max", \.connectionsPerAddressMax, in: 1...1_000_000,
-            "The same for one IPv4 address or one IPv6 /64; loopback is not counted. Behind a proxy that `proxy-protocol-from` does not name, all players have the proxy's address."
+            "The maximum number of player connections from one IPv4 address or one IPv6 /64; loopback is not counted. Behind a proxy that `proxy-protocol-from` does not name, all players have the proxy's address."
         ),
         Setting(
             "allow-origin", list: \.origins, absent: "the same host only",
-            "Web pages of this origin may open a game's connection, besides our own: scheme, host and port, as in https://play.example.org. `*` allows every page. Needed where a proxy does not pass `Host` on."
+            "An origin whose web pages may open game connections, besides the built-in client: scheme, host and port, as in https://play.example.org. `*` allows every page. Needed if a proxy does not forward `Host`."
         ),
         Setting(
-            "proxy-protocol-from", list: \.proxyProtocolFrom, absent: "nobody",
-            "A network whose proxies name the player's address, as in 10.0.0.0/8: by PROXY protocol version 1 or 2 in front of the connection's bytes, or by `X-Forwarded-For`. From anywhere else a PROXY protocol header is refused, and `X-Forwarded-For` does not count."
+            "proxy-protocol-from", list: \.proxyProtocolFrom, absent: "none",
+            "A network whose proxies are trusted to report the player's address, as in 10.0.0.0/8: by PROXY protocol version 1 or 2 in front of the connection's bytes, or by `X-Forwarded-For`. From anywhere else a PROXY protocol header is refused, and `X-Forwarded-For` is ignored."
         ),
         Setting(
             "proxy-protocol", \.proxyProtocol,
@@ -169,25 +173,25 @@ struct Settings: Sendable, Equatable {
         ),
         Setting(
             "hold", \.hold, in: .seconds(1)...(.seconds(600)),
-            "How long a player whose room cannot be reached is held before he is sent away to try again later."
+            "How long a player's connection stays open while the room is unreachable. Then it is closed with code 1013 (try again later)."
         ),
         Setting(
             "drain-spread", \.drainSpread, in: .zero...(.seconds(600)),
-            "Over how long a stop spreads the closing of players' sockets, so that they do not all come back at once. At most 1s in mode `all`."
+            "The time over which a stopping node closes the players' sockets, so that they do not all reconnect at once. At most 1s in mode `all`."
         ),
         Setting(
             "bots", \.botStrength,
-            "How well bots play that take free seats."),
+            "The strength of the bots that fill free seats."),
         Setting(
             "bot-think", \.botThink,
-            "How long a bot takes over a move, drawn between the two times. `0` in tests."),
+            "How long a bot waits before a move: a random time in this range. Use `0` in tests."),
         Setting(
             "echo", \.echo,
-            "Adds `GET /v1/echo`, a WebSocket that sends back what it gets, up to 16 MiB a message: for conformance suites and load generators, not for the open network. With `?room=CODE` a message, of less than 1 MiB, goes by way of the server that owns the room's code."
+            "Adds `GET /v1/echo`, a WebSocket that sends back what it gets, up to 16 MiB a message: for conformance suites and load generators, not for the open network. With `?room=CODE` a message, of less than 1 MiB, passes through the server that owns the room's code."
         ),
         Setting(
             "log-level", \.logLevel,
-            "The least important lines that are logged; SIGHUP reads it anew."),
-        Setting("log-format", \.logFormat, "How a line of the log is written."),
+            "The lowest level that is logged. SIGHUP reloads it."),
+        Setting("log-format", \.logFormat, "The format of log lines."),
     ]
 }

@@ -4,11 +4,11 @@ import Gossip
 /// Decides which status messages the service manager receives, and when. It does no I/O.
 ///
 /// The caller calls `tick` every `interval`. For the effect `probe` it makes every event loop run a
-/// task, and then calls `turned`.
+/// task, and then calls `probeCompleted`.
 struct Supervision {
     enum Effect: Equatable {
-        case say(String)
-        /// Make every event loop run a task, then call `turned`.
+        case notify(String)
+        /// Make every event loop run a task, then call `probeCompleted`.
         case probe
     }
 
@@ -27,7 +27,7 @@ struct Supervision {
     /// How long a start waits for the cluster. After that the node reports that it has started,
     /// even if the other nodes are not up yet. It would not help if the manager waited longer or
     /// restarted the node (docs/decisions/readiness.md).
-    static let patience = Duration.seconds(20)
+    static let startTimeMax = Duration.seconds(20)
 
     private enum Phase: Equatable {
         case starting(since: Instant)
@@ -62,15 +62,15 @@ struct Supervision {
         switch phase {
         case .starting(let since):
             if condition.isRunning,
-                condition.detachment == nil || since.duration(to: now) >= Self.patience
+                condition.detachment == nil || since.duration(to: now) >= Self.startTimeMax
             {
                 phase = .started
-                effects += say(line(condition), with: "READY=1")
+                effects += updateStatus(line(condition), with: "READY=1")
             } else {
-                effects += say("starting: \(condition.detachment ?? "opening ports")")
+                effects += updateStatus("starting: \(condition.detachment ?? "opening ports")")
             }
-        case .started: effects += say(line(condition))
-        case .stopping: effects.append(.say(Self.moreTime))
+        case .started: effects += updateStatus(line(condition))
+        case .stopping: effects.append(.notify(Self.moreTime))
         }
         // No new probe is sent while one is unanswered. So the heartbeats stop when an event loop
         // is blocked.
@@ -85,27 +85,27 @@ struct Supervision {
     }
 
     /// Handles the end of a probe: all event loops have run a task.
-    mutating func turned() -> [Effect] {
+    mutating func probeCompleted() -> [Effect] {
         guard isProbing else { return [] }
         isProbing = false
-        return [.say("WATCHDOG=1")]
+        return [.notify("WATCHDOG=1")]
     }
 
     /// - Parameter microseconds: the time of CLOCK_MONOTONIC, as systemd requires.
     mutating func reloading(microseconds: Int64) -> [Effect] {
         guard phase == .started else { return [] }
-        return [.say("RELOADING=1\nMONOTONIC_USEC=\(microseconds)")]
+        return [.notify("RELOADING=1\nMONOTONIC_USEC=\(microseconds)")]
     }
 
     mutating func reloaded() -> [Effect] {
         guard phase == .started else { return [] }
-        return [.say("READY=1")]
+        return [.notify("READY=1")]
     }
 
     mutating func stopping() -> [Effect] {
         guard phase != .stopping else { return [] }
         phase = .stopping
-        return [.say("STOPPING=1\nSTATUS=draining\n\(Self.moreTime)")]
+        return [.notify("STOPPING=1\nSTATUS=draining\n\(Self.moreTime)")]
     }
 
     /// Asks the manager for 90 more seconds, because a drain may take longer than the manager's own
@@ -118,11 +118,12 @@ struct Supervision {
     }
 
     /// The message for a new status; empty if the status has not changed.
-    private mutating func say(_ status: String, with word: String? = nil) -> [Effect] {
+    private mutating func updateStatus(_ status: String, with assignment: String? = nil) -> [Effect]
+    {
         // A line feed in a name would begin another variable of the message.
         let status = status.split(whereSeparator: \.isNewline).joined(separator: " ")
-        guard word != nil || status != self.status else { return [] }
+        guard assignment != nil || status != self.status else { return [] }
         self.status = status
-        return [.say((word.map { "\($0)\n" } ?? "") + "STATUS=\(status)")]
+        return [.notify((assignment.map { "\($0)\n" } ?? "") + "STATUS=\(status)")]
     }
 }

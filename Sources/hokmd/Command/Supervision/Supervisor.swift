@@ -56,17 +56,19 @@ final class Supervisor: Service {
     }
 
     private func perform(_ step: (inout Supervision) -> [Supervision.Effect]) {
-        let isToProbe = state.withLock { state in
+        let mustProbe = state.withLock { state in
             let effects = step(&state.machine)
-            for case .say(let text) in effects where state.unsent.count < Self.unsentMax {
+            for case .notify(let text) in effects where state.unsent.count < Self.unsentMax {
                 state.unsent.append(text)
             }
             let sent = state.unsent.prefix { manager.send($0) }.count
             state.unsent.removeFirst(sent)
             return effects.contains(.probe)
         }
-        guard isToProbe else { return }
-        node.loops.turn(on: gossip.eventLoop).whenComplete { _ in self.perform { $0.turned() } }
+        guard mustProbe else { return }
+        node.loops.probe(on: gossip.eventLoop).whenComplete { _ in
+            self.perform { $0.probeCompleted() }
+        }
     }
 
     private var condition: Supervision.Condition {

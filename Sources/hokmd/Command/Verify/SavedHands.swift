@@ -13,7 +13,7 @@ enum SavedHands {
 
         var description: String {
             switch self {
-            case .malformed(let event): "a `\(event)` event is not as the protocol has it"
+            case .malformed(let event): "a `\(event)` event is malformed"
             case .broken(let hand): "hand \(hand): the seed is not the one that was promised"
             case .anotherHand(let promised, let shown):
                 "hand \(promised) was dealt and hand \(shown) was shown"
@@ -35,7 +35,7 @@ enum SavedHands {
         }
     }
 
-    private struct Promise {
+    private struct CommittedDeal {
         var hand: Int
         var commitment: [UInt8]
         var hakem: Seat?
@@ -44,7 +44,7 @@ enum SavedHands {
 
     static func verify(_ events: [JSONValue]) throws(Fault) -> [Verdict] {
         var verdicts: [Verdict] = []
-        var promise: Promise?
+        var committed: CommittedDeal?
         var hakem: Seat?
         for event in events {
             switch event["type"]?.string {
@@ -53,16 +53,16 @@ enum SavedHands {
                 guard let hand = event["hand"]?.int, let text = event["commitment"]?.string,
                     let commitment = Hex.decode(text)
                 else { throw .malformed(event: "deal") }
-                promise = Promise(hand: Int(hand), commitment: commitment, hakem: hakem)
+                committed = CommittedDeal(hand: Int(hand), commitment: commitment, hakem: hakem)
             case "played":
                 guard let seat = seat(event["seat"]),
                     let card = event["card"]?.string.flatMap({ Card($0) })
                 else { throw .malformed(event: "played") }
-                promise?.plays.append(PlayedCard(seat: seat, card: card))
+                committed?.plays.append(PlayedCard(seat: seat, card: card))
             case "hand":
-                guard let kept = promise else { continue }
+                guard let kept = committed else { continue }
                 verdicts.append(try check(kept, against: event))
-                promise = nil
+                committed = nil
             default: continue
             }
         }
@@ -74,29 +74,29 @@ enum SavedHands {
     }
 
     private static func check(
-        _ promise: Promise, against event: JSONValue
+        _ committed: CommittedDeal, against event: JSONValue
     ) throws(Fault) -> Verdict {
         guard let reveal = event["reveal"], let text = reveal["seed"]?.string,
             let seed = Hex.decode(text).flatMap({ Seed(bytes: $0) }),
             let room = reveal["room"]?.string.flatMap({ RoomCode($0) }),
             let hand = reveal["hand"]?.int
         else { throw .malformed(event: "hand") }
-        guard hand == Int64(promise.hand) else {
-            throw .anotherHand(promised: promise.hand, shown: Int(hand))
+        guard hand == Int64(committed.hand) else {
+            throw .anotherHand(promised: committed.hand, shown: Int(hand))
         }
         let deal: DealVerification
         do throws(DealVerification.Mismatch) {
             deal = try DealVerification(
-                commitment: promise.commitment, seed: seed, room: room, hand: promise.hand)
-        } catch { throw .broken(hand: promise.hand) }
-        guard let hakem = promise.hakem else {
-            return Verdict(hand: promise.hand, deck: deal.deck, playsChecked: 0)
+                commitment: committed.commitment, seed: seed, room: room, hand: committed.hand)
+        } catch { throw .broken(hand: committed.hand) }
+        guard let hakem = committed.hakem else {
+            return Verdict(hand: committed.hand, deck: deal.deck, playsChecked: 0)
         }
-        for play in promise.plays
+        for play in committed.plays
         where !deal.cards(of: play.seat, hakem: hakem).contains(play.card) {
             throw .foreignCard(
-                hand: promise.hand, seat: play.seat.index, card: play.card.description)
+                hand: committed.hand, seat: play.seat.index, card: play.card.description)
         }
-        return Verdict(hand: promise.hand, deck: deal.deck, playsChecked: promise.plays.count)
+        return Verdict(hand: committed.hand, deck: deal.deck, playsChecked: committed.plays.count)
     }
 }

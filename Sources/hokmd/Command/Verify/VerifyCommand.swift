@@ -7,10 +7,10 @@ import JSON
 struct VerifyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "verify",
-        abstract: "Checks saved hands: was each dealt as it was promised?",
+        abstract: "Checks that saved hands were dealt as the server had committed to.",
         discussion: """
-            FILE holds what a client was sent: `events` frames or single events, a JSON value a \
-            line or an array of them. Each `hand` is checked against the `deal` of its number, \
+            FILE contains what a client received: `events` frames or single events, as one JSON \
+            value per line or as an array. Each `hand` is checked against the `deal` of its number, \
             and the cards that were shown against the deck.
             """)
 
@@ -31,7 +31,7 @@ struct VerifyCommand: ParsableCommand {
             verdicts = try SavedHands.verify(events)
         } catch { throw Failure(.failed, "\(file): \(error)") }
         guard !verdicts.isEmpty else {
-            throw Failure(.failed, "\(file): no hand with its deal is in here")
+            throw Failure(.failed, "\(file): the file contains no hand with its deal")
         }
         for verdict in verdicts { print(verdict.description) }
     }

@@ -26,7 +26,7 @@ public struct Hello: Equatable, Sendable {
         protocols: ProtocolRange = .ours, cluster: String, name: String, instance: UInt64,
         view: UInt64 = 0, purpose: LinkPurpose = .node, loop: UInt16 = 0
     ) {
-        precondition(name.utf8.count <= GossipLimits.nameBytesMax, "a name has at most 63 bytes")
+        precondition(name.utf8.count <= GossipLimits.nameBytesMax, "a node name is too long")
         precondition(cluster.utf8.count <= Hello.clusterBytesMax, "a cluster's name is too long")
         self.protocols = protocols
         self.cluster = cluster

@@ -22,7 +22,7 @@ final class LinkConnection: ChannelInboundHandler {
     private var waitingBytes = 0
     private var waitingFrames = 0
     private var isOnFlushList = false
-    private var isWatched = true
+    private var mustReportEnd = true
 
     /// The size of the outbound buffer that a link keeps from one tick to the next, in bytes.
     private static let retainedBytesMax = 64 << 10
@@ -72,7 +72,7 @@ extension LinkConnection {
         let bytes = unwrapInboundIn(data)
         hub.counters.bytesReceived += UInt64(bytes.readableBytes)
         let now = hub.now
-        machine.heard(now: now)
+        machine.receivedBytes(now: now)
         reader.feed(bytes)
         do throws(FrameReader.TooLong) {
             while let (type, payload) = try reader.next() {
@@ -89,7 +89,7 @@ extension LinkConnection {
         } catch {
             end(.frameTooLong(error.bytes))
         }
-        reader.settle()
+        reader.releaseInput()
     }
 
     func channelInactive(context: ChannelHandlerContext) { end(.lost) }
@@ -110,8 +110,8 @@ extension LinkConnection {
 
     /// Sends a ping that is at least half due, because the event loop is active for other links
     /// anyway.
-    func pingAlong(now: Instant) {
-        perform(machine.pingAlong(now: now))
+    func pingEarly(now: Instant) {
+        perform(machine.pingEarly(now: now))
     }
 
     /// Ends the link for a reason that the machine does not know.
@@ -122,36 +122,36 @@ extension LinkConnection {
     private func perform(_ effect: LinkMachine.Effect) {
         switch effect {
         case .nothing, .deliver: return
-        case .sayHello: sayHello()
-        case .ping: say(.ping, ByteBuffer())
-        case .greeted(let peer):
-            if let objection = hub.admit(peer, on: id) {
-                perform(machine.refuse(objection))
+        case .sendHello: sendHello()
+        case .ping: sendControlFrame(.ping, ByteBuffer())
+        case .helloReceived(let peer):
+            if let refusal = hub.admit(peer, on: id) {
+                perform(machine.refuse(refusal))
             } else {
                 perform(machine.accept(now: hub.now))
             }
-        case .up(let peer, let saysHello):
-            if saysHello { sayHello() }
+        case .up(let peer, let sendsHello):
+            if sendsHello { sendHello() }
             let link = Link(
                 id: id, direction: machine.role == .accepted ? .accepted : .dialled, peer: peer,
                 version: machine.version ?? 0)
             self.link = link
             hub.linkEstablished(link)
-        case .end(let ending, let saysHello):
-            if saysHello { sayHello() }
+        case .end(let ending, let sendsHello):
+            if sendsHello { sendHello() }
             finish(ending)
         }
         hub.wake(at: machine.deadline)
     }
 
-    private func sayHello() {
+    private func sendHello() {
         var writer = WireWriter()
         machine.hello.encode(into: &writer)
-        say(.hello, ByteBuffer(bytes: writer.bytes))
+        sendControlFrame(.hello, ByteBuffer(bytes: writer.bytes))
     }
 
     /// Sends one of the link's own frames.
-    private func say(_ type: FrameType, _ payload: ByteBuffer) {
+    private func sendControlFrame(_ type: FrameType, _ payload: ByteBuffer) {
         LinkFrame.append(type, payload, to: &outbound)
         flushLater()
     }
@@ -162,14 +162,14 @@ extension LinkConnection {
         self.link = nil
         if let context {
             if !ending.isOrderly { outbound = ByteBuffer() }
-            if let goodbye = ending.goodbye {
-                LinkFrame.append(.goodbye, ByteBuffer(bytes: [goodbye.rawValue]), to: &outbound)
+            if let closeReason = ending.closeReason {
+                LinkFrame.append(.close, ByteBuffer(bytes: [closeReason.rawValue]), to: &outbound)
             }
             close(context, linger: ending.isOrderly)
         }
         outbound = ByteBuffer()
-        if isWatched {
-            isWatched = false
+        if mustReportEnd {
+            mustReportEnd = false
             hub.connectionEnded(self, link, ending)
         }
     }
@@ -199,8 +199,8 @@ extension LinkConnection {
     /// - Returns: whether the link accepts the frame. If it does, a call of `append` MUST follow.
     ///   An accepted frame arrives, or the owner is told that the link ended.
     func admit(_ type: FrameType, payloadBytes: Int) -> Bool {
-        precondition(type.isFree, "frame types below 16 are the links' own")
-        precondition(payloadBytes <= hub.limits.frameBytesMax, "a frame above the limit")
+        precondition(type.isFree, "frame types below 16 are reserved")
+        precondition(payloadBytes <= hub.limits.frameBytesMax, "the frame exceeds the size limit")
         guard machine.isUp else { return false }
         let bytes = LinkFrame.headerBytes + payloadBytes
         let effect = machine.queued(bytes: bytes, now: hub.now)

@@ -9,7 +9,7 @@ public enum LinkEnding: Error, Equatable, Sendable, CustomStringConvertible {
     case cluster(String)
     case wrongNode(String)
     /// The peer has this node's own name.
-    case ourselves
+    case sameName
     /// The peer was restarted, and its newer instance already has a link to this node.
     case formerInstance
     case superseded
@@ -25,15 +25,15 @@ public enum LinkEnding: Error, Equatable, Sendable, CustomStringConvertible {
     case closed
     /// The peer ended the link and sent this reason; `nil` if this version does not know the
     /// reason.
-    case told(Goodbye?)
+    case closedByPeer(CloseReason?)
 
     /// The reason that is sent to the peer.
-    var goodbye: Goodbye? {
+    var closeReason: CloseReason? {
         switch self {
         case .versions: .versions
         case .cluster: .cluster
         case .wrongNode: .wrongNode
-        case .ourselves: .ourselves
+        case .sameName: .sameName
         case .formerInstance: .formerInstance
         case .superseded: .superseded
         case .malformed, .frameTooLong: .malformed
@@ -41,7 +41,7 @@ public enum LinkEnding: Error, Equatable, Sendable, CustomStringConvertible {
         case .silent: .silent
         case .keyRemoved: .keyRemoved
         case .closed: .leaving
-        case .unreachable, .tls, .noHello, .lost, .failed, .told: nil
+        case .unreachable, .tls, .noHello, .lost, .failed, .closedByPeer: nil
         }
     }
 
@@ -56,7 +56,7 @@ public enum LinkEnding: Error, Equatable, Sendable, CustomStringConvertible {
     /// Whether frames that were sent before the end must still arrive.
     var isOrderly: Bool {
         switch self {
-        case .closed, .superseded, .versions, .cluster, .wrongNode, .ourselves, .formerInstance:
+        case .closed, .superseded, .versions, .cluster, .wrongNode, .sameName, .formerInstance:
             true
         default: false
         }
@@ -69,12 +69,12 @@ public enum LinkEnding: Error, Equatable, Sendable, CustomStringConvertible {
         case .noHello: "no hello in time"
         case .versions(let ours, let theirs):
             "no protocol version in common: we speak \(ours), they \(theirs)"
-        case .cluster(let name): "the peer is of another cluster: \(name)"
+        case .cluster(let name): "the peer belongs to another cluster: \(name)"
         case .wrongNode(let name): "another node answers: \(name)"
-        case .ourselves: "the peer has our own name"
-        case .formerInstance: "a later life of the peer is linked already"
-        case .superseded: "a newer link took its place"
-        case .malformed(let reason): "the peer said what makes no sense: \(reason)"
+        case .sameName: "the peer has this node's name"
+        case .formerInstance: "a newer instance of the peer is already linked"
+        case .superseded: "replaced by a newer link"
+        case .malformed(let reason): "the peer sent invalid data: \(reason)"
         case .frameTooLong(let bytes): "a frame of \(bytes) bytes is above the limit"
         case .overflow: "the queue is full"
         case .silent: "silent"
@@ -82,7 +82,8 @@ public enum LinkEnding: Error, Equatable, Sendable, CustomStringConvertible {
         case .failed(let reason): "connection failed: \(reason)"
         case .keyRemoved: "its key is removed"
         case .closed: "closed"
-        case .told(let goodbye): "the peer says: \(goodbye?.text ?? "goodbye")"
+        case .closedByPeer(let closeReason):
+            "closed by the peer: \(closeReason?.text ?? "unknown reason")"
         }
     }
 }

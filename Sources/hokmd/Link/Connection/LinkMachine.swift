@@ -7,7 +7,7 @@ internal import Gossip
 /// the caller passes in events and carries out the returned effects.
 public struct LinkMachine: Equatable, Sendable {
     public enum Role: Equatable, Sendable {
-        /// This node dialled the link to this node.
+        /// This node dialled the link to the given node.
         case dialled(NodeID)
         case accepted
     }
@@ -15,23 +15,23 @@ public struct LinkMachine: Equatable, Sendable {
     public enum Effect: Equatable, Sendable {
         case nothing
         /// Send `hello`.
-        case sayHello
+        case sendHello
         /// The peer's hello is valid. The caller must answer with `accept` or `refuse`.
-        case greeted(Hello)
+        case helloReceived(Hello)
         /// The link is established. The accepting side must send its `hello` now.
-        case up(Hello, sayHello: Bool)
+        case up(Hello, sendHello: Bool)
         /// Pass the frame to the owner.
         case deliver
         case ping
-        /// Send the hello if requested, then `LinkEnding.goodbye`, then close.
-        case end(LinkEnding, sayHello: Bool = false)
+        /// Send the hello if requested, then `LinkEnding.closeReason`, then close.
+        case end(LinkEnding, sendHello: Bool = false)
     }
 
     private enum State: Equatable, Sendable {
         /// The TLS handshake has not finished.
         case securing
-        case greeting(until: Instant)
-        case judging(Hello)
+        case awaitingHello(until: Instant)
+        case awaitingAdmission(Hello)
         case up(Up)
         case ended
     }
@@ -39,8 +39,8 @@ public struct LinkMachine: Equatable, Sendable {
     private struct Up: Equatable, Sendable {
         var peer: Hello
         var version: UInt16
-        var heard: Instant
-        var said: Instant
+        var lastReceived: Instant
+        var lastSent: Instant
     }
 
     public let role: Role
@@ -76,44 +76,44 @@ public struct LinkMachine: Equatable, Sendable {
     /// When `tick` must be called next.
     public var deadline: Instant {
         switch state {
-        case .securing, .judging, .ended: .never
-        case .greeting(let until): until
+        case .securing, .awaitingAdmission, .ended: .never
+        case .awaitingHello(let until): until
         case .up(let up):
             min(
-                up.said.advanced(by: timing.pingInterval),
-                up.heard.advanced(by: timing.silenceMax))
+                up.lastSent.advanced(by: timing.pingInterval),
+                up.lastReceived.advanced(by: timing.silenceMax))
         }
     }
 }
 
-// MARK: - Greeting
+// MARK: - Exchange of hellos
 
 extension LinkMachine {
     /// Handles the end of the TLS handshake.
     public mutating func secured(now: Instant) -> Effect {
         guard state == .securing else { return .nothing }
-        state = .greeting(until: now.advanced(by: timing.helloMax))
+        state = .awaitingHello(until: now.advanced(by: timing.helloMax))
         // The dialling side sends its hello first. The answer shows that the link was accepted.
-        return role == .accepted ? .nothing : .sayHello
+        return role == .accepted ? .nothing : .sendHello
     }
 
-    /// Accepts the peer. Called after `greeted`.
+    /// Accepts the peer. Called after `helloReceived`.
     public mutating func accept(now: Instant) -> Effect {
-        guard case .judging(let peer) = state,
+        guard case .awaitingAdmission(let peer) = state,
             let version = hello.protocols.common(with: peer.protocols)
         else { return .nothing }
-        state = .up(Up(peer: peer, version: version, heard: now, said: now))
-        return .up(peer, sayHello: role == .accepted)
+        state = .up(Up(peer: peer, version: version, lastReceived: now, lastSent: now))
+        return .up(peer, sendHello: role == .accepted)
     }
 
-    /// Refuses the peer after `greeted`, or ends the link at any time for the caller's reason.
+    /// Refuses the peer after `helloReceived`, or ends the link at any time for the caller's reason.
     public mutating func refuse(_ ending: LinkEnding) -> Effect {
         guard state != .ended else { return .nothing }
         state = .ended
         return .end(ending)
     }
 
-    private mutating func greet(_ payload: RawSpan) -> Effect {
+    private mutating func receiveHello(_ payload: RawSpan) -> Effect {
         let peer: Hello
         do throws(WireError) {
             var reader = WireReader(payload)
@@ -121,22 +121,22 @@ extension LinkMachine {
         } catch {
             return refuse(.malformed("hello: \(error)"))
         }
-        if let objection = objection(to: peer) {
+        if let refusal = refusal(to: peer) {
             state = .ended
             // Send this node's hello first, so that the peer can log the protocol versions of both
             // sides.
-            return .end(objection, sayHello: role == .accepted)
+            return .end(refusal, sendHello: role == .accepted)
         }
-        state = .judging(peer)
-        return .greeted(peer)
+        state = .awaitingAdmission(peer)
+        return .helloReceived(peer)
     }
 
-    private func objection(to peer: Hello) -> LinkEnding? {
+    private func refusal(to peer: Hello) -> LinkEnding? {
         guard hello.protocols.common(with: peer.protocols) != nil else {
             return .versions(ours: hello.protocols, theirs: peer.protocols)
         }
         guard peer.cluster == hello.cluster else { return .cluster(peer.cluster) }
-        guard peer.node != hello.node else { return .ourselves }
+        guard peer.node != hello.node else { return .sameName }
         if case .dialled(let node) = role, node != peer.node { return .wrongNode(peer.name) }
         return nil
     }
@@ -146,9 +146,9 @@ extension LinkMachine {
 
 extension LinkMachine {
     /// Records received bytes. They may be only a part of a frame, because a long frame takes time.
-    public mutating func heard(now: Instant) {
+    public mutating func receivedBytes(now: Instant) {
         guard case .up(var up) = state else { return }
-        up.heard = now
+        up.lastReceived = now
         state = .up(up)
     }
 
@@ -157,27 +157,27 @@ extension LinkMachine {
         _ type: FrameType, payload: RawSpan, now: Instant
     ) -> Effect {
         switch state {
-        case .securing, .judging, .ended: return .nothing
-        case .greeting:
+        case .securing, .awaitingAdmission, .ended: return .nothing
+        case .awaitingHello:
             switch type {
-            case .hello: return greet(payload)
-            case .goodbye: return told(payload)
+            case .hello: return receiveHello(payload)
+            case .close: return receiveClose(payload)
             default: return refuse(.malformed("frame \(type.rawValue) before the hello"))
             }
         case .up:
-            heard(now: now)
+            receivedBytes(now: now)
             if type.isFree { return .deliver }
             switch type {
             case .ping, .pong: return .nothing
-            case .goodbye: return told(payload)
+            case .close: return receiveClose(payload)
             default: return refuse(.malformed("frame \(type.rawValue)"))
             }
         }
     }
 
-    private mutating func told(_ payload: RawSpan) -> Effect {
+    private mutating func receiveClose(_ payload: RawSpan) -> Effect {
         let code = payload.isEmpty ? 0 : payload.unsafeLoad(as: UInt8.self)
-        return refuse(.told(Goodbye(rawValue: code)))
+        return refuse(.closedByPeer(CloseReason(rawValue: code)))
     }
 
     /// Adds a frame of this size to the send queue.
@@ -188,12 +188,12 @@ extension LinkMachine {
         guard isUp else { return .nothing }
         queuedBytes += bytes
         queuedFrames += 1
-        let isMuch = queuedBytes > limits.queueBytesMax
-        lastProgress = isMuch ? min(lastProgress, now) : .never
+        let isAboveLimit = queuedBytes > limits.queueBytesMax
+        lastProgress = isAboveLimit ? min(lastProgress, now) : .never
         guard queuedBytes <= limits.queueBytesCeiling, queuedFrames <= limits.queueFramesMax,
-            !isMuch || now < lastProgress.advanced(by: timing.silenceMax)
+            !isAboveLimit || now < lastProgress.advanced(by: timing.silenceMax)
         else { return refuse(.overflow) }
-        return said(.nothing, now: now)
+        return recordSend(.nothing, now: now)
     }
 
     /// Removes frames from the send queue after the socket has accepted them.
@@ -203,9 +203,9 @@ extension LinkMachine {
         if lastProgress != .never { lastProgress = now }
     }
 
-    private mutating func said(_ effect: Effect, now: Instant) -> Effect {
+    private mutating func recordSend(_ effect: Effect, now: Instant) -> Effect {
         if case .up(var up) = state {
-            up.said = now
+            up.lastSent = now
             state = .up(up)
         }
         return effect
@@ -217,20 +217,22 @@ extension LinkMachine {
 extension LinkMachine {
     public mutating func tick(now: Instant) -> Effect {
         switch state {
-        case .securing, .judging, .ended: return .nothing
-        case .greeting(let until): return until <= now ? refuse(.noHello) : .nothing
+        case .securing, .awaitingAdmission, .ended: return .nothing
+        case .awaitingHello(let until): return until <= now ? refuse(.noHello) : .nothing
         case .up(var up):
             // If the event loop was not running, received data may still wait unread. Give the peer
             // more time.
             if deadline.advanced(by: timing.lateness) < now {
                 let grace = timing.silenceMax - timing.pingInterval
-                up.heard = max(
-                    up.heard, Instant(nanoseconds: now.nanoseconds - grace.nanoseconds))
+                up.lastReceived = max(
+                    up.lastReceived, Instant(nanoseconds: now.nanoseconds - grace.nanoseconds))
                 state = .up(up)
             }
-            guard now < up.heard.advanced(by: timing.silenceMax) else { return refuse(.silent) }
-            guard up.said.advanced(by: timing.pingInterval) <= now else { return .nothing }
-            return said(.ping, now: now)
+            guard now < up.lastReceived.advanced(by: timing.silenceMax) else {
+                return refuse(.silent)
+            }
+            guard up.lastSent.advanced(by: timing.pingInterval) <= now else { return .nothing }
+            return recordSend(.ping, now: now)
         }
     }
 
@@ -238,10 +240,11 @@ extension LinkMachine {
     ///
     /// The caller is active anyway, perhaps for other links. This synchronises the pings of idle
     /// links, so that one wake-up serves all of them.
-    public mutating func pingAlong(now: Instant) -> Effect {
-        guard case .up(let up) = state, up.said.advanced(by: timing.pingInterval / 2) <= now else {
+    public mutating func pingEarly(now: Instant) -> Effect {
+        guard case .up(let up) = state, up.lastSent.advanced(by: timing.pingInterval / 2) <= now
+        else {
             return .nothing
         }
-        return said(.ping, now: now)
+        return recordSend(.ping, now: now)
     }
 }

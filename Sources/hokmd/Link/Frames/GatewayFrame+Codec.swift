@@ -110,7 +110,7 @@ extension Attach {
             writer.byte(isNew ? Kind.quickNew.rawValue : Kind.quick.rawValue)
             writer.text(name)
         case .resume(let claim, let version):
-            precondition(claim.room == room, "a claim is shown to its own room")
+            precondition(claim.room == room, "a seat claim must be for the frame's room")
             writer.byte(Kind.resume.rawValue)
             writer.claim(claim)
             writer.varint(version)

@@ -9,7 +9,7 @@ public struct LinkCounters: Equatable, Sendable {
     /// Incoming attempts that failed: this node refused them, or the peer disconnected.
     public var refused: UInt64 = 0
     /// Those of `refused` that were closed at once because there were too many.
-    public var refusedCrowd: UInt64 = 0
+    public var refusedAtLimit: UInt64 = 0
     public var silent: UInt64 = 0
     public var overflowed: UInt64 = 0
     public var framesSent: UInt64 = 0

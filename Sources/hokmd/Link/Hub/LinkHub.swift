@@ -168,7 +168,7 @@ extension LinkHub {
 
     private func accept(_ channel: any Channel) throws {
         guard let id = registry.accept() else {
-            counters.refusedCrowd += 1
+            counters.refusedAtLimit += 1
             return channel.close(mode: .all, promise: nil)
         }
         let connection = LinkConnection(id: id, role: .accepted, hub: self)
@@ -338,7 +338,7 @@ extension LinkHub {
         timerAt = .never
         let now = now
         for connection in Array(connections.values) { connection.tick(now: now) }
-        for connection in connections.values { connection.pingAlong(now: now) }
+        for connection in connections.values { connection.pingEarly(now: now) }
         perform(registry.tick(now: now))
         var next = registry.deadline
         for connection in connections.values { next = min(next, connection.deadline) }

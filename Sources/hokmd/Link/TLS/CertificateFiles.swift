@@ -76,7 +76,7 @@ public final class TLSCertificates: Sendable {
     /// - Parameter files: at least one pair. Several pairs must have keys of different types (RSA,
     ///   ECDSA).
     public init(_ files: [CertificateFiles], tickets: TicketKeys) throws(TLSError) {
-        precondition(!files.isEmpty, "a server has a certificate")
+        precondition(!files.isEmpty, "at least one certificate is required")
         self.files = files
         self.tickets = tickets
         let stamps = files.flatMap(\.stamps)

@@ -18,11 +18,11 @@ public final class TLSContext: @unchecked Sendable {
         /// Dials links to other nodes.
         case dialling(LinkKeys)
         /// Connects to a player port as a client.
-        case visiting
+        case client
 
         var keys: LinkKeys? {
             switch self {
-            case .players, .visiting: nil
+            case .players, .client: nil
             case .accepting(let keys), .dialling(let keys): keys
             }
         }
@@ -62,7 +62,7 @@ public final class TLSContext: @unchecked Sendable {
         let name = Array("hokmd".utf8)
         try context.require(
             SSL_CTX_set_session_id_context(context.pointer, name, UInt32(name.count)) == 1)
-        SSL_CTX_set_timeout(context.pointer, TicketKeys.lifeSeconds)
+        SSL_CTX_set_timeout(context.pointer, TicketKeys.lifetimeSeconds)
         try context.require(SSL_CTX_set_num_tickets(context.pointer, 1) == 1)
         try context.require(
             SSL_CTX_set_tlsext_ticket_key_evp_cb(context.pointer, TLSCallbacks.ticket) == 1)
@@ -76,8 +76,8 @@ public final class TLSContext: @unchecked Sendable {
     /// - Parameter verifies: whether the server's certificate must be valid for its name and signed
     ///   by an authority that the system trusts (or one in the file that the variable
     ///   `SSL_CERT_FILE` names).
-    public static func visiting(verifies: Bool) throws(TLSError) -> TLSContext {
-        let context = try TLSContext(role: .visiting, oldest: TLS1_2_VERSION)
+    public static func client(verifies: Bool) throws(TLSError) -> TLSContext {
+        let context = try TLSContext(role: .client, oldest: TLS1_2_VERSION)
         try context.require(SSL_CTX_set_cipher_list(context.pointer, ciphers) == 1)
         try context.require(SSL_CTX_set_ciphersuites(context.pointer, suites) == 1)
         try context.require(SSL_CTX_set_default_verify_paths(context.pointer) == 1)

@@ -16,7 +16,7 @@ public enum TLSError: Error, Equatable, Sendable, CustomStringConvertible {
     /// The peer disconnected during the handshake.
     case endedInHandshake
     /// There were too many handshakes at one time, and this was the oldest.
-    case crowded
+    case tooManyHandshakes
     /// More data was written during the handshake than may be queued.
     case queueFull
     /// The peer does not have the cluster's key.
@@ -30,8 +30,8 @@ public enum TLSError: Error, Equatable, Sendable, CustomStringConvertible {
         case .connection(let reason): "tls failed: \(reason)"
         case .handshakeTimeout: "tls handshake timed out"
         case .handshakeTooLong: "tls handshake is too long"
-        case .endedInHandshake: "the peer left in the tls handshake"
-        case .crowded: "too many tls handshakes at one time"
+        case .endedInHandshake: "the peer disconnected during the tls handshake"
+        case .tooManyHandshakes: "too many tls handshakes at one time"
         case .queueFull: "too much was written before the end of the tls handshake"
         case .unauthenticated: "the peer does not know the cluster's key"
         }

@@ -70,7 +70,7 @@ extension TLSHandler {
     }
 
     public func handlerRemoved(context: ChannelHandlerContext) {
-        leave()
+        markClosed()
         self.context = nil
     }
 
@@ -81,7 +81,7 @@ extension TLSHandler {
 
     public func channelInactive(context: ChannelHandlerContext) {
         if state != .closed { endInput(context) }
-        leave()
+        markClosed()
         context.fireChannelInactive()
     }
 
@@ -92,7 +92,7 @@ extension TLSHandler {
     }
 
     /// Removes the connection from the loop's handshakes and drops its unsent data.
-    private func leave() {
+    private func markClosed() {
         if case .handshaking(let number) = state { loop.end(number) }
         state = .closed
         dropWrites()
@@ -107,7 +107,7 @@ extension TLSHandler {
             loop.handshakeFailed(error)
         }
         loop.report(error, peer: context.remoteAddress)
-        leave()
+        markClosed()
         sendOutput(context)
         context.flush()
         context.fireErrorCaught(error)
@@ -115,7 +115,7 @@ extension TLSHandler {
     }
 
     /// Called by the TLS loop after it has removed this handshake.
-    func giveUp(_ error: TLSError) {
+    func abort(_ error: TLSError) {
         fail(error)
     }
 }
@@ -292,7 +292,7 @@ extension TLSHandler {
             context.close(mode: .output, promise: promise)
         case .output, .all:
             endOutput(context, flushing: false)
-            leave()
+            markClosed()
             context.close(mode: .all, promise: promise)
         }
     }

@@ -3,39 +3,6 @@ internal import Gossip
 public import Logging
 public import NIOCore
 
-/// Counters of the TLS connections of one event loop, for metrics.
-public struct TLSCounters: Equatable, Sendable {
-    public var handshakes: UInt64 = 0
-    /// The handshakes that were shortened by a session ticket.
-    public var resumed: UInt64 = 0
-    public var failed: UInt64 = 0
-    public var timeouts: UInt64 = 0
-    /// The handshakes that were dropped in favour of newer ones.
-    public var crowdedOut: UInt64 = 0
-    /// The steps of handshakes that had to wait for the budget.
-    public var deferred: UInt64 = 0
-    /// The connections that failed after their handshake.
-    public var broken: UInt64 = 0
-
-    public init() {}
-}
-
-/// The limits of TLS connections.
-public struct TLSLimits: Sendable {
-    /// The time for a handshake, from the start of the connection. A phone on a bad network needs
-    /// two seconds.
-    public var handshakeTimeMax = Duration.seconds(10)
-    /// The number of handshakes at one time on one event loop; each takes up to 50 KiB. Above the
-    /// limit, the oldest is dropped, because an honest client finishes within a few round trips.
-    public var handshakesMax = 1024
-    /// The size of the peer's part of a handshake in bytes. A ClientHello has less than 2 KiB.
-    public var handshakeBytesMax = 32 << 10
-    /// How many bytes may be queued until the handshake ends.
-    public var queuedBytesMax = 64 << 10
-
-    public init() {}
-}
-
 /// The state that the TLS connections of one event loop share: two buffers, the current handshakes,
 /// their time budget and the counters. Used on that loop only.
 public final class TLSLoop {
@@ -79,7 +46,7 @@ public final class TLSLoop {
 
     /// Counts a failed handshake. The ones that the loop itself dropped were counted before.
     func handshakeFailed(_ error: TLSError) {
-        if error != .handshakeTimeout, error != .crowded { counters.failed += 1 }
+        if error != .handshakeTimeout, error != .tooManyHandshakes { counters.failed += 1 }
         failed()
     }
 
@@ -134,13 +101,13 @@ extension TLSLoop {
 // MARK: - Handshakes
 
 extension TLSLoop {
-    /// Registers a handshake. The loop calls the handler's `giveUp` if it does not call `end` in
+    /// Registers a handshake. The loop calls the handler's `abort` if it does not call `end` in
     /// time.
     func begin(_ handler: TLSHandler) -> UInt64 {
         while handshakes.count >= limits.handshakesMax, let oldest = deadlines.popFirst() {
             guard let handler = handshakes.removeValue(forKey: oldest.number) else { continue }
-            counters.crowdedOut += 1
-            handler.giveUp(.crowded)
+            counters.evicted += 1
+            handler.abort(.tooManyHandshakes)
         }
         lastNumber += 1
         handshakes[lastNumber] = handler
@@ -181,19 +148,19 @@ extension TLSLoop {
     private func timerFired() {
         timer = nil
         timerAt = .never
-        workOff()
+        resumeWaitingHandshakes()
         let now = now
         while let first = deadlines.first, first.at <= now {
             deadlines.removeFirst()
             guard let handler = handshakes.removeValue(forKey: first.number) else { continue }
             counters.timeouts += 1
-            handler.giveUp(.handshakeTimeout)
+            handler.abort(.handshakeTimeout)
         }
         if !waiting.isEmpty { wake(at: budget.opensAt) }
         if let first = deadlines.first { wake(at: first.at) }
     }
 
-    private func workOff() {
+    private func resumeWaitingHandshakes() {
         while let number = waiting.first {
             let start = now
             guard budget.mayWork(now: start) else { return }

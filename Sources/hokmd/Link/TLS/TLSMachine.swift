@@ -1,26 +1,6 @@
 internal import COpenSSL
 internal import NIOCore
 
-/// The result of a successful handshake.
-public struct TLSHandshakeDone: Equatable, Sendable {
-    public enum Version: String, Sendable {
-        case tls12 = "TLSv1.2"
-        case tls13 = "TLSv1.3"
-    }
-
-    public var version: Version
-    /// Whether a session ticket shortened the handshake.
-    public var isResumed: Bool
-    /// The ID of the cluster key that both sides used; only for links.
-    public var keyID: UInt32?
-
-    public init(version: Version, isResumed: Bool, keyID: UInt32?) {
-        self.version = version
-        self.isResumed = isResumed
-        self.keyID = keyID
-    }
-}
-
 /// OpenSSL's state of one connection, with buffers instead of a socket.
 ///
 /// The caller passes ciphertext in and takes ciphertext out; the type makes no calls to NIO's
@@ -68,7 +48,7 @@ final class TLSMachine {
         SSL_set_ex_data(ssl, 0, Unmanaged.passUnretained(self).toOpaque())
         switch context.role {
         case .players, .accepting: SSL_set_accept_state(ssl)
-        case .dialling, .visiting: SSL_set_connect_state(ssl)
+        case .dialling, .client: SSL_set_connect_state(ssl)
         }
         if let serverName { try expect(serverName) }
     }
@@ -181,7 +161,7 @@ extension TLSMachine {
     /// Copies received ciphertext.
     ///
     /// - Returns: the number of bytes; 0 at the end of the data, -1 if more may arrive.
-    fileprivate func take(_ count: Int, into target: UnsafeMutableRawPointer) -> Int {
+    fileprivate func copyInput(_ count: Int, into target: UnsafeMutableRawPointer) -> Int {
         let available = min(count, input.readableBytes)
         guard available > 0 else { return isInputEnded ? 0 : -1 }
         input.readWithUnsafeReadableBytes { source in
@@ -213,7 +193,7 @@ private struct BufferBIO: @unchecked Sendable {
         BIO_meth_set_read(pointer) { bio, target, count in
             guard let bio, let target, let machine = BufferBIO.machine(bio) else { return -1 }
             hokmd_BIO_clear_retry_flags(bio)
-            let copied = machine.take(Int(count), into: target)
+            let copied = machine.copyInput(Int(count), into: target)
             if copied < 0 { hokmd_BIO_set_retry_read(bio) }
             return Int32(copied)
         }

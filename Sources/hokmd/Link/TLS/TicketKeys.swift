@@ -9,39 +9,39 @@ internal import Synchronization
 /// valid on its day and the next (RFC 5077, section 4; RFC 8446, section 4.6.1).
 public final class TicketKeys: Sendable {
     /// How long a ticket is valid, in seconds. With one day, the previous day's key is sufficient.
-    static let lifeSeconds = 86_400
+    static let lifetimeSeconds = 86_400
 
     /// The keys for one day and cluster key, and the name by which a ticket refers to them.
-    struct Ring: Sendable {
+    struct KeySet: Sendable {
         var name: [UInt8]
         var cipher: Key
         var mac: Key
     }
 
     /// The known keys. New tickets use the first.
-    private let rings: Mutex<[Ring]>
+    private let keySets: Mutex<[KeySet]>
 
     /// - Parameter day: the number of days since 1970, in UTC.
     public init(keyring: Keyring, day: UInt64) {
-        rings = Mutex(Self.rings(keyring, day))
+        keySets = Mutex(Self.keySets(keyring, day))
     }
 
     /// Replaces the keys on a new day or for a new keyring. Tickets of the previous day stay valid.
     public func update(keyring: Keyring, day: UInt64) {
-        let new = Self.rings(keyring, day)
-        rings.withLock { $0 = new }
+        let new = Self.keySets(keyring, day)
+        keySets.withLock { $0 = new }
     }
 
     /// Derives today's keys, which come first, and those of the previous and the next day. The next
     /// day's are accepted because another node's clock may be ahead.
-    private static func rings(_ keyring: Keyring, _ day: UInt64) -> [Ring] {
+    private static func keySets(_ keyring: Keyring, _ day: UInt64) -> [KeySet] {
         [day, day &- 1, day &+ 1].flatMap { day in
             keyring.keys.compactMap { key in
                 guard let name = key.derived(3 &* day, context: "hokmdTkt"),
                     let cipher = key.derived(3 &* day &+ 1, context: "hokmdTkt"),
                     let mac = key.derived(3 &* day &+ 2, context: "hokmdTkt")
                 else { return nil }
-                return Ring(
+                return KeySet(
                     name: name.withUnsafeBytes { Array($0.prefix(nameBytes)) }, cipher: cipher,
                     mac: mac)
             }
@@ -68,8 +68,8 @@ extension TicketKeys {
         seals: Bool, isSingleUse: Bool, name: UnsafeMutablePointer<UInt8>,
         vector: UnsafeMutablePointer<UInt8>, cipher: OpaquePointer, mac: OpaquePointer
     ) -> Int32 {
-        let rings = rings.withLock { $0 }
-        guard let first = rings.first else { return Answer.unknown }
+        let keySets = keySets.withLock { $0 }
+        guard let first = keySets.first else { return Answer.unknown }
         if seals {
             guard RAND_bytes(vector, Int32(Self.vectorBytes)) == 1 else { return Answer.failed }
             for (index, byte) in first.name.enumerated() { name[index] = byte }
@@ -77,10 +77,10 @@ extension TicketKeys {
             return isReady ? Answer.good : Answer.failed
         }
         let wanted = UnsafeBufferPointer(start: name, count: Self.nameBytes)
-        guard let index = rings.firstIndex(where: { $0.name.elementsEqual(wanted) }) else {
+        guard let index = keySets.firstIndex(where: { $0.name.elementsEqual(wanted) }) else {
             return Answer.unknown
         }
-        guard rings[index].prepare(cipher, mac, vector, EVP_DecryptInit_ex) else {
+        guard keySets[index].prepare(cipher, mac, vector, EVP_DecryptInit_ex) else {
             return Answer.failed
         }
         // TLS 1.3 tickets should be used only once (RFC 8446, appendix C.4), so the client gets a
@@ -89,7 +89,7 @@ extension TicketKeys {
     }
 }
 
-extension TicketKeys.Ring {
+extension TicketKeys.KeySet {
     fileprivate typealias Start = (
         OpaquePointer?, OpaquePointer?, OpaquePointer?, UnsafePointer<UInt8>?,
         UnsafePointer<UInt8>?

@@ -77,47 +77,6 @@ package struct ClientStatistics: Sendable {
     }
 }
 
-/// The state of simulated clients at the end of one second.
-package struct ClientSample: Equatable, Sendable {
-    /// Since the start of the run.
-    package var time: TimeAmount
-    package var players: Int
-    /// Players who have a seat and a connection.
-    package var seated: Int
-    /// Moves that were acknowledged in this second.
-    package var moves: Int
-    /// The time from sending a move to receiving its event, in this second.
-    package var median: TimeAmount
-    package var p99: TimeAmount
-    /// Since the start of the run.
-    package var refusals: Int
-    /// Since the start of the run.
-    package var problems: Int
-}
-
-/// The distribution of some times.
-package struct Spread: Sendable, CustomStringConvertible {
-    package let times: [TimeAmount]
-
-    package init(_ times: [TimeAmount]) {
-        self.times = times.sorted()
-    }
-
-    /// The time that this share of them, from 0 to 1, does not exceed.
-    package func share(_ share: Double) -> TimeAmount {
-        guard !times.isEmpty else { return .zero }
-        return times[min(times.count - 1, Int(Double(times.count) * share))]
-    }
-
-    package var max: TimeAmount { times.last ?? .zero }
-
-    package var description: String {
-        func milliseconds(_ time: TimeAmount) -> String { "\(time.nanoseconds / 1_000_000) ms" }
-        return "n=\(times.count) p50=\(milliseconds(share(0.5))) p90=\(milliseconds(share(0.9)))"
-            + " p99=\(milliseconds(share(0.99))) max=\(milliseconds(max))"
-    }
-}
-
 extension ClientStatistics {
     /// Call this if the test made rooms end on purpose, so that they are no problems.
     package mutating func allowEndedRooms() {

@@ -40,7 +40,7 @@ extension Storm {
             victim.kill()
             let endings = (try await leaver.ended(), try await victim.ended())
             guard endings.0 == .exit(0) else {
-                throw ConditionNotMet(what: "\(leaver.name) ended well: \(endings.0)")
+                throw ConditionNotMet(what: "\(leaver.name) exits with 0: \(endings.0)")
             }
         case .suspendBriefly:
             let sleeper = draw(fleet.servers)

@@ -177,7 +177,7 @@ package final class Storm {
             node.terminate()
             let ending = try await node.ended()
             guard ending == .exit(0) else {
-                throw ConditionNotMet(what: "\(node.name) ended well: \(ending)")
+                throw ConditionNotMet(what: "\(node.name) exits with 0: \(ending)")
             }
             try await fleet.start(node.mode, name: node.name)
             try await fleet.waitForStableView()

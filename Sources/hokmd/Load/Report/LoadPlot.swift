@@ -25,19 +25,19 @@ package struct LoadPlot: Sendable {
     package var svg: String {
         let most = samples.reduce(1) { max($0, $1.players) }
         let height = Self.tops.times + Self.height + 50
-        var picture = Picture(
+        var chart = Picture(
             width: Self.width + Self.left + 30, height: height, title: title, labelsAt: Self.left)
         for part in 0...4 {
             Self.rule(
-                &picture, at: Self.tops.players + Self.height - Self.height * part / 4,
+                &chart, at: Self.tops.players + Self.height - Self.height * part / 4,
                 "\(most * part / 4)")
-            picture.label(
+            chart.label(
                 "\(Int(seconds * Double(part) / 4)) s", x: Self.left + Self.width * part / 4,
                 y: height - 16, anchor: .middle)
         }
         for (index, name) in ["0.1 ms", "1 ms", "10 ms", "100 ms", "1 s", "10 s"].enumerated() {
             let y = Self.tops.times + Self.height - Self.height * index / (Self.decades.count - 1)
-            Self.rule(&picture, at: y, name)
+            Self.rule(&chart, at: y, name)
         }
         let players = { (count: Int) in
             Self.tops.players + Self.height - Self.height * count / most
@@ -49,16 +49,16 @@ package struct LoadPlot: Sendable {
             (timed.map { ($0.time, Self.y($0.median)) }, "#417505", "p50"),
             (timed.map { ($0.time, Self.y($0.p99)) }, "#d0021b", "p99"),
         ] {
-            picture.line(steps(points), color: color, width: 1.5, name: name)
+            chart.line(steps(points), color: color, width: 1.5, name: name)
         }
         for (index, (color, name)) in [
-            ("#bbbbbb", "players who came"), ("#4a90d9", "with a seat"),
+            ("#bbbbbb", "players started"), ("#4a90d9", "with a seat"),
             ("#417505", "move to event, p50"), ("#d0021b", "p99"),
         ].enumerated() {
-            picture.label(
+            chart.label(
                 name, x: Self.left + 150 * index, y: Self.tops.times - 24, color: color)
         }
-        return picture.svg
+        return chart.svg
     }
 
     private func steps(_ points: [(time: TimeAmount, y: Int)]) -> String {
@@ -68,8 +68,8 @@ package struct LoadPlot: Sendable {
         }.joined()
     }
 
-    private static func rule(_ picture: inout Picture, at y: Int, _ name: String) {
-        picture.rule(from: left, width: width, at: y, name: name)
+    private static func rule(_ chart: inout Picture, at y: Int, _ name: String) {
+        chart.rule(from: left, width: width, at: y, name: name)
     }
 
     private static func seconds(_ time: TimeAmount) -> Double {

@@ -22,16 +22,16 @@ final class AlarmWatch: Sendable {
         var all: [Alarm] { ofCluster + ofNode + elsewhere }
     }
 
-    private struct Standing {
-        var ofCluster = StandingAlarms()
-        var ofNode = StandingAlarms()
-        var elsewhere = StandingAlarms()
+    private struct Trackers {
+        var ofCluster = AlarmTracker()
+        var ofNode = AlarmTracker()
+        var elsewhere = AlarmTracker()
     }
 
     private let node: LocalNode
     private let gossip: GossipService
     private let founders: Int
-    private let standing = Mutex(Standing())
+    private let trackers = Mutex(Trackers())
 
     /// - Parameter founders: how many nodes found the cluster together; 0 if this node only joins
     ///   one.
@@ -57,11 +57,11 @@ final class AlarmWatch: Sendable {
             own.append(.init(.unlinked, unlinked.reason))
         }
         let (others, uptime) = (causesElsewhere(snapshot), node.uptime)
-        return standing.withLock { [own] standing in
+        return trackers.withLock { [own] trackers in
             Alarms(
-                ofCluster: standing.ofCluster.update(cluster, uptime: uptime),
-                ofNode: standing.ofNode.update(own, uptime: uptime),
-                elsewhere: standing.elsewhere.update(others, uptime: uptime))
+                ofCluster: trackers.ofCluster.update(cluster, uptime: uptime),
+                ofNode: trackers.ofNode.update(own, uptime: uptime),
+                elsewhere: trackers.elsewhere.update(others, uptime: uptime))
         }
     }
 
@@ -72,10 +72,10 @@ final class AlarmWatch: Sendable {
         }?.name
     }
 
-    private func causesElsewhere(_ snapshot: ClusterSnapshot) -> [StandingAlarms.Cause] {
+    private func causesElsewhere(_ snapshot: ClusterSnapshot) -> [AlarmTracker.Cause] {
         snapshot.present.filter { $0.name != node.name }.flatMap { member in
             (node.board.digest(of: member.id)?.alarms ?? []).map { alarm in
-                StandingAlarms.Cause(
+                AlarmTracker.Cause(
                     Alarm(
                         alarm.name, alarm.isCritical ? .critical : .warning, alarm.text,
                         ageSeconds: alarm.ageSeconds), on: member.name)

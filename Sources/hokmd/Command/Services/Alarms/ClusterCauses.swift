@@ -9,14 +9,14 @@ struct ClusterCauses {
     /// How many nodes found the cluster together; 0 if this node only joins one.
     let founders: Int
 
-    var all: [StandingAlarms.Cause] {
+    var all: [AlarmTracker.Cause] {
         membership + disks + rooms
     }
 
-    private var membership: [StandingAlarms.Cause] {
-        var causes: [StandingAlarms.Cause] = []
+    private var membership: [AlarmTracker.Cause] {
+        var causes: [AlarmTracker.Cause] = []
         if snapshot.isIsolated {
-            causes.append(.init(.isolated, "No other node hears this one: check its network."))
+            causes.append(.init(.isolated, "No other node answers this one: check its network."))
         }
         if let reason = snapshot.refusal {
             causes.append(
@@ -43,7 +43,7 @@ struct ClusterCauses {
         let voters = snapshot.view?.voters.members.map(\.node) ?? []
         let missing = voters.filter { !(snapshot[$0]?.status.isPresent ?? false) }
         let names = missing.map { snapshot[$0]?.name ?? "\($0)" }.sorted().joined(separator: ", ")
-        return "Too few voters are in sight"
+        return "Too few voters are reachable"
             + (missing.isEmpty
                 ? "" : " (\(missing.count) of \(voters.count) are missing: \(names))")
             + ", so no server is added or replaced."
@@ -60,8 +60,8 @@ struct ClusterCauses {
             let forgetting = started.count == 1 ? started[0] : "NODE"
             sentences.append(
                 "\(Quantities.counted(started.count, "node")) failed: "
-                    + "\(started.joined(separator: ", ")). Start again what is to come back; "
-                    + "`hokmd forget \(forgetting)` gives up on what is not.")
+                    + "\(started.joined(separator: ", ")). Restart each one, or remove it with "
+                    + "`hokmd forget \(forgetting)`.")
         }
         if !launched.isEmpty {
             sentences.append(
@@ -72,15 +72,16 @@ struct ClusterCauses {
         return sentences.isEmpty ? nil : sentences.joined(separator: " ")
     }
 
-    private var disks: [StandingAlarms.Cause] {
-        var causes: [StandingAlarms.Cause] = []
+    private var disks: [AlarmTracker.Cause] {
+        var causes: [AlarmTracker.Cause] = []
         // Excludes servers that a scaler launched: they vote only when they are needed.
-        let mute = snapshot.present.filter { $0.metadata.disk == 0 && !$0.isLaunched }.map(\.name)
-        if !mute.isEmpty {
+        let withoutDisk = snapshot.present.filter { $0.metadata.disk == 0 && !$0.isLaunched }.map(
+            \.name)
+        if !withoutDisk.isEmpty {
             causes.append(
                 .init(
-                    .muteVoter,
-                    "\(mute.joined(separator: ", ")) cannot write to its state-dir and votes no more: "
+                    .votingDisabled,
+                    "\(withoutDisk.joined(separator: ", ")) cannot write to its state-dir and no longer votes: "
                         + "repair the disk and start the node again."))
         }
         let apart = snapshot.present.filter(snapshot.isApart).map(\.name)
@@ -94,8 +95,8 @@ struct ClusterCauses {
         return causes
     }
 
-    private var rooms: [StandingAlarms.Cause] {
-        var causes: [StandingAlarms.Cause] = []
+    private var rooms: [AlarmTracker.Cause] {
+        var causes: [AlarmTracker.Cause] = []
         if load.unreplicatedRooms > 0 {
             causes.append(
                 .init(

@@ -4,7 +4,7 @@ import Scaler
 
 extension LocalNode {
     /// The problems of this node. If its scaler is the active one, the problems of scaling too.
-    var causes: [StandingAlarms.Cause] {
+    var causes: [AlarmTracker.Cause] {
         var causes = scaler?.status?.causes(at: .now) ?? []
         if let fault = audit?.fault {
             causes.append(
@@ -25,13 +25,13 @@ extension LocalNode {
 }
 
 extension ScalerStatus {
-    fileprivate func causes(at now: Moment) -> [StandingAlarms.Cause] {
-        var causes = report.raisedAlarms.compactMap { raised -> StandingAlarms.Cause? in
+    fileprivate func causes(at now: Moment) -> [AlarmTracker.Cause] {
+        var causes = report.raisedAlarms.compactMap { raised -> AlarmTracker.Cause? in
             guard let kind = AlarmKind(raised.alarm) else { return nil }
             return .init(kind, raised.text, age: max(.zero, now - raised.since))
         }
         if let refusal = policy.refusal {
-            causes.append(.init(.policyRefused, "The policy before stays in force: \(refusal)"))
+            causes.append(.init(.policyRefused, "The previous policy stays in force: \(refusal)"))
         }
         if let storeFault {
             causes.append(

@@ -4,11 +4,11 @@ struct LatencyWindow {
     /// In seconds. A value is counted at the first bound that is not below it.
     private let bounds: [Double]
     /// The histogram's counts at the last samples, oldest first.
-    private var looks: [[UInt64]] = []
+    private var samples: [[UInt64]] = []
 
     /// The number of samples, which are a second apart. The window is long enough for a few commits
     /// on a quiet server, and short enough to show changes quickly.
-    static let looksMax = 10
+    static let samplesMax = 10
     private static let share = 0.99
 
     init(bounds: [Double]) {
@@ -19,18 +19,18 @@ struct LatencyWindow {
     ///
     /// - Parameter counts: the count for each bound, and last the count above all of them.
     /// - Returns: seconds, interpolated within the bucket; 0 if there was no commit.
-    mutating func note(_ counts: [UInt64]) -> Double {
+    mutating func add(_ counts: [UInt64]) -> Double {
         defer {
-            looks.append(counts)
-            if looks.count > Self.looksMax { looks.removeFirst() }
+            samples.append(counts)
+            if samples.count > Self.samplesMax { samples.removeFirst() }
         }
-        guard let oldest = looks.first else { return 0 }
-        let news = zip(counts, oldest).map { $0 &- $1 }
-        let total = news.reduce(0, +)
+        guard let oldest = samples.first else { return 0 }
+        let recent = zip(counts, oldest).map { $0 &- $1 }
+        let total = recent.reduce(0, +)
         guard total > 0 else { return 0 }
         let rank = (Double(total) * Self.share).rounded(.up)
         var below = 0.0
-        for (slot, count) in news.enumerated() where count > 0 {
+        for (slot, count) in recent.enumerated() where count > 0 {
             guard below + Double(count) >= rank else {
                 below += Double(count)
                 continue

@@ -48,7 +48,7 @@ final class NodeSampler {
     }
 
     private func measure(_ rooms: RoomsTotals?) {
-        node.audit?.follow()
+        node.audit?.reopenIfNeeded()
         var values: [Metric: Double] = [:]
         let process = ProcessMetrics.current
         let machine = Machine(groups)
@@ -63,9 +63,10 @@ final class NodeSampler {
         let network = TrafficMeter.totals
         values[.networkIn] = Double(network.received)
         values[.networkOut] = Double(network.sent)
-        values[.responseTime] = latency.note(node.counted.commits.counts)
-        let faced = node.game?.listener?.connections
-        values[.connections] = faced.map(Double.init) ?? rooms.map { Double($0.counters.players) }
+        values[.responseTime] = latency.add(node.counted.commits.counts)
+        let connections = node.game?.listener?.connections
+        values[.connections] =
+            connections.map(Double.init) ?? rooms.map { Double($0.counters.players) }
         if let rooms { measure(rooms, into: &values) }
         let own = gossip.snapshot.own
         node.board.figures.measured(

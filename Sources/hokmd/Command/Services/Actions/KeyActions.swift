@@ -4,7 +4,9 @@ import Gossip
 import YAML
 
 /// Changes the cluster's keys on all members.
-extension NodeAdminSource {
+struct KeyActions {
+    let gossip: GossipService
+
     /// How often a revocation is sent at most. The message that tells a member about it can get
     /// lost.
     private static let revocationTries = 5
@@ -25,7 +27,7 @@ extension NodeAdminSource {
 
     func addKey(_ text: String) async throws(AdminRefusal) -> String {
         guard let key = Key(base64: text) else {
-            throw AdminRefusal(.invalid, "this is no key of 32 bytes in base64")
+            throw AdminRefusal(.invalid, "this is not a key of 32 bytes in base64")
         }
         return try await change(.add(key), "key \(Key.text(of: key.id)) is accepted")
     }
@@ -39,12 +41,12 @@ extension NodeAdminSource {
         try await requireRemovable(key, id, orRetired: false)
         let report = try await report(of: .remove(key))
         let done = try outcome(of: report, "key \(id) is removed")
-        let forgetful = report.answers.filter { node, answer in
+        let olderNodes = report.answers.filter { node, answer in
             !answer.keyIDs.contains(key) && gossip.snapshot[node]?.playerAddress != nil
         }
-        guard !forgetful.isEmpty else { return done }
+        guard !olderNodes.isEmpty else { return done }
         return "\(done); but earlier versions end the seat tokens made with it at once: "
-            + "players who come back to \(names(forgetful.keys)) lose their seats"
+            + "players who come back to \(names(olderNodes.keys)) lose their seats"
     }
 
     func revokeKey(_ id: String) async throws(AdminRefusal) -> String {
@@ -57,11 +59,12 @@ extension NodeAdminSource {
         {
             report = try await self.report(of: .revoke(key))
         }
-        let done = try outcome(of: report, "key \(id) is removed, and opens no seat token any more")
-        let unaware = report.answers.filter { $0.value.keyIDs.contains(key) }.keys
-        guard unaware.isEmpty else {
+        let done = try outcome(of: report, "key \(id) is removed, and its seat tokens are revoked")
+        let unrevoked = report.answers.filter { $0.value.keyIDs.contains(key) }.keys
+        guard unrevoked.isEmpty else {
             throw AdminRefusal(
-                .unavailable, "\(names(unaware)) still takes seat tokens made with it; try it again"
+                .unavailable,
+                "\(names(unrevoked)) still accepts seat tokens made with it; try again"
             )
         }
         return done
@@ -123,7 +126,7 @@ extension NodeAdminSource {
             let who = names(report.answers.filter { !$0.value.outcome.isDone }.keys)
             throw AdminRefusal(.conflict, "\(who): \(refused.outcome.reason)")
         }
-        throw AdminRefusal(.unavailable, "no answer from \(names(report.missing)); try it again")
+        throw AdminRefusal(.unavailable, "no answer from \(names(report.missing)); try again")
     }
 
     private func unfiled(_ report: KeyReport) -> String {
@@ -142,9 +145,9 @@ extension KeyAnswer.Outcome {
         case .done: "done"
         case .unknownKey: "there is no such key"
         case .isPrimary: "packets are sealed with this key: use another first"
-        case .full: "there are as many keys as there can be: remove one first"
+        case .full: "the keyring is full: remove one first"
         case .inUse: "the key was used within the last minute: try again later"
-        case .badKey: "this is no key, or one that was removed with --now"
+        case .badKey: "the key is invalid, or was removed with --now"
         case .unfiled:
             "the key-file cannot be written and lacks the key in use: write it there by hand and reload"
         }

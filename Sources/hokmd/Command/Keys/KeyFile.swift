@@ -18,7 +18,7 @@ enum KeyFile {
         var status = stat()
         guard stat(path, &status) == 0 else { throw failure(path, SystemError.last.description) }
         guard status.st_mode & 0o077 == 0 else {
-            throw failure(path, "others may read it; allow it with chmod 600 to its owner only")
+            throw failure(path, "others may read it; restrict it with chmod 600")
         }
         var bytes = try contents(path)
         do throws(TextError) {
@@ -32,8 +32,8 @@ enum KeyFile {
         } catch {
             let reason =
                 switch error {
-                case .empty: "there is no key in it; hokmd keygen makes one"
-                case .badKey(let line): "line \(line) is no key of 32 bytes in base64"
+                case .empty: "the file contains no key; create one with hokmd keygen"
+                case .badKey(let line): "line \(line) is not a key of 32 bytes in base64"
                 case .tooMany: "more than \(Keyring.keysMax) keys"
                 }
             throw Failure(.badConfiguration, "\(path): \(reason)")

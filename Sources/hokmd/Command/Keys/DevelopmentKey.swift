@@ -27,7 +27,7 @@ struct DevelopmentKey {
             throw Failure(.failed, "key file \(path): \(SystemError.last.description)")
         }
         guard let keyring = try present() else {
-            throw Failure(.failed, "key file \(path) went away")
+            throw Failure(.failed, "key file \(path) was deleted during the start")
         }
         return keyring
     }
@@ -38,7 +38,8 @@ struct DevelopmentKey {
         var status = stat()
         guard lstat(path, &status) == 0 else { return nil }
         guard status.st_uid == getuid(), status.st_mode & S_IFMT == S_IFREG else {
-            throw Failure(.badConfiguration, "key file \(path): it is not a file of ours")
+            throw Failure(
+                .badConfiguration, "key file \(path): not a regular file owned by this user")
         }
         return try KeyFile.read(path)
     }

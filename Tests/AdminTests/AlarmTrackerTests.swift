@@ -5,10 +5,10 @@ import Testing
 @testable import Scaler
 @testable import hokmd
 
-@Suite struct StandingAlarmsTests {
-    @Test func `an alarm stands from when its cause was first seen until the cause is gone`() {
-        var standing = StandingAlarms()
-        let cause = StandingAlarms.Cause(.nodeFailed, "s1 failed")
+@Suite struct AlarmTrackerTests {
+    @Test func `an alarm is active from the first sight of its cause until the cause ends`() {
+        var standing = AlarmTracker()
+        let cause = AlarmTracker.Cause(.nodeFailed, "s1 failed")
         let first = standing.update([cause], uptime: .seconds(10))
         #expect(first == [Alarm("node_failed", .warning, "s1 failed", ageSeconds: 0)])
         let later = standing.update([.init(.nodeFailed, "s1, s2")], uptime: .seconds(85))
@@ -17,20 +17,20 @@ import Testing
         #expect(standing.update([cause], uptime: .seconds(100)).first?.ageSeconds == 0)
     }
 
-    @Test func `a cause that may end by itself within seconds is no alarm before`() {
-        var standing = StandingAlarms()
-        let cause = StandingAlarms.Cause(.noScaler, "none")
+    @Test func `an alarm with a delay is not raised before it`() {
+        var standing = AlarmTracker()
+        let cause = AlarmTracker.Cause(.noScaler, "none")
         #expect(standing.update([cause], uptime: .seconds(1)) == [])
         #expect(standing.update([cause], uptime: .seconds(15)) == [])
         #expect(standing.update([cause], uptime: .seconds(16)).first?.ageSeconds == 15)
     }
 
     @Test func `other nodes' alarms keep their age, or have one where the node does not tell it`() {
-        var standing = StandingAlarms()
+        var standing = AlarmTracker()
         let told = Alarm("audit_not_writable", .critical, "no space", ageSeconds: 900)
         let untold = Alarm("audit_not_writable", .critical, "no space")
         let causes = [
-            StandingAlarms.Cause(told, on: "s1"), StandingAlarms.Cause(untold, on: "s2"),
+            AlarmTracker.Cause(told, on: "s1"), AlarmTracker.Cause(untold, on: "s2"),
         ]
         _ = standing.update(causes, uptime: .seconds(5))
         let alarms = standing.update(causes, uptime: .seconds(8))
@@ -38,7 +38,7 @@ import Testing
         #expect(alarms.map(\.text) == ["s1: no space", "s2: no space"])
     }
 
-    @Test func `an alarm's report has its age and the time since when it stands`() throws {
+    @Test func `an alarm's report has its age and its start time`() throws {
         let report = Alarm("no_quorum", .critical, "text", ageSeconds: 60)
         let value = try JSONValue.parse(report.json)
         #expect(value["name"] == "no_quorum" && value["severity"] == "critical")
@@ -48,7 +48,7 @@ import Testing
     }
 
     @Test(arguments: ScalerAlarm.allCases)
-    func `every alarm of the scaler is one of the cluster, as severe`(alarm: ScalerAlarm) throws {
+    func `every scaler alarm has a cluster alarm of the same severity`(alarm: ScalerAlarm) throws {
         let kind = try #require(AlarmKind(alarm))
         #expect(kind.severity == (alarm.isCritical ? .critical : .warning))
     }

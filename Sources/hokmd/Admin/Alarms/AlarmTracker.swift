@@ -1,6 +1,6 @@
 /// Tracks how long each cause of an alarm has lasted, and returns the alarms whose cause has lasted
 /// long enough.
-package struct StandingAlarms: Sendable {
+package struct AlarmTracker: Sendable {
     /// A problem that exists now.
     package struct Cause: Equatable, Sendable {
         package var name: String

@@ -6,16 +6,22 @@ import Synchronization
 import YAML
 
 /// Carries out operators' actions, on this node or by a message to the member that they are about.
-extension NodeAdminSource {
+struct OperatorActions {
+    let node: LocalNode
+    let gossip: GossipService
+    let output: LogOutput
+
+    private var keys: KeyActions { KeyActions(gossip: gossip) }
+
     func perform(_ action: AdminAction) async throws(AdminRefusal) -> String {
         switch action {
         case .drain(let name): return try drain(try member(name ?? node.name))
         case .forget(let name): return try forget(try member(name))
         case .announce(let text): return announce(text)
-        case .addKey(let text): return try await addKey(text)
-        case .useKey(let id): return try await useKey(id)
-        case .removeKey(let id): return try await removeKey(id)
-        case .revokeKey(let id): return try await revokeKey(id)
+        case .addKey(let text): return try await keys.addKey(text)
+        case .useKey(let id): return try await keys.useKey(id)
+        case .removeKey(let id): return try await keys.removeKey(id)
+        case .revokeKey(let id): return try await keys.revokeKey(id)
         case .setLogLevel(let text):
             guard let level = LogLevel(rawValue: text) else {
                 throw AdminRefusal(
@@ -47,8 +53,8 @@ extension NodeAdminSource {
             return "\(member.name) drains; its rooms go to other servers"
         case .noMajority:
             throw AdminRefusal(
-                .unavailable, "too few voters are in sight: no room can move before they are back")
-        case .noHeir:
+                .unavailable, "too few voters are reachable: no room can move before they are back")
+        case .noOtherServer:
             throw AdminRefusal(
                 .conflict,
                 "\(member.name) is the only server that stays, so its rooms have nowhere to go; "

@@ -5,14 +5,14 @@ import JSON
 /// `hokmd keygen`: creates a key for the nodes of a cluster.
 struct KeygenCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "keygen", abstract: "Makes a key for --key-file.")
+        commandName: "keygen", abstract: "Generates a cluster key for --key-file.")
 
     @Option(
         help: ArgumentHelp(
             "Write a new key file that only you may read, and print nothing.", valueName: "FILE"))
     var out: String?
 
-    @Flag(help: "Print it as JSON.")
+    @Flag(help: "Print the key as JSON.")
     var json = false
 
     func run() throws {

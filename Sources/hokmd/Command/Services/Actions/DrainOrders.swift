@@ -10,7 +10,7 @@ struct DrainOrders {
         /// No room can move, because too few voters are reachable to agree on a new view.
         case noMajority
         /// No other server remains to take over the rooms.
-        case noHeir
+        case noOtherServer
     }
 
     private struct Order {
@@ -29,13 +29,13 @@ struct DrainOrders {
     ) -> Answer {
         guard snapshot.seesMajority else { return .noMajority }
         orders = orders.filter { now - $0.value.time < Self.noticeTimeMax }
-        let hasHeir = snapshot.view?.servers.contains { other in
+        let hasOtherServer = snapshot.view?.servers.contains { other in
             guard other.id != server.id, other.state == .serving, let member = snapshot[other.id]
             else { return false }
             return member.status.isPresent && member.instance == other.instance
                 && member.state != .draining && orders[other.id]?.instance != other.instance
         }
-        guard hasHeir ?? false else { return .noHeir }
+        guard hasOtherServer ?? false else { return .noOtherServer }
         orders[server.id] = Order(instance: server.instance, time: now)
         return .ordered
     }

@@ -1,0 +1,48 @@
+/// An action that an operator can request.
+package enum AdminAction: Equatable, Sendable {
+    /// Moves a node's rooms and players to other nodes, so that it can be stopped. Nil means the
+    /// node that receives the request.
+    case drain(node: String?)
+    /// Shows a line of text to every player in a room.
+    case announce(String)
+    /// Removes a failed member that will not return.
+    case forget(node: String)
+    /// Accepts an additional cluster key, given as a line of a key file. The line is secret and
+    /// never logged.
+    case addKey(String)
+    /// Encrypts with an accepted key from now on.
+    case useKey(id: String)
+    /// Stops accepting a key. Players keep the seats that they got under it.
+    case removeKey(id: String)
+    /// Stops accepting a leaked key for any purpose. Players who return with a token made with it
+    /// lose their seats.
+    case revokeKey(id: String)
+    case setLogLevel(String)
+
+    /// The action's name in the audit log.
+    package var name: String {
+        switch self {
+        case .drain: "drain"
+        case .announce: "announce"
+        case .forget: "forget"
+        case .addKey: "keys add"
+        case .useKey: "keys use"
+        case .removeKey: "keys remove"
+        case .revokeKey: "keys remove --now"
+        case .setLogLevel: "log-level"
+        }
+    }
+
+    /// What the action applies to, as the logs may show it; nil if there is nothing to add or it is
+    /// secret.
+    package var subject: String? {
+        switch self {
+        case .drain(let node): node
+        case .announce(let text): text
+        case .forget(let node): node
+        case .addKey: nil
+        case .useKey(let id), .removeKey(let id), .revokeKey(let id): id
+        case .setLogLevel(let level): level
+        }
+    }
+}

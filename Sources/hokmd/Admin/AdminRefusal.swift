@@ -1,0 +1,25 @@
+/// Why an action was refused, in one line for people.
+package struct AdminRefusal: Error, Equatable, Sendable {
+    package enum Code: String, Equatable, Sendable {
+        /// The request is malformed.
+        case invalid
+        /// The named node, key or room does not exist.
+        case notFound = "not_found"
+        /// The present state does not allow it.
+        case conflict
+        /// Temporarily impossible: there is no quorum, or the node is not ready.
+        case unavailable
+        /// This mode or version does not support it.
+        case unsupported
+        /// The audit log can't be written, so no action is allowed.
+        case unaudited
+    }
+
+    package var code: Code
+    package var reason: String
+
+    package init(_ code: Code, _ reason: String) {
+        self.code = code
+        self.reason = reason
+    }
+}

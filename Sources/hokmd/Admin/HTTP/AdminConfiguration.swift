@@ -1,0 +1,23 @@
+package import NIOCore
+
+/// Where and how the admin port listens.
+package struct AdminConfiguration: Sendable {
+    /// A host name, an IPv4 or an IPv6 address.
+    package var host: String
+    /// 0 selects a free port.
+    package var port: Int
+    package var tokenFile: String?
+    /// Creates the TLS handlers of a connection, on its event loop; nil for no TLS.
+    package var secure: Secure?
+
+    package typealias Secure = @Sendable (any Channel) throws -> [any ChannelHandler]
+
+    package init(
+        host: String, port: Int, tokenFile: String? = nil, secure: Secure? = nil
+    ) {
+        self.host = host
+        self.port = port
+        self.tokenFile = tokenFile
+        self.secure = secure
+    }
+}

@@ -1,0 +1,55 @@
+package import JSON
+
+/// A decision of the scaler, including decisions to change nothing.
+package struct DecisionReport: AdminReport {
+    package struct Metric: Equatable, Sendable {
+        package var name: String
+        package var value: Double
+
+        package init(_ name: String, _ value: Double) {
+            self.name = name
+            self.value = value
+        }
+    }
+
+    /// RFC 3339, UTC.
+    package var at: String
+    package var ageSeconds: Int
+    /// `add`, `remove`, `none`.
+    package var action: String
+    package var count: Int
+    package var rule: String?
+    package var reason: String
+    package var figures: [Metric]
+
+    package init(
+        at: String, ageSeconds: Int, action: String, count: Int, rule: String?, reason: String,
+        figures: [Metric] = []
+    ) {
+        self.at = at
+        self.ageSeconds = ageSeconds
+        self.action = action
+        self.count = count
+        self.rule = rule
+        self.reason = reason
+        self.figures = figures
+    }
+
+    package func write(to writer: inout JSONWriter) {
+        writer.beginObject()
+        writer.member("at", at)
+        writer.member("age_seconds", ageSeconds)
+        writer.member("action", action)
+        writer.member("count", count)
+        writer.member("rule", rule)
+        writer.member("reason", reason)
+        writer.key("figures")
+        writer.beginObject()
+        for figure in figures {
+            writer.key(text: figure.name)
+            writer.double(figure.value)
+        }
+        writer.endObject()
+        writer.endObject()
+    }
+}

@@ -1,0 +1,73 @@
+import Admin
+import Glibc
+import Gossip
+import Text
+
+/// Reads and creates the file with the cluster's keys.
+enum KeyFile {
+    /// The keys for these settings: those of the key file, or the development key if none is
+    /// configured.
+    static func keyring(of settings: Settings) throws(Failure) -> Keyring {
+        if let path = settings.keyFile?.text { return try read(path) }
+        return try DevelopmentKey(cluster: settings.cluster.text).keyring()
+    }
+
+    /// Reads the keys. Refuses a file that other users may read, because its keys are no longer
+    /// secret.
+    static func read(_ path: String) throws(Failure) -> Keyring {
+        var status = stat()
+        guard stat(path, &status) == 0 else { throw failure(path, SystemError.last.description) }
+        guard status.st_mode & 0o077 == 0 else {
+            throw failure(path, "others may read it; restrict it with chmod 600")
+        }
+        var bytes = try contents(path)
+        do throws(TextError) {
+            if var text = try TextDecoder.changed(bytes) {
+                swap(&text, &bytes)
+                explicit_bzero(&text, text.count)
+            }
+        } catch { throw failure(path, error.description) }
+        do throws(Keyring.FileError) {
+            return try Keyring(wiping: &bytes)
+        } catch {
+            let reason =
+                switch error {
+                case .empty: "the file contains no key; create one with hokmd keygen"
+                case .badKey(let line): "line \(line) is not a key of 32 bytes in base64"
+                case .tooMany: "more than \(Keyring.keysMax) keys"
+                }
+            throw Failure(.badConfiguration, "\(path): \(reason)")
+        }
+    }
+
+    /// Larger than any file with keys and comments.
+    private static let bytesMax = 64 << 10
+
+    private static func contents(_ path: String) throws(Failure) -> [UInt8] {
+        let descriptor = open(path, O_RDONLY | O_CLOEXEC)
+        guard descriptor >= 0 else { throw failure(path, SystemError.last.description) }
+        defer { close(descriptor) }
+        let bytes: [UInt8]
+        do throws(PrivateFile.SystemFault) {
+            bytes = try PrivateFile.contents(of: descriptor, bytesMax: bytesMax)
+        } catch { throw failure(path, error) }
+        guard bytes.count < bytesMax else { throw failure(path, "it is longer than 64 KiB") }
+        return bytes
+    }
+
+    /// Creates a key file that only its owner may read. Never replaces an existing file.
+    static func create(_ path: String, _ keyring: Keyring) throws(Failure) {
+        let bytes = Array(keyring.fileText.utf8)
+        do throws(PrivateFile.SystemFault) {
+            try PrivateFile.create(path, bytes.span.bytes)
+        } catch { throw failure(path, error) }
+    }
+
+    private static func failure(_ path: String, _ fault: PrivateFile.SystemFault) -> Failure {
+        failure(path, SystemError(number: fault.errno).description)
+    }
+
+    private static func failure(_ path: String, _ reason: String) -> Failure {
+        Failure(.badConfiguration, "key file \(path): \(reason)")
+    }
+}

@@ -11,7 +11,7 @@ import Testing
     ) throws -> CommandProvisioner {
         let script = try folder.get().script("script", lines)
         return CommandProvisioner(
-            CommandProvisioner.Script(words: [script], timeMax: timeMax, cluster: "hokm"))
+            ProvisionerPlan.Script(words: [script], timeMax: timeMax), cluster: "hokm")
     }
 
     private let auto1 = LaunchRequest(
@@ -153,7 +153,7 @@ import Testing
             esac
             """)
         let provisioner = SystemdProvisioner(
-            SystemdProvisioner.Units(
+            ProvisionerPlan.Units(
                 template: "hokmd-server@", systemctl: [systemctl], timeMax: .seconds(120)))
         #expect(try await provisioner.launch(auto1) == "hokmd-server@auto-1.service")
         #expect(try await provisioner.list().map(\.id.name) == ["auto-1", "auto-2"])

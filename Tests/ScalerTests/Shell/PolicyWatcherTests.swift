@@ -52,7 +52,7 @@ private final class Findings {
                             String(decoding: $0, as: UTF8.self)
                         } ?? "unreadable")
                 },
-                onFinding: { finding in
+                onChange: { finding in
                     switch finding {
                     case .refused(let text): continuation.yield(text)
                     case .gone: continuation.yield("gone")

@@ -69,14 +69,9 @@ final class ScalerRuntime: Service {
         // Links use this node's instance number, which is final only now.
         await gossip.settled(within: Self.settlingMax)
         let (policy, signature) = (policy.policy, policy.signature)
-        var scaling = ScalerSettings()
+        var scaling = try ProvisionerPlan(policy.provisioner).scalerSettings
         scaling.isDryRun = settings.dryRun
         scaling.launchedShare = Double(settings.capacity) * Double(ServerLoad.usualWeight)
-        let plan = try ProvisionerPlan(policy.provisioner)
-        scaling.choosesVersion = plan.choosesVersion
-        scaling.outcomeWithin = max(scaling.outcomeWithin, plan.answersWithin)
-        // Listing the processes of this machine costs very little.
-        if case .process = plan { scaling.listEvery = .seconds(1) }
         let service = try await ScalerService.start(
             ScalerOptions(
                 policy: policy, policyFile: settings.policy?.text, policySignature: signature,
@@ -154,24 +149,15 @@ final class ScalerRuntime: Service {
                 }
             },
             provisioner: { self.makeProvisioner($0) },
-            read: { PolicyFile.finding($0) })
+            read: { PolicyFile.reload($0) })
     }
 
     private func makeProvisioner(_ plan: ProvisionerPlan) -> any Provisioner {
-        switch plan {
-        case .process(let process):
+        plan.makeProvisioner(cluster: settings.cluster.text) { process in
             let provisioner = ProcessProvisioner(
                 settings.serverTemplate(process), thread: processes, loop: group.next())
             self.provisioner.withLock { $0 = provisioner }
             return provisioner
-        case .command(let script):
-            return CommandProvisioner(
-                CommandProvisioner.Script(
-                    words: script.words, timeMax: script.timeMax, cluster: settings.cluster.text))
-        case .systemd(let units):
-            return SystemdProvisioner(
-                SystemdProvisioner.Units(
-                    template: units.template, systemctl: units.systemctl, timeMax: units.timeMax))
         }
     }
 }

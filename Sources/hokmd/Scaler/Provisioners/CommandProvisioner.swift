@@ -9,31 +9,17 @@
 /// more servers now. Any other code is a failure, and the last line on standard error is its
 /// reason.
 package struct CommandProvisioner: Provisioner {
-    package struct Script: Sendable {
-        /// The program and its first arguments.
-        package var words: [String]
-        /// The time limit of each call. After it the script is killed, with all processes that it
-        /// started.
-        package var timeMax: Duration
-        package var cluster: String
-        /// The environment variables that the script inherits from this process.
-        package var inherited = ["PATH", "HOME", "LANG", "TZ", "USER", "XDG_RUNTIME_DIR"]
+    private let script: ProvisionerPlan.Script
+    private let cluster: String
 
-        package init(words: [String], timeMax: Duration, cluster: String) {
-            precondition(!words.isEmpty, "a command has a program")
-            self.words = words
-            self.timeMax = timeMax
-            self.cluster = cluster
-        }
-    }
-
-    package let kind = "command"
-    private let script: Script
-
+    /// The environment variables that the script inherits from this process.
+    private static let inherited = ["PATH", "HOME", "LANG", "TZ", "USER", "XDG_RUNTIME_DIR"]
     private static let exhausted: Int32 = 75
 
-    package init(_ script: Script) {
+    package init(_ script: ProvisionerPlan.Script, cluster: String) {
+        precondition(!script.words.isEmpty, "the command must name a program")
         self.script = script
+        self.cluster = cluster
     }
 
     package func launch(_ request: LaunchRequest) async throws(ProvisionerError) -> String {
@@ -70,8 +56,8 @@ package struct CommandProvisioner: Provisioner {
     ) async throws(ProvisionerError) -> [UInt8] {
         let command = Command(
             words: script.words,
-            environment: Spawning.inherited(script.inherited) + variables
-                + ["HOKMD_CLUSTER=\(script.cluster)"],
+            environment: Spawning.inherited(Self.inherited) + variables
+                + ["HOKMD_CLUSTER=\(cluster)"],
             timeMax: script.timeMax)
         let outcome = try await command.run(arguments)
         let what = "\(script.words[0]) \(arguments[0])"

@@ -52,7 +52,6 @@ package final class ProcessProvisioner: Provisioner {
     /// is unique.
     package static var ownStart: UInt64 { ProcessTable.identity(getpid())?.startTicks ?? 0 }
 
-    package let kind = "process"
     private let template: Template
     /// Reads /proc and starts programs, which both block. It does one at a time.
     private let thread: NIOThreadPool

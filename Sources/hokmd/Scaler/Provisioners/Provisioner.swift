@@ -1,18 +1,11 @@
 /// Starts and ends servers for the scaler, for instance as local processes, as systemd units or in
 /// a cloud.
 ///
-/// To add a provisioner:
-/// 1. Implement this protocol in a file of this folder.
-/// 2. Add its name to `ProvisionerChoice.Kind` (`Sources/Policy/File`), unless it is there already.
-/// 3. Add a case with its settings to `ProvisionerPlan`, which reads them from the policy file.
-/// 4. Create it in `ScalerRuntime.makeProvisioner` (`Sources/hokmd/Command/Services`).
+/// A new provisioner implements this protocol and gets a case in `ProvisionerPlan`.
 ///
 /// Every call MUST return within a time limit of its own. It may be repeated, after a restart or by
 /// another scaler that can't know how far the first one came.
 package protocol Provisioner: Sendable {
-    /// The provisioner's name in the policy file.
-    var kind: String { get }
-
     /// Starts a server with the requested name. Returns when the server was started, not when it is
     /// ready. If one of this name already exists, the call does nothing and succeeds.
     ///

@@ -1,8 +1,11 @@
 package import Policy
 package import YAML
 
-/// The settings of a provisioner, read from `provisioner` in the policy file. It has one case for
-/// each kind of provisioner.
+/// All kinds of provisioners, each with its settings from `provisioner` in the policy file.
+///
+/// To add a provisioner, implement `Provisioner` in this folder and add a case here. The compiler
+/// then points to the switches to extend, which are all in this file. A name that is not reserved
+/// yet also goes into `ProvisionerChoice.Kind`, and new keys into config/policy.schema.json.
 package enum ProvisionerPlan: Equatable, Sendable {
     case process(Process)
     case command(Script)
@@ -17,19 +20,53 @@ package enum ProvisionerPlan: Equatable, Sendable {
     }
 
     package struct Script: Equatable, Sendable {
+        /// The program and its first arguments.
         package var words: [String]
+        /// The time limit of each call. After it the script is killed, with all processes that it
+        /// started.
         package var timeMax = Duration.seconds(60)
     }
 
     package struct Units: Equatable, Sendable {
+        /// The part of the unit's name before the server's name.
         package var template = "hokmd-server@"
+        /// The command to call: `systemctl`, `sudo systemctl` or `systemctl --user`.
         package var systemctl = ["systemctl"]
         package var timeMax = Duration.seconds(30)
     }
 
-    /// Whether the provisioner can launch a given version.
-    package var choosesVersion: Bool {
-        if case .command = self { true } else { false }
+    /// - Parameter makeProcess: creates the `process` provisioner, which needs the settings and the
+    ///   threads of this node.
+    package func makeProvisioner(
+        cluster: String, makeProcess: (Process) -> ProcessProvisioner
+    ) -> any Provisioner {
+        switch self {
+        case .process(let process): makeProcess(process)
+        case .command(let script): CommandProvisioner(script, cluster: cluster)
+        case .systemd(let units): SystemdProvisioner(units)
+        }
+    }
+
+    /// The scaler's default settings, adjusted to what this provisioner can do.
+    package var scalerSettings: ScalerSettings {
+        var settings = ScalerSettings()
+        settings.outcomeWithin = max(settings.outcomeWithin, answersWithin)
+        switch self {
+        // Listing the processes of this machine costs very little.
+        case .process: settings.listEvery = .seconds(1)
+        case .command: settings.choosesVersion = true
+        case .systemd: break
+        }
+        return settings
+    }
+
+    /// Whether a running scaler can change the settings, which replaces the provisioner.
+    var isReloadable: Bool {
+        switch self {
+        // Only the provisioner that started a child process collects its exit status.
+        case .process: false
+        case .command, .systemd: true
+        }
     }
 
     /// An upper limit for the duration of any call.

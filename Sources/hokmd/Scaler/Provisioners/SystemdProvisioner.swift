@@ -4,30 +4,15 @@ internal import JSON
 /// starts, isolates and logs them. The unit, not the scaler, defines how a server is started and
 /// which cluster it joins.
 package struct SystemdProvisioner: Provisioner {
-    package struct Units: Sendable {
-        /// The part of the unit's name before the server's name, such as `hokmd-server@`.
-        package var template: String
-        /// The command to call: `systemctl`, `sudo systemctl` or `systemctl --user`.
-        package var systemctl: [String]
-        package var timeMax: Duration
-
-        package init(template: String, systemctl: [String], timeMax: Duration) {
-            precondition(!systemctl.isEmpty, "a command has a program")
-            self.template = template
-            self.systemctl = systemctl
-            self.timeMax = timeMax
-        }
-    }
-
-    package let kind = "systemd"
-    private let units: Units
+    private let units: ProvisionerPlan.Units
 
     private static let inherited = [
         "PATH", "HOME", "LANG", "XDG_RUNTIME_DIR", "DBUS_SESSION_BUS_ADDRESS",
     ]
     private static let suffix = ".service"
 
-    package init(_ units: Units) {
+    package init(_ units: ProvisionerPlan.Units) {
+        precondition(!units.systemctl.isEmpty, "the command must name a program")
         self.units = units
     }
 

@@ -2,7 +2,6 @@ internal import Glibc
 package import Logging
 package import NIOCore
 package import NIOPosix
-package import Policy
 
 /// Watches the policy file and reports each new version, valid or not.
 ///
@@ -11,14 +10,6 @@ package import Policy
 /// systems, of symbolic links, of a folder that was created anew, and of a deleted file. Must be
 /// used on its event loop only.
 package final class PolicyWatcher {
-    package enum Finding: Sendable {
-        case loaded(ScalingPolicy)
-        /// The reason, with line and column if known.
-        case refused(String)
-        /// The file was deleted.
-        case gone
-    }
-
     /// Identifies a file and its content. If two signatures are equal, the file was neither
     /// replaced nor written.
     package struct Signature: Equatable, Sendable {
@@ -40,12 +31,12 @@ package final class PolicyWatcher {
     }
 
     private let path: String
-    private let read: @Sendable (String) -> Finding
+    private let read: @Sendable (String) -> PolicyChange
     private let interval: TimeAmount
     private let loop: any EventLoop
     private let thread: NIOThreadPool
     private let log: Logger
-    private let onFinding: (Finding) -> Void
+    private let onChange: (PolicyChange) -> Void
     private var known: Signature?
     /// The signature at the last check. A file is read only when two checks in a row agree, because
     /// it may still be being written.
@@ -63,12 +54,12 @@ package final class PolicyWatcher {
     /// - Parameters:
     ///   - known: the signature that the file had before it was last read.
     ///   - read: reads and checks the file; called on `thread`.
-    ///   - onFinding: called on `loop`.
+    ///   - onChange: called on `loop`.
     package init(
         _ path: String, known: Signature?, interval: TimeAmount = PolicyWatcher.intervalDefault,
         loop: any EventLoop, thread: NIOThreadPool, log: Logger,
-        read: @escaping @Sendable (String) -> Finding,
-        onFinding: @escaping (Finding) -> Void
+        read: @escaping @Sendable (String) -> PolicyChange,
+        onChange: @escaping (PolicyChange) -> Void
     ) {
         self.path = path
         self.known = known
@@ -77,7 +68,7 @@ package final class PolicyWatcher {
         self.thread = thread
         self.log = log
         self.read = read
-        self.onFinding = onFinding
+        self.onChange = onChange
         seen = known
     }
 
@@ -118,7 +109,7 @@ package final class PolicyWatcher {
         guard let signature else {
             let wasThere = known != nil
             known = nil
-            if wasThere { onFinding(.gone) }
+            if wasThere { onChange(.gone) }
             return
         }
         isReading = true
@@ -127,9 +118,9 @@ package final class PolicyWatcher {
         thread.runIfActive(eventLoop: loop) { read(path) }.whenComplete { result in
             let watcher = bound.value
             watcher.isReading = false
-            guard case .success(let finding) = result, !watcher.isStopped else { return }
+            guard case .success(let change) = result, !watcher.isStopped else { return }
             watcher.known = signature
-            watcher.onFinding(finding)
+            watcher.onChange(change)
             if watcher.isOutdated { watcher.heard() }
         }
     }

@@ -3,49 +3,16 @@ package import Link
 package import Logging
 package import NIOCore
 package import NIOPosix
-package import Policy
+internal import Policy
 internal import Synchronization
-
-/// The settings and connections that a scaler is started with.
-package struct ScalerOptions: Sendable {
-    package var policy: ScalingPolicy
-    /// The policy's file, which is watched for changes; nil for the built-in policy.
-    package var policyFile: String?
-    /// The signature that the file had before it was read.
-    package var policySignature: PolicyWatcher.Signature?
-    package var settings: ScalerSettings
-    /// The folder for the state that a restarted scaler continues from; nil for none.
-    package var stateFolder: String?
-    package var identity: LinkIdentity
-    package var keyring: Keyring
-    /// Whether this process also hosts rooms.
-    package var hasRooms: Bool
-    package var ports: ScalerPorts
-
-    package init(
-        policy: ScalingPolicy, policyFile: String?, policySignature: PolicyWatcher.Signature?,
-        settings: ScalerSettings, stateFolder: String?, identity: LinkIdentity, keyring: Keyring,
-        hasRooms: Bool, ports: ScalerPorts
-    ) {
-        self.policy = policy
-        self.policyFile = policyFile
-        self.policySignature = policySignature
-        self.settings = settings
-        self.stateFolder = stateFolder
-        self.identity = identity
-        self.keyring = keyring
-        self.hasRooms = hasRooms
-        self.ports = ports
-    }
-}
 
 /// Starts and stops a scaler on an event loop, and returns its status to other threads.
 package final class ScalerService: Sendable {
     private let loop: any EventLoop
     private let state: NIOLoopBound<ScalerLoop>
-    private let shown: Shown
+    private let latest: StatusBox
 
-    private final class Shown: Sendable {
+    private final class StatusBox: Sendable {
         let status = Mutex<ScalerStatus?>(nil)
     }
 
@@ -58,7 +25,6 @@ package final class ScalerService: Sendable {
         _ options: ScalerOptions, gossip: GossipService, loads: LoadBoard, loop: any EventLoop,
         disk: NIOThreadPool, log: Logger
     ) async throws -> ScalerService {
-        let plan = try ProvisionerPlan(options.policy.provisioner)
         let (store, machine, minutes, faults) = try await disk.runIfActive {
             let store = try options.stateFolder.map { path throws(SystemFailure) in
                 try ScalerStore(path)
@@ -75,31 +41,34 @@ package final class ScalerService: Sendable {
         for fault in faults {
             log.warning("history damaged", metadata: ["reason": "\(fault)"])
         }
-        let shown = Shown()
+        let latest = StatusBox()
         let state = try await loop.submit {
-            let links = try ScalerLinks(
-                eventLoop: loop, identity: options.identity, keyring: options.keyring,
-                gossip: gossip, loads: loads, figures: loads.figures, hasRooms: options.hasRooms,
-                logger: log)
-            let scaler = ScalerLoop(
-                options, machine: machine, minutes: minutes, plan: plan,
-                links: links, gossip: gossip,
-                loads: loads, loop: loop, disk: disk, store: store, log: log
-            ) { status in shown.status.withLock { $0 = status } }
+            let node = try ScalerNode(
+                ScalerNode.Configuration(
+                    id: gossip.snapshot.own.id, cluster: options.identity.cluster,
+                    hasRooms: options.hasRooms, savesState: store != nil),
+                machine: machine,
+                policy: PolicyStatus(
+                    options.policy, source: options.policyFile ?? DefaultPolicy.name, loadedAt: .now
+                ))
+            let scaler = try ScalerLoop(
+                options, node: node, minutes: minutes, gossip: gossip, loads: loads, loop: loop,
+                disk: disk, store: store, log: log
+            ) { status in latest.status.withLock { $0 = status } }
             scaler.start()
             return NIOLoopBound(scaler, eventLoop: loop)
         }.get()
-        return ScalerService(loop: loop, state: state, shown: shown)
+        return ScalerService(loop: loop, state: state, latest: latest)
     }
 
-    private init(loop: any EventLoop, state: NIOLoopBound<ScalerLoop>, shown: Shown) {
+    private init(loop: any EventLoop, state: NIOLoopBound<ScalerLoop>, latest: StatusBox) {
         self.loop = loop
         self.state = state
-        self.shown = shown
+        self.latest = latest
     }
 
     /// The latest status, at most a second old.
-    package var status: ScalerStatus? { shown.status.withLock { $0 } }
+    package var status: ScalerStatus? { latest.status.withLock { $0 } }
 
     /// The recorded load of each minute as a CSV table, which `hokmd policy backtest` accepts as a
     /// trace.

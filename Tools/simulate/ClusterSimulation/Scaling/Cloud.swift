@@ -1,5 +1,6 @@
 internal import Core
 internal import Gossip
+internal import Link
 internal import Policy
 internal import Scaler
 internal import Simulation
@@ -9,26 +10,28 @@ internal import Simulation
 /// sees the real state of all nodes.
 final class Cloud {
     /// How a call to the provisioner ends.
-    enum Fate: CaseIterable {
-        case works, fails, worksAndSaysNot, saysAndWorksNot, hangs, worksAndHangs
+    enum CallResult: CaseIterable {
+        case works, fails, worksButReportsFailure, failsButReportsSuccess, hangs, worksAndHangs
 
-        var works: Bool { self == .works || self == .worksAndSaysNot || self == .worksAndHangs }
+        var works: Bool {
+            self == .works || self == .worksButReportsFailure || self == .worksAndHangs
+        }
         var answers: Bool { self != .hangs && self != .worksAndHangs }
-        var isDone: Bool { self == .works || self == .saysAndWorksNot }
+        var reportsSuccess: Bool { self == .works || self == .failsButReportsSuccess }
     }
 
     private struct Call {
         let at: Instant
         let action: ScalerAction
-        let fate: Fate
-        let desk: ScalerDesk
+        let result: CallResult
+        let scaler: SimulatedScaler
     }
 
-    private struct Question {
+    private struct ListRequest {
         let at: Instant
         let request: UInt64
         let works: Bool
-        let desk: ScalerDesk
+        let scaler: SimulatedScaler
     }
 
     let policy: ScalingPolicy
@@ -40,14 +43,14 @@ final class Cloud {
     private(set) var now = Instant.origin
     private(set) var isAuditWritable = true
     /// Whether scalers are paused while the other checks wait for all nodes to agree.
-    private(set) var isClosed = false
+    private(set) var isPaused = false
     /// The saved state of each scaler, by node.
-    private var kept: [Int: ScalerState] = [:]
-    private(set) var desks: [Int: ScalerDesk] = [:]
+    private var savedStates: [Int: [UInt8]] = [:]
+    private(set) var scalers: [Int: SimulatedScaler] = [:]
     /// The node of each instance, by name; nil for one that was created but never started.
     private(set) var instances: [String: Int?] = [:]
     private var calls: [Call] = []
-    private var questions: [Question] = []
+    private var listRequests: [ListRequest] = []
     private var random: Randomness
     private var changeAt = Instant.origin
     private var isCalm = false
@@ -56,7 +59,8 @@ final class Cloud {
     private let callFaults: Double
     private let hangs: Double
     private let deaths: Double
-    private let keepsState: Bool
+    /// Whether the scalers have a state directory.
+    let keepsState: Bool
     /// Crashed nodes that will come back.
     private var returning: Set<Int> = []
     private(set) var serving = 1
@@ -65,6 +69,8 @@ final class Cloud {
     /// Returns the real number of rooms on a node.
     private let roomCount: (Int) -> Int
 
+    /// The capacity that every server reports, in players.
+    static let serverCapacity = 50
     private static let interval = Duration.milliseconds(100)
 
     init(seed: UInt64, bug: InjectedClusterBug, roomCount: @escaping (Int) -> Int) {
@@ -76,6 +82,7 @@ final class Cloud {
         settings.listEvery = .seconds(1)
         settings.outcomeWithin = .seconds(8)
         settings.meetWithin = .seconds(6)
+        settings.launchedShare = Double(Self.serverCapacity) * Double(ServerLoad.usualWeight)
         self.settings = settings
         callFaults = [0, 0, 0.1, 0.4][random.pick(0...3)]
         hangs = [0, 0, 0.1, 0.3][random.pick(0...3)]
@@ -107,15 +114,13 @@ final class Cloud {
 
     // MARK: Scalers
 
-    func desk(at index: Int, id: NodeID, name: String, now: Instant) -> ScalerDesk {
-        let desk = ScalerDesk(
-            index: index, id: id, name: name, cloud: self,
-            restoring: keepsState ? kept[index] : nil, now: now)
-        desks[index] = desk
-        return desk
-    }
+    func register(_ scaler: SimulatedScaler) { scalers[scaler.index] = scaler }
 
-    func keep(_ state: ScalerState, of index: Int) { kept[index] = state }
+    func save(_ state: [UInt8], of index: Int) { savedStates[index] = state }
+
+    func savedState(of index: Int) -> ScalerState? {
+        savedStates[index].flatMap { ScalerState(decoding: $0) }
+    }
 
     /// The number of players that a server reports.
     func share(isDraining: Bool) -> Double {
@@ -123,24 +128,26 @@ final class Cloud {
         return isDraining ? 0 : all / Double(max(serving, 1))
     }
 
-    func ask(_ action: ScalerAction, for desk: ScalerDesk) {
-        let faults = Fate.allCases.dropFirst()
-        let fate =
+    func call(_ action: ScalerAction, for scaler: SimulatedScaler) {
+        let faults = CallResult.allCases.dropFirst()
+        let result =
             !isCalm && random.chance(callFaults)
             ? faults.randomElement(using: &random) ?? .fails : .works
         let isSlow = !isCalm && action.id.kind == .launch && random.chance(callFaults / 2)
         let wait = random.pick(isSlow ? 1_000...9_000 : 10...800)
         calls.append(
             Call(
-                at: now.advanced(by: .milliseconds(wait)), action: action, fate: fate, desk: desk))
+                at: now.advanced(by: .milliseconds(wait)), action: action, result: result,
+                scaler: scaler))
     }
 
-    func list(_ request: UInt64, for desk: ScalerDesk) {
+    func list(_ request: UInt64, for scaler: SimulatedScaler) {
         let isBad = !isCalm && random.chance(callFaults / 2)
         if isBad, random.chance(0.5) { return }
         let wait = Duration.milliseconds(random.pick(5...500))
-        questions.append(
-            Question(at: now.advanced(by: wait), request: request, works: !isBad, desk: desk))
+        listRequests.append(
+            ListRequest(at: now.advanced(by: wait), request: request, works: !isBad, scaler: scaler)
+        )
     }
 
     // MARK: Simulation steps
@@ -151,26 +158,26 @@ final class Cloud {
     ///   agree. The scalers are paused during that time.
     func attend(_ world: inout World, isCalm: Bool) -> Instant {
         now = world.now
-        isClosed = isCalm && !self.isCalm
+        isPaused = isCalm && !self.isCalm
         let servers = world.nodes.indices.filter { index in
             let node = world.nodes[index]
             return node.isUp && node.course == .staying && node.modes.contains(.server)
         }
         serving = servers.count
         externalCount = servers.count { index in !instances.values.contains { $0 == index } }
-        change()
-        bury(in: &world)
+        changeLoad()
+        handleCrashes(in: &world)
         answerCalls(in: &world)
-        answerQuestions(in: world)
-        desks = desks.filter { world.nodes[$0.key].isAlive }
-        oracle.look(at: self, in: world)
+        answerListRequests(in: world)
+        scalers = scalers.filter { world.nodes[$0.key].isAlive }
+        oracle.checkInstanceCount(of: self, in: world)
         if let fault = oracle.fault { world.object(.scaling, fault) }
         return now.advanced(by: Self.interval)
     }
 
     /// Stops all faults and resumes the scalers.
     func calm() {
-        (isClosed, isCalm, isAuditWritable, players) = (false, true, true, 80)
+        (isPaused, isCalm, isAuditWritable, players) = (false, true, true, 80)
     }
 
     /// The time that the scalers have to reach the target, with all retries, holds and drains one
@@ -189,7 +196,7 @@ final class Cloud {
             instances: instances.count)
     }
 
-    private func change() {
+    private func changeLoad() {
         guard !isCalm, now >= changeAt else { return }
         changeAt = now.advanced(by: .milliseconds(random.pick(2_000...9_000)))
         players = random.chance(0.1) ? 0 : Double(random.pick(0...230))
@@ -198,7 +205,7 @@ final class Cloud {
 
     /// Decides which crashed instances come back, as if a supervisor restarted them, and which are
     /// gone. After the faults have ended, those are restarted that the cluster needs to recover.
-    private func bury(in world: inout World) {
+    private func handleCrashes(in world: inout World) {
         for (_, index) in instances.sorted(by: { $0.key < $1.key }) {
             guard let index, !isGone(index, in: world), case .down = world.nodes[index].state
             else { continue }
@@ -236,11 +243,14 @@ final class Cloud {
         let due = calls.filter { $0.at <= now }
         calls.removeAll { $0.at <= now }
         for call in due {
-            var isDone = call.fate.isDone
-            if call.fate.works { isDone = execute(call.action, in: &world) && isDone }
-            guard call.fate.answers, desks[call.desk.index] === call.desk else { continue }
-            call.desk.answers.append(
-                .answer(call.action.id, isDone ? .accepted() : .refused("no luck")))
+            var reportsSuccess = call.result.reportsSuccess
+            if call.result.works {
+                reportsSuccess = execute(call.action, in: &world) && reportsSuccess
+            }
+            guard call.result.answers, scalers[call.scaler.index] === call.scaler else { continue }
+            call.scaler.inbox.append(
+                .answered(
+                    call.action.id, reportsSuccess ? .accepted() : .refused("simulated failure")))
         }
     }
 
@@ -253,7 +263,7 @@ final class Cloud {
                 return true
             }
             if isGone(index, in: world) { return true }
-            oracle.noteEnd(of: name, at: index, holding: roomCount(index))
+            oracle.checkTermination(of: name, at: index, holding: roomCount(index))
             return world.retire(index)
         }
         guard instances[name] == nil else { return true }
@@ -267,26 +277,16 @@ final class Cloud {
         return true
     }
 
-    private func answerQuestions(in world: World) {
-        let due = questions.filter { $0.at <= now }
-        questions.removeAll { $0.at <= now }
-        for question in due where desks[question.desk.index] === question.desk {
-            guard question.works else {
-                question.desk.answers.append(.listFailed(request: question.request))
+    private func answerListRequests(in world: World) {
+        let due = listRequests.filter { $0.at <= now }
+        listRequests.removeAll { $0.at <= now }
+        for list in due where scalers[list.scaler.index] === list.scaler {
+            guard list.works else {
+                list.scaler.inbox.append(.listFailed("simulated failure", request: list.request))
                 continue
             }
             let listed = present(in: world).map { ListedInstance(id: InstanceID($0)) }
-            question.desk.answers.append(.listed(listed, request: question.request))
+            list.scaler.inbox.append(.listed(listed, request: list.request))
         }
     }
-}
-
-/// Counts of what the scalers did in a run.
-package struct ScalingStatistics: Sendable {
-    package let launches: Int
-    package let drains: Int
-    package let terminations: Int
-    /// Drains because fewer servers were needed.
-    package let spared: Int
-    package let instances: Int
 }

@@ -1,6 +1,6 @@
 internal import Scaler
 
-/// Injects the bugs of scalers, between `ScalerMachine` and the simulated cluster.
+/// Injects the bugs of scalers, between `ScalerNode` and the simulated cluster.
 extension InjectedClusterBug {
     package var isOfScalers: Bool {
         switch self {
@@ -9,25 +9,20 @@ extension InjectedClusterBug {
         }
     }
 
-    func changed(_ picture: ClusterState) -> ClusterState {
-        var picture = picture
+    func changed(_ cluster: ClusterState) -> ClusterState {
+        var cluster = cluster
         switch self {
         case .emptinessAssumed:
-            for index in picture.servers.indices where picture.servers[index].state == .draining {
-                (picture.servers[index].rooms, picture.servers[index].isInView) = (0, false)
+            for index in cluster.servers.indices where cluster.servers[index].state == .draining {
+                (cluster.servers[index].rooms, cluster.servers[index].isInView) = (0, false)
             }
-        case .everyScalerActs: picture.scalers = [picture.own]
+        case .everyScalerActs: cluster.scalers = [cluster.own]
         case .deathUnseen:
-            for index in picture.servers.indices where picture.servers[index].state == .failed {
-                (picture.servers[index].state, picture.servers[index].isInView) = (.ready, true)
+            for index in cluster.servers.indices where cluster.servers[index].state == .failed {
+                (cluster.servers[index].state, cluster.servers[index].isInView) = (.ready, true)
             }
         default: break
         }
-        return picture
-    }
-
-    func changed(_ action: ScalerAction) -> ScalerAction {
-        guard self == .endedInsteadOfDrained, action.id.kind == .drain else { return action }
-        return ScalerAction(.init(.terminate, action.id.subject), reason: action.reason)
+        return cluster
     }
 }

@@ -14,8 +14,8 @@ final class ScalingOracle {
     /// Drains of serving servers because fewer were needed.
     private(set) var spared = 0
     private let policy: ScalingPolicy
-    private var asked: Set<ScalerAction.ID> = []
-    private var chosen: Set<ScalerAction.ID> = []
+    private var launches: Set<ScalerAction.ID> = []
+    private var auditedActions: Set<ScalerAction.ID> = []
     /// When each scaler last raised its target, by its own clock, and since when it has been active
     /// without interruption.
     private var lastOut: [ObjectIdentifier: (at: Moment, actingSince: Instant)] = [:]
@@ -30,92 +30,99 @@ final class ScalingOracle {
         self.policy = policy
     }
 
-    func expect(_ isSo: Bool, _ text: @autoclosure () -> String) {
-        if !isSo, fault == nil { fault = text() }
+    func expect(_ condition: Bool, _ text: @autoclosure () -> String) {
+        if !condition, fault == nil { fault = text() }
     }
 
     // MARK: Actions of scalers
 
-    func noteAudit(_ action: ScalerAction, by desk: ScalerDesk) {
-        guard chosen.insert(action.id).inserted, action.id.kind == .drain else { return }
+    func checkAudit(_ action: ScalerAction, by scaler: SimulatedScaler) {
+        guard auditedActions.insert(action.id).inserted, action.id.kind == .drain else { return }
         // Only drains that reduce the number of servers are checked. Others remove servers that did
         // not count any more.
-        let isSpared = !["taken back", "out of reach", "drained", "it ", "found"].contains {
+        let isScaleIn = !["taken back", "out of reach", "drained", "it ", "found"].contains {
             action.reason.hasPrefix($0)
         }
-        guard isSpared else { return }
+        guard isScaleIn else { return }
         spared += 1
-        let ready = desk.machine.report.instances.count { $0.state == .ready }
+        let ready = scaler.machine.report.instances.count { $0.state == .ready }
         expect(
             ready >= policy.limits.min,
-            "\(desk.name): \(action.id) (\(action.reason)) leaves \(ready)")
+            "\(scaler.name): \(action.id) (\(action.reason)) leaves \(ready)")
     }
 
-    func note(_ action: ScalerAction, by desk: ScalerDesk, in cloud: Cloud) {
+    func check(_ action: ScalerAction, by scaler: SimulatedScaler, in cloud: Cloud) {
         counts[action.id.kind, default: 0] += 1
         expect(
-            desk.audited.contains(action.id) || cloud.bug == .endedInsteadOfDrained,
-            "\(desk.name): \(action.id) is not in its audit log")
+            scaler.audited.contains(action.id) || cloud.bug == .endedInsteadOfDrained,
+            "\(scaler.name): \(action.id) is not in its audit log")
         expect(
             InstanceID(action.id.subject).serial(prefix: "auto-") != nil,
-            "\(desk.name): \(action.id) is about what is not the scaler's")
-        for other in cloud.desks.values where other !== desk && other.performed.contains(action.id)
-        {
-            guard let one = desk.actingSince, let two = other.actingSince else { continue }
+            "\(scaler.name): \(action.id) is about what is not the scaler's")
+        for other in cloud.scalers.values
+        where other !== scaler && other.performed.contains(action.id) {
+            guard let one = scaler.actingSince, let two = other.actingSince else { continue }
             let overlap = max(one, two).duration(to: cloud.now)
             expect(
                 overlap < Self.overlapMax,
-                "\(desk.name) and \(other.name) both do \(action.id), and act for \(overlap)")
+                "\(scaler.name) and \(other.name) both do \(action.id), and act for \(overlap)")
         }
-        guard action.id.kind == .launch, asked.insert(action.id).inserted else { return }
-        let ready = desk.machine.report.instances.count { $0.state == .ready }
-        expect(ready < policy.limits.max, "\(desk.name): \(action.id) though \(ready) serve")
+        guard action.id.kind == .launch, launches.insert(action.id).inserted else { return }
+        if cloud.keepsState {
+            let saved = cloud.savedState(of: scaler.index)?.instances ?? []
+            expect(
+                saved.contains { $0.id == action.instance },
+                "\(scaler.name): \(action.id) started before the instance was saved")
+        }
+        let ready = scaler.machine.report.instances.count { $0.state == .ready }
+        expect(ready < policy.limits.max, "\(scaler.name): \(action.id) though \(ready) serve")
     }
 
-    func note(_ decision: Decision, by desk: ScalerDesk) {
+    func check(_ decision: Decision, by scaler: SimulatedScaler) {
         expect(
             (policy.limits.min...policy.limits.max).contains(decision.target),
-            "\(desk.name): a target of \(decision.target)")
-        guard let since = desk.actingSince, decision.target != decision.current else { return }
-        let key = ObjectIdentifier(desk)
+            "\(scaler.name): a target of \(decision.target)")
+        guard let since = scaler.actingSince, decision.target != decision.current else { return }
+        let key = ObjectIdentifier(scaler)
         guard decision.target < decision.current else {
             lastOut[key] = (decision.time, since)
             return
         }
         guard let last = lastOut[key], last.actingSince == since else { return }
         let wait = decision.time - last.at
-        expect(wait >= Self.hold, "\(desk.name): in \(wait) after out")
+        expect(wait >= Self.hold, "\(scaler.name): in \(wait) after out")
     }
 
     // MARK: Results
 
     /// Checks an instance that is about to be ended.
-    func noteEnd(of name: String, at index: Int, holding rooms: Int) {
+    func checkTermination(of name: String, at index: Int, holding rooms: Int) {
         expect(rooms == 0, "\(name) (n\(index)) is ended with \(rooms) rooms")
     }
 
-    func look(at cloud: Cloud, in world: World) {
+    func checkInstanceCount(of cloud: Cloud, in world: World) {
         let present = cloud.present(in: world).count
         expect(present <= 2 * policy.limits.max + 2, "\(present) instances are there")
     }
 
     /// Checks that the cluster has reached the target after a time without faults.
     func conclude(_ cloud: Cloud, in world: World) {
-        let able = cloud.desks.values.filter { desk in
-            world.nodes[desk.index].isUp && world.nodes[desk.index].course == .staying
+        let eligible = cloud.scalers.values.filter { scaler in
+            world.nodes[scaler.index].isUp && world.nodes[scaler.index].course == .staying
         }
-        guard !able.isEmpty else { return }
-        let acting = able.filter(\.machine.isActing)
-        expect(acting.count == 1, "\(acting.map(\.name).sorted()) act, of \(able.count)")
-        guard let desk = acting.first else { return }
+        guard !eligible.isEmpty else { return }
+        let acting = eligible.filter(\.machine.isActing)
+        expect(acting.count == 1, "\(acting.map(\.name).sorted()) act, of \(eligible.count)")
+        guard let scaler = acting.first else { return }
         expect(
-            desk.id == able.map(\.id).min(), "\(desk.name) acts, and is not the lowest that can")
+            scaler.id == eligible.map(\.id).min(),
+            "\(scaler.name) acts, and is not the lowest that can")
         let wanted = 2
-        let target = desk.machine.report.target
+        let target = scaler.machine.report.target
         expect(target == wanted, "the target is \(target ?? -1)")
         // An instance that only the provisioner lists may still run rooms together with their
         // successors. It remains while these wait for it, and is not counted here.
-        let lost = desk.machine.report.instances.filter { $0.state == .lost }.map(\.id.name)
+        let lost = scaler.machine.report.instances.filter { $0.state == .lost }.map(\.id.name)
         let present = cloud.present(in: world)
         let serving = present.filter { name in
             guard let index = cloud.instances[name] ?? nil else { return false }
@@ -123,11 +130,11 @@ final class ScalingOracle {
             return node.isUp && node.course == .staying
                 && world.viewCheck.latest?.server(node.id)?.state == .serving
         }
-        let ledger = desk.machine.report.instances.map { "\($0.id) \($0.state.rawValue)" }
+        let ledger = scaler.machine.report.instances.map { "\($0.id) \($0.state.rawValue)" }
         expect(
             serving.count == wanted && present.count { !lost.contains($0) } == wanted,
             "of \(present.map { cloud.describe($0, in: world) }) serve \(serving), "
                 + "the ledger has \(ledger)")
-        expect(desk.machine.report.alarms.isEmpty, "alarms \(desk.machine.report.alarms)")
+        expect(scaler.machine.report.alarms.isEmpty, "alarms \(scaler.machine.report.alarms)")
     }
 }

@@ -68,6 +68,8 @@ package struct ClusterState: Equatable, Sendable {
     package var servers: [Server]
     /// Nodes that the view contains as a server or a voter, and that are not present.
     package var missing: Set<NodeID>
+    /// Addresses for a new server to join: this node, and two others in case it is gone.
+    var joinAddresses: [Address] = []
 
     package init(
         own: Scaler, seesMajority: Bool, scalers: [Scaler], servers: [Server],

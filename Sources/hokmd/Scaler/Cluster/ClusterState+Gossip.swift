@@ -1,0 +1,67 @@
+package import Core
+package import Gossip
+package import Link
+
+extension ClusterState {
+    /// A server's number of rooms is ignored when it is older than this. Servers report it once a
+    /// second.
+    private static let loadAgeMax = Duration.seconds(5)
+
+    /// Derives the state from the members, the view and the load reports.
+    ///
+    /// A node that is leaving or isolated is treated as one that sees no majority: its scaler must
+    /// not act.
+    package init<Record: MemberRecord>(
+        own: Record, members: [Record], view: View?, seesMajority: Bool, isIsolated: Bool,
+        isLeaving: Bool = false, isOfOtherCluster: (Record) -> Bool = { _ in false },
+        latestLoad: (NodeID) -> ServerLoad?, recentLoad: (NodeID, _ ageMax: Duration) -> ServerLoad?
+    ) {
+        let mayAct = seesMajority && !isIsolated && !isLeaving && own.metadata.state != .draining
+        self.init(
+            own: Scaler(id: own.id, name: own.name), seesMajority: mayAct, scalers: [], servers: [],
+            missing: view?.nodes ?? [])
+        joinAddresses = [own.address]
+        for member in members {
+            let (id, metadata, isPresent) = (member.id, member.metadata, member.status.isPresent)
+            if isPresent { missing.remove(id) }
+            if isPresent, id != own.id, metadata.state == .ready, joinAddresses.count < 3 {
+                joinAddresses.append(member.address)
+            }
+            guard !isOfOtherCluster(member) else { continue }
+            if isPresent, metadata.modes.contains(.scaler), metadata.state != .draining {
+                scalers.append(Scaler(id: id, name: member.name))
+            }
+            guard metadata.modes.contains(.server) else { continue }
+            servers.append(
+                Server(
+                    member, inView: view?.server(id), rooms: recentLoad(id, Self.loadAgeMax)?.rooms,
+                    share: latestLoad(id).map { Double($0.capacity) * Double($0.weight) }))
+        }
+    }
+}
+
+extension ClusterState.Server {
+    fileprivate init(_ member: some MemberRecord, inView: View.Server?, rooms: Int?, share: Double?)
+    {
+        let state: State =
+            switch member.status {
+            case .left: .left
+            case .failed: .failed
+            case .alive, .suspect:
+                if member.metadata.state == .draining || inView?.state == .draining {
+                    .draining
+                } else if let inView, inView.instance == member.incarnation.instance {
+                    inView.state == .serving ? .ready : .warming
+                } else {
+                    .joining
+                }
+            }
+        // Views contain a draining server until it has left. If it reports that it runs no room, it
+        // may be ended, since it gets no new ones.
+        let isEmptied = inView?.state == .draining && rooms == 0
+        self.init(
+            name: member.name, version: member.metadata.version, state: state,
+            isInView: inView != nil && !isEmptied, rooms: rooms,
+            isCombined: member.metadata.modes != .server, share: share)
+    }
+}

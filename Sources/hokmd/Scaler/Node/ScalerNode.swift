@@ -1,0 +1,226 @@
+package import Core
+internal import Gossip
+internal import Link
+package import Policy
+package import YAML
+
+/// Everything that the scaler of one node decides: events and the time go in, effects come out.
+///
+/// `ScalerMachine` decides which servers to launch and to end. This type connects it to the
+/// cluster: it routes messages between scalers, holds effects back until the state is on disk, and
+/// applies changes of the policy file. `ScalerLoop` drives it in the product, and `SimulatedScaler`
+/// in the simulator.
+package struct ScalerNode {
+    package struct Configuration: Sendable {
+        var id: NodeID
+        var cluster: String
+        /// Whether this process is also a server. The scaler has no link to that server.
+        var hasRooms: Bool
+        /// Whether the node has a state directory.
+        var savesState: Bool
+
+        package init(id: NodeID, cluster: String, hasRooms: Bool, savesState: Bool) {
+            self.id = id
+            self.cluster = cluster
+            self.hasRooms = hasRooms
+            self.savesState = savesState
+        }
+    }
+
+    package private(set) var machine: ScalerMachine
+    private(set) var plan: ProvisionerPlan
+    private let configuration: Configuration
+    private var policy: PolicyStatus
+    private var linkedServers: Set<NodeID> = []
+    private var saver = StateSaver()
+    /// Effects of the machine, in their order, that wait until the state before them is saved.
+    private var queued: [ScalerEffect] = []
+    private var effects: [Effect] = []
+
+    /// The longest time between two ticks, even if the clock was set back.
+    private static let tickMax = Duration.seconds(1)
+    /// How many servers forward a state to the other scalers. Each sends it to all scalers that
+    /// are linked to it; there are two because one may be failing.
+    private static let forwardersCount = 2
+
+    /// - Throws: if the policy's provisioner is unsupported or has invalid settings.
+    package init(
+        _ configuration: Configuration, machine: ScalerMachine, policy: PolicyStatus
+    ) throws(YAMLError) {
+        self.configuration = configuration
+        self.machine = machine
+        self.policy = policy
+        plan = try ProvisionerPlan(policy.policy.provisioner)
+    }
+
+    var status: ScalerStatus {
+        ScalerStatus(
+            report: machine.report, policy: policy, provisioner: provisionerName,
+            isDryRun: machine.settings.isDryRun, storeFault: saver.failure)
+    }
+
+    private var provisionerName: String { policy.policy.provisioner.type.rawValue }
+
+    /// Returns the effects of an event. The caller carries them out in their order.
+    ///
+    /// - Parameter cluster: returns the present state of the cluster. It is not called for load
+    ///   reports, which are the most frequent events.
+    package mutating func handle(
+        _ event: Event, now: Moment, cluster: () -> ClusterState
+    ) -> [Effect] {
+        switch event {
+        case .tick: advance(to: now, in: cluster())
+        case .linkUp(let server): linkedServers.insert(server)
+        case .linkDown(let server): linkedServers.remove(server)
+        case .serverLoad(let load, let server):
+            effects += [.storeLoad(load, of: server), .confirmAlive(server)]
+        case .report(let report): store(report, now: now)
+        case .ownReport(let report):
+            store(report, now: now)
+            // A server sends its reports itself. For another node, one server forwards them.
+            guard !configuration.hasRooms, let server = linkedServers.min() else { break }
+            effects.append(.send(.figures, report.encode(), to: server))
+        case .sharedState(let message):
+            guard message.scaler != configuration.id else { break }
+            guard let state = ScalerState(decoding: message.bytes) else {
+                effects.append(.log(.invalidState(from: message.scaler)))
+                break
+            }
+            advance(to: now, in: cluster()) { $0.noteShared(state, from: message.scaler) }
+        case .policyFile(let change): apply(change, now: now, in: cluster())
+        case .saved(let failure):
+            if let failure, saver.failure == nil { effects.append(.log(.saveFailed(failure))) }
+            saver.finish(failure: failure)
+        case .audited(let action, let isWritten):
+            advance(to: now, in: cluster()) { $0.noteAudited(action, isWritten) }
+        case .answered(let action, let answer):
+            advance(to: now, in: cluster()) { $0.noteAnswer(to: action, answer) }
+        case .listed(let instances, let request):
+            advance(to: now, in: cluster()) { $0.noteListed(instances, request: request) }
+        case .listFailed(let reason, let request):
+            effects.append(.log(.listFailed(reason)))
+            advance(to: now, in: cluster()) { $0.noteListFailed(reason, request: request) }
+        }
+        while !saver.isSaving, !queued.isEmpty {
+            translate(queued.removeFirst(), now: now, cluster: cluster)
+        }
+        defer { effects = [] }
+        return effects
+    }
+
+    // MARK: Inputs of the machine
+
+    private mutating func advance(
+        to now: Moment, in cluster: ClusterState,
+        after input: (inout ScalerMachine) -> Void = { _ in }
+    ) {
+        machine.note(cluster)
+        input(&machine)
+        queued += machine.advance(to: now)
+        let delay = min(max(machine.nextDeadline - now, .zero), Self.tickMax)
+        effects += [.publishStatus, .scheduleTick(after: delay)]
+    }
+
+    private mutating func store(_ report: NodeFigures, now: Moment) {
+        var values: [Metric: Double] = [:]
+        for (number, value) in report.values {
+            // Newer nodes may send metrics that this version does not have.
+            if let metric = Metric(rawValue: number) { values[metric] = value }
+        }
+        machine.receive(values, from: report.node, instance: report.instance, at: now)
+    }
+
+    private mutating func apply(_ change: PolicyChange, now: Moment, in cluster: ClusterState) {
+        var change = change
+        if case .loaded(let new) = change, let refusal = switchProvisioner(to: new.provisioner) {
+            change = .refused(refusal)
+        }
+        policy.apply(change, at: now)
+        guard case .loaded(let new) = change else {
+            effects.append(.log(.policyRefused(file: policy.source, reason: policy.refusal ?? "")))
+            return advance(to: now, in: cluster)
+        }
+        effects.append(.log(.policyLoaded(file: policy.source, name: new.active)))
+        advance(to: now, in: cluster) { [plan] in $0.reload(new, answersWithin: plan.answersWithin)
+        }
+    }
+
+    /// - Returns: why the provisioner can't be used; nil on success.
+    private mutating func switchProvisioner(to choice: ProvisionerChoice) -> String? {
+        let new: ProvisionerPlan
+        do { new = try ProvisionerPlan(choice) } catch { return error.description }
+        guard new != plan else { return nil }
+        // A provisioner of another kind would not list the servers that are running.
+        guard choice.type == policy.policy.provisioner.type, plan.isReloadable else {
+            return "\(policy.source): the provisioner is \(provisionerName) as it was set up "
+                + "when the scaler started; restart it to change that"
+        }
+        plan = new
+        effects.append(.replaceProvisioner(new))
+        return nil
+    }
+
+    // MARK: Effects of the machine
+
+    private mutating func translate(
+        _ effect: ScalerEffect, now: Moment, cluster: () -> ClusterState
+    ) {
+        switch effect {
+        case .audit(let action): effects.append(.audit(action))
+        case .perform(let action): perform(action, now: now, cluster: cluster)
+        case .conclude(let action, let outcome, let place):
+            effects.append(.log(.actionEnded(action, outcome, place: place)))
+        case .release(let instance): effects.append(.log(.released(instance)))
+        case .list(let request): effects.append(.list(request: request))
+        case .share(let state): share(state, now: now)
+        case .weigh(let name, let weight):
+            let server = NodeID(name: name)
+            effects.append(
+                server == configuration.id && configuration.hasRooms
+                    ? .setOwnWeight(weight)
+                    : .send(.weight, ServerWeight.encode(weight), to: server))
+        case .forget(let name):
+            effects += [.log(.forgotten(node: name)), .forget(NodeID(name: name))]
+        case .record(let decision): effects += [.log(.decided(decision)), .storeDecision(decision)]
+        case .keep(let minute): effects.append(.storeMinute(minute))
+        case .ended(let servers): effects.append(.confirmEnded(servers))
+        case .alarm(let alarm, let isRaised):
+            let text = machine.alarms.raised.first { $0.alarm == alarm }?.text
+            effects.append(.log(.alarm(alarm, isRaised: isRaised, text: text)))
+        }
+    }
+
+    private mutating func perform(
+        _ action: ScalerAction, now: Moment, cluster: () -> ClusterState
+    ) {
+        effects.append(.log(.actionStarted(action)))
+        guard let instance = action.instance else { return }
+        switch action.id.kind {
+        case .launch:
+            let request = LaunchRequest(
+                instance, version: action.version, labels: ["cluster": configuration.cluster],
+                join: cluster().joinAddresses.map(\.description))
+            effects.append(.launch(request, action))
+        case .drain:
+            effects.append(.drain(NodeID(name: instance.name), action))
+            // Gossip returns no answer. The server's own announcement shows the outcome.
+            advance(to: now, in: cluster()) { $0.noteAnswer(to: action.id, .accepted()) }
+        case .terminate: effects.append(.terminate(instance, action))
+        case .rollBack: break
+        }
+    }
+
+    /// Sends the state to the other scalers, without a guarantee of delivery, and saves it.
+    private mutating func share(_ state: ScalerState, now: Moment) {
+        let bytes = state.encode()
+        if bytes.count > ScalerMessage.bytesMax {
+            effects.append(.log(.stateTooLarge(bytes: bytes.count)))
+        } else {
+            let payload = ScalerMessage(scaler: configuration.id, bytes: bytes).encode()
+            for server in linkedServers.sorted().prefix(Self.forwardersCount) {
+                effects.append(.send(.scaler, payload, to: server))
+            }
+        }
+        if configuration.savesState, saver.begin(state, at: now) { effects.append(.save(bytes)) }
+    }
+}

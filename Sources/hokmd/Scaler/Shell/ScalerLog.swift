@@ -1,0 +1,72 @@
+internal import Core
+internal import Logging
+internal import Policy
+
+/// Writes the scaler's events to the log, the audit log and the metrics.
+struct ScalerLog {
+    let log: Logger
+    let ports: ScalerPorts
+
+    func write(_ entry: ScalerLogEntry) {
+        switch entry {
+        case .decided(let decision):
+            log.log(
+                level: decision.target != decision.current ? .info : .debug, "decision",
+                metadata: ["decision": "\(decision.line)"])
+        case .actionStarted(let action): log.notice("scaling", metadata: action.metadata)
+        case .actionEnded(let action, let outcome, let place): write(outcome, of: action, at: place)
+        case .released(let instance):
+            let reason = "the provisioner does not list it, so the scaler leaves it alone"
+            log.warning(
+                "server released", metadata: ["server": "\(instance)", "reason": "\(reason)"])
+            ports.note("server released", [("server", instance.name), ("reason", reason)])
+        case .forgotten(let node):
+            log.notice("failed server forgotten", metadata: ["node": "\(node)"])
+        case .alarm(let alarm, let isRaised, let text): write(alarm, isRaised: isRaised, text: text)
+        case .policyLoaded(let file, let name):
+            log.notice("policy loaded", metadata: ["file": "\(file)", "policy": "\(name)"])
+            ports.note("policy loaded", [("file", file), ("policy", name)])
+        case .policyRefused(let file, let reason):
+            log.error("policy refused", metadata: ["reason": "\(reason)"])
+            ports.note("policy refused", [("file", file), ("reason", reason)])
+        case .listFailed(let reason):
+            log.warning("servers not listed", metadata: ["reason": "\(reason)"])
+        case .saveFailed(let reason):
+            log.error("scaler's state not saved", metadata: ["reason": "\(reason)"])
+        case .invalidState(let scaler):
+            log.warning("scaler's state not understood", metadata: ["from": "\(scaler)"])
+        case .stateTooLarge(let bytes):
+            log.error("scaler's state is too large for a link", metadata: ["bytes": "\(bytes)"])
+        }
+    }
+
+    private func write(_ alarm: ScalerAlarm, isRaised: Bool, text: String?) {
+        var fields = [("alarm", alarm.rawValue), ("name", alarm.metricName)]
+        if let text { fields.append(("text", text)) }
+        log.log(
+            level: !isRaised ? .notice : alarm.isCritical ? .error : .warning,
+            isRaised ? "alarm" : "alarm over",
+            metadata: Logger.Metadata(fields.map { ($0, "\($1)") }) { first, _ in first })
+        ports.note(isRaised ? "scaler alarm" : "scaler alarm over", fields)
+    }
+
+    private func write(_ outcome: ScalerAction.Outcome, of action: ScalerAction, at place: String) {
+        var fields = action.fields
+        if !place.isEmpty { fields.append(("place", place)) }
+        switch outcome {
+        case .done: fields.append(("outcome", "done"))
+        case .failed(let reason):
+            log.error(
+                "scaling failed",
+                metadata: ["action": "\(action.id)", "reason": "\(reason)"])
+            fields += [("outcome", "failed"), ("why", reason)]
+        case .unknown(let reason):
+            log.warning(
+                "scaling outcome unknown",
+                metadata: ["action": "\(action.id)", "reason": "\(reason)"])
+            fields += [("outcome", "unknown"), ("why", reason)]
+        }
+        ports.note("scaling ended", fields)
+        ports.count(action, outcome)
+    }
+}

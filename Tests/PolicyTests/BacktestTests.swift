@@ -21,12 +21,12 @@ import Testing
         return test
     }
 
-    @Test func `the clairvoyant launches exactly in time`() {
+    @Test func `the optimal schedule launches exactly in time`() {
         let limits = InstanceLimits(min: 1, max: 3, maxUp: 1, maxDown: 1)
-        let paid = Clairvoyant.instances(
+        let paid = OptimalSchedule.instances(
             load: [10, 10, 10, 10, 250, 10, 10, 990], capacity: 100, limits: limits, startTicks: 2)
         #expect(paid == [1, 1, 3, 3, 3, 3, 3, 3])
-        let sudden = Clairvoyant.instances(
+        let sudden = OptimalSchedule.instances(
             load: [10, 10, 150, 10, 10], capacity: 100, limits: limits, startTicks: 0)
         #expect(sudden == [1, 1, 2, 1, 1])
     }
@@ -50,7 +50,7 @@ import Testing
         #expect(predictive.directionChangesPerDay <= 1)
     }
 
-    @Test func `the same seed makes the same result, and another another`() throws {
+    @Test func `the same seed makes the same result, and another seed a different one`() throws {
         var test = try backtest("buffer")
         let one = test.run(Self.days)
         #expect(one == test.run(Self.days))

@@ -5,12 +5,12 @@ import Testing
     private func collect(_ collector: MetricCollector, _ names: [String], after seconds: Int)
         -> ClusterMetrics
     {
-        collector.figures(
+        collector.metrics(
             serving: names, starting: 0, startTime: nil, at: monday + .seconds(seconds),
             staleAfter: .seconds(30))
     }
 
-    @Test func `figures are summed over the servers that speak`() {
+    @Test func `metrics are summed over the servers that report`() {
         var collector = MetricCollector()
         for (name, players) in [("a", 10.0), ("b", 30), ("c", 20)] {
             collector.receive([.players: players], from: name, at: monday)
@@ -22,7 +22,7 @@ import Testing
         )
     }
 
-    @Test func `an old number is no number, and the silent count as expected`() {
+    @Test func `stale values are ignored, and their servers still count as expected`() {
         var collector = MetricCollector()
         collector.receive([.players: 10], from: "a", at: monday)
         collector.receive([.players: 30], from: "b", at: monday + .seconds(20))
@@ -36,16 +36,16 @@ import Testing
 
     @Test func `a server that has just joined has no players until it reports some`() {
         var collector = MetricCollector()
-        collector.noteServing(["a"], at: monday)
+        collector.updateServing(["a"], at: monday)
         for second in 0...60 {
             collector.receive([.players: 60], from: "a", at: monday + .seconds(second))
         }
-        collector.noteServing(["a", "new"], at: monday + .seconds(60))
+        collector.updateServing(["a", "new"], at: monday + .seconds(60))
         let joined = collect(collector, ["a", "new"], after: 60)[.players]
         #expect(joined.value(.sum) == 60 && joined.coverage(0.6) == .awaited)
-        // It had time enough: now it is one that does not report, and may have as many as the other.
+        // The time for its first report is over, so it now counts as an average server.
         collector.receive([.players: 60], from: "a", at: monday + .seconds(91))
-        collector.noteServing(["a", "new"], at: monday + .seconds(91))
+        collector.updateServing(["a", "new"], at: monday + .seconds(91))
         let silent = collect(collector, ["a", "new"], after: 91)[.players]
         #expect(silent.value(.sum) == 120 && silent.coverage(0.6) == .insufficient)
         collector.receive([.players: 5], from: "new", at: monday + .seconds(92))
@@ -83,8 +83,8 @@ import Testing
         for (second, total) in [150_000_000, 149_996_000, 149_992_000, 149_993_000].enumerated() {
             collector.receive(
                 [.networkOut: Double(total)], from: "a", instance: 7, at: monday + .seconds(second))
-            let figure = collect(collector, ["a"], after: second)[.networkOut]
-            if let rate = figure.value(.rate) { rates.append(rate) }
+            let metric = collect(collector, ["a"], after: second)[.networkOut]
+            if let rate = metric.value(.rate) { rates.append(rate) }
         }
         #expect(rates == [0, 0, 1_000])
     }
@@ -102,13 +102,13 @@ import Testing
     }
 
     @Test(arguments: [Double.nan, .infinity, -1])
-    func `what is no number says nothing`(value: Double) {
+    func `invalid values are ignored`(value: Double) {
         var collector = MetricCollector()
         collector.receive([.cpu: value], from: "a", at: monday)
         #expect(collect(collector, ["a"], after: 0)[.cpu].fresh == 0)
     }
 
-    @Test func `who is gone is forgotten`() {
+    @Test func `the reports of removed servers are deleted`() {
         var collector = MetricCollector()
         collector.receive([.cpu: 0.5], from: "a", at: monday)
         collector.keep(["b"])

@@ -5,13 +5,13 @@ import Testing
 
 @Suite struct ExpressionTests {
     private func value(_ text: String, whole: Double = 1) throws -> Double? {
-        var given = figures(players: 600, ready: 4, cpu: 0.8)
+        var given = metrics(players: 600, ready: 4, cpu: 0.8)
         given[.errors] = .even(1, servers: 4)
         given[.requests] = .even(10, servers: 4)
         given[.roomsCreated] = .even(0.1, servers: 4)
-        let surroundings = EvaluationContext(
-            figures: given, startTimeSeconds: 45, quorum: 0.6, whole: whole)
-        return try ExpressionParser.expression(text).0.reading(in: surroundings).value
+        let context = EvaluationContext(
+            metrics: given, startTimeSeconds: 45, quorum: 0.6, whole: whole)
+        return try ExpressionParser.expression(text).0.reading(in: context).value
     }
 
     @Test(arguments: [
@@ -27,20 +27,21 @@ import Testing
         #expect(abs(result - expected) < 1e-9)
     }
 
-    @Test func `a share is of what the place says`() throws {
+    @Test func `a share refers to the quantity of its context`() throws {
         #expect(try value("max(20%, 60)", whole: 1000) == 200)
     }
 
     @Test(arguments: [
-        ("", 0, "a figure or a number belongs"), ("cpu", 0, "every server has its cpu"),
+        ("", 0, "a metric or a number belongs"), ("cpu", 0, "every server has its cpu"),
         ("playrs", 0, "did you mean players?"), ("mx(cpu)", 0, "unknown function"),
-        ("rooms_created", 0, "say rate(rooms_created)"), ("rate(players)", 5, "no rate"),
+        ("rooms_created", 0, "write rate(rooms_created)"), ("rate(players)", 5, "no rate"),
         ("sum(cpu)", 4, "means nothing"), ("1 + ", 4, "the end where"),
-        ("(1", 2, "')' belongs"), ("1 2", 2, "nothing more belongs"), ("1 $ 2", 2, "no meaning"),
+        ("(1", 2, "')' belongs"), ("1 2", 2, "nothing more belongs"),
+        ("1 $ 2", 2, "unexpected character"),
         ("players + avg(cpu) * 60s", 0, "means nothing"), ("1.", 0, "not a number"),
-        ("avg(1, 2)", 4, "one figure"),
+        ("avg(1, 2)", 4, "one metric"),
     ])
-    func `what is no expression is refused where it is wrong`(
+    func `an invalid expression is refused with the position of the error`(
         text: String, offset: Int, reason: String
     ) {
         do throws(ExpressionError) {
@@ -71,13 +72,13 @@ import Testing
         }
     }
 
-    @Test func `a missing figure is not zero, and a division by nothing is no number`() throws {
-        var given = figures(players: 600, ready: 4)
+    @Test func `a missing metric is not zero, and a division by zero has no value`() throws {
+        var given = metrics(players: 600, ready: 4)
         given[.cpu] = .missing
-        let surroundings = EvaluationContext(figures: given, startTimeSeconds: 45, quorum: 0.6)
+        let context = EvaluationContext(metrics: given, startTimeSeconds: 45, quorum: 0.6)
         for text in ["avg(cpu)", "max(avg(cpu), 50%)", "players / (instances - 4)"] {
-            let reading = try ExpressionParser.expression(text).0.reading(in: surroundings)
-            #expect(reading.value == nil && !reading.isWhole, "\(text)")
+            let reading = try ExpressionParser.expression(text).0.reading(in: context)
+            #expect(reading.value == nil && !reading.isComplete, "\(text)")
         }
     }
 
@@ -93,9 +94,9 @@ import Testing
                 .joined()
             do throws(ExpressionError) {
                 let expression = try ExpressionParser.expression(text).0
-                let surroundings = EvaluationContext(
-                    figures: figures(players: 1, ready: 1), startTimeSeconds: 1, quorum: 1)
-                let value = expression.reading(in: surroundings).value
+                let context = EvaluationContext(
+                    metrics: metrics(players: 1, ready: 1), startTimeSeconds: 1, quorum: 1)
+                let value = expression.reading(in: context).value
                 #expect(value?.isFinite ?? true, "SEED=\(seed) \(text)")
             } catch {
                 #expect((0...text.unicodeScalars.count).contains(error.offset), "SEED=\(seed)")

@@ -33,28 +33,29 @@ import Testing
         var predictive = try predictive()
         if let quantile { predictive.quantile = quantile }
         var forecaster = Forecaster(predictive)
-        forecaster.look(out: 600, in: 900)
+        forecaster.setHorizon(out: 600, in: 900)
         for minute in 0..<minutes {
             forecaster.observe(load(minute), at: monday + .seconds(60 * minute))
         }
         return forecaster
     }
 
-    @Test func `it is silent until there is enough history`() throws {
-        #expect(try fed(minutes: 115) { _ in 500 }.forecast(from: 500).silence == .shortHistory)
+    @Test func `a forecast is unusable until there is enough history`() throws {
+        #expect(
+            try fed(minutes: 115) { _ in 500 }.forecast(from: 500).unusableReason == .shortHistory)
         var two = try fed(minutes: 125) { _ in 500 }
-        #expect(two.forecast(from: 500).silence == nil)
+        #expect(two.forecast(from: 500).unusableReason == nil)
         two.observe(500, at: monday)
-        #expect(two.forecast(from: 500).silence == nil)
+        #expect(two.forecast(from: 500).unusableReason == nil)
     }
 
-    @Test func `it is silent while its own errors are large`() throws {
+    @Test func `a forecast is unusable while its own errors are large`() throws {
         var generator = SplitMix64(seed: 1)
         let wild = try fed(days: 3) { _ in Double.random(in: 0...2000, using: &generator) }
-        #expect(wild.forecast(from: 500).silence == .errors)
+        #expect(wild.forecast(from: 500).unusableReason == .errors)
     }
 
-    @Test func `it is more careful on its first day`() throws {
+    @Test func `a forecast is more careful on its first day`() throws {
         let load = { (minute: Int) in minute % 7 == 0 ? 530.0 : 500 }
         let (young, grown) = (try fed(minutes: 180, load), try fed(days: 2, load))
         let (first, later) = (young.forecast(from: 500), grown.forecast(from: 500))
@@ -62,7 +63,7 @@ import Testing
         #expect(later.demandOut < 540, "\(later)")
     }
 
-    @Test func `in a collapse it goes on as if all were there, and learns nothing`() throws {
+    @Test func `in a collapse a forecast keeps the earlier demand, and learns nothing`() throws {
         var forecaster = try fed(days: 3) { _ in 1000 }
         let before = forecaster.forecast(from: 1000)
         var minute = 3 * 1440
@@ -83,7 +84,7 @@ import Testing
         #expect(abs(after.demandIn - before.demandIn) < 2, "\(before) \(after)")
     }
 
-    @Test func `what stays the same is expected to`() throws {
+    @Test func `a constant load is forecast as constant`() throws {
         let forecast = try fed(days: 3) { _ in 800 }.forecast(from: 800)
         #expect(abs(forecast.demandOut - 800) < 5 && abs(forecast.demandIn - 800) < 5)
     }
@@ -113,7 +114,9 @@ import Testing
         var forecaster = try fed(days: 8) { Self.tent($0) }
         forecaster.observe(900, at: monday + .seconds(60 * (8 * 1440 + 300)))
         let forecast = forecaster.forecast(from: 900)
-        #expect(forecast.silence == nil && forecast.demandOut >= 900 && forecast.demandOut < 1100)
+        #expect(
+            forecast.unusableReason == nil && forecast.demandOut >= 900 && forecast.demandOut < 1100
+        )
     }
 
     @Test func `seasons also turn before 1970`() throws {

@@ -56,7 +56,7 @@ import YAML
         ("  buffer: {of: players}", "p:8:11: key 'free' is missing"),
         (
             "  buffer: {of: playrs, free: 1}",
-            "p:8:16: unknown figure 'playrs'; did you mean players?"
+            "p:8:16: unknown metric 'playrs'; did you mean players?"
         ),
         ("  buffer: {of: avg(cpu), free: 1}", "p:8:16: a share where a number of players"),
         ("  buffer: {of: players, free: 5m}", "p:8:31: a time where"),
@@ -65,7 +65,7 @@ import YAML
         ("  other: {fixed: 2}", "p:3:9: no policy 'buffer'"),
         ("  buffer: {of: \"players +\", free: 1}", "p:8:26: the end where"),
     ])
-    func `what is wrong is said with its line and column`(policies: String, reason: String) throws {
+    func `an error names its line and column`(policies: String, reason: String) throws {
         let found = try #require(problem(file(policies, active: "buffer")))
         #expect(found.contains(reason), "\(found)")
     }
@@ -83,7 +83,7 @@ import YAML
         ("guards: {collapse: {drop: 250%, within: 1m, freezeScaleIn: 1m}}", "250% is not from 1%"),
         ("guards: {missingMetrics: {then: zero}}", "holdIn"),
         ("guards: {failedAction: {backoff: 15m..1m}}", "two times with .. between"),
-        ("guards: {badRelease: {then: ignore}}", "rollback, the only answer to a bad release"),
+        ("guards: {badRelease: {then: ignore}}", "rollback, the only reaction to a bad release"),
         ("guards: {badRelease: {watch: 0s}}", "1"),
         ("guards: {badRelease: {errors: 0%}}", "0% is not from 1%"),
         ("guards: {flap: {budget: 0, per: 1h}}", "0 is not from 1 to 1000"),
@@ -190,7 +190,7 @@ import YAML
             "predictive", "hardly ever decides"
         ),
     ])
-    func `what will not do what its author wants is warned of`(
+    func `settings that are probably unintended cause warnings`(
         policies: String, active: String, reason: String
     ) throws {
         let warnings = try read(file(policies, active: active)).warnings

@@ -54,7 +54,7 @@ func zoneFile(footer: String, offset: Int32, transitions: [(Int64, Int32)] = [])
     return file + Array("LMT\0\n\(footer)\n".utf8)
 }
 
-/// A file with these policies, all else as plain as can be.
+/// A file with these policies, and defaults for everything else.
 func file(
     _ policies: String, active: String, limits: String = "{min: 2, max: 20, maxUp: 3, maxDown: 2}",
     more: String = ""
@@ -87,23 +87,23 @@ func problem(_ text: String) -> String? {
 /// Some Monday's midnight.
 let monday = Moment(text: "2027-03-01T00:00Z") ?? Moment(seconds: 0)
 
-/// Servers that are all alike: so many players in all, so busy each.
-func figures(
+/// The metrics of equal servers, from the total of players and the load of each.
+func metrics(
     players: Double, ready: Int, starting: Int = 0, cpu: Double = 0.5, memory: Double = 0.4,
     queue: Double = 0
 ) -> ClusterMetrics {
-    var figures = ClusterMetrics(ready: ready, starting: starting)
-    for figure in Metric.allCases { figures[figure] = .even(0, servers: max(ready, 1)) }
-    figures[.players] = .even(players / Double(max(ready, 1)), servers: max(ready, 1))
-    figures[.players].sum = players
-    figures[.cpu] = .even(cpu, servers: max(ready, 1))
-    figures[.memory] = .even(memory, servers: max(ready, 1))
-    figures[.queueLength] = .even(queue, servers: 1)
-    return figures
+    var metrics = ClusterMetrics(ready: ready, starting: starting)
+    for metric in Metric.allCases { metrics[metric] = .even(0, servers: max(ready, 1)) }
+    metrics[.players] = .even(players / Double(max(ready, 1)), servers: max(ready, 1))
+    metrics[.players].sum = players
+    metrics[.cpu] = .even(cpu, servers: max(ready, 1))
+    metrics[.memory] = .even(memory, servers: max(ready, 1))
+    metrics[.queueLength] = .even(queue, servers: 1)
+    return metrics
 }
 
-/// An engine and the servers that do as it says, at once.
-struct Stage {
+/// An engine with servers that follow its decisions immediately.
+struct EngineFixture {
     var engine: PolicyEngine
     var ready: Int
     var now = monday
@@ -114,7 +114,7 @@ struct Stage {
         self.ready = ready
     }
 
-    /// The same figures for some time, a decision each 15 s; gives the last.
+    /// Decides every 15 s on the same metrics, and returns the last decision.
     @discardableResult
     mutating func run(
         _ span: Duration, players: Double, cpu: Double = 0.5,
@@ -124,9 +124,9 @@ struct Stage {
         var last: Decision?
         while now < end {
             now = now + .seconds(15)
-            var given = figures(players: players, ready: ready, cpu: cpu)
+            var given = metrics(players: players, ready: ready, cpu: cpu)
             change(&given)
-            let decision = engine.decide(figures: given, at: now)
+            let decision = engine.decide(metrics: given, at: now)
             ready = max(ready + decision.missing, 0)
             decisions.append(decision)
             last = decision

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Policy
 
-/// What holds for every policy and every load.
+/// Properties that hold for every policy and every load.
 @Suite struct PropertyTests {
     private static let conditions = [
         "max(cpu) > 80%", "avg(cpu) > 60%", "players / instances > 100", "queue_length > 20",
@@ -62,7 +62,7 @@ import Testing
     }
 
     private func random(using generator: inout SplitMix64, ready: Int) -> ClusterMetrics {
-        var given = figures(
+        var given = metrics(
             players: .random(in: 0...3000, using: &generator), ready: ready,
             starting: .random(in: 0...2, using: &generator),
             cpu: .random(in: 0...1, using: &generator),
@@ -87,11 +87,11 @@ import Testing
             for _ in 0..<80 {
                 now = now + .milliseconds(.random(in: 1...60_000, using: &generator))
                 let decision = engine.decide(
-                    figures: random(using: &generator, ready: ready), at: now)
+                    metrics: random(using: &generator, ready: ready), at: now)
                 let hint: Comment = "SEED=\(seed) \(decision.line)"
                 check(decision, policy, hint)
-                let remade = try #require(decision.remade(by: policy))
-                #expect(remade.decision == decision && remade.state == engine.state, hint)
+                let replayed = try #require(decision.replayed(by: policy))
+                #expect(replayed.decision == decision && replayed.state == engine.state, hint)
                 let text = decision.json.description
                 let read = try Decision(json: JSONValue.parse(Array(text.utf8)), policy: policy)
                 #expect(read == decision, hint)
@@ -106,17 +106,17 @@ import Testing
 
     private func check(_ decision: Decision, _ policy: ScalingPolicy, _ hint: Comment) {
         let limits = policy.limits
-        let range = limits.launched(beside: decision.input.figures.external.withinLimits)
+        let range = limits.launched(beside: decision.input.metrics.external.withinLimits)
         #expect(range.contains(decision.target), hint)
         let step = decision.target - decision.current
         #expect(step <= limits.maxUp || decision.target == range.lowerBound, hint)
         #expect(step >= -limits.maxDown || decision.target == range.upperBound, hint)
-        let isMissing = decision.input.figures[.players].fresh == 0
+        let isMissing = decision.input.metrics[.players].fresh == 0
         if isMissing, policy.active != "thresholds", policy.active != "night" {
             let isBudget = decision.outcome.limits.contains { $0.step == .budget }
             #expect(step >= 0 || isBudget || decision.current > range.upperBound, hint)
         }
-        // The explanation: the largest wish, cut by each limit in turn, is the result.
+        // The explanation: the largest proposal, cut by each limit in turn, is the result.
         let outcome = decision.outcome
         let damping: Set<Limitation.Step> = [.hold, .cooldown]
         #expect(outcome.proposals.map(\.wish).max() == max(outcome.wanted, outcome.urgent), hint)
@@ -136,7 +136,7 @@ import Testing
     @Test func `more load never means fewer instances`() throws {
         var generator = SplitMix64(seed: seed)
         for _ in 0..<50 {
-            // A collapse is by its nature about less load; so without that guard.
+            // The collapse guard keeps instances when the load drops, so it is switched off here.
             let policy = try policy(collapse: false, using: &generator)
             var engine = PolicyEngine(policy)
             var (now, ready) = (monday, policy.limits.min)
@@ -144,30 +144,30 @@ import Testing
                 now = now + .seconds(Int.random(in: 1...60, using: &generator))
                 let less = random(using: &generator, ready: ready)
                 var more = less
-                for figure in [Metric.players, .cpu, .memory, .queueLength] {
+                for metric in [Metric.players, .cpu, .memory, .queueLength] {
                     let factor = Double.random(in: 1...2, using: &generator)
-                    more[figure].sum *= factor
-                    more[figure].smallest *= factor
-                    more[figure].largest *= factor
-                    more[figure].p95 *= factor
+                    more[metric].sum *= factor
+                    more[metric].smallest *= factor
+                    more[metric].largest *= factor
+                    more[metric].p95 *= factor
                 }
                 var other = engine
-                let one = engine.decide(figures: less, at: now)
-                let two = other.decide(figures: more, at: now)
+                let one = engine.decide(metrics: less, at: now)
+                let two = other.decide(metrics: more, at: now)
                 #expect(two.target >= one.target, "SEED=\(seed)\n\(one.line)\n\(two.line)")
                 ready = one.target
             }
         }
     }
 
-    /// As the shipped file has the cooldowns. Help never waits, so this bounds the changes of direction:
-    /// in each such time at most one instance's coming is followed by a going.
+    /// Uses the shipped cooldowns. Scale-out never waits, so this bounds the changes of direction:
+    /// in each cooldown at most one scale-out is followed by a scale-in.
     @Test(arguments: [("thresholds", 15), ("target", 5), ("buffer", 15), ("predictive", 15)])
     func `whatever the load does, no instance goes within a cooldown of one that came`(
         active: String, minutes: Int64
     ) throws {
         var generator = SplitMix64(seed: seed)
-        var stage = Stage(try shipped(active), ready: 4)
+        var fixture = EngineFixture(try shipped(active), ready: 4)
         var (players, ins) = (700.0, 0)
         var lastOut: Moment?
         for _ in 0..<12 * 240 {
@@ -175,7 +175,7 @@ import Testing
             let isJump = Int.random(in: 0..<200, using: &generator) == 0
             let change = Double.random(in: -20...20, using: &generator)
             players = isJump ? .random(in: 0...2800, using: &generator) : max(players + change, 0)
-            let decision = stage.run(.seconds(15), players: players)
+            let decision = fixture.run(.seconds(15), players: players)
             if decision.target > decision.current { lastOut = decision.time }
             guard decision.target < decision.current else { continue }
             ins += 1
@@ -185,7 +185,7 @@ import Testing
         #expect(ins > 0 || active == "thresholds", "SEED=\(seed)")
     }
 
-    @Test func `the same figures make the same decisions`() throws {
+    @Test func `the same metrics make the same decisions`() throws {
         var generator = SplitMix64(seed: seed)
         for _ in 0..<8 {
             let policy = try policy(collapse: true, using: &generator)
@@ -193,8 +193,8 @@ import Testing
             for tick in 1...100 {
                 let given = random(using: &generator, ready: 3)
                 let now = monday + .seconds(15 * tick)
-                let decision = one.decide(figures: given, at: now)
-                #expect(decision == other.decide(figures: given, at: now), "SEED=\(seed)")
+                let decision = one.decide(metrics: given, at: now)
+                #expect(decision == other.decide(metrics: given, at: now), "SEED=\(seed)")
             }
         }
     }
@@ -217,10 +217,10 @@ import Testing
                 continue
             }
             taken += 1
-            var stage = Stage(policy, ready: policy.limits.min)
-            stage.run(.seconds(60), players: 700)
+            var fixture = EngineFixture(policy, ready: policy.limits.min)
+            fixture.run(.seconds(60), players: 700)
             #expect(
-                stage.targets.allSatisfy { (policy.limits.min...policy.limits.max).contains($0) },
+                fixture.targets.allSatisfy { (policy.limits.min...policy.limits.max).contains($0) },
                 "SEED=\(seed)")
         }
         #expect(taken > 5, "SEED=\(seed): only \(taken) were taken")

@@ -2,7 +2,7 @@ import Glibc
 import JSON
 import Testing
 
-/// The schema for editors says of keys what the decoder does.
+/// Checks that the JSON schema for editors and the decoder accept the same keys.
 @Suite struct SchemaTests {
     private static let root = #filePath.split(separator: "/", omittingEmptySubsequences: false)
         .dropLast(3).joined(separator: "/")
@@ -49,7 +49,7 @@ import Testing
         }
     }
 
-    @Test func `editors are told of every key that a policy may have, and of no other`() throws {
+    @Test func `the schema has exactly the keys that a policy may have`() throws {
         let (known, told) = (try decoderKeys(), try schemaKeys())
         #expect(known.count > 15 && told.count > 15)
         for keys in known {

@@ -68,7 +68,7 @@ import Testing
         #expect(offsets == [3600, 3600, 7200, 7200, 14_400, 14_400])
     }
 
-    @Test func `a wall's time that comes twice is the first, and one that never comes is after`()
+    @Test func `a repeated local time means the first, and a skipped one moves later`()
         throws
     {
         let zone = try newYork()
@@ -116,7 +116,7 @@ import Testing
         ("*/20 1 * * *", ["05:10", "05:50", "06:10", "06:50"]),
         ("0 1 * * *", ["05:10"]), ("0 1,2 * * *", ["05:10", "07:10"]),
     ])
-    func `only what begins each hour begins again in an hour that comes twice`(
+    func `only periodic schedules start again in a repeated hour`(
         text: String, times: [String]
     ) throws {
         let cron = try #require(Cron(text: text))
@@ -131,7 +131,7 @@ import Testing
         ("0 16 * *", "cron has five fields"), ("0 25 * * *", "'25' is no hour of cron: 0 to 23"),
         ("0 22-2 * * *", "'22-2' is no hour"), ("0 0 * * frei", "'frei' is no weekday"),
     ])
-    func `a schedule that is none is refused with its wrong field`(text: String, reason: String) {
+    func `an invalid schedule is refused with its wrong field`(text: String, reason: String) {
         #expect(Cron(text: text) == nil)
         #expect(Cron.problem(in: text).hasPrefix(reason), "\(Cron.problem(in: text))")
     }

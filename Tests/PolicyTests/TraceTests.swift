@@ -108,9 +108,10 @@ import Testing
 
     @Test(arguments: [
         ("", "1: fewer than two"), ("time,value\n1,2\n", "3: fewer than two"),
-        ("1,2\n1,3\n", "2: not later"), ("1,2\n2\n", "2: there is no 'time,value' in it"),
+        ("1,2\n1,3\n", "2: not later"), ("1,2\n2\n", "2: expected 'time,value'"),
         ("1,2\nyesterday,3\n", "2: 'yesterday' is no time"), ("1,2\n2,nan\n", "3: fewer than two"),
-        ("1,2\n2,-1\n", "2: '-1' is no number"), ("1,2\n2,96.2 K\n", "2: '96.2 K' is no number"),
+        ("1,2\n2,-1\n", "2: '-1' is not a number"),
+        ("1,2\n2,96.2 K\n", "2: '96.2 K' is not a number"),
         ("1,2\n99999999999999999999,1\n", "2: '99999999999999999999' is no time"),
         ("t,n\n44200.725,1\n44200.729,2\n", "2: '44200.725' is no time"),
         ("t,n\n1.60978E+12,1\n", "2: '1.60978E+12' is no time"),
@@ -124,7 +125,8 @@ import Testing
         ("{\"data\":{\"result\":[]}}", "1: the query found nothing"),
         ("{\"data\":{\"result\":[{},{}]}}", "1: more than one series; query one, as in sum("),
         ("{\"data\":{\"result\":[{\"value\":[1,\"2\"]}]}}", "1: there is one value only"),
-        ("{\"a\":1}", "1: this JSON is no answer of Prometheus"), ("[1", "1: this is not JSON"),
+        ("{\"a\":1}", "1: this JSON is not a response of Prometheus"),
+        ("[1", "1: this is not JSON"),
         ("a{} =>\n1 @[1]\nb{} =>\n1 @[1]\n", "3: more than one series"),
     ])
     func `a bad trace is refused with its line and value`(text: String, reason: String) {
@@ -138,7 +140,7 @@ import Testing
             let text = Self.table(samples, using: &generator)
             let trace = try read(text)
             #expect(trace.samples == samples, "SEED=\(seed)\n\(text)")
-            // What is damaged is read or refused.
+            // A damaged file is read or refused, without a crash.
             var bytes = Array(text.utf8)
             for _ in 0..<3 {
                 let place = Int.random(in: 0..<bytes.count, using: &generator)

@@ -6,50 +6,50 @@ import Testing
 @testable import Scaler
 
 @Suite struct HistoryTests {
-    private func figures(players: Double, ready: Int = 2) -> ClusterMetrics {
-        var figures = ClusterMetrics(ready: ready, startTime: .milliseconds(1500))
-        figures[.players] = MetricSummary([players / 2, players / 2], expected: 2)
-        figures[.cpu] = MetricSummary([0.25, 0.75], expected: 2)
-        return figures
+    private func metrics(players: Double, ready: Int = 2) -> ClusterMetrics {
+        var metrics = ClusterMetrics(ready: ready, startTime: .milliseconds(1500))
+        metrics[.players] = MetricSummary([players / 2, players / 2], expected: 2)
+        metrics[.cpu] = MetricSummary([0.25, 0.75], expected: 2)
+        return metrics
     }
 
     private func record(_ minute: Int64, players: Double = 100) -> MinuteRecord {
-        MinuteRecord(minute: minute, figures: figures(players: players))
+        MinuteRecord(minute: minute, figures: metrics(players: players))
     }
 
-    @Test func `a minute is the mean of its seconds, and those in which nobody spoke are none`() {
+    @Test func `a minute is the mean of those of its seconds that have reports`() {
         var history = History()
         var ended: [MinuteRecord] = []
         for second in 0...120 {
-            var given = figures(players: second < 30 ? 100 : 200)
+            var given = metrics(players: second < 30 ? 100 : 200)
             if second >= 45 { given[.players] = .missing }
             if let minute = history.observe(given, at: monday + .seconds(second)) {
                 ended.append(minute)
             }
         }
         #expect(ended.map(\.minute) == [monday.minute, monday.minute + 1])
-        #expect(ended[0].figures[.players].sum == 400.0 / 3)
-        #expect(ended[0].figures[.cpu].largest == 0.75 && ended[0].figures.ready == 2)
-        #expect(ended[1].figures[.players].value(.sum) == nil)
+        #expect(ended[0].metrics[.players].sum == 400.0 / 3)
+        #expect(ended[0].metrics[.cpu].largest == 0.75 && ended[0].metrics.ready == 2)
+        #expect(ended[1].metrics[.players].value(.sum) == nil)
     }
 
     @Test func `an hour of seconds is kept, and no more`() {
         var history = History()
         for second in 0..<9_000 {
-            _ = history.observe(figures(players: Double(second)), at: monday + .seconds(second))
+            _ = history.observe(metrics(players: Double(second)), at: monday + .seconds(second))
         }
         #expect(history.seconds.count == 3_600)
         #expect(history.seconds.first?.at == monday + .seconds(5_400))
-        _ = history.observe(figures(players: 1), at: monday + .seconds(8_000))
+        _ = history.observe(metrics(players: 1), at: monday + .seconds(8_000))
         #expect(history.seconds.last?.at == monday + .seconds(8_000))
         #expect(history.seconds.count == 2_601, "what is to come is not known yet")
         for step in 1...5 {
-            _ = history.observe(figures(players: 1), at: monday + .seconds(8_000 + step * 3_700))
+            _ = history.observe(metrics(players: 1), at: monday + .seconds(8_000 + step * 3_700))
             #expect(history.seconds.count == 1)
         }
     }
 
-    @Test func `a minute comes back from its bytes`() {
+    @Test func `a minute is equal after encoding and decoding`() {
         let minute = record(29_000_000, players: 1234)
         let bytes = HistorySegment.encode(minute)
         #expect(bytes.count == HistorySegment.recordBytes)
@@ -57,7 +57,7 @@ import Testing
         #expect(records == [minute] && damaged == 0)
     }
 
-    @Test func `the form of a minute does not change unnoticed`() {
+    @Test func `the stored format of a minute does not change unnoticed`() {
         let bytes = HistorySegment.header + HistorySegment.encode(record(29_000_000))
         #expect(bytes.prefix(8) == [0x48, 0x4B, 0x4D, 0x48, 1, 14, 0x30, 1])
         #expect(bytes.count == 312)
@@ -67,7 +67,7 @@ import Testing
 
     private static let checksum: [UInt8] = [117, 126, 235, 49]
 
-    @Test func `damaged minutes are skipped, and a torn tail is none`() {
+    @Test func `damaged minutes are skipped, and a torn tail is not damage`() {
         var generator = SplitMix64(seed: testSeed)
         let all = (0..<20).map { record(29_000_000 + $0) }
         let whole = HistorySegment.header + all.flatMap(HistorySegment.encode)
@@ -86,9 +86,9 @@ import Testing
         }
     }
 
-    @Test func `a trace for the backtest comes of it`() throws {
+    @Test func `the history is exported as a trace for the backtest`() throws {
         var minutes = (0..<3).map { record(monday.minute + $0, players: Double(100 * ($0 + 1))) }
-        minutes[1].figures[.players] = .missing
+        minutes[1].metrics[.players] = .missing
         let csv = minutes.csv
         #expect(csv.hasPrefix("time,players,cpu,"))
         let trace = try Trace(file: Array(csv.utf8))
@@ -140,9 +140,9 @@ import Testing
     }
 
     private func record(_ minute: Int64, players: Double = 100) -> MinuteRecord {
-        var figures = ClusterMetrics(ready: 2)
-        figures[.players] = MetricSummary([players], expected: 1)
-        return MinuteRecord(minute: minute, figures: figures)
+        var metrics = ClusterMetrics(ready: 2)
+        metrics[.players] = MetricSummary([players], expected: 1)
+        return MinuteRecord(minute: minute, figures: metrics)
     }
 
     @Test func `a restart finds all minutes, over the days`() throws {
@@ -157,7 +157,7 @@ import Testing
             store.load(upTo: monday).minutes == Array(minutes.prefix(16)), "not what is to come")
     }
 
-    @Test func `a torn tail is written over, and damage is told`() throws {
+    @Test func `a torn tail is written over, and damage is reported`() throws {
         let folder = Folder()
         let store = HistoryStore(directory: folder.path)
         for offset in 0..<3 { try store.append(record(monday.minute + Int64(offset))) }
@@ -184,10 +184,10 @@ import Testing
         let store = HistoryStore(directory: folder.path)
         for players in [100.0, 200] { try store.append(record(monday.minute, players: players)) }
         let minutes = store.load(upTo: monday).minutes
-        #expect(minutes.map { $0.figures[.players].sum } == [200])
+        #expect(minutes.map { $0.metrics[.players].sum } == [200])
     }
 
-    @Test func `days over five weeks old are cleared away, and a day has an end`() throws {
+    @Test func `days over five weeks old are deleted, and a day's file has a size limit`() throws {
         let folder = Folder()
         let store = HistoryStore(directory: folder.path)
         for day in 0..<40 { try store.append(record(monday.minute + Int64(day) * 1440)) }
@@ -199,7 +199,7 @@ import Testing
         }
     }
 
-    @Test func `a directory that cannot be is told, and does no harm`() {
+    @Test func `an unusable directory is reported, and does no harm`() {
         let store = HistoryStore(directory: "/dev/null/history")
         #expect(store.load(upTo: monday).minutes == [])
         #expect(throws: HistoryStore.Fault.self) { try store.append(record(monday.minute)) }
@@ -219,12 +219,12 @@ import Testing
             ).span, file: "p", zone: { _ in nil })
         var machine = ScalerMachine(policy, at: monday + .seconds(3600))
         machine.learn((0..<60).map { record(monday.minute + $0) })
-        var desk = Desk(policy)
-        desk.machine = machine
-        desk.now = monday + .seconds(3600)
-        desk.players = 100
-        desk.run(5)
-        let decision = try #require(desk.machine.report.decisions.last)
-        #expect(decision.input.forecast != nil && decision.input.forecast?.silence == nil)
+        var fixture = ScalerFixture(policy)
+        fixture.machine = machine
+        fixture.now = monday + .seconds(3600)
+        fixture.players = 100
+        fixture.run(5)
+        let decision = try #require(fixture.machine.report.decisions.last)
+        #expect(decision.input.forecast != nil && decision.input.forecast?.unusableReason == nil)
     }
 }

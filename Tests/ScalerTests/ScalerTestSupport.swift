@@ -41,12 +41,12 @@ func scaler(_ number: UInt64) -> ClusterState.Scaler {
 
 /// One scaler in a simulated cluster, which carries out each request at once unless a test changes
 /// that.
-struct Desk {
+struct ScalerFixture {
     var machine: ScalerMachine
     var now = monday
-    var picture: ClusterState
+    var cluster: ClusterState
     /// The instances that the provisioner has, with their launch times.
-    var there: [String: Moment] = [:]
+    var provisioned: [String: Moment] = [:]
     var version = "1.0"
     /// Whether the provisioner lists the versions of its instances.
     var listsVersions = false
@@ -54,7 +54,7 @@ struct Desk {
     var becomesReady = true
     var answer = ScalerAction.Answer.accepted()
     /// Whether the provisioner carries out the actions that it accepts.
-    var keepsPromises = true
+    var performsAccepted = true
     var answersLists = true
     /// Whether the provisioner answers requests for actions.
     var answersCalls = true
@@ -72,7 +72,7 @@ struct Desk {
         _ policy: ScalingPolicy, settings: ScalerSettings = ScalerSettings(), number: UInt64 = 1
     ) {
         machine = ScalerMachine(policy, settings: settings, at: monday)
-        picture = ClusterState(
+        cluster = ClusterState(
             own: scaler(number), seesMajority: true, scalers: [scaler(number)], servers: [])
     }
 
@@ -84,37 +84,37 @@ struct Desk {
     mutating func turn() {
         now = now + .seconds(1)
         report()
-        machine.note(picture)
-        settle()
+        machine.update(cluster)
+        performEffects()
     }
 
     /// Carries out the scaler's effects until there are none left.
-    mutating func settle() {
+    mutating func performEffects() {
         var effects = machine.advance(to: now)
         while !effects.isEmpty {
             all += effects
             for effect in effects { carryOut(effect) }
-            machine.note(picture)
+            machine.update(cluster)
             effects = machine.advance(to: now)
         }
     }
 
     private mutating func carryOut(_ effect: ScalerEffect) {
         switch effect {
-        case .audit(let action): machine.noteAudited(action.id, writesAudits)
+        case .audit(let action): machine.handleAuditResult(action.id, writesAudits)
         case .list(let request):
             guard answersLists else { return }
-            let listed = there.keys.sorted().map {
+            let listed = provisioned.keys.sorted().map {
                 ListedInstance(
-                    id: InstanceID($0), launchedAt: there[$0],
+                    id: InstanceID($0), launchedAt: provisioned[$0],
                     version: listsVersions ? version : nil)
             }
-            machine.noteListed(listed, request: request)
+            machine.handleList(listed, request: request)
         case .perform(let action):
             performed.append(action)
             guard answersCalls else { return }
             perform(action)
-            machine.noteAnswer(to: action.id, answer)
+            machine.handleAnswer(to: action.id, answer)
         case .conclude(let action, let outcome, _):
             outcomes.append("\(action.id) \(outcome)")
         case .forget(let node): change(node) { $0.state = .left }
@@ -125,40 +125,40 @@ struct Desk {
     /// Carries out an action that had got no answer before.
     mutating func carryOut(_ id: ScalerAction.ID) {
         perform(ScalerAction(id, reason: ""))
-        machine.noteAnswer(to: id, answer)
+        machine.handleAnswer(to: id, answer)
     }
 
     private mutating func perform(_ action: ScalerAction) {
-        guard answer == .accepted(), keepsPromises else { return }
+        guard answer == .accepted(), performsAccepted else { return }
         let name = action.id.subject
         switch action.id.kind {
         case .launch:
-            there[name] = now
+            provisioned[name] = now
             if becomesReady { serve(name, version: action.version ?? version) }
         case .drain: change(name) { ($0.state, $0.isInView, $0.rooms) = (.left, false, 0) }
-        case .terminate: there[name] = nil
+        case .terminate: provisioned[name] = nil
         case .rollBack: break
         }
     }
 
     mutating func serve(_ name: String, version: String = "1.0", rooms: Int = 0) {
-        picture.servers.removeAll { $0.name == name }
-        picture.servers.append(
+        cluster.servers.removeAll { $0.name == name }
+        cluster.servers.append(
             .init(name: name, version: version, state: .ready, isInView: true, rooms: rooms))
     }
 
     mutating func change(_ name: String, _ body: (inout ClusterState.Server) -> Void) {
-        guard let index = picture.servers.firstIndex(where: { $0.name == name }) else { return }
-        body(&picture.servers[index])
+        guard let index = cluster.servers.firstIndex(where: { $0.name == name }) else { return }
+        body(&cluster.servers[index])
     }
 
     mutating func kill(_ name: String) {
-        there[name] = nil
+        provisioned[name] = nil
         change(name) { ($0.state, $0.isInView) = (.failed, false) }
     }
 
     private mutating func report() {
-        let serving = picture.servers.filter { $0.state == .ready && !silent.contains($0.name) }
+        let serving = cluster.servers.filter { $0.state == .ready && !silent.contains($0.name) }
         for server in serving {
             machine.receive(
                 [.players: players / Double(serving.count), .cpu: 0.5], from: server.name, at: now)

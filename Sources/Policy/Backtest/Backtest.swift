@@ -32,7 +32,7 @@ package struct Backtest: Sendable {
             for tick in load.indices { load[tick] = noise.players(mean: load[tick]) }
         }
         let capacity = policy.capacity.playersPerInstance
-        let optimum = Clairvoyant.instances(
+        let optimum = OptimalSchedule.instances(
             load: load, capacity: capacity, limits: policy.limits,
             startTicks: Int(startTime.wholeMilliseconds / step.wholeMilliseconds))
         var engine = PolicyEngine(policy)
@@ -45,8 +45,8 @@ package struct Backtest: Sendable {
             let now = Moment(
                 milliseconds: trace.start.milliseconds + Int64(tick) * stepMilliseconds)
             servers.advance(to: now)
-            let figures = figures(load[tick], servers: servers)
-            let decision = engine.decide(figures: figures, at: now)
+            let metrics = metrics(load[tick], servers: servers)
+            let decision = engine.decide(metrics: metrics, at: now)
             if now >= counted {
                 result.count(
                     decision, isShort: load[tick] > Double(servers.ready) * capacity,
@@ -62,22 +62,22 @@ package struct Backtest: Sendable {
         return result
     }
 
-    private func figures(_ load: Double, servers: Servers) -> ClusterMetrics {
-        var figures = ClusterMetrics(ready: servers.ready, starting: servers.count - servers.ready)
-        guard servers.ready > 0 else { return figures }
+    private func metrics(_ load: Double, servers: Servers) -> ClusterMetrics {
+        var metrics = ClusterMetrics(ready: servers.ready, starting: servers.count - servers.ready)
+        guard servers.ready > 0 else { return metrics }
         let share = load / Double(servers.ready)
         let cpu = min(share / policy.capacity.playersPerInstance * fullCPU, 1)
-        figures[.players] = .even(share, servers: servers.ready)
-        figures[.players].sum = load
-        figures[.cpu] = .even(cpu, servers: servers.ready)
-        figures[.memory] = .even(memory, servers: servers.ready)
+        metrics[.players] = .even(share, servers: servers.ready)
+        metrics[.players].sum = load
+        metrics[.cpu] = .even(cpu, servers: servers.ready)
+        metrics[.memory] = .even(memory, servers: servers.ready)
         // Four players per room, and half an hour per room.
-        figures[.rooms] = .even(share / 4, servers: servers.ready)
-        figures[.roomsCreated] = .even(share / 4 / 1800, servers: servers.ready)
-        for figure in [Metric.errors, .requests, .queueLength] {
-            figures[figure] = .even(0, servers: servers.ready)
+        metrics[.rooms] = .even(share / 4, servers: servers.ready)
+        metrics[.roomsCreated] = .even(share / 4 / 1800, servers: servers.ready)
+        for metric in [Metric.errors, .requests, .queueLength] {
+            metrics[metric] = .even(0, servers: servers.ready)
         }
-        return figures
+        return metrics
     }
 }
 
@@ -116,63 +116,4 @@ private struct Servers {
             ready = max(ready + difference + cancelled, 0)
         }
     }
-}
-
-/// The measured quality of a policy.
-package struct BacktestResult: Equatable, Sendable {
-    private let hoursPerTick: Double
-    private let pricePerInstanceHour: Double
-    package private(set) var ticks = 0
-    package private(set) var shortTicks = 0
-    package private(set) var paidTicks = 0
-    package private(set) var optimumTicks = 0
-    package private(set) var overTicks = 0
-    /// The number of decisions that changed the number of instances.
-    package private(set) var actions = 0
-    package private(set) var directionChanges = 0
-    private var lastAction: (at: Moment, isOut: Bool)?
-
-    init(step: Duration, pricePerInstanceHour: Double) {
-        hoursPerTick = step.inSeconds / 3600
-        self.pricePerInstanceHour = pricePerInstanceHour
-    }
-
-    package static func == (one: BacktestResult, other: BacktestResult) -> Bool {
-        (one.ticks, one.shortTicks, one.paidTicks, one.overTicks, one.actions)
-            == (other.ticks, other.shortTicks, other.paidTicks, other.overTicks, other.actions)
-            && one.directionChanges == other.directionChanges
-    }
-
-    mutating func count(_ decision: Decision, isShort: Bool, paid: Int, optimum: Int) {
-        ticks += 1
-        if isShort { shortTicks += 1 }
-        paidTicks += paid
-        optimumTicks += optimum
-        overTicks += max(paid - optimum, 0)
-        guard decision.target != decision.current else { return }
-        let isOut = decision.target > decision.current
-        actions += 1
-        if let last = lastAction, last.isOut != isOut,
-            decision.time - last.at <= Backtest.reversalWithin
-        {
-            directionChanges += 1
-        }
-        lastAction = (decision.time, isOut)
-    }
-
-    package var days: Double { Double(ticks) * hoursPerTick / 24 }
-    /// The time in minutes with more players than capacity.
-    package var minutesShort: Double { Double(shortTicks) * hoursPerTick * 60 }
-    package var instanceHours: Double { Double(paidTicks) * hoursPerTick }
-    /// The instance-hours above the optimum that `Clairvoyant` calculates.
-    package var hoursOver: Double { Double(overTicks) * hoursPerTick }
-    /// The same as a fraction of the optimum.
-    package var overShare: Double {
-        optimumTicks == 0 ? 0 : Double(overTicks) / Double(optimumTicks)
-    }
-    package var actionsPerDay: Double { days == 0 ? 0 : Double(actions) / days }
-    package var directionChangesPerDay: Double {
-        days == 0 ? 0 : Double(directionChanges) / days
-    }
-    package var cost: Double { instanceHours * pricePerInstanceHour }
 }

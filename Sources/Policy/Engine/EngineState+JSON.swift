@@ -68,16 +68,17 @@ extension Moment {
 
 extension StabilizationWindow {
     fileprivate var json: JSONValue {
-        .array(entries.map { .array([.int($0.at.milliseconds), .double($0.wish)]) })
+        .array(entries.map { .array([.int($0.at.milliseconds), .double($0.value)]) })
     }
 
     fileprivate init?(json: JSONValue?) {
         guard let values = json?.array else { return nil }
         var entries: [Entry] = []
         for value in values {
-            guard let at = Moment(json: value[0]), let wish = value[1]?.double, abs(wish) <= 1e15
+            guard let at = Moment(json: value[0]), let number = value[1]?.double,
+                abs(number) <= 1e15
             else { return nil }
-            entries.append(Entry(at: at, wish: wish))
+            entries.append(Entry(at: at, value: number))
         }
         self.init(entries: entries)
     }

@@ -49,7 +49,7 @@ struct Plan: Equatable, Sendable {
         mutating func step(named name: String) -> Step {
             if let step = done[name] { return step }
             guard let named = policy.policies.first(where: { $0.name == name }) else {
-                preconditionFailure("a policy names one that is not there")
+                preconditionFailure("the decoder must refuse references to unknown policies")
             }
             let step = step(of: named.body)
             done[name] = step
@@ -97,7 +97,7 @@ extension Plan {
                 links.append(link.id)
                 return resolve(link.step, at: moment, &links)
             }
-            preconditionFailure("the last link of a chain is always in force")
+            preconditionFailure("the last link of a chain must have no schedule")
         case .predictive(let predictive, let number, let floor, let fallback):
             return .predictive(
                 predictive, number: number, floor: resolve(floor, at: moment, &links),

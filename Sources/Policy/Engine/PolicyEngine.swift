@@ -17,43 +17,43 @@ package struct PolicyEngine: Sendable {
         forecasters = plan.predictives.map(Forecaster.init)
     }
 
-    package mutating func decide(figures: ClusterMetrics, at now: Moment) -> Decision {
+    package mutating func decide(metrics: ClusterMetrics, at now: Moment) -> Decision {
         let (step, links) = route(at: now)
         var forecast: Forecast?
-        for (index, level) in observe(figures, at: now) {
+        for (index, level) in observe(metrics, at: now) {
             if case .predictive(_, index, _, _) = step {
                 forecast = forecasters[index].forecast(from: level)
             }
         }
         let input = DecisionInput(
-            time: now, figures: figures, links: links, forecast: forecast, state: state)
-        let (outcome, after) = PolicyEvaluator.judge(plan, input, step: step)
+            time: now, metrics: metrics, links: links, forecast: forecast, state: state)
+        let (outcome, after) = PolicyEvaluator.evaluate(plan, input, step: step)
         state = after
         return Decision(input: input, outcome: outcome)
     }
 
     /// Records metrics without a decision, for example those that another scaler decided on. The
     /// calls must be in the order of time.
-    package mutating func learn(figures: ClusterMetrics, at moment: Moment) {
-        _ = observe(figures, at: moment)
+    package mutating func learn(metrics: ClusterMetrics, at moment: Moment) {
+        _ = observe(metrics, at: moment)
         state.watch(
-            players: figures[.players].value(.sum), at: moment, by: policy.guards.collapse)
+            players: metrics[.players].value(.sum), at: moment, by: policy.guards.collapse)
     }
 
     /// Passes the metrics to the forecasters and returns the value for each forecaster whose metric
     /// is known.
     private mutating func observe(
-        _ figures: ClusterMetrics, at now: Moment
+        _ metrics: ClusterMetrics, at now: Moment
     ) -> [(index: Int, level: Double)] {
-        let surroundings = surroundings(figures)
+        let context = context(metrics)
         var levels: [(index: Int, level: Double)] = []
         for (index, predictive) in plan.predictives.enumerated() {
-            guard let level = predictive.metric.reading(in: surroundings).value, level >= 0 else {
+            guard let level = predictive.metric.reading(in: context).value, level >= 0 else {
                 continue
             }
-            forecasters[index].look(
-                out: predictive.leadOut.reading(in: surroundings).value ?? 0,
-                in: predictive.leadIn.reading(in: surroundings).value ?? 0)
+            forecasters[index].setHorizon(
+                out: predictive.leadOut.reading(in: context).value ?? 0,
+                in: predictive.leadIn.reading(in: context).value ?? 0)
             forecasters[index].observe(level, at: now, isCollapsed: state.isCollapsed(at: now))
             levels.append((index, level))
         }
@@ -79,7 +79,7 @@ package struct PolicyEngine: Sendable {
     /// Adjusts the desired number when `external` servers become the scaler's own, or the reverse
     /// if the number is negative. The total number of servers stays the same, so none must be
     /// launched or removed.
-    package mutating func takeOver(_ external: Int) {
+    package mutating func adjustTarget(_ external: Int) {
         state.target = state.target.map { max($0 + external, 0) }
     }
 
@@ -120,9 +120,9 @@ package struct PolicyEngine: Sendable {
     /// Continues from the last decision of another scaler.
     package mutating func resume(after decision: Decision) {
         guard decision.input.state.timers.count == plan.rules.count,
-            let remade = decision.remade(by: policy)
+            let replayed = decision.replayed(by: policy)
         else { return }
-        state = remade.state
+        state = replayed.state
     }
 
     /// Continues from the state of another scaler. If that scaler's policy had other rules, their
@@ -133,10 +133,10 @@ package struct PolicyEngine: Sendable {
         if known.timers.count != plan.rules.count { state.timers = timers }
     }
 
-    private func surroundings(_ figures: ClusterMetrics) -> EvaluationContext {
+    private func context(_ metrics: ClusterMetrics) -> EvaluationContext {
         EvaluationContext(
-            figures: figures,
-            startTimeSeconds: policy.capacity.startTime(learned: figures.startTime).inSeconds,
+            metrics: metrics,
+            startTimeSeconds: policy.capacity.startTime(learned: metrics.startTime).inSeconds,
             quorum: policy.guards.missing.quorum)
     }
 
@@ -161,10 +161,10 @@ extension Decision {
     /// Makes the decision again from its recorded input.
     ///
     /// - Returns: `nil` if the policy has different rules from the one that made the decision.
-    package func remade(by policy: ScalingPolicy) -> (decision: Decision, state: EngineState)? {
+    package func replayed(by policy: ScalingPolicy) -> (decision: Decision, state: EngineState)? {
         let plan = Plan(policy)
         guard input.state.timers.count == plan.rules.count else { return nil }
-        let (outcome, state) = PolicyEvaluator.judge(
+        let (outcome, state) = PolicyEvaluator.evaluate(
             plan, input, step: plan.route(at: input.time).step)
         return (Decision(input: input, outcome: outcome), state)
     }

@@ -2,7 +2,7 @@ extension PolicyEvaluator {
     /// Returns what the policy asks for: the largest of its proposals.
     ///
     /// - Parameter coverage: reduced to the coverage of the metrics that the proposals use.
-    mutating func wish(of step: Plan.Step, _ coverage: inout Coverage) -> Int {
+    mutating func desiredInstances(of step: Plan.Step, _ coverage: inout Coverage) -> Int {
         switch step {
         case .thresholds(_, let rules): thresholds(rules, &coverage)
         case .target(let target): self.target(target, &coverage)
@@ -11,17 +11,17 @@ extension PolicyEvaluator {
             self.predictive(predictive, floor: floor, fallback: fallback, &coverage)
         case .fixed(let count):
             propose(.fixed, max(count - external.withinLimits, 0), bound: Double(count))
-        case .chain: preconditionFailure("a route leads through chains")
+        case .chain: preconditionFailure("Plan.route must have resolved all chains")
         }
     }
 
     private mutating func propose(
-        _ source: Proposal.Source, _ wish: Int, value: Double? = nil, bound: Double? = nil,
+        _ source: Proposal.Source, _ desired: Int, value: Double? = nil, bound: Double? = nil,
         of metric: Expression? = nil
     ) -> Int {
         outcome.proposals.append(
-            Proposal(source: source, wish: wish, value: value, bound: bound, metric: metric))
-        return wish
+            Proposal(source: source, wish: desired, value: value, bound: bound, metric: metric))
+        return desired
     }
 
     // MARK: Rules
@@ -33,22 +33,22 @@ extension PolicyEvaluator {
     /// needed.
     private mutating func thresholds(_ rules: Range<Int>, _ coverage: inout Coverage) -> Int {
         var largest: Int?
-        var (goesIn, opposed) = (false, Rule?.none)
+        var (wantsFewer, opposed) = (false, Rule?.none)
         for number in rules where !plan.rules[number].ignoresCooldown {
             let rule = plan.rules[number]
-            if let wish = evaluate(number, &coverage) {
-                largest = max(largest ?? wish, wish)
-                goesIn = goesIn || rule.change < 0
+            if let desired = evaluate(number, &coverage) {
+                largest = max(largest ?? desired, desired)
+                wantsFewer = wantsFewer || rule.change < 0
             } else if rule.change < 0 {
                 opposed = opposed ?? rule
             }
         }
-        if goesIn, let opposed {
+        if wantsFewer, let opposed {
             let metric = opposed.condition.left
-            let wish = propose(
+            let desired = propose(
                 .disagrees(rule: opposed.name), current,
-                value: metric.reading(in: surroundings).value, of: metric)
-            largest = max(largest ?? wish, wish)
+                value: metric.reading(in: context).value, of: metric)
+            largest = max(largest ?? desired, desired)
         }
         return largest ?? propose(.stay, current)
     }
@@ -58,8 +58,8 @@ extension PolicyEvaluator {
     mutating func emergencies(_ coverage: inout Coverage) -> Int {
         var largest = 0
         for number in plan.emergencies {
-            guard let wish = evaluate(number, &coverage) else { continue }
-            largest = max(largest, wish)
+            guard let desired = evaluate(number, &coverage) else { continue }
+            largest = max(largest, desired)
         }
         return largest
     }
@@ -70,8 +70,8 @@ extension PolicyEvaluator {
     /// so that no instance is removed in the meantime.
     private mutating func evaluate(_ number: Int, _ coverage: inout Coverage) -> Int? {
         let rule = plan.rules[number]
-        let left = rule.condition.left.reading(in: surroundings)
-        let right = rule.condition.right.reading(in: surroundings)
+        let left = rule.condition.left.reading(in: context)
+        let right = rule.condition.right.reading(in: context)
         coverage.include(max(left.coverage, right.coverage))
         var state = RuleState(name: rule.name, left: left.value, right: right.value)
         defer {
@@ -88,7 +88,7 @@ extension PolicyEvaluator {
         let since = min(self.state.timers[number].since ?? now, now)
         self.state.timers[number].since = since
         let isUp = rule.change > 0
-        guard now - since >= rule.hold, isUp || left.isWhole && right.isWhole,
+        guard now - since >= rule.hold, isUp || left.isComplete && right.isComplete,
             !isWaiting(number)
         else {
             guard isUp else { return nil }
@@ -96,10 +96,10 @@ extension PolicyEvaluator {
                 .notYet(rule: rule.name), current, value: value, bound: bound,
                 of: rule.condition.left)
         }
-        let wish = max(current + rule.change, 0)
-        state.wants = wish
+        let desired = max(current + rule.change, 0)
+        state.wants = desired
         return propose(
-            .rule(name: rule.name, condition: rule.condition.text), wish, value: value,
+            .rule(name: rule.name, condition: rule.condition.text), desired, value: value,
             bound: bound, of: rule.condition.left)
     }
 
@@ -110,7 +110,7 @@ extension PolicyEvaluator {
             fired <= now
         else { return false }
         return (now - fired).inSeconds
-            < max(plan.rules[number].hold.inSeconds, surroundings.startTimeSeconds)
+            < max(plan.rules[number].hold.inSeconds, context.startTimeSeconds)
     }
 
     // MARK: Targets
@@ -118,19 +118,19 @@ extension PolicyEvaluator {
     private mutating func target(_ tracking: TargetTracking, _ coverage: inout Coverage) -> Int {
         var largest: Int?
         for target in tracking.targets {
-            let reading = target.metric.reading(in: surroundings)
+            let reading = target.metric.reading(in: context)
             coverage.include(reading.coverage)
             guard let value = reading.value else { continue }
             let ratio = value / target.value
-            let ideal = ceiling(input.figures.serving * ratio - external.capacity)
-            let wish =
+            let ideal = ceiling(input.metrics.serving * ratio - external.capacity)
+            let desired =
                 ratio > 1 + tracking.tolerance
                 ? max(current, ideal)
                 : ratio < 1 - tracking.tolerance ? min(current, ideal) : current
             _ = propose(
-                .target(metric: target.text), wish, value: value, bound: target.value,
+                .target(metric: target.text), desired, value: value, bound: target.value,
                 of: target.metric)
-            largest = max(largest ?? wish, wish)
+            largest = max(largest ?? desired, desired)
         }
         return largest ?? propose(.stay, current)
     }
@@ -138,8 +138,8 @@ extension PolicyEvaluator {
     // MARK: Buffer
 
     private mutating func buffer(_ buffer: Buffer, _ coverage: inout Coverage) -> Int {
-        let load = buffer.of.reading(in: surroundings)
-        var within = surroundings
+        let load = buffer.of.reading(in: context)
+        var within = context
         within.whole = load.value ?? 0
         let free = buffer.free.reading(in: within)
         coverage.include(max(load.coverage, free.coverage))
@@ -155,14 +155,16 @@ extension PolicyEvaluator {
     private mutating func predictive(
         _ predictive: Predictive, floor: Plan.Step, fallback: Plan.Step, _ coverage: inout Coverage
     ) -> Int {
-        let metric = predictive.metric.reading(in: surroundings)
+        let metric = predictive.metric.reading(in: context)
         guard let forecast = input.forecast else {
             coverage.include(max(metric.coverage, .awaited))
             return propose(.stay, current)
         }
-        guard forecast.silence == nil else { return wish(of: fallback, &coverage) }
+        guard forecast.unusableReason == nil else {
+            return desiredInstances(of: fallback, &coverage)
+        }
         coverage.include(metric.coverage)
-        let least = wish(of: floor, &coverage)
+        let least = desiredInstances(of: floor, &coverage)
         let cushion = 1 + predictive.cushion
         let needed = instances(for: forecast.demandOut * cushion)
         if needed > current {

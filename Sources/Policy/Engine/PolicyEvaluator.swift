@@ -8,7 +8,7 @@ struct PolicyEvaluator {
     let plan: Plan
     let input: DecisionInput
     let step: Plan.Step
-    let surroundings: EvaluationContext
+    let context: EvaluationContext
     var state: EngineState
     var outcome: DecisionOutcome
 
@@ -17,7 +17,7 @@ struct PolicyEvaluator {
     /// The number of instances that the decision starts from: the desired number, whether all of
     /// them run yet or not.
     var current: Int { outcome.current }
-    var external: ExternalServers { input.figures.external }
+    var external: ExternalServers { input.metrics.external }
     /// How many instances the scaler itself may run.
     var range: ClosedRange<Int> { policy.limits.launched(beside: external.withinLimits) }
 
@@ -30,22 +30,22 @@ struct PolicyEvaluator {
         var cooldownDown = Duration.zero
     }
 
-    static func judge(
+    static func evaluate(
         _ plan: Plan, _ input: DecisionInput, step: Plan.Step
     ) -> (outcome: DecisionOutcome, state: EngineState) {
-        var judge = PolicyEvaluator(plan: plan, input: input, step: step)
-        judge.run()
-        return (judge.outcome, judge.state)
+        var evaluator = PolicyEvaluator(plan: plan, input: input, step: step)
+        evaluator.run()
+        return (evaluator.outcome, evaluator.state)
     }
 
     private init(plan: Plan, input: DecisionInput, step: Plan.Step) {
         (self.plan, self.input, self.step, state) = (plan, input, step, input.state)
-        let startTime = plan.policy.capacity.startTime(learned: input.figures.startTime)
-        surroundings = EvaluationContext(
-            figures: input.figures, startTimeSeconds: startTime.inSeconds,
+        let startTime = plan.policy.capacity.startTime(learned: input.metrics.startTime)
+        context = EvaluationContext(
+            metrics: input.metrics, startTimeSeconds: startTime.inSeconds,
             quorum: plan.policy.guards.missing.quorum)
-        let range = plan.policy.limits.launched(beside: input.figures.external.withinLimits)
-        let present = input.figures.ready + input.figures.starting
+        let range = plan.policy.limits.launched(beside: input.metrics.external.withinLimits)
+        let present = input.metrics.ready + input.metrics.starting
         let current = input.state.target ?? min(max(present, range.lowerBound), range.upperBound)
         outcome = DecisionOutcome(current: current, target: current, acts: true)
         outcome.range = range
@@ -56,23 +56,23 @@ struct PolicyEvaluator {
     }
 
     private mutating func run() {
-        forgetFuture()
-        pay()
-        notePlayers()
+        clampTimesToNow()
+        addCost()
+        updateGuards()
         var coverage = Coverage.complete
         let damping = damping(of: step)
-        let wanted = wish(of: step, &coverage)
+        let wanted = desiredInstances(of: step, &coverage)
         // Emergency rules are not delayed, whatever the policy.
         let urgent = emergencies(&coverage)
         (outcome.wanted, outcome.urgent) = (wanted, urgent)
-        var wish = hold(wanted, damping)
-        wish = cooldown(wish, damping)
-        wish = max(wish, urgent)
-        wish = guardIn(wish, coverage)
-        wish = guardOut(wish)
-        wish = bound(wish)
-        wish = afford(wish)
-        conclude(wish)
+        var desired = hold(wanted, damping)
+        desired = cooldown(desired, damping)
+        desired = max(desired, urgent)
+        desired = guardScaleIn(desired, coverage)
+        desired = guardScaleOut(desired)
+        desired = bound(desired)
+        desired = applyBudget(desired)
+        conclude(desired)
     }
 
     private func damping(of step: Plan.Step) -> Damping {
@@ -85,7 +85,7 @@ struct PolicyEvaluator {
                 cooldownDown: target.stabiliseDown)
         case .buffer(let buffer): Damping(holdDown: buffer.hold, cooldownDown: buffer.hold)
         case .predictive(let predictive, _, _, let fallback):
-            input.forecast?.silence == nil
+            input.forecast?.unusableReason == nil
                 ? Damping(holdDown: predictive.hold, cooldownDown: predictive.settle)
                 : damping(of: fallback)
         case .fixed, .chain: Damping()
@@ -93,25 +93,25 @@ struct PolicyEvaluator {
     }
 
     /// If the clock was set back, each wait ends no later than it would if it began now.
-    private mutating func forgetFuture() {
+    private mutating func clampTimesToNow() {
         state.watchedSince = state.watchedSince.map { min($0, now) }
         state.retryAt = state.retryAt.map { min($0, now + policy.guards.failed.backoffMax) }
     }
 
     /// Adds the cost since the last decision, at the current price.
-    private mutating func pay() {
+    private mutating func addCost() {
         let day = floorDivide(now.milliseconds, 86_400_000)
         if day != state.day { (state.day, state.spent) = (day, 0) }
         guard let cost = policy.cost, let last = state.lastDecision, last < now else { return }
         // If the scaler was suspended over midnight, only today's part counts.
         let midnight = Moment(milliseconds: day * 86_400_000)
         let hours = (now - max(last, midnight)).inSeconds / 3600
-        let present = Double(input.figures.ready + input.figures.starting)
+        let present = Double(input.metrics.ready + input.metrics.starting)
         state.spent += hours * present * cost.blendedPrice
     }
 
-    private mutating func conclude(_ wish: Int) {
-        outcome.target = wish
+    private mutating func conclude(_ desired: Int) {
+        outcome.target = desired
         state.lastDecision = now
         if state.watchedSince == nil { state.watchedSince = now }
         guard policy.mode == .act else {
@@ -119,15 +119,15 @@ struct PolicyEvaluator {
             // running instances.
             outcome.acts = false
             if policy.mode == .off {
-                limit(.mode, wish, current)
+                limit(.mode, desired, current)
                 outcome.target = current
             }
             state.target = nil
             return
         }
-        state.target = wish
-        guard wish != current else { return }
-        let isOut = wish > current
+        state.target = desired
+        guard desired != current else { return }
+        let isOut = desired > current
         let wasOut: Bool? =
             switch (state.lastOut, state.lastIn) {
             case (let lastOut?, let lastIn?): lastOut > lastIn

@@ -3,11 +3,11 @@
 package struct StabilizationWindow: Equatable, Sendable {
     package struct Entry: Equatable, Sendable {
         package let at: Moment
-        package let wish: Double
+        package let value: Double
 
-        package init(at: Moment, wish: Double) {
+        package init(at: Moment, value: Double) {
             self.at = at
-            self.wish = wish
+            self.value = value
         }
     }
 
@@ -21,23 +21,23 @@ package struct StabilizationWindow: Equatable, Sendable {
     ///   - keep: how long values are kept.
     ///   - outdoes: whether the later value makes the earlier one irrelevant.
     mutating func add(
-        _ wish: Double, at moment: Moment, keep: Duration,
-        outdoes: (_ later: Double, _ earlier: Double) -> Bool
+        _ value: Double, at moment: Moment, keep: Duration,
+        supersedes: (_ later: Double, _ earlier: Double) -> Bool
     ) {
-        while let last = entries.last, outdoes(wish, last.wish) || last.at > moment {
+        while let last = entries.last, supersedes(value, last.value) || last.at > moment {
             entries.removeLast()
         }
         let stale = entries.prefix { moment - $0.at > keep }.count
         if stale > 0 { entries.removeFirst(stale) }
-        entries.append(Entry(at: moment, wish: wish))
+        entries.append(Entry(at: moment, value: value))
     }
 
     mutating func mapTimes(_ map: (Moment) -> Moment) {
-        entries = entries.map { Entry(at: map($0.at), wish: $0.wish) }
+        entries = entries.map { Entry(at: map($0.at), value: $0.value) }
     }
 
     /// Returns the largest (or smallest) value of the last `span`.
     func first(within span: Duration, of moment: Moment) -> Double? {
-        entries.first { moment - $0.at <= span }?.wish
+        entries.first { moment - $0.at <= span }?.value
     }
 }

@@ -35,12 +35,12 @@ enum Dimension: Hashable {
         case .share: self = .share
         case .time, .startTime: self = .time
         case .speed: self = .speed
-        case .figure(let figure, _):
-            switch figure.kind {
+        case .metric(let metric, _):
+            switch metric.kind {
             case .share: self = .share
             case .time: self = .time
             case .amount: self = .number
-            case .counter: self = figure == .errors ? .share : .speed
+            case .counter: self = metric == .errors ? .share : .speed
             }
         case .negative(let operand): self = try Dimension(operand, at: place)
         case .arithmetic(let operation, let left, let right):

@@ -5,7 +5,7 @@
 ///     sum        = product { ( "+" | "-" ) product }
 ///     product    = factor { ( "*" | "/" ) factor }
 ///     factor     = "-" factor | "(" sum ")" | number [ unit ] | name | call
-///     call       = aggregate "(" figure ")" | ( "max" | "min" ) "(" sum { "," sum } ")"
+///     call       = aggregate "(" metric ")" | ( "max" | "min" ) "(" sum { "," sum } ")"
 ///     unit       = "%" | "ms" | "s" | "m" | "h" | "d" | "/s" | "/min" | "/h"
 ///
 /// The characters `×`, `÷`, `−`, `≥` and `≤` are accepted too. There are no strings, variables or
@@ -18,7 +18,7 @@ package indirect enum Expression: Hashable, Sendable {
     case time(Double)
     /// A rate per second.
     case speed(Double)
-    case figure(Metric, Aggregate)
+    case metric(Metric, Aggregate)
     /// The number of active servers, including those that the scaler did not launch.
     case instances
     /// The time from launch to readiness, in seconds.
@@ -36,34 +36,6 @@ package indirect enum Expression: Hashable, Sendable {
     }
 }
 
-/// A comparison of two expressions, which determines when a rule applies.
-package struct Condition: Hashable, Sendable {
-    package enum Comparison: String, Sendable {
-        case above = ">"
-        case below = "<"
-        case atLeast = ">="
-        case atMost = "<="
-    }
-
-    package let left: Expression
-    package let comparison: Comparison
-    package let right: Expression
-    /// The text from the policy file.
-    package let text: String
-
-    /// Whether the condition holds for large values of the left side.
-    var isUpward: Bool { comparison == .above || comparison == .atLeast }
-
-    func compare(_ left: Double, _ right: Double) -> Bool {
-        switch comparison {
-        case .above: left > right
-        case .below: left < right
-        case .atLeast: left >= right
-        case .atMost: left <= right
-        }
-    }
-}
-
 /// The result of an expression.
 package struct Reading: Hashable, Sendable {
     /// The value; `nil` if a metric is missing or the result is undefined.
@@ -73,7 +45,7 @@ package struct Reading: Hashable, Sendable {
 
     /// Whether enough servers reported every metric, so that the cluster may shrink on the basis of
     /// this value.
-    package var isWhole: Bool { coverage == .complete }
+    package var isComplete: Bool { coverage == .complete }
 
     package init(value: Double?, coverage: Coverage) {
         self.value = value
@@ -81,25 +53,10 @@ package struct Reading: Hashable, Sendable {
     }
 }
 
-/// The values that expressions are calculated from.
-struct EvaluationContext {
-    let figures: ClusterMetrics
-    let startTimeSeconds: Double
-    let quorum: Double
-    /// What percentages refer to. With 1 they are plain fractions.
-    var whole = 1.0
-
-    func coverage(of figure: Metric) -> Coverage {
-        let coverage = figures[figure].coverage(quorum)
-        // If no server is active, no report is missing.
-        return figures.serving == 0 ? min(coverage, .awaited) : coverage
-    }
-}
-
 extension Expression {
-    func reading(in surroundings: EvaluationContext) -> Reading {
+    func reading(in context: EvaluationContext) -> Reading {
         var coverage = Coverage.complete
-        let value = evaluate(surroundings, &coverage)
+        let value = evaluate(context, &coverage)
         guard let value, value.isFinite else {
             // The result can also be undefined although all metrics are known, for example 0 / 0.
             return Reading(value: nil, coverage: max(coverage, .awaited))
@@ -107,28 +64,27 @@ extension Expression {
         return Reading(value: value, coverage: coverage)
     }
 
-    private func evaluate(_ surroundings: EvaluationContext, _ coverage: inout Coverage) -> Double?
-    {
+    private func evaluate(_ context: EvaluationContext, _ coverage: inout Coverage) -> Double? {
         switch self {
         case .number(let value), .time(let value), .speed(let value): return value
-        case .share(let value): return value * surroundings.whole
-        case .instances: return surroundings.figures.serving
-        case .startTime: return surroundings.startTimeSeconds
-        case .figure(let figure, let aggregate):
-            let summary = surroundings.figures[figure]
-            coverage.include(surroundings.coverage(of: figure))
-            guard figure == .errors, let errors = summary.value(.rate) else {
+        case .share(let value): return value * context.whole
+        case .instances: return context.metrics.serving
+        case .startTime: return context.startTimeSeconds
+        case .metric(let metric, let aggregate):
+            let summary = context.metrics[metric]
+            coverage.include(context.coverage(of: metric))
+            guard metric == .errors, let errors = summary.value(.rate) else {
                 return summary.value(aggregate)
             }
-            let all = surroundings.figures[.requests]
-            coverage.include(surroundings.coverage(of: .requests))
+            let all = context.metrics[.requests]
+            coverage.include(context.coverage(of: .requests))
             guard let requests = all.value(.rate) else { return nil }
             return requests > 0 ? errors / requests : 0
         case .negative(let operand):
-            return operand.evaluate(surroundings, &coverage).map { -$0 }
+            return operand.evaluate(context, &coverage).map { -$0 }
         case .arithmetic(let operation, let left, let right):
-            guard let left = left.evaluate(surroundings, &coverage),
-                let right = right.evaluate(surroundings, &coverage)
+            guard let left = left.evaluate(context, &coverage),
+                let right = right.evaluate(context, &coverage)
             else { return nil }
             switch operation {
             case .plus: return left + right
@@ -137,9 +93,9 @@ extension Expression {
             case .over: return left / right
             }
         case .largest(let operands):
-            return operands.fold(surroundings, &coverage) { max($0, $1) }
+            return operands.fold(context, &coverage) { max($0, $1) }
         case .smallest(let operands):
-            return operands.fold(surroundings, &coverage) { min($0, $1) }
+            return operands.fold(context, &coverage) { min($0, $1) }
         }
     }
 
@@ -147,7 +103,7 @@ extension Expression {
     func contains(where predicate: (Expression) -> Bool) -> Bool {
         if predicate(self) { return true }
         switch self {
-        case .number, .share, .time, .speed, .figure, .instances, .startTime: return false
+        case .number, .share, .time, .speed, .metric, .instances, .startTime: return false
         case .negative(let operand): return operand.contains(where: predicate)
         case .arithmetic(_, let left, let right):
             return left.contains(where: predicate) || right.contains(where: predicate)
@@ -158,27 +114,27 @@ extension Expression {
 
     /// The value if the expression uses no metric, as most thresholds do.
     var constant: Double? {
-        let hasFigure = contains {
+        let hasMetric = contains {
             switch $0 {
-            case .figure, .instances, .startTime: true
+            case .metric, .instances, .startTime: true
             default: false
             }
         }
-        guard !hasFigure else { return nil }
+        guard !hasMetric else { return nil }
         let nothing = EvaluationContext(
-            figures: ClusterMetrics(ready: 0), startTimeSeconds: 0, quorum: 1)
+            metrics: ClusterMetrics(ready: 0), startTimeSeconds: 0, quorum: 1)
         return reading(in: nothing).value
     }
 }
 
 extension [Expression] {
     fileprivate func fold(
-        _ surroundings: EvaluationContext, _ coverage: inout Coverage,
+        _ context: EvaluationContext, _ coverage: inout Coverage,
         _ pick: (Double, Double) -> Double
     ) -> Double? {
         var result: Double?
         for operand in self {
-            let reading = operand.reading(in: surroundings)
+            let reading = operand.reading(in: context)
             coverage.include(reading.coverage)
             guard let value = reading.value else { return nil }
             result = result.map { pick($0, value) } ?? value

@@ -56,7 +56,7 @@ struct ExpressionLexer {
         }
         guard let symbol = Self.spellings[scalar] else {
             throw ExpressionError(
-                offset: start, reason: "a character that has no meaning here")
+                offset: start, reason: "unexpected character")
         }
         return Token(kind: .symbol(symbol), offset: start)
     }

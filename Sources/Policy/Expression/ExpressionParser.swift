@@ -40,7 +40,7 @@ struct ExpressionParser {
 
     private mutating func sum() throws(ExpressionError) -> Expression {
         var left = try product()
-        while let operation = try take("+", "-") {
+        while let operation = try consume("+", "-") {
             left = .arithmetic(operation, left, try product())
         }
         return left
@@ -48,7 +48,7 @@ struct ExpressionParser {
 
     private mutating func product() throws(ExpressionError) -> Expression {
         var left = try factor()
-        while let operation = try take("*", "/") {
+        while let operation = try consume("*", "/") {
             left = .arithmetic(operation, left, try factor())
         }
         return left
@@ -79,7 +79,7 @@ struct ExpressionParser {
             try advance()
             if token.kind == .symbol("(") { return try call(name, at: place) }
             return try bare(name, at: place)
-        default: throw wanted("a figure or a number")
+        default: throw wanted("a metric or a number")
         }
     }
 
@@ -101,16 +101,17 @@ struct ExpressionParser {
     private func bare(_ name: String, at place: Int) throws(ExpressionError) -> Expression {
         if name == "instances" { return .instances }
         if name == "start" { return .startTime }
-        guard let figure = Metric(name: name) else { throw unknown(name, at: place) }
-        switch figure.kind {
-        case .amount: return .figure(figure, .sum)
+        guard let metric = Metric(name: name) else { throw unknown(name, at: place) }
+        switch metric.kind {
+        case .amount: return .metric(metric, .sum)
         case .counter:
             throw ExpressionError(
-                offset: place, reason: "\(name) is counted as it happens; say rate(\(name))")
+                offset: place, reason: "\(name) is a counter; write rate(\(name))")
         case .share, .time:
             throw ExpressionError(
                 offset: place,
-                reason: "every server has its \(name); say avg(\(name)), max(\(name)) or the like")
+                reason: "every server has its \(name); write avg(\(name)), max(\(name)) or the like"
+            )
         }
     }
 
@@ -123,19 +124,19 @@ struct ExpressionParser {
                 offset: place,
                 reason: "unknown function \(quoted(name)); known: \(known.joined(separator: ", "))")
         }
-        if case .name(let figureName) = token.kind, let figure = Metric(name: figureName) {
-            let figurePlace = token.offset
+        if case .name(let metricName) = token.kind, let metric = Metric(name: metricName) {
+            let metricPlace = token.offset
             let before = (lexer, token)
             try advance()
             if token.kind == .symbol(")") {
                 try advance()
-                try Self.check(aggregate, of: figure, at: figurePlace)
-                return .figure(figure, aggregate)
+                try Self.check(aggregate, of: metric, at: metricPlace)
+                return .metric(metric, aggregate)
             }
             (lexer, token) = before
         }
         guard aggregate == .largest || aggregate == .smallest else {
-            throw wanted("one figure, as in \(name)(players)")
+            throw wanted("one metric, as in \(name)(players)")
         }
         var operands = [try sum()]
         while token.kind == .symbol(",") {
@@ -147,18 +148,18 @@ struct ExpressionParser {
     }
 
     private static func check(
-        _ aggregate: Aggregate, of figure: Metric, at place: Int
+        _ aggregate: Aggregate, of metric: Metric, at place: Int
     ) throws(ExpressionError) {
-        let name = figure.name
-        switch figure.kind {
+        let name = metric.name
+        switch metric.kind {
         case .counter where aggregate != .rate:
             throw ExpressionError(
-                offset: place, reason: "\(name) is counted as it happens; say rate(\(name))")
+                offset: place, reason: "\(name) is a counter; write rate(\(name))")
         case .share, .time, .amount:
             guard aggregate != .rate else {
                 throw ExpressionError(offset: place, reason: "\(name) has no rate; it is a level")
             }
-            guard aggregate != .sum || figure.kind == .amount else {
+            guard aggregate != .sum || metric.kind == .amount else {
                 throw ExpressionError(offset: place, reason: "a sum of \(name) means nothing")
             }
         case .counter: break
@@ -170,12 +171,13 @@ struct ExpressionParser {
         let hint =
             nearest(to: name, in: known).map { "did you mean \($0)?" }
             ?? "known: \(known.joined(separator: ", "))"
-        return ExpressionError(offset: place, reason: "unknown figure \(quoted(name)); \(hint)")
+        return ExpressionError(offset: place, reason: "unknown metric \(quoted(name)); \(hint)")
     }
 
     private mutating func advance() throws(ExpressionError) { token = try lexer.next() }
 
-    private mutating func take(_ symbols: String...) throws(ExpressionError) -> Expression.Operator?
+    private mutating func consume(_ symbols: String...) throws(ExpressionError) -> Expression
+        .Operator?
     {
         guard case .symbol(let symbol) = token.kind, symbols.contains(symbol) else { return nil }
         try advance()

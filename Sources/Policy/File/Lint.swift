@@ -41,7 +41,7 @@ struct Lint {
                 PolicyWarning(
                     mark: cooldown,
                     reason: "cooldown up \(thresholds.cooldownUp.text) is shorter than the start "
-                        + "time \(startTime.text): rules fire again before help has come"))
+                        + "time \(startTime.text): rules fire again before new servers are ready"))
         }
         for rule in thresholds.rules {
             found += amounts(rule)
@@ -118,7 +118,7 @@ struct Lint {
     }
 
     private func targets(_ target: TargetTracking, at mark: Mark) -> [PolicyWarning] {
-        let perInstance = Expression.arithmetic(.over, .figure(.players, .sum), .instances)
+        let perInstance = Expression.arithmetic(.over, .metric(.players, .sum), .instances)
         return target.targets.compactMap { one in
             guard one.metric == perInstance, one.value > policy.capacity.playersPerInstance else {
                 return nil
@@ -134,9 +134,9 @@ struct Lint {
         _ predictive: Predictive, at mark: Mark, node: YAMLNode?
     ) -> [PolicyWarning] {
         var found: [PolicyWarning] = []
-        let surroundings = EvaluationContext(
-            figures: ClusterMetrics(ready: 1), startTimeSeconds: startTime.inSeconds, quorum: 1)
-        if let lead = predictive.leadOut.reading(in: surroundings).value,
+        let context = EvaluationContext(
+            metrics: ClusterMetrics(ready: 1), startTimeSeconds: startTime.inSeconds, quorum: 1)
+        if let lead = predictive.leadOut.reading(in: context).value,
             lead < startTime.inSeconds
         {
             found.append(
@@ -150,9 +150,9 @@ struct Lint {
             floor = policy.policies.first { $0.name == name }?.body ?? floor
         }
         if case .buffer(let buffer) = floor {
-            var surroundings = surroundings
-            surroundings.whole = 1000
-            let free = buffer.free.reading(in: surroundings).value ?? 0
+            var context = context
+            context.whole = 1000
+            let free = buffer.free.reading(in: context).value ?? 0
             if free > 1000 * (predictive.cushion + 0.05) {
                 found.append(
                     PolicyWarning(
@@ -182,7 +182,7 @@ struct Lint {
         return [
             PolicyWarning(
                 mark: root["cost"]?["budgetPerDay"]?.mark ?? root.mark,
-                reason: "the least instances alone cost \(number(least)) a day")
+                reason: "the minimum number of instances alone costs \(number(least)) a day")
         ]
     }
 }
@@ -193,8 +193,8 @@ extension Expression {
         let isDivided = contains {
             switch $0 {
             case .instances: true
-            case .figure(let figure, let aggregate):
-                figure == .queueLength || figure == .errors
+            case .metric(let metric, let aggregate):
+                metric == .queueLength || metric == .errors
                     || aggregate != .sum && aggregate != .rate
             default: false
             }
@@ -207,7 +207,7 @@ extension Expression {
         contains {
             switch $0 {
             case .instances: true
-            case .figure(let figure, .average): figure != .responseTime
+            case .metric(let metric, .average): metric != .responseTime
             default: false
             }
         }

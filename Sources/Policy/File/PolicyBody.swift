@@ -82,7 +82,7 @@ package struct Predictive: Equatable, Sendable {
     package var quantile: Double
     package var quantileIn: Double
     /// How much history the forecast needs before it is used.
-    package var speaksAfter: Duration
+    package var historyMin: Duration
     /// The largest mean error, as a fraction of the level, with which the forecast is used.
     package var errorMax: Double
     package var leadOut: Expression

@@ -82,7 +82,8 @@ extension PolicyDecoder {
         let emergency = try node["ignoreCooldown"]?.bool() ?? false
         guard !emergency || words[0] == "up" else {
             throw YAMLError(
-                at: (node["ignoreCooldown"] ?? node).mark, "only a rule that goes up may ignore it")
+                at: (node["ignoreCooldown"] ?? node).mark,
+                "only a rule that goes up may ignore the cooldown")
         }
         return Rule(
             id: id, name: name, mark: node.mark, condition: try node.required("when").condition(),
@@ -104,7 +105,7 @@ extension PolicyDecoder {
             let metric = try node.required("metric")
             let value = try node.required("value")
             let expression = try metric.expression(
-                [.number, .share, .time, .speed], or: "a figure")
+                [.number, .share, .time, .speed], or: "a metric")
             let bound = try value.expression([.number, .share, .time, .speed], or: "a number")
             guard let number = bound.constant, number > 0 else {
                 throw value.wanted("a number above zero")
@@ -189,7 +190,7 @@ extension PolicyDecoder {
             history: try history(forecast),
             quantile: try forecast["quantile"]?.double(in: 0.5...0.9999) ?? 0.99,
             quantileIn: try forecast["quantileIn"]?.double(in: 0.5...0.9999) ?? 0.9,
-            speaksAfter: try forecast["speaksAfter"]?.span() ?? .seconds(86_400),
+            historyMin: try forecast["speaksAfter"]?.span() ?? .seconds(86_400),
             errorMax: try forecast["errorMax"]?.share(in: 0.001...10) ?? 0.25,
             leadOut: try lead.required("out").expression([.time], or: "a time"),
             leadIn: try lead.required("in").expression([.time], or: "a time"),

@@ -22,7 +22,7 @@ extension PolicyDecoder {
     private func release(_ node: YAMLNode) throws(YAMLError) -> Guards.Release {
         _ = try node.mapping(knowing: ["watch", "errors", "then"])
         if let then = node["then"], try then.string() != "rollback" {
-            throw then.wanted("rollback, the only answer to a bad release,")
+            throw then.wanted("rollback, the only reaction to a bad release,")
         }
         return Guards.Release(
             watch: try node["watch"]?.span(min: .seconds(1)) ?? .seconds(600),
@@ -36,7 +36,7 @@ extension PolicyDecoder {
             within: try node.required("within").span(min: .seconds(1)),
             freezeScaleIn: try node.required("freezeScaleIn").span())
         guard collapse.within <= .seconds(86_400) else {
-            throw YAMLError(at: node.mark, "a drop within more than a day is no collapse")
+            throw YAMLError(at: node.mark, "within must be at most one day")
         }
         return collapse
     }
@@ -52,7 +52,7 @@ extension PolicyDecoder {
     private func missing(_ node: YAMLNode) throws(YAMLError) -> Guards.Missing {
         _ = try node.mapping(knowing: ["staleAfter", "quorum", "then"])
         if let then = node["then"], try then.string() != "holdIn" {
-            throw then.wanted("holdIn, the only answer to missing figures,")
+            throw then.wanted("holdIn, the only reaction to missing metrics,")
         }
         return Guards.Missing(
             staleAfter: try node["staleAfter"]?.span(min: .seconds(1)) ?? .seconds(30),
@@ -62,7 +62,7 @@ extension PolicyDecoder {
     private func failed(_ node: YAMLNode) throws(YAMLError) -> Guards.Failed {
         _ = try node.mapping(knowing: ["readyWithin", "then", "backoff"])
         if let then = node["then"], try then.string() != "rollback" {
-            throw then.wanted("rollback, the only answer to a failed launch,")
+            throw then.wanted("rollback, the only reaction to a failed launch,")
         }
         var failed = Guards.Failed(
             readyWithin: try node["readyWithin"]?.span(min: .seconds(1)) ?? .seconds(60),

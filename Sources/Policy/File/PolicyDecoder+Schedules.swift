@@ -5,7 +5,7 @@ extension PolicyDecoder {
         let entries = try node.mapping(knowing: ["between", "cron", "duration", "timezone"])
         if let between = node["between"] {
             guard entries.count == 1 else {
-                throw YAMLError(at: node.mark, "between stands alone; it is in UTC")
+                throw YAMLError(at: node.mark, "between allows no other key; its times are in UTC")
             }
             return try self.between(between)
         }

@@ -6,15 +6,15 @@
 package struct Forecaster: Equatable, Sendable {
     private var history: MinuteHistory
     private var winters = HoltWinters()
-    private var out: Outlook
-    private var into: Outlook
-    private var speaksAfterMinutes: Int64
+    private var scaleOut: HorizonForecast
+    private var scaleIn: HorizonForecast
+    private var historyMinutesMin: Int64
     private var errorMax: Double
     /// The minute that is being recorded.
     private var open: Open?
     /// The demand before the players collapsed, while the collapse guard is active. The players
     /// will probably return, and the demand in between says nothing about other days.
-    private var herd: Double?
+    private var demandBeforeCollapse: Double?
 
     private struct Open: Equatable, Sendable {
         let minute: Int64
@@ -37,21 +37,23 @@ package struct Forecaster: Equatable, Sendable {
     private static let growthMin = 60.0
     /// The number of minutes after which errors are trusted. At first they are assumed to be twice
     /// as large, and the extra part shrinks over one day.
-    private static let youth = 1440.0
+    private static let learningMinutes = 1440.0
 
     init(_ predictive: Predictive) {
         history = MinuteHistory(minutes: Int(predictive.history.wholeMilliseconds / 60_000) + 30)
-        out = Outlook(minutes: 2, models: predictive.models, quantile: predictive.quantile)
-        into = Outlook(minutes: 15, models: predictive.models, quantile: predictive.quantileIn)
-        speaksAfterMinutes = predictive.speaksAfter.wholeMilliseconds / 60_000
+        scaleOut = HorizonForecast(
+            minutes: 2, models: predictive.models, quantile: predictive.quantile)
+        scaleIn = HorizonForecast(
+            minutes: 15, models: predictive.models, quantile: predictive.quantileIn)
+        historyMinutesMin = predictive.historyMin.wholeMilliseconds / 60_000
         errorMax = predictive.errorMax
     }
 
     /// Sets how far to look ahead, in seconds, for scale-out and scale-in. The values are rounded
     /// up to minutes.
-    mutating func look(out outSeconds: Double, in inSeconds: Double) {
-        out.look(minutes: Self.minutes(outSeconds))
-        into.look(minutes: Self.minutes(inSeconds))
+    mutating func setHorizon(out outSeconds: Double, in inSeconds: Double) {
+        scaleOut.setHorizon(minutes: Self.minutes(outSeconds))
+        scaleIn.setHorizon(minutes: Self.minutes(inSeconds))
     }
 
     private static func minutes(_ seconds: Double) -> Int {
@@ -59,8 +61,9 @@ package struct Forecaster: Equatable, Sendable {
     }
 
     mutating func observe(_ value: Double, at moment: Moment, isCollapsed: Bool = false) {
-        herd = isCollapsed ? herd ?? max(history.recentMost, open?.largest ?? 0) : nil
-        let value = max(value, herd ?? 0)
+        demandBeforeCollapse =
+            isCollapsed ? demandBeforeCollapse ?? max(history.recentMost, open?.largest ?? 0) : nil
+        let value = max(value, demandBeforeCollapse ?? 0)
         let minute = floorDivide(moment.milliseconds, 60_000)
         if let open, open.minute < minute { close(open) }
         // If the clock was set back, minutes that are already recorded do not change.
@@ -72,17 +75,17 @@ package struct Forecaster: Equatable, Sendable {
     }
 
     private mutating func close(_ minute: Open) {
-        if herd != nil {
-            out.forgetPending()
-            into.forgetPending()
+        if demandBeforeCollapse != nil {
+            scaleOut.forgetPending()
+            scaleIn.forgetPending()
         }
         let mean = minute.sum / minute.count
         history.append(mean, minute: minute.minute)
         winters.append(mean, minute: minute.minute)
-        out.close(
+        scaleOut.close(
             minute: minute.minute, level: minute.last, largest: minute.largest, history: history,
             winters: winters)
-        into.close(
+        scaleIn.close(
             minute: minute.minute, level: minute.last, largest: minute.largest, history: history,
             winters: winters)
         open = nil
@@ -90,41 +93,24 @@ package struct Forecaster: Equatable, Sendable {
 
     /// Uses the changed settings for the quantiles and for when the forecast is used.
     mutating func adopt(_ predictive: Predictive) {
-        out.quantile = predictive.quantile
-        into.quantile = predictive.quantileIn
-        speaksAfterMinutes = predictive.speaksAfter.wholeMilliseconds / 60_000
+        scaleOut.quantile = predictive.quantile
+        scaleIn.quantile = predictive.quantileIn
+        historyMinutesMin = predictive.historyMin.wholeMilliseconds / 60_000
         errorMax = predictive.errorMax
     }
 
     /// Returns the forecast for the current value of the metric.
     func forecast(from level: Double) -> Forecast {
-        let load = max(level, herd ?? 0)
+        let load = max(level, demandBeforeCollapse ?? 0)
         let most = load * Self.factorMax + Self.growthMin
-        let caution = max(0, 1 - Double(history.span) / Self.youth)
-        let error = max(out.meanError, into.meanError)
-        let silence: Forecast.Silence? =
-            history.span < speaksAfterMinutes ? .shortHistory : error > errorMax ? .errors : nil
+        let caution = max(0, 1 - Double(history.span) / Self.learningMinutes)
+        let error = max(scaleOut.meanError, scaleIn.meanError)
+        let unusableReason: Forecast.UnusableReason? =
+            history.span < historyMinutesMin ? .shortHistory : error > errorMax ? .errors : nil
         return Forecast(
-            level: level, demandOut: min(max(out.demand(from: load, caution), load), most),
-            demandIn: min(max(into.demand(from: load, caution), load), most), modelOut: out.model,
-            modelIn: into.model, error: error, silence: silence)
+            level: level, demandOut: min(max(scaleOut.demand(from: load, caution), load), most),
+            demandIn: min(max(scaleIn.demand(from: load, caution), load), most),
+            modelOut: scaleOut.model,
+            modelIn: scaleIn.model, error: error, unusableReason: unusableReason)
     }
-}
-
-/// The result of a forecaster, stored as part of the decision that uses it.
-package struct Forecast: Equatable, Sendable {
-    package enum Silence: String, Sendable {
-        case shortHistory = "too little history"
-        case errors = "its own errors are too large"
-    }
-
-    package var level: Double
-    package var demandOut: Double
-    package var demandIn: Double
-    package var modelOut: ForecastModel
-    package var modelIn: ForecastModel
-    /// The mean absolute error, as a fraction of the level.
-    package var error: Double
-    /// Why the forecast must not be used; `nil` if it can be.
-    package var silence: Silence?
 }

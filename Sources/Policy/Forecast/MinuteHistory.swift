@@ -22,7 +22,7 @@ struct MinuteHistory: Equatable, Sendable {
     /// Records a minute. Minutes between it and the previous one stay unknown.
     mutating func append(_ mean: Double, minute: Int64) {
         if let last {
-            precondition(minute > last, "minutes close in order")
+            precondition(minute > last, "minutes must be appended in ascending order")
             let skipped = min(minute - last - 1, Int64(smooth.count))
             for offset in 0..<skipped { smooth[slot(minute - 1 - offset)] = .nan }
             if skipped > 0 { recent.removeAll(keepingCapacity: true) }

@@ -45,8 +45,8 @@ package enum Metric: UInt8, CaseIterable, Sendable {
     }
 
     package init?(name: some StringProtocol) {
-        guard let figure = Self.allCases.first(where: { $0.name == name }) else { return nil }
-        self = figure
+        guard let metric = Self.allCases.first(where: { $0.name == name }) else { return nil }
+        self = metric
     }
 }
 

@@ -37,9 +37,9 @@ package struct MetricCollector: Sendable {
             // The rates stand until the new instance has sent two reports.
             known = Server(instance: instance, samples: known.samples)
         }
-        for (figure, value) in values where value.isFinite && value >= 0 {
-            let index = Int(figure.rawValue)
-            guard figure.kind == .counter else {
+        for (metric, value) in values where value.isFinite && value >= 0 {
+            let index = Int(metric.rawValue)
+            guard metric.kind == .counter else {
                 known.samples[index] = Sample(value: value, at: moment)
                 continue
             }
@@ -63,23 +63,23 @@ package struct MetricCollector: Sendable {
     }
 
     /// Records which servers are active, so that a new one has time for its first report.
-    package mutating func noteServing(_ serving: [String], at moment: Moment) {
+    package mutating func updateServing(_ serving: [String], at moment: Moment) {
         let before = servingSince
         servingSince = [:]
         for name in serving { servingSince[name] = min(before[name] ?? moment, moment) }
     }
 
     /// - Parameter serving: the names of the servers that should report.
-    package func figures(
+    package func metrics(
         serving: [String], starting: Int, startTime: Duration?, at moment: Moment,
         staleAfter: Duration
     ) -> ClusterMetrics {
-        var figures = ClusterMetrics(ready: serving.count, starting: starting, startTime: startTime)
-        for figure in Metric.allCases {
+        var metrics = ClusterMetrics(ready: serving.count, starting: starting, startTime: startTime)
+        for metric in Metric.allCases {
             var values: [Double] = []
             var joining = 0
             for name in serving {
-                let sample = servers[name]?.samples[Int(figure.rawValue)]
+                let sample = servers[name]?.samples[Int(metric.rawValue)]
                 // If the server's clock is ahead, the value seems too recent but is still correct.
                 if let sample, moment - sample.at <= staleAfter {
                     values.append(sample.value)
@@ -90,11 +90,11 @@ package struct MetricCollector: Sendable {
                 }
             }
             // Only some nodes run the queue, and their value is valid for the whole cluster.
-            let isEverywhere = figure != .queueLength
-            figures[figure] = MetricSummary(
+            let isEverywhere = metric != .queueLength
+            metrics[metric] = MetricSummary(
                 values, expected: isEverywhere ? serving.count : values.count,
                 joining: isEverywhere ? joining : 0)
         }
-        return figures
+        return metrics
     }
 }

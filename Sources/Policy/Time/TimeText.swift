@@ -28,7 +28,7 @@ struct TimeText: Equatable {
         guard text.utf8.count <= Self.bytesMax else { return nil }
         var scanner = DigitScanner(text)
         guard let one = scanner.number(1...4), let separator = scanner.any(of: "-/."),
-            let two = scanner.number(1...2), scanner.take(separator),
+            let two = scanner.number(1...2), scanner.consume(separator),
             let three = scanner.number(1...4)
         else { return nil }
         switch (one.digits, three.digits) {
@@ -40,7 +40,7 @@ struct TimeText: Equatable {
             form = separator == UInt8(ascii: ".") ? .dayFirst : .open
         default: return nil
         }
-        _ = scanner.take(UInt8(ascii: ","))
+        _ = scanner.consume(UInt8(ascii: ","))
         let hasTime = scanner.any(of: "Tt ") != nil
         millisecondsOfDay = hasTime ? scanner.timeOfDay() : nil
         guard (millisecondsOfDay != nil) == hasTime, let zone = scanner.zone(), scanner.isAtEnd
@@ -83,7 +83,7 @@ private struct DigitScanner {
         return (digits.reduce(0) { $0 * 10 + Int($1 & 0x0F) }, digits.count)
     }
 
-    mutating func take(_ byte: UInt8) -> Bool {
+    mutating func consume(_ byte: UInt8) -> Bool {
         guard next == byte else { return false }
         position += 1
         return true
@@ -104,12 +104,12 @@ private struct DigitScanner {
 
     /// Reads a time of day and returns the milliseconds since midnight.
     mutating func timeOfDay() -> Int64? {
-        _ = take(UInt8(ascii: " "))
-        guard var hour = number(1...2)?.value, take(UInt8(ascii: ":")),
+        _ = consume(UInt8(ascii: " "))
+        guard var hour = number(1...2)?.value, consume(UInt8(ascii: ":")),
             let minute = number(2...2)?.value
         else { return nil }
         var (second, milliseconds) = (0, 0)
-        if take(UInt8(ascii: ":")) {
+        if consume(UInt8(ascii: ":")) {
             guard let value = number(2...2)?.value else { return nil }
             second = value
             if any(of: ".,") != nil {
@@ -119,7 +119,7 @@ private struct DigitScanner {
             }
         }
         let start = position
-        _ = take(UInt8(ascii: " "))
+        _ = consume(UInt8(ascii: " "))
         let (isMorning, isAfternoon) = (word("AM"), word("PM"))
         if isMorning || isAfternoon {
             guard (1...12).contains(hour) else { return nil }
@@ -135,17 +135,17 @@ private struct DigitScanner {
     /// without a zone, and `nil` if the text is invalid.
     mutating func zone() -> Int?? {
         if isAtEnd { return .some(nil) }
-        _ = take(UInt8(ascii: " "))
+        _ = consume(UInt8(ascii: " "))
         if word("UTC") || word("GMT") || word("Z") { return 0 }
         guard let sign = any(of: "+-"), let hours = number(2...4) else { return nil }
         var (hour, minute) = (hours.value, 0)
         if hours.digits == 4 {
             (hour, minute) = (hours.value / 100, hours.value % 100)
-        } else if take(UInt8(ascii: ":")) {
+        } else if consume(UInt8(ascii: ":")) {
             guard let value = number(2...2)?.value else { return nil }
             minute = value
         }
-        if take(UInt8(ascii: " ")), !word("UTC") { return nil }
+        if consume(UInt8(ascii: " ")), !word("UTC") { return nil }
         guard hours.digits != 3, hour <= 18, minute < 60 else { return nil }
         return (hour * 3600 + minute * 60) * (sign == UInt8(ascii: "-") ? -1 : 1)
     }

@@ -80,7 +80,7 @@ struct ZoneRule: Equatable, Sendable {
 private struct Reader {
     var rest: ArraySlice<UInt8>
 
-    mutating func take(_ character: Character) -> Bool {
+    mutating func consume(_ character: Character) -> Bool {
         guard rest.first == character.asciiValue else { return false }
         rest.removeFirst()
         return true
@@ -88,7 +88,7 @@ private struct Reader {
 
     /// Skips a zone's abbreviation: at least three letters, or any text in angle brackets.
     mutating func name() -> Bool {
-        if take("<") {
+        if consume("<") {
             guard let end = rest.firstIndex(of: UInt8(ascii: ">")) else { return false }
             rest = rest[(end + 1)...]
             return true
@@ -109,9 +109,9 @@ private struct Reader {
     /// Reads a time of the form `[+-]h[h][h][:mm[:ss]]` and returns it in seconds.
     mutating func time() -> Int? {
         var sign = 1
-        if take("-") { sign = -1 } else { _ = take("+") }
+        if consume("-") { sign = -1 } else { _ = consume("+") }
         guard var seconds = number(max: 167).map({ $0 * 3600 }) else { return nil }
-        for unit in [60, 1] where take(":") {
+        for unit in [60, 1] where consume(":") {
             guard let part = number(max: 59) else { return nil }
             seconds += part * unit
         }
@@ -119,21 +119,22 @@ private struct Reader {
     }
 
     mutating func day() -> ZoneRule.Day? {
-        guard take(",") else { return nil }
+        guard consume(",") else { return nil }
         let kind: ZoneRule.Day.Kind
-        if take("M") {
-            guard let month = number(max: 12), take("."), let week = number(max: 5), take("."),
+        if consume("M") {
+            guard let month = number(max: 12), consume("."), let week = number(max: 5),
+                consume("."),
                 let day = number(max: 6), month >= 1, week >= 1
             else { return nil }
             kind = .weekday(month: month, week: week, day: day)
-        } else if take("J") {
+        } else if consume("J") {
             guard let day = number(max: 365), day >= 1 else { return nil }
             kind = .julian(day)
         } else {
             guard let day = number(max: 365) else { return nil }
             kind = .ordinal(day)
         }
-        guard take("/") else { return ZoneRule.Day(kind: kind, second: 7200) }
+        guard consume("/") else { return ZoneRule.Day(kind: kind, second: 7200) }
         guard let second = time() else { return nil }
         return ZoneRule.Day(kind: kind, second: second)
     }

@@ -23,7 +23,7 @@ package enum ScalerLimits {
     /// not start yet.
     static let callsAtOnce = 16
     /// After this time a node has either received the order to drain or never will.
-    static let drainHeard = Duration.seconds(5)
+    static let drainOrderTimeMax = Duration.seconds(5)
     /// A version is bad if this many of its servers did not become ready. A single failure may be
     /// chance.
     static let releaseFailures = 2

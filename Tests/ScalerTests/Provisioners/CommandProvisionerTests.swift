@@ -44,16 +44,16 @@ import Testing
         #expect(try await provisioner.list() == [])
     }
 
-    @Test func `one that lies about a launch is found out`() async throws {
+    @Test func `a launch that the script does not list afterwards is an error`() async throws {
         let provisioner = try provisioner("exit 0")
         let script = try folder.get().path + "/script"
         await #expect(
-            throws: ProvisionerError.untrue(
-                "\(script) said that it launched auto-1, and does not list it")
+            throws: ProvisionerError.notLaunched(
+                "\(script) reported that it launched auto-1, but does not list it")
         ) { _ = try await provisioner.launch(auto1) }
     }
 
-    @Test func `one that fails says why in its last line, and 75 means that there is no room`()
+    @Test func `a failed script's last line is the reason, and 75 means no capacity`()
         async throws
     {
         let script = try folder.get().path + "/script"
@@ -71,7 +71,7 @@ import Testing
         }
     }
 
-    @Test func `one that hangs is ended with what it started`() async throws {
+    @Test func `a script that hangs is killed with its children`() async throws {
         let provisioner = try provisioner(
             "sleep 1000 & echo $! > \"$0.pid\"; wait", timeMax: .milliseconds(500))
         let script = try folder.get().path + "/script"
@@ -109,22 +109,22 @@ import Testing
         }
     }
 
-    @Test func `one that leaves something running behind is not waited for`() async throws {
+    @Test func `a process that a script leaves running is not waited for`() async throws {
         let provisioner = try provisioner("sleep 3 & echo auto-7")
         #expect(try await provisioner.list().map(\.id.name) == ["auto-7"])
     }
 
     @Test(arguments: [
-        ("auto-1\nauto-1", "line 2: auto-1 stands there twice"),
-        ("<html>", "line 1: no name of a server"),
-        ("auto-1 yesterday", "line 1: no time in seconds since 1970, nor -"),
+        ("auto-1\nauto-1", "line 2: auto-1 is listed twice"),
+        ("<html>", "line 1: invalid server name"),
+        ("auto-1 yesterday", "line 1: the time must be seconds since 1970, or -"),
         ("auto-1 - 2.0 more", "line 1: more than a name, a time and a version"),
-        ("../../etc", "line 1: no name of a server"),
+        ("../../etc", "line 1: invalid server name"),
     ])
     func `garbage is refused with its line`(text: String, reason: String) async throws {
         let provisioner = try provisioner("cat <<'END'\n\(text)\nEND")
         let script = try folder.get().path + "/script"
-        await #expect(throws: ProvisionerError.garbled("\(script) list, \(reason)")) {
+        await #expect(throws: ProvisionerError.invalidOutput("\(script) list, \(reason)")) {
             _ = try await provisioner.list()
         }
     }
@@ -133,7 +133,7 @@ import Testing
         let provisioner = try provisioner("exec cat /dev/zero")
         let script = try folder.get().path + "/script"
         await #expect(
-            throws: ProvisionerError.garbled("\(script) list printed more than 1048576 bytes")
+            throws: ProvisionerError.invalidOutput("\(script) list printed more than 1048576 bytes")
         ) { _ = try await provisioner.list() }
     }
 

@@ -44,7 +44,9 @@ import Testing
         try await provisioner.terminate(InstanceID("auto-1"))
     }
 
-    @Test func `it gets its name, whom to join, and what it says goes to its log`() async throws {
+    @Test func `a server gets its name and join addresses, and its output goes to its log`()
+        async throws
+    {
         let provisioner = try provisioner("echo \"$@\" >&2; echo done; exec sleep 1000")
         _ = try await provisioner.launch(
             LaunchRequest(InstanceID("auto-2"), join: ["127.0.0.1:7", "127.0.0.1:8"]))
@@ -56,7 +58,7 @@ import Testing
         try await provisioner.terminate(InstanceID("auto-2"))
     }
 
-    @Test func `another life of the scaler finds what this one has launched`() async throws {
+    @Test func `a restarted scaler finds the servers of its previous run`() async throws {
         let first = try provisioner("exec sleep 1000")
         _ = try await first.launch(LaunchRequest(InstanceID("auto-1")))
         _ = try await first.launch(LaunchRequest(InstanceID("auto-2")))
@@ -70,7 +72,7 @@ import Testing
         #expect(try await first.list() == [])
     }
 
-    @Test func `who does not hear SIGTERM is killed after its time`() async throws {
+    @Test func `a server that ignores SIGTERM is killed after the stop time`() async throws {
         let provisioner = try provisioner(
             "trap '' TERM; echo deaf; exec sleep 1000", stopTimeMax: .milliseconds(100))
         let process = try pid(
@@ -89,7 +91,7 @@ import Testing
     }
 
     @Test(.timeLimit(.minutes(2)))
-    func `servers that are bound to us go when we do`() async throws {
+    func `servers with a lifeline end with the provisioner`() async throws {
         // Created before the other provisioner, since both write their script to the same file, and
         // a shell reads its script while it runs.
         let watcher = try self.provisioner("exit 1")

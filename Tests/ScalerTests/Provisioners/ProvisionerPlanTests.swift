@@ -46,7 +46,7 @@ import YAML
         ("{type: command, command: x, timeout: 0s}", "0 is not from 1s to 10m"),
         ("{type: systemd, unit: ../x}", "'../x' where a template unit's name belongs"),
     ])
-    func `what cannot be is refused with its place`(text: String, reason: String) throws {
+    func `invalid settings are refused with their position`(text: String, reason: String) throws {
         let error = #expect(throws: YAMLError.self) { try plan(text) }
         #expect(error?.reason == reason)
         #expect(error?.mark.line == 6)

@@ -7,7 +7,7 @@ import Testing
 @testable import Scaler
 
 /// The contents that the watcher has read, one after the other.
-private final class Findings {
+private final class Changes {
     private var iterator: AsyncStream<String>.Iterator
 
     init(_ stream: AsyncStream<String>) { iterator = stream.makeAsyncIterator() }
@@ -33,14 +33,14 @@ private final class Findings {
     private func watching(
         every interval: TimeAmount = PolicyWatcher.intervalDefault,
         after change: (ScriptFolder, String) throws -> Void = { _, _ in },
-        _ body: (ScriptFolder, String, Findings) async throws -> Void
+        _ body: (ScriptFolder, String, Changes) async throws -> Void
     ) async throws {
         let folder = try ScriptFolder()
         let file = "\(folder.path)/policy.yaml"
         try folder.write("one", to: file)
         let known = PolicyWatcher.Signature(file)
         try change(folder, file)
-        let (findings, continuation) = AsyncStream.makeStream(of: String.self)
+        let (changes, continuation) = AsyncStream.makeStream(of: String.self)
         let loop = loop
         let watcher = try await loop.submit {
             let watcher = PolicyWatcher(
@@ -52,8 +52,8 @@ private final class Findings {
                             String(decoding: $0, as: UTF8.self)
                         } ?? "unreadable")
                 },
-                onChange: { finding in
-                    switch finding {
+                onChange: { change in
+                    switch change {
                     case .refused(let text): continuation.yield(text)
                     case .gone: continuation.yield("gone")
                     case .loaded: continuation.yield("loaded")
@@ -62,24 +62,24 @@ private final class Findings {
             watcher.start()
             return NIOLoopBound(watcher, eventLoop: loop)
         }.get()
-        try await body(folder, file, Findings(findings))
+        try await body(folder, file, Changes(changes))
         try await loop.submit { watcher.value.stop() }.get()
     }
 
     @Test func `a file that is written to is read again`() async throws {
-        try await watching { folder, file, findings in
+        try await watching { folder, file, changes in
             try folder.write("two!", to: file)
-            let found1 = await findings.next()
+            let found1 = await changes.next()
             #expect(found1 == "two!")
         }
     }
 
     @Test func `editors that put another file in its place are followed`() async throws {
-        try await watching { folder, file, findings in
+        try await watching { folder, file, changes in
             for text in ["second", "third", "fourth"] {
                 try folder.write(text, to: "\(file).swp")
                 #expect(rename("\(file).swp", file) == 0)
-                let found2 = await findings.next()
+                let found2 = await changes.next()
                 #expect(found2 == text)
             }
         }
@@ -87,7 +87,7 @@ private final class Findings {
 
     @Test func `a file that is removed and written anew is read once it is whole`() async throws {
         // The interval is so long that only notifications from the kernel can report a change.
-        try await watching(every: .hours(1)) { folder, file, findings in
+        try await watching(every: .hours(1)) { folder, file, changes in
             for text in ["second", "third", "fourth"] {
                 // `install` and `git checkout` replace a file in this way. Other files in the
                 // folder change too.
@@ -101,7 +101,7 @@ private final class Findings {
                 #expect(ftruncate(descriptor, 0) == 0 && lseek(descriptor, 0, SEEK_SET) == 0)
                 #expect(write(descriptor, text, text.utf8.count) == text.utf8.count)
                 close(descriptor)
-                let found = await findings.next()
+                let found = await changes.next()
                 #expect(found == text)
             }
         }
@@ -109,19 +109,19 @@ private final class Findings {
 
     @Test func `what was changed between the first read and the watch is found`() async throws {
         try await watching(after: { folder, file in try folder.write("newer", to: file) }) {
-            _, _, findings in
-            let found = await findings.next()
+            _, _, changes in
+            let found = await changes.next()
             #expect(found == "newer")
         }
     }
 
-    @Test func `a file that goes is told once, and is found when it comes back`() async throws {
-        try await watching { folder, file, findings in
+    @Test func `a deleted file is reported once, and is found when it comes back`() async throws {
+        try await watching { folder, file, changes in
             #expect(unlink(file) == 0)
-            let found3 = await findings.next()
+            let found3 = await changes.next()
             #expect(found3 == "gone")
             try folder.write("again", to: file)
-            let found4 = await findings.next()
+            let found4 = await changes.next()
             #expect(found4 == "again")
         }
     }
@@ -129,7 +129,7 @@ private final class Findings {
     @Test func `a link that is turned elsewhere is followed without an event in the folder`()
         async throws
     {
-        try await watching { folder, file, findings in
+        try await watching { folder, file, changes in
             // A mounted configuration changes in this way: the file is a symbolic link that leads
             // through another folder.
             for name in ["a", "b"] {
@@ -141,16 +141,16 @@ private final class Findings {
             #expect(symlink("\(folder.path)/a", data) == 0)
             #expect(symlink("\(data)/policy.yaml", "\(file).new") == 0)
             #expect(rename("\(file).new", file) == 0)
-            let found5 = await findings.next()
+            let found5 = await changes.next()
             #expect(found5 == "in a")
             #expect(symlink("\(folder.path)/b", "\(data).new") == 0)
             #expect(rename("\(data).new", data) == 0)
-            let found6 = await findings.next()
+            let found6 = await changes.next()
             #expect(found6 == "in b")
         }
     }
 
-    @Test func `the shipped policy is in the binary, and is one`() throws {
+    @Test func `the shipped policy is in the binary, and is valid`() throws {
         let text = String(decoding: DefaultPolicy.bytes, as: UTF8.self)
         #expect(text.contains("kind: ScalingPolicy") && text.hasSuffix("\n"))
     }

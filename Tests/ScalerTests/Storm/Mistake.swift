@@ -30,32 +30,31 @@ enum Mistake: CaseIterable {
     /// An action counts as done as soon as the provisioner has accepted it.
     case answerBelieved
 
-    func changed(_ picture: ClusterState, at stage: Stage) -> ClusterState {
-        var picture = picture
+    func changed(_ cluster: ClusterState, at stage: Stage) -> ClusterState {
+        var cluster = cluster
         switch self {
         case .roomsNotLookedAt:
-            for index in picture.servers.indices where picture.servers[index].state == .draining {
-                (picture.servers[index].rooms, picture.servers[index].isInView) = (0, false)
+            for index in cluster.servers.indices where cluster.servers[index].state == .draining {
+                (cluster.servers[index].rooms, cluster.servers[index].isInView) = (0, false)
             }
-        case .allAct: picture.scalers = [picture.own]
+        case .allAct: cluster.scalers = [cluster.own]
         case .deathNotSeen:
-            for index in picture.servers.indices where picture.servers[index].state == .failed {
-                (picture.servers[index].state, picture.servers[index].isInView) = (.ready, true)
+            for index in cluster.servers.indices where cluster.servers[index].state == .failed {
+                (cluster.servers[index].state, cluster.servers[index].isInView) = (.ready, true)
             }
         default: break
         }
-        return picture
+        return cluster
     }
 
     func beforeTurn(_ machine: inout ScalerMachine, at stage: Stage) {
         switch self {
         case .noBackoff: machine.engine.launchSucceeded()
         case .listNotAwaited:
-            if case .preparing = machine.leadership {
+            if case .preparing = machine.leadership.role {
                 machine.state.instances.removeAll()
-                machine.listing = Listing(askedAt: machine.now, instances: [:])
-                machine.leadership = .acting
-                machine.actingSince = machine.now
+                machine.inventory.listing = Listing(requestedAt: machine.now, instances: [:])
+                machine.leadership.role = .acting(since: machine.now)
             }
         case .minimumIgnored:
             let ready = machine.state.instances.indices.filter {

@@ -36,7 +36,7 @@ struct Oracle {
         expect(node.audited.contains(action.id), "\(action.id) is not in the audit log", now)
         expect(
             InstanceID(action.id.subject).serial(prefix: "auto-") != nil,
-            "\(action.id) is about what is not the scaler's", now)
+            "\(action.id) targets a server that no scaler launched", now)
         let isFirst = asked.updateValue(now, forKey: action.id) == nil
         switch action.id.kind {
         case .launch:
@@ -70,7 +70,7 @@ struct Oracle {
         // Servers that the scaler had given up were no part of the count before.
         let isGivenUp = ["taken back", "out of reach"].contains { action.reason.hasPrefix($0) }
         guard action.id.kind == .drain, !isGivenUp else { return }
-        let members = stage.plant.picture(at: stage.now)
+        let members = stage.plant.cluster(at: stage.now)
         let ready = members.filter { $0.name != "all" && $0.state == .ready }.map(\.name)
         guard ready.contains(action.id.subject) else { return }
         expect(
@@ -87,7 +87,9 @@ struct Oracle {
         let isHeartened =
             lastReady.map { $0 >= failedAt } ?? false
             || machine.state.instances.contains { $0.phase == .ready && $0.since >= failedAt }
-            || machine.state.versions.contains { $0.standing == .bad && $0.since >= failedAt }
+            || machine.state.versions.records.contains {
+                $0.standing == .bad && $0.since >= failedAt
+            }
         let wait = stage.now - failedAt
         expect(
             isHeartened || wait >= policy.guards.failed.backoffFirst,
@@ -157,7 +159,7 @@ struct Oracle {
             managed.count == serving.count,
             "\(managed.map { "\($0.name) \($0.phase)" }.sorted()) run, ledger \(node.machine.report.instances.map { "\($0.id) \($0.state)" })",
             now)
-        let bad = node.machine.state.versions.filter { $0.standing == .bad }.map(\.version)
+        let bad = node.machine.state.versions.records.filter { $0.standing == .bad }.map(\.version)
         expect(!serving.contains { bad.contains($0.version) }, "a bad version serves", now)
         expect(
             node.machine.report.alarms.allSatisfy { $0 == .foreignInstances || $0 == .badRelease },

@@ -134,7 +134,7 @@ struct Plant {
     }
 
     /// The servers as a node of the majority sees them.
-    func picture(at now: Moment) -> [ClusterState.Server] {
+    func cluster(at now: Moment) -> [ClusterState.Server] {
         sorted.compactMap { server in
             if server.phase == .booting { return nil }
             let unseen = [server.cutSince, server.deadSince].compactMap { $0 }.min()

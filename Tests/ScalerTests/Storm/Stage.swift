@@ -98,8 +98,8 @@ final class Stage {
     }
 
     private func turn(of index: Int) {
-        let picture = picture(for: nodes[index])
-        nodes[index].machine.note(mistake?.changed(picture, at: self) ?? picture)
+        let cluster = cluster(for: nodes[index])
+        nodes[index].machine.update(mistake?.changed(cluster, at: self) ?? cluster)
         let serving = plant.sorted.filter { $0.phase == .ready && $0.cutSince == nil }
         for server in serving where !nodes[index].isCut {
             nodes[index].machine.receive(
@@ -113,11 +113,11 @@ final class Stage {
         for effect in effects { carryOut(effect, of: index) }
     }
 
-    private func picture(for node: Node) -> ClusterState {
+    private func cluster(for node: Node) -> ClusterState {
         let own = scaler(node.number)
         let isAlone = node.isCut && node.goneSince.map { now - $0 >= Plant.noticed } ?? false
         guard !isAlone else {
-            var servers = plant.picture(at: now).filter { $0.name != "all" }
+            var servers = plant.cluster(at: now).filter { $0.name != "all" }
             for index in servers.indices {
                 (servers[index].state, servers[index].isInView) = (.failed, false)
             }
@@ -128,7 +128,7 @@ final class Stage {
         }
         return ClusterState(
             own: own, seesMajority: true, scalers: scalers.map { scaler($0.number) },
-            servers: plant.picture(at: now))
+            servers: plant.cluster(at: now))
     }
 
     // MARK: Effects
@@ -213,16 +213,16 @@ final class Stage {
 
     private func answer(_ event: Event, at index: Int) {
         switch event {
-        case .audited(let id, let works): nodes[index].machine.noteAudited(id, works)
+        case .audited(let id, let works): nodes[index].machine.handleAuditResult(id, works)
         case .answer(let action, let answer):
-            nodes[index].machine.noteAnswer(to: action.id, answer)
+            nodes[index].machine.handleAnswer(to: action.id, answer)
             if mistake == .answerBelieved, answer == .accepted() {
                 oracle.noteOutcome(of: action, .done, at: self)
             }
-        case .shared(let state, let from): nodes[index].machine.noteShared(state, from: from)
+        case .shared(let state, let from): nodes[index].machine.handleSharedState(state, from: from)
         case .listed(let request, let works):
             guard works else {
-                nodes[index].machine.noteListFailed("no luck", request: request)
+                nodes[index].machine.handleListFailure("no luck", request: request)
                 return
             }
             var listed = plant.sorted.filter(\.isListed).map {
@@ -231,7 +231,7 @@ final class Stage {
                     version: $0.version)
             }
             listed.append(ListedInstance(id: InstanceID("database")))
-            nodes[index].machine.noteListed(listed, request: request)
+            nodes[index].machine.handleList(listed, request: request)
         case .call: break
         }
     }

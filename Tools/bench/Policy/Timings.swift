@@ -28,9 +28,9 @@ struct Timings {
         var now = Moment(seconds: 1_800_000_000)
         let names = (0..<200).map { "server-\($0)" }
         for minute in 0..<28 * 1440 {
-            var figures = ClusterMetrics(ready: 200)
-            figures[.players] = .even(100 + Double(minute % 1440) / 50, servers: 200)
-            engine.learn(figures: figures, at: now)
+            var metrics = ClusterMetrics(ready: 200)
+            metrics[.players] = .even(100 + Double(minute % 1440) / 50, servers: 200)
+            engine.learn(metrics: metrics, at: now)
             now = now + .seconds(60)
         }
         var collector = MetricCollector()
@@ -48,10 +48,10 @@ struct Timings {
                     from: name, at: now)
             }
             let time = ContinuousClock().measure {
-                let figures = collector.figures(
+                let metrics = collector.metrics(
                     serving: names, starting: 0, startTime: nil, at: now,
                     staleAfter: policy.guards.missing.staleAfter)
-                _ = engine.decide(figures: figures, at: now)
+                _ = engine.decide(metrics: metrics, at: now)
             }
             (total, slowest, count) = (total + time, max(slowest, time), count + 1)
         }

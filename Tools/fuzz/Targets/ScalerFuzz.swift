@@ -8,19 +8,19 @@ enum ScalerFuzz {
     /// able to continue with it.
     static func takeOver(_ bytes: [UInt8]) {
         guard let state = ScalerState(decoding: bytes) else { return }
-        precondition(ScalerState(decoding: state.encode()) == state, "a state changed on its way")
-        guard let policy else { preconditionFailure("the policy is a good one") }
+        precondition(ScalerState(decoding: state.encode()) == state, "encoding changed a state")
+        guard let policy else { preconditionFailure("the fuzzer's policy is invalid") }
         let start = Moment(seconds: 1_800_000_000)
         var machine = ScalerMachine(policy, at: start)
         let own = ClusterState.Scaler(id: NodeID(rawValue: 2), name: "b")
-        machine.note(
+        machine.update(
             ClusterState(own: own, seesMajority: true, scalers: [own], servers: []))
-        machine.noteShared(state, from: NodeID(rawValue: 1))
+        machine.handleSharedState(state, from: NodeID(rawValue: 1))
         for second in 1...6 {
             for effect in machine.advance(to: start + .seconds(second)) {
                 switch effect {
-                case .list(let request): machine.noteListed([], request: request)
-                case .audit(let action): machine.noteAudited(action.id, true)
+                case .list(let request): machine.handleList([], request: request)
+                case .audit(let action): machine.handleAuditResult(action.id, true)
                 default: break
                 }
             }

@@ -27,7 +27,7 @@ enum PrometheusTrace {
             throw Trace.Fault(line: 1, reason: "Prometheus refused the query: \(quoted(reason))")
         }
         guard let series = value.array ?? value["data"]?["result"]?.array else {
-            throw Trace.Fault(line: 1, reason: "this JSON is no answer of Prometheus")
+            throw Trace.Fault(line: 1, reason: "this JSON is not a response of Prometheus")
         }
         guard series.count == 1 else { throw count(series.count, line: 1) }
         guard let values = series[0]["values"]?.array else {
@@ -37,7 +37,7 @@ enum PrometheusTrace {
         var collector = SampleCollector()
         for sample in values {
             guard let seconds = sample[0]?.double, let text = sample[1]?.string else {
-                throw Trace.Fault(line: 1, reason: "\(quoted("\\(sample)")) is no sample")
+                throw Trace.Fault(line: 1, reason: "\(quoted("\\(sample)")) is not a sample")
             }
             try append(seconds * 1000, text, line: 1, to: &collector)
         }
@@ -63,7 +63,7 @@ enum PrometheusTrace {
             let time = isDump ? last : last.dropFirst(2).dropLast()
             guard words.count >= 2, isDump || last.hasPrefix("@[") && last.hasSuffix("]"),
                 let number = Double(time)
-            else { throw Trace.Fault(line: line, reason: "this is no sample of promtool") }
+            else { throw Trace.Fault(line: line, reason: "this is not a sample of promtool") }
             try append(
                 isDump ? number : number * 1000, String(words[words.count - 2]), line: line,
                 to: &collector)
@@ -79,7 +79,7 @@ enum PrometheusTrace {
         guard milliseconds >= 0, milliseconds <= 32_503_680_000_000, let value = Double(text),
             value >= 0, value <= 1e12
         else {
-            throw Trace.Fault(line: line, reason: "\(quoted(text)) is no number of zero or more")
+            throw Trace.Fault(line: line, reason: "\(quoted(text)) is not a number of zero or more")
         }
         try collector.append(
             at: Moment(milliseconds: Int64(milliseconds.rounded())), value, line: line)

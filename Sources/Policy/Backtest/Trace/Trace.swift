@@ -27,7 +27,7 @@ package struct Trace: Equatable, Sendable {
 
     /// - Precondition: there are at least two samples, in the order of time.
     package init(samples: [Sample]) {
-        precondition(samples.count >= 2, "a trace has two samples or more")
+        precondition(samples.count >= 2, "a trace needs at least two samples")
         self.samples = samples
     }
 

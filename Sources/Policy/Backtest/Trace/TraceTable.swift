@@ -36,7 +36,7 @@ struct TraceTable {
         var collector = SampleCollector()
         let lastLine = try forEachRow { row throws(Trace.Fault) in
             guard row.cells.count > 1 else {
-                throw Trace.Fault(line: row.line, reason: "there is no 'time,value' in it")
+                throw Trace.Fault(line: row.line, reason: "expected 'time,value'")
             }
             let moment = try time(row)
             let value = row[columns.value]
@@ -44,7 +44,7 @@ struct TraceTable {
             guard !Self.isGap(value) else { return }
             guard let number = mark.number(value), number >= 0, number <= 1e12 else {
                 throw Trace.Fault(
-                    line: row.line, reason: "\(quoted(value)) is no number of zero or more")
+                    line: row.line, reason: "\(quoted(value)) is not a number of zero or more")
             }
             try collector.append(at: moment, number, line: row.line)
         }
@@ -87,15 +87,15 @@ struct TraceTable {
     /// decimal mark. Throws an error if lines contradict each other or if the format stays
     /// ambiguous.
     private mutating func findForms() throws(Trace.Fault) {
-        var order = RowProblem<DateOrder>()
-        var decimal = RowProblem<DecimalMark>()
+        var order = FormatEvidence<DateOrder>()
+        var decimal = FormatEvidence<DecimalMark>()
         _ = try forEachRow { row throws(Trace.Fault) in
             let value = row[columns.value]
             switch DecimalMark.evidence(of: value) {
             case .none: break
-            case .ambiguous: decimal.noteOpen(value, line: row.line)
+            case .ambiguous: decimal.addAmbiguous(value, line: row.line)
             case .certain(let mark):
-                try decimal.note(mark, line: row.line, "\(quoted(value)) has another decimal mark")
+                try decimal.add(mark, line: row.line, "\(quoted(value)) has another decimal mark")
             }
             guard dateOrder == nil, let time = TimeText(timeText(row)), time.form == .open,
                 time.first != time.second
@@ -103,18 +103,18 @@ struct TraceTable {
             let text = timeText(row)
             switch (time.first > 12, time.second > 12) {
             case (true, _):
-                try order.note(.dayFirst, line: row.line, "\(quoted(text)) has the day first")
+                try order.add(.dayFirst, line: row.line, "\(quoted(text)) has the day first")
             case (_, true):
-                try order.note(.monthFirst, line: row.line, "\(quoted(text)) has the month first")
-            default: order.noteOpen(text, line: row.line)
+                try order.add(.monthFirst, line: row.line, "\(quoted(text)) has the month first")
+            default: order.addAmbiguous(text, line: row.line)
             }
         }
         if dateOrder == nil {
-            dateOrder = try order.settled(
+            dateOrder = try order.resolved(
                 "may have the day or the month first; --date-order dmy or mdy says which, or export dates "
                     + "as 2021-04-03")
         }
-        let found = try decimal.settled(
+        let found = try decimal.resolved(
             "may have a decimal comma or separate thousands; export numbers without separators of thousands"
         )
         mark = found ?? .point
@@ -122,13 +122,13 @@ struct TraceTable {
 }
 
 /// What the lines of a file reveal about one aspect of its format.
-private struct RowProblem<Form: Equatable> {
+private struct FormatEvidence<Form: Equatable> {
     private var form: (value: Form, line: Int)?
     private var open: (text: String, line: Int)?
 
-    mutating func noteOpen(_ text: String, line: Int) { open = open ?? (text, line) }
+    mutating func addAmbiguous(_ text: String, line: Int) { open = open ?? (text, line) }
 
-    mutating func note(_ value: Form, line: Int, _ reason: String) throws(Trace.Fault) {
+    mutating func add(_ value: Form, line: Int, _ reason: String) throws(Trace.Fault) {
         if let form, form.value != value {
             throw Trace.Fault(line: line, reason: "\(reason), unlike line \(form.line)")
         }
@@ -137,7 +137,7 @@ private struct RowProblem<Form: Equatable> {
 
     /// Returns the format, or `nil` if it makes no difference. Throws an error for the first
     /// ambiguous text if no line shows the format.
-    func settled(_ reason: String) throws(Trace.Fault) -> Form? {
+    func resolved(_ reason: String) throws(Trace.Fault) -> Form? {
         if let form { return form.value }
         guard let open else { return nil }
         throw Trace.Fault(line: open.line, reason: "\(quoted(open.text)) \(reason)")

@@ -35,7 +35,8 @@ enum TraceTime {
         let cause =
             text.utf8.contains { $0 | 0x20 == UInt8(ascii: "e") }
             ? "a spreadsheet has shortened this number"
-            : number < epochSecondsMin ? "a spreadsheet counts days so" : "it is out of range"
+            : number < epochSecondsMin
+                ? "it looks like a spreadsheet's day number" : "it is out of range"
         return "\(quoted(text)) is no time \(form): \(cause)"
     }
 

@@ -87,7 +87,7 @@ struct TriggerPlan: Equatable {
         for rule: Rule, servers: Int, startTime: Duration, playersAtATable: Int, most: Int,
         isOurs: Bool
     ) -> Load {
-        let figures = rule.condition.figures
+        let metrics = rule.condition.metrics
         func holds(players: Int = 0, roomsPerMinute: Int = 0, waiting: Int = 0) -> Bool {
             rule.condition.holds(
                 for: .estimate(
@@ -95,28 +95,28 @@ struct TriggerPlan: Equatable {
                     roomsPerMinute: roomsPerMinute, waiting: waiting, servers: servers),
                 startTime: startTime) == true
         }
-        if figures.isSubset(of: byPlayers) {
+        if metrics.isSubset(of: byPlayers) {
             let counts = stride(from: 0, through: most, by: playersAtATable)
             return counts.first { holds(players: $0) }.map { .players($0) }
                 ?? .other("not even \(most) players are enough; --most allows more")
         }
-        if figures == [.roomsCreated] {
+        if metrics == [.roomsCreated] {
             let rates = 0...roomsPerMinuteMax
             return rates.first { holds(roomsPerMinute: $0) }.map { .rooms(perMinute: $0) }
                 ?? .other("not even \(roomsPerMinuteMax) rooms a minute are enough")
         }
-        if figures == [.queueLength] {
+        if metrics == [.queueLength] {
             return (0...most).first { holds(waiting: $0) }.map { .waiting($0) }
                 ?? .other("not even \(most) who wait are enough; --most allows more")
         }
         // A rule that removes servers applies when there are no players.
         guard rule.change > 0 else { return .players(0) }
-        guard figures.contains(.errors) else {
-            return .growing(figures.sorted { $0.rawValue < $1.rawValue })
+        guard metrics.contains(.errors) else {
+            return .growing(metrics.sorted { $0.rawValue < $1.rawValue })
         }
         return isOurs
             ? .faults
-            : .other("errors are the servers' own faults, made only in a cluster of its own: --own")
+            : .other("errors need suspended servers, so they need a test cluster: --own")
     }
 }
 
@@ -125,15 +125,15 @@ extension ClusterMetrics {
     fileprivate static func estimate(
         players: Int, playersAtATable: Int, roomsPerMinute: Int, waiting: Int, servers: Int
     ) -> ClusterMetrics {
-        var figures = ClusterMetrics(ready: servers)
-        func set(_ figure: Metric, _ total: Double) {
-            figures[figure] = .even(total / Double(servers), servers: servers)
+        var metrics = ClusterMetrics(ready: servers)
+        func set(_ metric: Metric, _ total: Double) {
+            metrics[metric] = .even(total / Double(servers), servers: servers)
         }
         set(.players, Double(players))
         set(.connections, Double(players))
         set(.rooms, Double(players / max(1, playersAtATable)))
         set(.queueLength, Double(waiting))
         set(.roomsCreated, Double(roomsPerMinute) / 60)
-        return figures
+        return metrics
     }
 }

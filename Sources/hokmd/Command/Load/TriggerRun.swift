@@ -25,7 +25,7 @@ struct TriggerRun {
     private static let tablesDisturbed = 12
     /// How many players start to wait at a time. The scaler's measurements are some seconds old, so
     /// larger steps would overshoot.
-    private static let seekersAtOnce = 10
+    private static let waitingAtOnce = 10
 
     func run(
         isStopped: () -> Bool, _ progress: LoadProgress
@@ -68,9 +68,9 @@ struct TriggerRun {
         let start = NIODeadline.now()
         let time = TimeAmount(step.hold) + patience
         let before = try await clients?.statistics.tables ?? 0
-        var (tables, sought, grown) = (before, 0, start)
-        let seekers = try await QuickJoinClients(endpoint)
-        defer { seekers.leave() }
+        var (tables, added, grown) = (before, 0, start)
+        let waitingClients = try await QuickJoinClients(endpoint)
+        defer { waitingClients.leave() }
         while true {
             let now = NIODeadline.now()
             let seconds = Int((now - start).nanoseconds / 1_000_000_000)
@@ -87,10 +87,10 @@ struct TriggerRun {
             case .waiting(let count):
                 // Players who found a seat no longer wait, so more players are added.
                 let missing = count - TriggerReading(try await ask()).waiting
-                let further = min(missing, most - sought, Self.seekersAtOnce)
+                let further = min(missing, most - added, Self.waitingAtOnce)
                 if further > 0 {
-                    seekers.add(further)
-                    (sought, grown) = (sought + further, now)
+                    waitingClients.add(further)
+                    (added, grown) = (added + further, now)
                 }
             case .faults:
                 try await clients?.grow(to: max(before, Self.tablesDisturbed))
@@ -118,7 +118,7 @@ struct TriggerRun {
         case .growing, .waiting, .faults:
             guard !reading.holds(step.condition) else { break }
             return .unreached(
-                "\(reading.text(step.condition.figures)) after \(seconds) s; --most \(most)")
+                "\(reading.text(step.condition.metrics)) after \(seconds) s; --most \(most)")
         case .players, .rooms, .other: break
         }
         return .silent(

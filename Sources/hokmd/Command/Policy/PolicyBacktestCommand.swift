@@ -68,13 +68,13 @@ struct PolicyBacktestCommand: ParsableCommand {
     mutating func validate() throws {
         let positive = [capacity, startTime, peak].compactMap { $0 }
         guard positive.allSatisfy({ $0 > 0 && $0 <= 1e9 }) else {
-            throw ValidationError("--capacity, --start-time and --peak are above 0")
+            throw ValidationError("--capacity, --start-time and --peak must be above 0")
         }
         guard (1...3600).contains(step) else {
-            throw ValidationError("--step is from 1 to 3600 seconds")
+            throw ValidationError("--step must be from 1 to 3600 seconds")
         }
         guard (0...3650).contains(warmUpDays) else {
-            throw ValidationError("--warm-up-days is from 0 to 3650")
+            throw ValidationError("--warm-up-days must be from 0 to 3650")
         }
         guard !policy.isEmpty else { throw ValidationError("--policy FILE is missing") }
     }

@@ -132,7 +132,7 @@ final class ScalerRuntime: Service {
     private var ports: ScalerPorts {
         let (node, hasAudit) = (node, settings.auditLog != nil)
         return ScalerPorts(
-            record: { event, fields in
+            auditAction: { event, fields in
                 guard let audit = node.audit else {
                     // The admin service opens the audit log a moment after the start.
                     if hasAudit { throw Failure(.failed, "the audit log is not open yet") }
@@ -140,7 +140,7 @@ final class ScalerRuntime: Service {
                 }
                 try await audit.record(AuditEvent(event, fields))
             },
-            note: { event, fields in node.audit?.note(AuditEvent(event, fields)) },
+            auditEvent: { event, fields in node.audit?.note(AuditEvent(event, fields)) },
             count: { _, outcome in
                 switch outcome {
                 case .done: node.counted.scalings.add()
@@ -149,7 +149,7 @@ final class ScalerRuntime: Service {
                 }
             },
             provisioner: { self.makeProvisioner($0) },
-            read: { PolicyFile.reload($0) })
+            read: { PolicyFile.finding($0) })
     }
 
     private func makeProvisioner(_ plan: ProvisionerPlan) -> any Provisioner {

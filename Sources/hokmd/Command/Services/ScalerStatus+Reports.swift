@@ -40,8 +40,8 @@ extension ScalerStatus {
             ("replacements", "Servers that died and were replaced.", counters.replaced),
             ("rollbacks", "Versions that were given up.", counters.rollBacks),
             ("takeovers", "How often this node's scaler began to act.", counters.takeOvers),
-            ("orphans", "Servers that were found and that nobody knew.", counters.orphans),
-            ("launches", "Servers that were asked for.", counters.launches),
+            ("orphans", "Listed servers that the scaler had no record of.", counters.orphans),
+            ("launches", "Launches that were requested.", counters.launches),
             ("launch_failures", "Servers that did not become ready.", counters.launchesFailed),
             ("drains", "Servers that were asked to give their rooms away.", counters.drains),
             ("terminations", "Servers that were ended.", counters.terminations),
@@ -51,7 +51,7 @@ extension ScalerStatus {
                 "hokmd_scaler_acting", .gauge, "Whether this node's scaler acts.",
                 report.isActing ? 1 : 0),
             MetricFamily(
-                "hokmd_scaler_target_instances", .gauge, "How many servers there shall be.",
+                "hokmd_scaler_target_instances", .gauge, "The desired number of servers.",
                 Double(report.target ?? 0)),
             MetricFamily(
                 "hokmd_scaler_instances", .gauge, "Servers that the scaler started or found.",
@@ -60,12 +60,12 @@ extension ScalerStatus {
                     (state.rawValue, Double(report.instances.count { $0.state == state }))
                 }),
             MetricFamily(
-                "hokmd_scaler_alarms", .gauge, "What an operator should look at: 1.", by: "alarm",
+                "hokmd_scaler_alarms", .gauge, "1 while the alarm is raised.", by: "alarm",
                 ScalerAlarm.allCases.map { alarm in
                     (alarm.metricName, report.alarms.contains(alarm) ? 1 : 0)
                 }),
             MetricFamily(
-                "hokmd_policy_loads_total", .counter, "Policy files that were looked at.",
+                "hokmd_policy_loads_total", .counter, "Policy files that were read.",
                 by: "outcome",
                 [("loaded", Double(loads)), ("refused", Double(refusals))]),
         ]
@@ -109,7 +109,7 @@ extension PolicySummary {
 extension DecisionReport {
     init(_ decision: Policy.Decision, at now: Moment) {
         self.init(
-            ScalerDigest.Decision(decision), at: now, figures: Self.figures(of: decision))
+            ScalerDigest.Decision(decision), at: now, figures: Self.metrics(of: decision))
     }
 
     /// - Parameter figures: the metrics that the decision was based on, if known.
@@ -123,15 +123,15 @@ extension DecisionReport {
 
     /// The known metrics: the highest value of all servers for shares and times, and the sum for
     /// others.
-    private static func figures(of decision: Policy.Decision) -> [Metric] {
-        let figures = decision.input.figures
+    private static func metrics(of decision: Policy.Decision) -> [Metric] {
+        let metrics = decision.input.metrics
         var list = [
-            Metric("instances", figures.serving), Metric("starting", Double(figures.starting)),
+            Metric("instances", metrics.serving), Metric("starting", Double(metrics.starting)),
         ]
-        for figure in Policy.Metric.allCases {
-            let isLevel = figure.kind == .share || figure.kind == .time
-            if let value = figures[figure].value(isLevel ? .largest : .sum) {
-                list.append(Metric(figure.name, value))
+        for metric in Policy.Metric.allCases {
+            let isLevel = metric.kind == .share || metric.kind == .time
+            if let value = metrics[metric].value(isLevel ? .largest : .sum) {
+                list.append(Metric(metric.name, value))
             }
         }
         return list

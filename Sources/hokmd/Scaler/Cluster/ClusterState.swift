@@ -39,6 +39,10 @@ package struct ClusterState: Equatable, Sendable {
             self.rooms = rooms
         }
 
+        /// The last check before a server is ended: it must have no rooms and must not be in the
+        /// view.
+        var isSafeToEnd: Bool { !state.isPresent || !isInView && rooms ?? 0 == 0 }
+
         /// The state of a server, from gossip and from the view.
         package enum State: String, Sendable, CaseIterable {
             /// Present, but neither in the view nor draining.

@@ -5,7 +5,7 @@ package import Policy
 package struct History: Equatable, Sendable {
     package struct Second: Equatable, Sendable {
         package let at: Moment
-        package let figures: ClusterMetrics
+        package let metrics: ClusterMetrics
     }
 
     /// The metrics of each second, the oldest first.
@@ -23,10 +23,10 @@ package struct History: Equatable, Sendable {
     /// Adds the metrics of a second.
     ///
     /// - Returns: the means of the previous minute if it has just ended.
-    mutating func observe(_ figures: ClusterMetrics, at moment: Moment) -> MinuteRecord? {
+    mutating func observe(_ metrics: ClusterMetrics, at moment: Moment) -> MinuteRecord? {
         // If the clock was set back, entries with later times are dropped.
         while let last = kept.last, kept.count > first, last.at >= moment { kept.removeLast() }
-        kept.append(Second(at: moment, figures: figures))
+        kept.append(Second(at: moment, metrics: metrics))
         while kept.count - first > Self.secondsMax || moment - kept[first].at > Self.span {
             first += 1
         }
@@ -41,7 +41,7 @@ package struct History: Equatable, Sendable {
             self.open = nil
         }
         open = open ?? OpenMinute(minute: minute)
-        open?.add(figures)
+        open?.add(metrics)
         return ended
     }
 }
@@ -57,11 +57,11 @@ private struct OpenMinute: Equatable, Sendable {
 
     private struct Part: Equatable, Sendable {
         /// The number of seconds with at least one report.
-        var spoken = 0.0
+        var reportedSeconds = 0.0
         var (fresh, expected, sum, smallest, largest, p95) = (0.0, 0.0, 0.0, 0.0, 0.0, 0.0)
 
         static func == (one: Part, other: Part) -> Bool {
-            one.spoken == other.spoken && one.fresh == other.fresh
+            one.reportedSeconds == other.reportedSeconds && one.fresh == other.fresh
                 && one.expected == other.expected && one.sum == other.sum
                 && one.smallest == other.smallest && one.largest == other.largest
                 && one.p95 == other.p95
@@ -72,17 +72,17 @@ private struct OpenMinute: Equatable, Sendable {
         self.minute = minute
     }
 
-    mutating func add(_ figures: ClusterMetrics) {
+    mutating func add(_ metrics: ClusterMetrics) {
         count += 1
-        ready += Double(figures.ready)
-        starting += Double(figures.starting)
-        startTime = figures.startTime
-        for figure in Metric.allCases {
-            let (index, summary) = (Int(figure.rawValue), figures[figure])
+        ready += Double(metrics.ready)
+        starting += Double(metrics.starting)
+        startTime = metrics.startTime
+        for metric in Metric.allCases {
+            let (index, summary) = (Int(metric.rawValue), metrics[metric])
             // The stored record has no field for servers that are joining. They have no load yet.
             parts[index].expected += Double(summary.expected - summary.joining)
             guard summary.fresh > 0 else { continue }
-            parts[index].spoken += 1
+            parts[index].reportedSeconds += 1
             parts[index].fresh += Double(summary.fresh)
             parts[index].sum += summary.sum
             parts[index].smallest += summary.smallest
@@ -92,23 +92,24 @@ private struct OpenMinute: Equatable, Sendable {
     }
 
     var record: MinuteRecord {
-        var figures = ClusterMetrics(
+        var metrics = ClusterMetrics(
             ready: Int((ready / count).rounded()), starting: Int((starting / count).rounded()),
             startTime: startTime)
-        for figure in Metric.allCases {
-            let part = parts[Int(figure.rawValue)]
+        for metric in Metric.allCases {
+            let part = parts[Int(metric.rawValue)]
             let expected = max(Int((part.expected / count).rounded()), 1)
-            guard part.spoken > 0 else {
-                figures[figure].expected = expected
+            guard part.reportedSeconds > 0 else {
+                metrics[metric].expected = expected
                 continue
             }
-            let fresh = max(Int((part.fresh / part.spoken).rounded()), 1)
-            figures[figure] = MetricSummary(
-                fresh: fresh, expected: max(expected, fresh), sum: part.sum / part.spoken,
-                smallest: part.smallest / part.spoken, largest: part.largest / part.spoken,
-                p95: part.p95 / part.spoken)
+            let fresh = max(Int((part.fresh / part.reportedSeconds).rounded()), 1)
+            metrics[metric] = MetricSummary(
+                fresh: fresh, expected: max(expected, fresh), sum: part.sum / part.reportedSeconds,
+                smallest: part.smallest / part.reportedSeconds,
+                largest: part.largest / part.reportedSeconds,
+                p95: part.p95 / part.reportedSeconds)
         }
-        return MinuteRecord(minute: minute, figures: figures)
+        return MinuteRecord(minute: minute, figures: metrics)
     }
 }
 

@@ -11,8 +11,8 @@ import Policy
 ///     CRC-32 of the record, 4
 package enum HistorySegment {
     static let headerBytes = 8
-    static let figureBytes = 20
-    static let recordBytes = 20 + Metric.allCases.count * figureBytes + 4
+    static let metricBytes = 20
+    static let recordBytes = 20 + Metric.allCases.count * metricBytes + 4
     /// Twice the minutes of a day: after the clock was set back, some are recorded again.
     static let recordsMax = 2 * 1440
     package static let bytesMax = headerBytes + recordsMax * recordBytes
@@ -40,12 +40,12 @@ package enum HistorySegment {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(recordBytes)
         bytes.append(UInt64(bitPattern: record.minute))
-        bytes.append(UInt32(clamping: record.figures.ready))
-        bytes.append(UInt32(clamping: record.figures.starting))
-        let startTime = record.figures.startTime?.wholeMilliseconds ?? 0
+        bytes.append(UInt32(clamping: record.metrics.ready))
+        bytes.append(UInt32(clamping: record.metrics.starting))
+        let startTime = record.metrics.startTime?.wholeMilliseconds ?? 0
         bytes.append(UInt32(clamping: startTime))
-        for figure in Metric.allCases {
-            let summary = record.figures[figure]
+        for metric in Metric.allCases {
+            let summary = record.metrics[metric]
             bytes.append(UInt16(clamping: summary.fresh))
             bytes.append(UInt16(clamping: summary.expected))
             for value in [summary.sum, summary.smallest, summary.largest, summary.p95] {
@@ -84,20 +84,20 @@ package enum HistorySegment {
         guard (0...4_223_371_679).contains(minute) else { return nil }
         let (ready, starting) = (Int(reader.next(4)), Int(reader.next(4)))
         let startTime = Int64(reader.next(4))
-        var figures = ClusterMetrics(
+        var metrics = ClusterMetrics(
             ready: ready, starting: starting,
             startTime: startTime > 0 ? .milliseconds(startTime) : nil)
-        for figure in Metric.allCases {
+        for metric in Metric.allCases {
             let (fresh, expected) = (Int(reader.next(2)), Int(reader.next(2)))
             let values = (0..<4).map { _ in
                 Double(Float(bitPattern: UInt32(truncatingIfNeeded: reader.next(4))))
             }
             guard values.allSatisfy(\.isFinite), fresh <= expected else { return nil }
-            figures[figure] = MetricSummary(
+            metrics[metric] = MetricSummary(
                 fresh: fresh, expected: expected, sum: values[0], smallest: values[1],
                 largest: values[2], p95: values[3])
         }
-        return MinuteRecord(minute: minute, figures: figures)
+        return MinuteRecord(minute: minute, figures: metrics)
     }
 }
 

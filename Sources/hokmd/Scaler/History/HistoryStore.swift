@@ -37,7 +37,7 @@ package struct HistoryStore: Sendable {
     /// counts.
     ///
     /// - Returns: the files that could not be read.
-    package func read(upTo now: Moment, _ take: ([MinuteRecord]) -> Void) -> [Fault] {
+    package func read(upTo now: Moment, _ body: ([MinuteRecord]) -> Void) -> [Fault] {
         var faults: [Fault] = []
         for name in names() where !isOld(name, at: now) {
             let path = "\(directory)/\(name)"
@@ -48,7 +48,7 @@ package struct HistoryStore: Sendable {
                 where record.moment <= now && HistorySegment.name(of: record) == name {
                     byMinute[record.minute] = record
                 }
-                take(byMinute.values.sorted { $0.minute < $1.minute })
+                body(byMinute.values.sorted { $0.minute < $1.minute })
                 if damaged > 0 {
                     faults.append(Fault(path: path, reason: "\(damaged) minutes are damaged"))
                 }
@@ -80,7 +80,7 @@ package struct HistoryStore: Sendable {
             bytes = HistorySegment.header + bytes
         }
         guard place + bytes.count <= HistorySegment.bytesMax else {
-            throw Fault(path: path, reason: "a day has no more minutes")
+            throw Fault(path: path, reason: "the file of this day is full")
         }
         guard ftruncate(descriptor, off_t(place)) == 0 else { throw fault(path) }
         try write(bytes, to: descriptor, at: place, path: path)

@@ -4,11 +4,11 @@ package import Policy
 package struct MinuteRecord: Equatable, Sendable {
     /// Minutes since 1970.
     package var minute: Int64
-    package var figures: ClusterMetrics
+    package var metrics: ClusterMetrics
 
-    package init(minute: Int64, figures: ClusterMetrics) {
+    package init(minute: Int64, figures metrics: ClusterMetrics) {
         self.minute = minute
-        self.figures = figures
+        self.metrics = metrics
     }
 
     package var moment: Moment { Moment(seconds: minute * 60) }

@@ -10,7 +10,7 @@ struct MinuteTable: Sendable {
     /// For each minute, the number of ready servers and the number of starting ones.
     private var servers: [UInt16] = []
 
-    private static let figures = [Metric.players] + Metric.allCases.filter { $0 != .players }
+    private static let metrics = [Metric.players] + Metric.allCases.filter { $0 != .players }
     /// Five weeks. When the table is full, the oldest tenth is deleted at once.
     private static let minutesMax = 35 * 1_440
     /// Bytes of memory for each minute.
@@ -20,27 +20,27 @@ struct MinuteTable: Sendable {
 
     mutating func append(_ record: MinuteRecord) {
         minutes.append(UInt32(clamping: record.minute))
-        for figure in Self.figures {
-            let isTotal = figure.kind == .amount || figure.kind == .counter
-            let value = record.figures[figure].value(isTotal ? .sum : .average)
+        for metric in Self.metrics {
+            let isTotal = metric.kind == .amount || metric.kind == .counter
+            let value = record.metrics[metric].value(isTotal ? .sum : .average)
             values.append(value.map { Float($0) } ?? .nan)
         }
-        servers.append(UInt16(clamping: record.figures.ready))
-        servers.append(UInt16(clamping: record.figures.starting))
+        servers.append(UInt16(clamping: record.metrics.ready))
+        servers.append(UInt16(clamping: record.metrics.starting))
         guard minutes.count > Self.minutesMax else { return }
         let oldest = Self.minutesMax / 10
         minutes.removeFirst(oldest)
-        values.removeFirst(oldest * Self.figures.count)
+        values.removeFirst(oldest * Self.metrics.count)
         servers.removeFirst(oldest * 2)
     }
 
     /// The table as CSV. It begins with the columns `time,players`, which `hokmd policy backtest
     /// --trace` reads. The others are for people.
     var csv: String {
-        var text = "time,\(Self.figures.map(\.name).joined(separator: ",")),ready,starting\n"
+        var text = "time,\(Self.metrics.map(\.name).joined(separator: ",")),ready,starting\n"
         text.reserveCapacity(text.utf8.count + minutes.count * 100)
         for (row, minute) in minutes.enumerated() {
-            let numbers = values[row * Self.figures.count..<(row + 1) * Self.figures.count]
+            let numbers = values[row * Self.metrics.count..<(row + 1) * Self.metrics.count]
             // A minute without reports of players is left out: it does not mean that there were no
             // players.
             guard let players = numbers.first, !players.isNaN else { continue }

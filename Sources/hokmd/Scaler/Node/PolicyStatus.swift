@@ -29,7 +29,7 @@ package struct PolicyStatus: Equatable, Sendable {
             refusal = reason
             refusals += 1
         case .gone:
-            refusal = "\(source): the file is gone; the policy before stays"
+            refusal = "\(source): the file was deleted; the previous policy stays in use"
             refusals += 1
         }
     }

@@ -86,20 +86,20 @@ package struct ScalerNode {
                 effects.append(.log(.invalidState(from: message.scaler)))
                 break
             }
-            advance(to: now, in: cluster()) { $0.noteShared(state, from: message.scaler) }
+            advance(to: now, in: cluster()) { $0.handleSharedState(state, from: message.scaler) }
         case .policyFile(let change): apply(change, now: now, in: cluster())
         case .saved(let failure):
             if let failure, saver.failure == nil { effects.append(.log(.saveFailed(failure))) }
             saver.finish(failure: failure)
         case .audited(let action, let isWritten):
-            advance(to: now, in: cluster()) { $0.noteAudited(action, isWritten) }
+            advance(to: now, in: cluster()) { $0.handleAuditResult(action, isWritten) }
         case .answered(let action, let answer):
-            advance(to: now, in: cluster()) { $0.noteAnswer(to: action, answer) }
+            advance(to: now, in: cluster()) { $0.handleAnswer(to: action, answer) }
         case .listed(let instances, let request):
-            advance(to: now, in: cluster()) { $0.noteListed(instances, request: request) }
+            advance(to: now, in: cluster()) { $0.handleList(instances, request: request) }
         case .listFailed(let reason, let request):
             effects.append(.log(.listFailed(reason)))
-            advance(to: now, in: cluster()) { $0.noteListFailed(reason, request: request) }
+            advance(to: now, in: cluster()) { $0.handleListFailure(reason, request: request) }
         }
         while !saver.isSaving, !queued.isEmpty {
             translate(queued.removeFirst(), now: now, cluster: cluster)
@@ -114,7 +114,7 @@ package struct ScalerNode {
         to now: Moment, in cluster: ClusterState,
         after input: (inout ScalerMachine) -> Void = { _ in }
     ) {
-        machine.note(cluster)
+        machine.update(cluster)
         input(&machine)
         queued += machine.advance(to: now)
         let delay = min(max(machine.nextDeadline - now, .zero), Self.tickMax)
@@ -204,7 +204,7 @@ package struct ScalerNode {
         case .drain:
             effects.append(.drain(NodeID(name: instance.name), action))
             // Gossip returns no answer. The server's own announcement shows the outcome.
-            advance(to: now, in: cluster()) { $0.noteAnswer(to: action.id, .accepted()) }
+            advance(to: now, in: cluster()) { $0.handleAnswer(to: action.id, .accepted()) }
         case .terminate: effects.append(.terminate(instance, action))
         case .rollBack: break
         }

@@ -23,10 +23,10 @@ package struct CommandProvisioner: Provisioner {
     }
 
     package func launch(_ request: LaunchRequest) async throws(ProvisionerError) -> String {
-        precondition(request.instance.isPlain, "no name of a server: \(request.instance)")
+        precondition(request.instance.isPlain, "invalid server name: \(request.instance)")
         let labels = request.labels.sorted { $0.key < $1.key }
             .map { "\($0.key)=\($0.value)" }.joined(separator: ",")
-        let said = try await run(
+        let outputBytes = try await run(
             ["launch", request.instance.name],
             [
                 "HOKMD_INSTANCE=\(request.instance)",
@@ -34,11 +34,11 @@ package struct CommandProvisioner: Provisioner {
                 "HOKMD_LABELS=\(labels)", "HOKMD_VERSION=\(request.version ?? "")",
             ])
         guard try await list().contains(where: { $0.id == request.instance }) else {
-            throw .untrue(
-                "\(script.words[0]) said that it launched \(request.instance), and does not list it"
+            throw .notLaunched(
+                "\(script.words[0]) reported that it launched \(request.instance), but does not list it"
             )
         }
-        let line = said.split(separator: UInt8(ascii: "\n")).last ?? []
+        let line = outputBytes.split(separator: UInt8(ascii: "\n")).last ?? []
         return String(String(decoding: line.prefix(100), as: UTF8.self))
     }
 
@@ -61,7 +61,7 @@ package struct CommandProvisioner: Provisioner {
             timeMax: script.timeMax)
         let outcome = try await command.run(arguments)
         let what = "\(script.words[0]) \(arguments[0])"
-        let reason = outcome.complaint.map { ": \($0)" } ?? ""
+        let reason = outcome.lastErrorLine.map { ": \($0)" } ?? ""
         switch outcome.ending {
         case .exit(0): return outcome.output
         case .exit(Self.exhausted): throw .exhausted("\(what)\(reason)")

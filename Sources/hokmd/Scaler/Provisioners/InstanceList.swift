@@ -9,7 +9,7 @@ enum InstanceList {
         _ bytes: [UInt8], of command: String
     ) throws(ProvisionerError) -> [ListedInstance] {
         guard let text = String(validating: bytes, as: UTF8.self) else {
-            throw .garbled("\(command) list printed what is no text")
+            throw .invalidOutput("\(command) list printed invalid UTF-8")
         }
         var instances: [ListedInstance] = []
         var names: Set<InstanceID> = []
@@ -18,18 +18,22 @@ enum InstanceList {
         ).enumerated() {
             let words = line.split { $0 == " " || $0 == "\t" || $0 == "\r" }
             guard let name = words.first, !name.hasPrefix("#") else { continue }
-            func garbled(_ why: String) -> ProvisionerError {
-                .garbled("\(command) list, line \(index + 1): \(why)")
+            func invalidOutput(_ why: String) -> ProvisionerError {
+                .invalidOutput("\(command) list, line \(index + 1): \(why)")
             }
             let id = InstanceID(String(name))
-            guard id.isPlain else { throw garbled("no name of a server") }
-            guard words.count <= 3 else { throw garbled("more than a name, a time and a version") }
-            guard names.insert(id).inserted else { throw garbled("\(id) stands there twice") }
-            guard names.count <= linesMax else { throw garbled("more than \(linesMax) servers") }
+            guard id.isPlain else { throw invalidOutput("invalid server name") }
+            guard words.count <= 3 else {
+                throw invalidOutput("more than a name, a time and a version")
+            }
+            guard names.insert(id).inserted else { throw invalidOutput("\(id) is listed twice") }
+            guard names.count <= linesMax else {
+                throw invalidOutput("more than \(linesMax) servers")
+            }
             var instance = ListedInstance(id: id)
             if words.count > 1, words[1] != "-" {
                 guard let seconds = Int64(words[1]), (0..<1 << 40).contains(seconds) else {
-                    throw garbled("no time in seconds since 1970, nor -")
+                    throw invalidOutput("the time must be seconds since 1970, or -")
                 }
                 instance.launchedAt = Moment(seconds: seconds)
             }

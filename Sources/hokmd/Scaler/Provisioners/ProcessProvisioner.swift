@@ -77,7 +77,7 @@ package final class ProcessProvisioner: Provisioner {
     }
 
     package func launch(_ request: LaunchRequest) async throws(ProvisionerError) -> String {
-        precondition(request.instance.isPlain, "no name of a server: \(request.instance)")
+        precondition(request.instance.isPlain, "invalid server name: \(request.instance)")
         return try await blocking { provisioner throws(SystemFailure) in
             if let found = try provisioner.servers().first(where: { $0.id == request.instance }) {
                 return "pid \(found.identity.pid)"

@@ -17,7 +17,7 @@ package struct SystemdProvisioner: Provisioner {
     }
 
     package func launch(_ request: LaunchRequest) async throws(ProvisionerError) -> String {
-        precondition(request.instance.isPlain, "no name of a server: \(request.instance)")
+        precondition(request.instance.isPlain, "invalid server name: \(request.instance)")
         let unit = unit(request.instance)
         // Does not wait until the server is ready: the cluster shows that.
         _ = try await systemctl(["start", "--no-block", unit])
@@ -44,12 +44,13 @@ package struct SystemdProvisioner: Provisioner {
     /// `[{"unit":"hokmd-server@auto-1.service","load":"loaded","active":"active",…},…]`
     private func parse(_ output: [UInt8]) throws(ProvisionerError) -> [ListedInstance] {
         guard let value = try? JSONValue.parse(output), let rows = value.array else {
-            throw .garbled("\(units.systemctl[0]) list-units printed what is no list in JSON")
+            throw .invalidOutput("\(units.systemctl[0]) list-units did not print a JSON array")
         }
         var instances: [ListedInstance] = []
         for row in rows {
             guard let unit = row["unit"]?.string, let active = row["active"]?.string else {
-                throw .garbled("\(units.systemctl[0]) list-units: a row without unit or active")
+                throw .invalidOutput(
+                    "\(units.systemctl[0]) list-units: a row without unit or active")
             }
             // systemd lists units for a while after they have ended.
             guard !["inactive", "failed"].contains(active), unit.hasPrefix(units.template),
@@ -68,7 +69,7 @@ package struct SystemdProvisioner: Provisioner {
             timeMax: units.timeMax)
         let outcome = try await command.run(arguments)
         guard outcome.ending == .exit(0) else {
-            let reason = outcome.complaint.map { ": \($0)" } ?? ""
+            let reason = outcome.lastErrorLine.map { ": \($0)" } ?? ""
             throw .failed("\(units.systemctl[0]) \(arguments[0]) failed\(reason)")
         }
         return outcome.output

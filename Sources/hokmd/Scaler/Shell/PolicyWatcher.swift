@@ -91,7 +91,7 @@ package final class PolicyWatcher {
 
     /// Handles an inotify event: the file was closed after writing, or moved here, so it is
     /// complete.
-    private func heard() {
+    private func handleWrite() {
         isOutdated = isReading
         // If the file is already gone again, another one is about to replace it.
         if let present = Signature(path), present != known { readNow(present) }
@@ -121,13 +121,13 @@ package final class PolicyWatcher {
             guard case .success(let change) = result, !watcher.isStopped else { return }
             watcher.known = signature
             watcher.onChange(change)
-            if watcher.isOutdated { watcher.heard() }
+            if watcher.isOutdated { watcher.handleWrite() }
         }
     }
 
     private func listen() {
         let descriptor = inotify_init()
-        guard descriptor >= 0 else { return say("\(SystemFailure.last)") }
+        guard descriptor >= 0 else { return warnOfPolling("\(SystemFailure.last)") }
         _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC)
         _ = fcntl(descriptor, F_SETFL, O_NONBLOCK)
         let slash = path.lastIndex(of: "/")
@@ -137,7 +137,7 @@ package final class PolicyWatcher {
         // with them.
         let events = UInt32(IN_CLOSE_WRITE | IN_MOVED_TO)
         guard inotify_add_watch(descriptor, folder, events) >= 0 else {
-            say("\(SystemFailure.last)")
+            warnOfPolling("\(SystemFailure.last)")
             close(descriptor)
             return
         }
@@ -148,7 +148,7 @@ package final class PolicyWatcher {
             .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
                     try channel.pipeline.syncOperations.addHandler(
-                        FolderHandler(name) { bound.value.heard() })
+                        FolderHandler(name) { bound.value.handleWrite() })
                 }
             }
             .takingOwnershipOfDescriptor(input: descriptor)
@@ -156,14 +156,14 @@ package final class PolicyWatcher {
             .whenComplete { result in
                 switch result {
                 case .success(let channel): bound.value.channel = channel
-                case .failure(let error): bound.value.say("\(error)")
+                case .failure(let error): bound.value.warnOfPolling("\(error)")
                 }
             }
     }
 
-    private func say(_ reason: String) {
+    private func warnOfPolling(_ reason: String) {
         log.warning(
-            "policy is only looked at now and then",
+            "cannot watch the policy file; polling it instead",
             metadata: ["file": "\(path)", "reason": "\(reason)"])
     }
 }
@@ -173,24 +173,24 @@ package final class PolicyWatcher {
 private final class FolderHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     private let name: String
-    private let hear: () -> Void
+    private let onWrite: () -> Void
 
-    init(_ name: String, _ hear: @escaping () -> Void) {
+    init(_ name: String, _ onWrite: @escaping () -> Void) {
         self.name = name
-        self.hear = hear
+        self.onWrite = onWrite
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         var events = unwrapInboundIn(data)
-        var isMeant = false
+        var isWatchedFile = false
         // inotify(7): the watch, the mask, a cookie, the name's length; then the name, filled with
         // zeros.
         while let head = events.readMultipleIntegers(
             endianness: .host, as: (Int32, UInt32, UInt32, UInt32).self),
             let bytes = events.readBytes(length: Int(head.3))
         {
-            if bytes.prefix(while: { $0 != 0 }).elementsEqual(name.utf8) { isMeant = true }
+            if bytes.prefix(while: { $0 != 0 }).elementsEqual(name.utf8) { isWatchedFile = true }
         }
-        if isMeant { hear() }
+        if isWatchedFile { onWrite() }
     }
 }

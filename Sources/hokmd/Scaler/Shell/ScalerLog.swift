@@ -19,22 +19,22 @@ struct ScalerLog {
             let reason = "the provisioner does not list it, so the scaler leaves it alone"
             log.warning(
                 "server released", metadata: ["server": "\(instance)", "reason": "\(reason)"])
-            ports.note("server released", [("server", instance.name), ("reason", reason)])
+            ports.auditEvent("server released", [("server", instance.name), ("reason", reason)])
         case .forgotten(let node):
             log.notice("failed server forgotten", metadata: ["node": "\(node)"])
         case .alarm(let alarm, let isRaised, let text): write(alarm, isRaised: isRaised, text: text)
         case .policyLoaded(let file, let name):
             log.notice("policy loaded", metadata: ["file": "\(file)", "policy": "\(name)"])
-            ports.note("policy loaded", [("file", file), ("policy", name)])
+            ports.auditEvent("policy loaded", [("file", file), ("policy", name)])
         case .policyRefused(let file, let reason):
             log.error("policy refused", metadata: ["reason": "\(reason)"])
-            ports.note("policy refused", [("file", file), ("reason", reason)])
+            ports.auditEvent("policy refused", [("file", file), ("reason", reason)])
         case .listFailed(let reason):
             log.warning("servers not listed", metadata: ["reason": "\(reason)"])
         case .saveFailed(let reason):
             log.error("scaler's state not saved", metadata: ["reason": "\(reason)"])
         case .invalidState(let scaler):
-            log.warning("scaler's state not understood", metadata: ["from": "\(scaler)"])
+            log.warning("cannot decode another scaler's state", metadata: ["from": "\(scaler)"])
         case .stateTooLarge(let bytes):
             log.error("scaler's state is too large for a link", metadata: ["bytes": "\(bytes)"])
         }
@@ -47,7 +47,7 @@ struct ScalerLog {
             level: !isRaised ? .notice : alarm.isCritical ? .error : .warning,
             isRaised ? "alarm" : "alarm over",
             metadata: Logger.Metadata(fields.map { ($0, "\($1)") }) { first, _ in first })
-        ports.note(isRaised ? "scaler alarm" : "scaler alarm over", fields)
+        ports.auditEvent(isRaised ? "scaler alarm" : "scaler alarm over", fields)
     }
 
     private func write(_ outcome: ScalerAction.Outcome, of action: ScalerAction, at place: String) {
@@ -66,7 +66,7 @@ struct ScalerLog {
                 metadata: ["action": "\(action.id)", "reason": "\(reason)"])
             fields += [("outcome", "unknown"), ("why", reason)]
         }
-        ports.note("scaling ended", fields)
+        ports.auditEvent("scaling ended", fields)
         ports.count(action, outcome)
     }
 }

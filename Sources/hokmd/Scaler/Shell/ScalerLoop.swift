@@ -185,8 +185,8 @@ final class ScalerLoop {
     }
 
     private func audit(_ action: ScalerAction) {
-        Task { [record = options.ports.record, post] in
-            let isWritten = (try? await record("scaling", action.fields)) != nil
+        Task { [auditAction = options.ports.auditAction, post] in
+            let isWritten = (try? await auditAction("scaling", action.fields)) != nil
             post(.audited(action.id, isWritten: isWritten))
         }
     }
@@ -204,7 +204,7 @@ final class ScalerLoop {
     private func append(_ kind: String, _ write: @escaping @Sendable (ScalerStore) throws -> Void) {
         guard let store else { return }
         disk.runIfActive(eventLoop: loop) { try write(store) }.whenFailure { [log] error in
-            log.error("\(kind) not kept", metadata: ["reason": "\(error)"])
+            log.error("\(kind) not saved", metadata: ["reason": "\(error)"])
         }
     }
 }

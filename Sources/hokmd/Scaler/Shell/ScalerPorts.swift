@@ -5,9 +5,9 @@ package struct ScalerPorts: Sendable {
 
     /// Writes an action to the audit log. MUST return only when the entry would survive a crash,
     /// and MUST throw if it can't be written: then the action is not carried out.
-    package var record: @Sendable (_ event: String, _ fields: Fields) async throws -> Void
+    package var auditAction: @Sendable (_ event: String, _ fields: Fields) async throws -> Void
     /// Writes an event that has already happened to the audit log.
-    package var note: @Sendable (_ event: String, _ fields: Fields) -> Void
+    package var auditEvent: @Sendable (_ event: String, _ fields: Fields) -> Void
     /// Counts the outcome of an action.
     package var count: @Sendable (ScalerAction, ScalerAction.Outcome) -> Void
     /// Creates the provisioner for checked settings.
@@ -16,14 +16,14 @@ package struct ScalerPorts: Sendable {
     package var read: @Sendable (String) -> PolicyChange
 
     package init(
-        record: @escaping @Sendable (String, Fields) async throws -> Void,
-        note: @escaping @Sendable (String, Fields) -> Void,
+        auditAction: @escaping @Sendable (String, Fields) async throws -> Void,
+        auditEvent: @escaping @Sendable (String, Fields) -> Void,
         count: @escaping @Sendable (ScalerAction, ScalerAction.Outcome) -> Void,
         provisioner: @escaping @Sendable (ProvisionerPlan) -> any Provisioner,
         read: @escaping @Sendable (String) -> PolicyChange
     ) {
-        self.record = record
-        self.note = note
+        self.auditAction = auditAction
+        self.auditEvent = auditEvent
         self.count = count
         self.provisioner = provisioner
         self.read = read

@@ -58,7 +58,7 @@ final class ScalingOracle {
             "\(scaler.name): \(action.id) is not in its audit log")
         expect(
             InstanceID(action.id.subject).serial(prefix: "auto-") != nil,
-            "\(scaler.name): \(action.id) is about what is not the scaler's")
+            "\(scaler.name): \(action.id) targets a server that no scaler launched")
         for other in cloud.scalers.values
         where other !== scaler && other.performed.contains(action.id) {
             guard let one = scaler.actingSince, let two = other.actingSince else { continue }
@@ -90,7 +90,7 @@ final class ScalingOracle {
         }
         guard let last = lastOut[key], last.actingSince == since else { return }
         let wait = decision.time - last.at
-        expect(wait >= Self.hold, "\(scaler.name): in \(wait) after out")
+        expect(wait >= Self.hold, "\(scaler.name): scaled in \(wait) after scaling out")
     }
 
     // MARK: Results
@@ -102,7 +102,7 @@ final class ScalingOracle {
 
     func checkInstanceCount(of cloud: Cloud, in world: World) {
         let present = cloud.present(in: world).count
-        expect(present <= 2 * policy.limits.max + 2, "\(present) instances are there")
+        expect(present <= 2 * policy.limits.max + 2, "\(present) instances exist")
     }
 
     /// Checks that the cluster has reached the target after a time without faults.

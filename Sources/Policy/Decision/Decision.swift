@@ -1,0 +1,59 @@
+/// A scaling decision together with its complete input. `remade(by:)` reproduces the outcome from
+/// the input.
+package struct Decision: Equatable, Sendable {
+    package var input: DecisionInput
+    package var outcome: DecisionOutcome
+
+    package var time: Moment { input.time }
+    /// The desired number of instances.
+    package var target: Int { outcome.target }
+    /// The desired number before this decision.
+    package var current: Int { outcome.current }
+    /// The number of instances to launch, or to drain and stop if negative. It includes
+    /// replacements for instances that died.
+    package var missing: Int { outcome.target - input.metrics.ready - input.metrics.starting }
+}
+
+/// The complete input of a scaling decision.
+package struct DecisionInput: Equatable, Sendable {
+    package var time: Moment
+    package var metrics: ClusterMetrics
+    /// The active links of the policy's chains.
+    package var links: [String]
+    package var forecast: Forecast?
+    /// The engine's state before this decision.
+    package var state: EngineState
+}
+
+/// The result of a scaling decision, with the steps that led to it.
+package struct DecisionOutcome: Equatable, Sendable {
+    package var current: Int
+    package var target: Int
+    /// The largest proposal of the policy. Holds and cooldowns can reduce the change.
+    package var wanted = 0
+    /// The largest proposal of the emergency rules, to which holds and cooldowns do not apply.
+    package var urgent = 0
+    /// Whether the policy's mode allows the scaler to carry out the decision.
+    package var acts: Bool
+    /// How many servers the scaler itself may run, according to `min` and `max` of the policy.
+    var range = 0...PolicyLimits.instancesMax
+    /// The budget for a day, and the daily cost of the minimum number of servers.
+    var budgetPerDay: Double?
+    var leastCostPerDay = 0.0
+    package var proposals: [Proposal] = []
+    package var rules: [RuleState] = []
+    package var limits: [Limitation] = []
+    package var alerts: [Alert] = []
+}
+
+/// The state of a rule during a decision.
+package struct RuleState: Equatable, Sendable {
+    package var name: String
+    /// The values on both sides of the condition; `nil` if a metric is missing.
+    package var left: Double?
+    package var right: Double?
+    package var since: Moment?
+    /// The number of instances that the rule asks for; `nil` until its condition has held for long
+    /// enough.
+    package var wants: Int?
+}

@@ -1,0 +1,67 @@
+import Policy
+
+/// Raises an alarm when its cause has lasted for a time, and ends it when the cause has been gone
+/// for a time.
+struct AlarmRegister: Equatable, Sendable {
+    private struct Entry: Equatable, Sendable {
+        var since: Moment
+        /// When the cause was last seen.
+        var seenAt: Moment
+        var text: String
+        var isRaised = false
+    }
+
+    private var entries: [ScalerAlarm: Entry] = [:]
+
+    /// The raised alarms, in the order of their declaration.
+    var raised: [RaisedAlarm] {
+        ScalerAlarm.allCases.compactMap { alarm in
+            guard let entry = entries[alarm], entry.isRaised else { return nil }
+            return RaisedAlarm(alarm: alarm, since: entry.since, text: entry.text)
+        }
+    }
+
+    /// - Parameters:
+    ///   - causes: all present causes, each with its text.
+    ///   - isActing: whether this scaler is active. One that is not ends its alarms immediately,
+    ///     since the active scaler raises its own.
+    /// - Returns: the alarms that were raised or ended.
+    mutating func update(
+        _ causes: [ScalerAlarm: String], at now: Moment, isActing: Bool
+    ) -> [(alarm: ScalerAlarm, isRaised: Bool)] {
+        var changes: [(alarm: ScalerAlarm, isRaised: Bool)] = []
+        for alarm in ScalerAlarm.allCases {
+            if let text = causes[alarm] {
+                record(text, of: alarm, at: now)
+                guard let entry = entries[alarm], !entry.isRaised,
+                    now - entry.since >= alarm.raisedAfter
+                else { continue }
+                entries[alarm]?.isRaised = true
+                changes.append((alarm, true))
+            } else if let entry = entries[alarm] {
+                let isOver =
+                    !entry.isRaised || !isActing || now - entry.seenAt >= alarm.endsAfter
+                guard isOver else { continue }
+                entries[alarm] = nil
+                if entry.isRaised { changes.append((alarm, false)) }
+            }
+        }
+        return changes
+    }
+
+    private mutating func record(_ text: String, of alarm: ScalerAlarm, at now: Moment) {
+        var entry = entries[alarm] ?? Entry(since: now, seenAt: now, text: text)
+        entry.seenAt = now
+        // The number of players before a collapse is known only when it happens.
+        if alarm != .playersCollapsed { entry.text = text }
+        entries[alarm] = entry
+    }
+
+    mutating func mapTimes(_ map: (Moment) -> Moment) {
+        entries = entries.mapValues { entry in
+            var entry = entry
+            (entry.since, entry.seenAt) = (map(entry.since), map(entry.seenAt))
+            return entry
+        }
+    }
+}

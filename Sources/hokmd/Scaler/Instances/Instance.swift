@@ -1,0 +1,65 @@
+package import Policy
+
+/// A server that a scaler of this cluster launched, or that the provisioner listed. The scaler
+/// keeps one entry for each in its ledger.
+package struct Instance: Equatable, Sendable {
+    package enum Phase: String, CaseIterable, Sendable {
+        /// It was requested, and does not serve yet.
+        case launching
+        case ready
+        /// It served and is now unreachable, but the provisioner still has it. It may still run
+        /// rooms.
+        case lost
+        /// It gives its rooms to other servers, and then leaves.
+        case draining
+        /// It has no rooms left, and is being ended.
+        case stopping
+    }
+
+    package let id: InstanceID
+    package private(set) var phase: Phase
+    /// When it entered the phase.
+    package private(set) var since: Moment
+    /// Why it entered the phase.
+    package private(set) var reason: String
+    /// When it was requested, or found at the provisioner.
+    package var launchedAt: Moment
+    /// The version that it runs, or the requested version until that is known.
+    package var version: String?
+    /// Whether the launch was sent to the provisioner.
+    package var isRequested = false
+    /// Whether a member of this name was ever seen, and whether one was ever in the view.
+    package var hasJoined = false
+    package var wasInView = false
+    /// Whether the node received the order to drain, and has finished.
+    package var hasDrained = false
+    /// Whether it drained or left without an order of the scaler. It may be restarting.
+    package var leavesByItself = false
+    /// Whether it was found in the provisioner's list and was missing in the ledger.
+    package var isOrphan = false
+
+    package init(id: InstanceID, launchedAt: Moment, version: String? = nil, reason: String) {
+        self.id = id
+        phase = .launching
+        since = launchedAt
+        self.launchedAt = launchedAt
+        self.version = version
+        self.reason = reason
+    }
+
+    mutating func enter(_ phase: Phase, at now: Moment, _ reason: String) {
+        (self.phase, since) = (phase, now)
+        self.reason = Self.bounded(reason)
+        if phase == .launching || phase == .ready { leavesByItself = false }
+    }
+
+    mutating func mapTimes(_ map: (Moment) -> Moment) {
+        (since, launchedAt) = (map(since), map(launchedAt))
+    }
+
+    /// Shortens a provisioner's message to `ScalerLimits.reasonBytesMax`.
+    static func bounded(_ text: String) -> String {
+        guard text.utf8.count > ScalerLimits.reasonBytesMax else { return text }
+        return String(decoding: Array(text.utf8.prefix(ScalerLimits.reasonBytesMax)), as: UTF8.self)
+    }
+}

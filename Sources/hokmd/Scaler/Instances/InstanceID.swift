@@ -1,0 +1,46 @@
+/// The name of a launched server. The provisioner uses it as the key that makes a launch
+/// idempotent, and the cluster uses it as the node's name. No name is used twice.
+package struct InstanceID: Hashable, Comparable, Sendable, CustomStringConvertible {
+    package let name: String
+
+    package init(_ name: String) {
+        self.name = name
+    }
+
+    package init(serial: UInt64, prefix: String) {
+        name = "\(prefix)\(serial)"
+    }
+
+    /// The number in a name that a scaler gave; nil for any other name.
+    package func serial(prefix: String) -> UInt64? {
+        guard name.utf8.count <= ScalerLimits.nameBytesMax, name.hasPrefix(prefix) else {
+            return nil
+        }
+        let digits = name.dropFirst(prefix.count)
+        guard let first = digits.utf8.first, digits.utf8.allSatisfy({ (48...57).contains($0) }),
+            first != 48, let serial = UInt64(digits), serial < UInt64(Int64.max)
+        else { return nil }
+        return serial
+    }
+
+    package var description: String { name }
+
+    package static func < (one: InstanceID, other: InstanceID) -> Bool {
+        (one.name.utf8.count, one.name) < (other.name.utf8.count, other.name)
+    }
+
+    /// Whether the name can be used as a node's name, a unit's name, a file's name and an argument
+    /// of a command.
+    var isPlain: Bool {
+        (1...63).contains(name.utf8.count) && !"-.".utf8.contains(name.utf8.first ?? 0)
+            && name.utf8.allSatisfy { byte in
+                switch byte {
+                case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
+                    UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "-"), UInt8(ascii: "_"),
+                    UInt8(ascii: "."):
+                    true
+                default: false
+                }
+            }
+    }
+}

@@ -1,0 +1,137 @@
+import Policy
+
+/// Decides the next phase of one launched server, from what the cluster and the provisioner's
+/// lists show. `ScalerMachine.updateInstances` applies the result.
+struct InstanceLifecycle {
+    enum Transition: Equatable {
+        case enter(Instance.Phase, reason: String)
+        case becameReady
+        case launchFailed(reason: String)
+        /// It is starting again, after a restart that the scaler did not order.
+        case restarted
+        case drainedExternally(reason: String)
+        /// It served, and left without an order of the scaler.
+        case left
+        /// It served, and is now unreachable.
+        case died
+        /// It has given all its rooms away, and may be ended.
+        case drained
+        /// It serves, but the provisioner does not list it.
+        case unlisted
+        /// Neither the cluster nor the provisioner has it.
+        case gone
+    }
+
+    let instance: Instance
+    let member: ClusterState.Server?
+    /// In how many consecutive lists the instance was missing.
+    let absences: Int
+    let actions: ActionTracker
+    /// Whether this scaler has only just become active, and may not have seen all members yet.
+    let mayLackMembers: Bool
+    let readyWithin: Duration
+    let settings: ScalerSettings
+    let now: Moment
+
+    /// Nil if the instance stays in its phase.
+    var transition: Transition? {
+        switch instance.phase {
+        case .launching: fromLaunching
+        case .ready: fromReady
+        case .lost: fromLost
+        case .draining: fromDraining
+        case .stopping: fromStopping
+        }
+    }
+
+    private var timeInPhase: Duration { now - instance.since }
+
+    private var fromLaunching: Transition? {
+        if member?.state == .ready { return .becameReady }
+        if member?.state == .draining {
+            return .drainedExternally(reason: "drained before it was ready")
+        }
+        if let reason = actions.refusals[instance.id] { return .launchFailed(reason: reason) }
+        // The time that the audit log takes does not count against the instance.
+        guard instance.isRequested else { return nil }
+        if member?.state == .left || member?.state == .failed {
+            return .launchFailed(reason: "it went before it was ready")
+        }
+        if absences >= 2, member == nil {
+            return .launchFailed(reason: "it ended before it was ready")
+        }
+        guard now - instance.launchedAt >= readyWithin, member != nil || !mayLackMembers else {
+            return nil
+        }
+        return .launchFailed(reason: "not ready within \(Int(readyWithin.inSeconds)) s")
+    }
+
+    private var fromReady: Transition? {
+        switch member?.state {
+        case .ready: absences > Int(settings.returnsWithin / settings.listEvery) ? .unlisted : nil
+        case nil where mayLackMembers && absences < 2: nil
+        case .draining: .drainedExternally(reason: "drained by somebody else")
+        case .joining, .warming: .restarted
+        case .left: .left
+        case .failed, nil: .died
+        }
+    }
+
+    private var fromLost: Transition? {
+        switch member?.state {
+        case .ready: return .enter(.ready, reason: "it came back")
+        case .draining: return .enter(.draining, reason: "it came back, draining")
+        case .joining, .warming: return .restarted
+        case .left:
+            if absences >= 1 { return .gone }
+            return timeInPhase >= settings.returnsWithin
+                ? .enter(.stopping, reason: "it left") : nil
+        case .failed, nil:
+            if absences >= 1 { return .gone }
+            guard timeInPhase >= settings.lostFor else { return nil }
+            return .enter(
+                .stopping, reason: "out of reach for \(Int(settings.lostFor.inSeconds)) s")
+        }
+    }
+
+    private var fromDraining: Transition? {
+        guard let member, member.state != .failed else {
+            if absences >= 1 { return .gone }
+            // It may be unreachable, with rooms that it still runs together with their successors.
+            return !instance.wasInView || member?.rooms == 0
+                ? .enter(.stopping, reason: instance.reason)
+                : .enter(.lost, reason: "out of reach while draining")
+        }
+        if instance.leavesByItself {
+            switch member.state {
+            case .left: return .enter(.lost, reason: "it left")
+            case .joining, .warming, .ready: return .restarted
+            case .draining, .failed: if timeInPhase < settings.returnsWithin { return nil }
+            }
+        }
+        return member.state == .left || isEmpty(member) ? .drained : nil
+    }
+
+    /// Whether a draining member has no rooms left and has received the order to drain, so that it
+    /// accepts no new ones.
+    private func isEmpty(_ member: ClusterState.Server) -> Bool {
+        guard member.isSafeToEnd, member.rooms != nil || !instance.wasInView else { return false }
+        if member.state == .draining || instance.hasDrained { return true }
+        switch actions[.drain, instance.id]?.stage {
+        case .accepted: return true
+        case .performing(let since): return now - since >= ScalerLimits.drainOrderTimeMax
+        default: return false
+        }
+    }
+
+    private var fromStopping: Transition? {
+        guard let member, member.state.isPresent else { return absences >= 1 ? .gone : nil }
+        let isTerminating = actions[.terminate, instance.id]?.wasPerformed ?? false
+        if !isTerminating, !instance.hasDrained, member.state == .ready {
+            return .enter(.ready, reason: "it came after all")
+        }
+        // A server that joins while it is being ended has to drain, so that it accepts no rooms.
+        let joinedLate = member.state != .draining && !instance.hasDrained
+        return joinedLate || !member.isSafeToEnd ? .enter(.draining, reason: instance.reason) : nil
+    }
+}

@@ -1,0 +1,137 @@
+import JSON
+import Policy
+
+/// Encodes the scaler's state as JSON, for other scalers and for the state directory. Times are
+/// milliseconds since 1970. Fields that a newer version added are ignored.
+extension ScalerState {
+    static let format = 1
+
+    package func encode() -> [UInt8] { Array(json.description.utf8) }
+
+    /// Returns nil if the bytes are not a state, have another format, or are more than
+    /// `ScalerLimits.stateBytesMax`.
+    package init?(decoding bytes: [UInt8]) {
+        guard bytes.count <= ScalerLimits.stateBytesMax, let json = try? JSONValue.parse(bytes)
+        else {
+            return nil
+        }
+        self.init(json: json)
+    }
+
+    private var json: JSONValue {
+        .object([
+            .init("format", .int(Int64(Self.format))),
+            // Written as text, because many JSON parsers read numbers as doubles.
+            .init("revision", .string("\(revision)")),
+            .init("at", .int(at.milliseconds)),
+            .init("serial", .string("\(serial)")),
+            .init("engine", engine.json),
+            .init("instances", .array(instances.map(\.json))),
+            .init("starts", .array(starts.map { .int($0.wholeMilliseconds) })),
+            .init("failedAt", failedAt.map { .int($0.milliseconds) } ?? .null),
+            .init("versions", .array(versions.records.map(\.json))),
+        ])
+    }
+
+    private init?(json: JSONValue) {
+        guard json["format"]?.int == Self.format,
+            let revision = json["revision"]?.string.flatMap({ UInt64($0) }),
+            let serial = json["serial"]?.string.flatMap({ UInt64($0) }),
+            revision < UInt64(Int64.max), serial < UInt64(Int64.max),
+            let at = Moment(json: json["at"]),
+            let engine = json["engine"].flatMap({ EngineState(json: $0) }),
+            let instances = json["instances"]?.array, instances.count <= ScalerLimits.instancesMax,
+            let starts = json["starts"]?.array, starts.count <= ScalerLimits.startsMax,
+            let versions = json["versions"]?.array, versions.count <= ScalerLimits.versionsMax
+        else { return nil }
+        self.init(at: at, engine: engine)
+        (self.revision, self.serial) = (revision, serial)
+        failedAt = Moment(json: json["failedAt"])
+        var names: Set<InstanceID> = []
+        for value in instances {
+            guard let instance = Instance(json: value), names.insert(instance.id).inserted else {
+                return nil
+            }
+            self.instances.append(instance)
+        }
+        for value in starts {
+            guard let start = value.int, (0...86_400_000).contains(start) else { return nil }
+            self.starts.append(.milliseconds(start))
+        }
+        for value in versions {
+            guard let version = VersionRecord(json: value) else { return nil }
+            self.versions.records.append(version)
+        }
+    }
+}
+
+extension Instance {
+    fileprivate var json: JSONValue {
+        .object([
+            .init("id", .string(id.name)), .init("phase", .string(phase.rawValue)),
+            .init("since", .int(since.milliseconds)), .init("reason", .string(reason)),
+            .init("launchedAt", .int(launchedAt.milliseconds)),
+            .init("version", version.map(JSONValue.string) ?? .null),
+            .init("isAsked", .bool(isRequested)), .init("hasJoined", .bool(hasJoined)),
+            .init("wasInView", .bool(wasInView)), .init("isTold", .bool(hasDrained)),
+            .init("isOrphan", .bool(isOrphan)),
+            .init("leavesByItself", .bool(leavesByItself)),
+        ])
+    }
+
+    fileprivate init?(json: JSONValue) {
+        guard let name = json["id"]?.string, name.utf8.count <= ScalerLimits.nameBytesMax,
+            let phase = json["phase"]?.string.flatMap(Phase.init),
+            let since = Moment(json: json["since"]), let reason = json["reason"]?.string,
+            let launchedAt = Moment(json: json["launchedAt"]),
+            let isRequested = json["isAsked"]?.bool, let hasJoined = json["hasJoined"]?.bool,
+            let wasInView = json["wasInView"]?.bool, let hasDrained = json["isTold"]?.bool,
+            let isOrphan = json["isOrphan"]?.bool
+        else { return nil }
+        self.init(
+            id: InstanceID(name), launchedAt: launchedAt, version: json["version"]?.string,
+            reason: "")
+        enter(phase, at: since, reason)
+        (self.isRequested, self.hasJoined) = (isRequested, hasJoined)
+        (self.wasInView, self.hasDrained, self.isOrphan) = (wasInView, hasDrained, isOrphan)
+        // Older scalers do not send this field.
+        leavesByItself = json["leavesByItself"]?.bool ?? false
+    }
+}
+
+extension VersionRecord {
+    fileprivate var json: JSONValue {
+        .object([
+            .init("version", .string(version)), .init("standing", .string(standing.rawValue)),
+            .init("since", .int(since.milliseconds)),
+            .init("readySince", readySince.map { .int($0.milliseconds) } ?? .null),
+            .init("successes", .int(Int64(successes))), .init("failures", .int(Int64(failures))),
+            .init("erringSince", errorsHighSince.map { .int($0.milliseconds) } ?? .null),
+            .init("reason", .string(reason)),
+        ])
+    }
+
+    fileprivate init?(json: JSONValue) {
+        guard let version = json["version"]?.string,
+            version.utf8.count <= ScalerLimits.reasonBytesMax,
+            let standing = json["standing"]?.string.flatMap(Standing.init),
+            let since = Moment(json: json["since"]), let successes = json["successes"]?.int,
+            let failures = json["failures"]?.int, successes >= 0, failures >= 0
+        else { return nil }
+        self.init(version: version, standing: standing, since: since)
+        readySince = Moment(json: json["readySince"])
+        (self.successes, self.failures) = (successes, failures)
+        errorsHighSince = Moment(json: json["erringSince"])
+        reason = json["reason"]?.string ?? ""
+    }
+}
+
+extension Moment {
+    /// Accepts times up to the year 9999, so that sums do not overflow.
+    fileprivate init?(json: JSONValue?) {
+        guard let value = json?.int, value > .min, abs(value) <= 253_402_300_799_000 else {
+            return nil
+        }
+        self.init(milliseconds: Int64(value))
+    }
+}

@@ -1,0 +1,34 @@
+package import Core
+internal import Gossip
+package import Policy
+
+/// A task that `ScalerMachine` gives to `ScalerNode`.
+package enum ScalerEffect: Equatable, Sendable {
+    /// MUST be written to the audit log. The caller answers with `handleAuditResult`.
+    case audit(ScalerAction)
+    /// MUST be carried out once, idempotently. The caller answers with `handleAnswer`. The action is
+    /// in the audit log by then.
+    case perform(ScalerAction)
+    /// The outcome of an action, once for each attempt, for the audit log and the metrics.
+    case conclude(ScalerAction, ScalerAction.Outcome, place: String)
+    /// Reports that the scaler no longer manages this server: it serves, but the provisioner does
+    /// not list it.
+    case release(InstanceID)
+    /// Requests the provisioner's list of instances. The caller answers with `handleList` or
+    /// `handleListFailure`.
+    case list(request: UInt64)
+    /// MUST be sent to the other scalers (`handleSharedState`) and saved in the state directory, where it
+    /// replaces the former state. This MUST be done before the effects that follow are carried out.
+    case share(ScalerState)
+    /// Sets the node's share of new rooms: 0 is none, 1 is the usual share.
+    case weigh(node: String, weight: UInt32)
+    /// Removes a failed member from the cluster, as `hokmd forget` does.
+    case forget(node: String)
+    /// Records a decision: each that changed something, and otherwise one a minute.
+    case record(Decision)
+    /// Stores a minute in the history on disk.
+    case keep(MinuteRecord)
+    case alarm(ScalerAlarm, isRaised: Bool)
+    /// Reports to gossip that these servers no longer run.
+    case ended(Set<NodeID>)
+}

@@ -1,0 +1,157 @@
+internal import Glibc
+
+/// Identifies a process uniquely. Process ids are reused, but not with the same start time
+/// (proc(5), `starttime`).
+struct ProcessIdentity: Hashable, Sendable {
+    let pid: pid_t
+    /// The start time, in clock ticks since the machine booted.
+    let startTicks: UInt64
+}
+
+/// A server process that a scaler started, as /proc shows it.
+struct ServerChild: Equatable, Sendable {
+    let identity: ProcessIdentity
+    let id: InstanceID
+    let version: String?
+}
+
+/// Finds the servers that a scaler started among the processes of this machine.
+///
+/// The servers have their name in their environment. No file with process ids is needed, which
+/// could be outdated, or missing after a crash between the start of a process and the writing of
+/// the file. A restarted scaler finds all servers.
+struct ProcessTable {
+    /// Identifies the scaler's servers. Those of other scalers on this machine are ignored.
+    let scope: String
+    /// Processes that were checked and are not such servers. They are not read again, since the
+    /// initial environment of a process does not change. Young processes are not included: around
+    /// its exec a process shows its parent's environment, or none.
+    private var unrelated: Set<ProcessIdentity> = []
+    private static let execTimeMax = Duration.seconds(10)
+
+    static let idVariable = "HOKMD_INSTANCE"
+    static let scopeVariable = "HOKMD_INSTANCE_SCOPE"
+    static let versionVariable = "HOKMD_INSTANCE_VERSION"
+    static let labelsVariable = "HOKMD_INSTANCE_LABELS"
+
+    init(scope: String) { self.scope = scope }
+
+    /// All running servers, sorted by name.
+    mutating func servers() throws(SystemFailure) -> [ServerChild] {
+        guard let folder = opendir("/proc") else { throw .last }
+        defer { closedir(folder) }
+        var found: [ServerChild] = []
+        var passed: Set<ProcessIdentity> = []
+        let settledBefore = Self.ticks - Self.ticks(in: Self.execTimeMax)
+        while let entry = readdir(folder) {
+            guard let pid = Self.number(entry), let identity = Self.leader(pid) else { continue }
+            if !unrelated.contains(identity), let server = server(identity) {
+                found.append(server)
+            } else if Int64(clamping: identity.startTicks) < settledBefore {
+                passed.insert(identity)
+            }
+        }
+        unrelated = passed
+        return found.sorted { $0.id < $1.id }
+    }
+
+    /// The children of this process that have ended and whose exit status was not collected.
+    static func endedChildren() -> [pid_t] {
+        guard let folder = opendir("/proc") else { return [] }
+        defer { closedir(folder) }
+        var found: [pid_t] = []
+        while let entry = readdir(folder) {
+            guard let pid = number(entry), let status = status(pid), status.isZombie,
+                status.parent == getpid()
+            else { continue }
+            found.append(pid)
+        }
+        return found
+    }
+
+    /// Whether the process still runs. A zombie does not.
+    static func isRunning(_ identity: ProcessIdentity) -> Bool {
+        status(identity.pid).map { $0.startTicks == identity.startTicks && !$0.isZombie } ?? false
+    }
+
+    static func identity(_ pid: pid_t) -> ProcessIdentity? {
+        status(pid).map { ProcessIdentity(pid: pid, startTicks: $0.startTicks) }
+    }
+
+    /// Returns the identity of a process that leads a session, as servers do. The processes that a
+    /// server starts do not.
+    private static func leader(_ pid: pid_t) -> ProcessIdentity? {
+        guard let status = status(pid), status.session == pid, !status.isZombie else { return nil }
+        return ProcessIdentity(pid: pid, startTicks: status.startTicks)
+    }
+
+    private func server(_ identity: ProcessIdentity) -> ServerChild? {
+        guard
+            let bytes = ProcFile.read("/proc/\(identity.pid)/environ", bytesMax: 128 << 10)
+        else { return nil }
+        var values: [String: String] = [:]
+        for part in bytes.split(separator: 0) {
+            let text = String(decoding: part, as: UTF8.self)
+            guard text.hasPrefix(Self.idVariable), let sign = text.firstIndex(of: "=") else {
+                continue
+            }
+            values[String(text[..<sign])] = String(text[text.index(after: sign)...])
+        }
+        guard let id = values[Self.idVariable].map({ InstanceID($0) }), id.isPlain,
+            values[Self.scopeVariable] == scope
+        else { return nil }
+        return ServerChild(identity: identity, id: id, version: values[Self.versionVariable])
+    }
+
+    /// The environment variables by which the server is found later.
+    func variables(for request: LaunchRequest) -> [String] {
+        let labels = request.labels.sorted { $0.key < $1.key }
+            .map { "\($0.key)=\($0.value)" }.joined(separator: ",")
+        return [
+            "\(Self.idVariable)=\(request.instance)", "\(Self.scopeVariable)=\(scope)",
+            "\(Self.labelsVariable)=\(labels)",
+        ] + (request.version.map { ["\(Self.versionVariable)=\($0)"] } ?? [])
+    }
+
+    /// Clock ticks since the machine booted.
+    private static var ticks: Int64 {
+        var time = timespec()
+        clock_gettime(CLOCK_BOOTTIME, &time)
+        return ticks(in: .seconds(time.tv_sec))
+    }
+
+    private static func ticks(in time: Duration) -> Int64 {
+        time.components.seconds * Int64(sysconf(Int32(_SC_CLK_TCK)))
+    }
+
+    private struct Status {
+        let isZombie: Bool
+        let parent: pid_t
+        let session: pid_t
+        let startTicks: UInt64
+    }
+
+    /// Reads /proc/PID/stat. The program's name in parentheses may contain any character, so the
+    /// fields are counted after the last parenthesis: state (3rd field), parent (4th), session
+    /// (6th), starttime (22nd).
+    private static func status(_ pid: pid_t) -> Status? {
+        guard let bytes = ProcFile.read("/proc/\(pid)/stat", bytesMax: 4_096),
+            let bracket = bytes.lastIndex(of: UInt8(ascii: ")"))
+        else { return nil }
+        let fields = bytes[bracket...].dropFirst().split(separator: UInt8(ascii: " "))
+        guard fields.count > 19,
+            let parent = pid_t(String(decoding: fields[1], as: UTF8.self)),
+            let session = pid_t(String(decoding: fields[3], as: UTF8.self)),
+            let start = UInt64(String(decoding: fields[19], as: UTF8.self))
+        else { return nil }
+        let isZombie = "ZX".utf8.contains(fields[0].first ?? 0)
+        return Status(
+            isZombie: isZombie, parent: parent, session: session, startTicks: start)
+    }
+
+    private static func number(_ entry: UnsafeMutablePointer<dirent>) -> pid_t? {
+        withUnsafeBytes(of: entry.pointee.d_name) { name in
+            pid_t(String(decoding: name.prefix { $0 != 0 }, as: UTF8.self))
+        }
+    }
+}

@@ -1,0 +1,70 @@
+import Core
+import Gossip
+import Link
+import Policy
+import Testing
+
+@testable import Scaler
+
+@Suite struct ScalerNodeTests {
+    private let own = scaler(1)
+    private var node: ScalerNode
+
+    init() throws {
+        let policy = try testPolicy()
+        node = try ScalerNode(
+            .init(id: own.id, cluster: "test", hasRooms: false, savesState: true),
+            machine: ScalerMachine(policy, at: monday),
+            policy: PolicyStatus(policy, source: "p", loadedAt: monday))
+    }
+
+    @discardableResult
+    private mutating func handle(_ event: ScalerNode.Event) -> [ScalerNode.Effect] {
+        let cluster = ClusterState(own: own, seesMajority: true, scalers: [own], servers: [])
+        return node.handle(event, now: monday) { cluster }
+    }
+
+    private mutating func becomeActive() -> [ScalerNode.Effect] {
+        handle(.tick)
+        return handle(.listed([], request: 1))
+    }
+
+    private func audits(in effects: [ScalerNode.Effect]) -> [String] {
+        effects.compactMap { if case .audit(let action) = $0 { "\(action.id)" } else { nil } }
+    }
+
+    @Test(arguments: [nil, "disk full"])
+    mutating func `actions wait until the write of the state has ended`(failure: String?) {
+        let before = becomeActive() + handle(.tick)
+        #expect(before.contains { if case .save = $0 { true } else { false } })
+        #expect(audits(in: before) == [])
+        let after = handle(.saved(failure: failure))
+        #expect(audits(in: after) == ["launch:auto-1", "launch:auto-2"])
+        #expect(node.status.storeFault == failure)
+    }
+
+    @Test mutating func `the state goes to the two linked servers with the lowest ids`() {
+        for id: UInt64 in [9, 6, 8, 7] { handle(.linkUp(NodeID(rawValue: id))) }
+        handle(.linkDown(NodeID(rawValue: 6)))
+        let servers: [UInt64] = becomeActive().compactMap {
+            if case .send(.scaler, _, let server) = $0 { server.rawValue } else { nil }
+        }
+        #expect(servers == [7, 8])
+    }
+
+    @Test mutating func `an invalid state of another scaler is only logged`() {
+        let other = NodeID(rawValue: 2)
+        let effects = handle(.sharedState(ScalerMessage(scaler: other, bytes: [1])))
+        #expect(effects == [.log(.invalidState(from: other))])
+    }
+
+    @Test mutating func `a reload may change the limits but not the kind of provisioner`() throws {
+        var policy = try testPolicy(limits: "{min: 3, max: 6}")
+        handle(.policyFile(.loaded(policy)))
+        #expect(node.machine.policy.limits.min == 3)
+        (policy.limits.min, policy.provisioner.type) = (4, .systemd)
+        handle(.policyFile(.loaded(policy)))
+        #expect(node.machine.policy.limits.min == 3)
+        #expect(node.status.policy.refusals == 1 && node.status.provisioner == "process")
+    }
+}

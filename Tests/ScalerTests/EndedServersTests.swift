@@ -33,6 +33,19 @@ import Testing
         #expect(lists == 0)
     }
 
+    @Test func `lists that take several seconds count without a majority too`() throws {
+        var fixture = ScalerFixture(try testPolicy())
+        fixture.cluster.seesMajority = false
+        fixture.cluster.missing = [NodeID(name: "auto-1")]
+        fixture.answersLists = false
+        for request: UInt64 in 1...2 {
+            fixture.run(4)
+            fixture.machine.handleList([], request: request)
+        }
+        fixture.turn()
+        #expect(ended(&fixture) == [[NodeID(name: "auto-1")]])
+    }
+
     @Test func `after a power cut servers are launched anew within seconds`() throws {
         var fixture = ScalerFixture(try testPolicy())
         fixture.run(3)

@@ -49,6 +49,7 @@ struct Leadership: Sendable {
         guard let cluster, cluster.lowestScaler?.id == cluster.own.id,
             lowerSharedAt.map({ now - $0 >= yieldFor }) ?? true
         else {
+            guard role != .watching else { return nil }
             if isActing { handOverUntil = now + yieldFor }
             role = .watching
             return role

@@ -69,14 +69,9 @@ final class ScalerRuntime: Service {
         // Links use this node's instance number, which is final only now.
         await gossip.settled(within: Self.settlingMax)
         let (policy, signature) = (policy.policy, policy.signature)
-        var scaling = ScalerSettings()
+        var scaling = try ProvisionerPlan(policy.provisioner).scalerSettings
         scaling.isDryRun = settings.dryRun
         scaling.launchedShare = Double(settings.capacity) * Double(ServerLoad.usualWeight)
-        let plan = try ProvisionerPlan(policy.provisioner)
-        scaling.choosesVersion = plan.choosesVersion
-        scaling.outcomeWithin = max(scaling.outcomeWithin, plan.answersWithin)
-        // Listing the processes of this machine costs very little.
-        if case .process = plan { scaling.listEvery = .seconds(1) }
         let service = try await ScalerService.start(
             ScalerOptions(
                 policy: policy, policyFile: settings.policy?.text, policySignature: signature,
@@ -137,7 +132,7 @@ final class ScalerRuntime: Service {
     private var ports: ScalerPorts {
         let (node, hasAudit) = (node, settings.auditLog != nil)
         return ScalerPorts(
-            record: { event, fields in
+            auditAction: { event, fields in
                 guard let audit = node.audit else {
                     // The admin service opens the audit log a moment after the start.
                     if hasAudit { throw Failure(.failed, "the audit log is not open yet") }
@@ -145,7 +140,7 @@ final class ScalerRuntime: Service {
                 }
                 try await audit.record(AuditEvent(event, fields))
             },
-            note: { event, fields in node.audit?.note(AuditEvent(event, fields)) },
+            auditEvent: { event, fields in node.audit?.note(AuditEvent(event, fields)) },
             count: { _, outcome in
                 switch outcome {
                 case .done: node.counted.scalings.add()
@@ -158,20 +153,11 @@ final class ScalerRuntime: Service {
     }
 
     private func makeProvisioner(_ plan: ProvisionerPlan) -> any Provisioner {
-        switch plan {
-        case .process(let process):
+        plan.makeProvisioner(cluster: settings.cluster.text) { process in
             let provisioner = ProcessProvisioner(
                 settings.serverTemplate(process), thread: processes, loop: group.next())
             self.provisioner.withLock { $0 = provisioner }
             return provisioner
-        case .command(let script):
-            return CommandProvisioner(
-                CommandProvisioner.Script(
-                    words: script.words, timeMax: script.timeMax, cluster: settings.cluster.text))
-        case .systemd(let units):
-            return SystemdProvisioner(
-                SystemdProvisioner.Units(
-                    template: units.template, systemctl: units.systemctl, timeMax: units.timeMax))
         }
     }
 }

@@ -9,38 +9,24 @@
 /// more servers now. Any other code is a failure, and the last line on standard error is its
 /// reason.
 package struct CommandProvisioner: Provisioner {
-    package struct Script: Sendable {
-        /// The program and its first arguments.
-        package var words: [String]
-        /// The time limit of each call. After it the script is killed, with all processes that it
-        /// started.
-        package var timeMax: Duration
-        package var cluster: String
-        /// The environment variables that the script inherits from this process.
-        package var inherited = ["PATH", "HOME", "LANG", "TZ", "USER", "XDG_RUNTIME_DIR"]
+    private let script: ProvisionerPlan.Script
+    private let cluster: String
 
-        package init(words: [String], timeMax: Duration, cluster: String) {
-            precondition(!words.isEmpty, "a command has a program")
-            self.words = words
-            self.timeMax = timeMax
-            self.cluster = cluster
-        }
-    }
-
-    package let kind = "command"
-    private let script: Script
-
+    /// The environment variables that the script inherits from this process.
+    private static let inherited = ["PATH", "HOME", "LANG", "TZ", "USER", "XDG_RUNTIME_DIR"]
     private static let exhausted: Int32 = 75
 
-    package init(_ script: Script) {
+    package init(_ script: ProvisionerPlan.Script, cluster: String) {
+        precondition(!script.words.isEmpty, "the command must name a program")
         self.script = script
+        self.cluster = cluster
     }
 
     package func launch(_ request: LaunchRequest) async throws(ProvisionerError) -> String {
-        precondition(request.instance.isPlain, "no name of a server: \(request.instance)")
+        precondition(request.instance.isPlain, "invalid server name: \(request.instance)")
         let labels = request.labels.sorted { $0.key < $1.key }
             .map { "\($0.key)=\($0.value)" }.joined(separator: ",")
-        let said = try await run(
+        let outputBytes = try await run(
             ["launch", request.instance.name],
             [
                 "HOKMD_INSTANCE=\(request.instance)",
@@ -48,11 +34,11 @@ package struct CommandProvisioner: Provisioner {
                 "HOKMD_LABELS=\(labels)", "HOKMD_VERSION=\(request.version ?? "")",
             ])
         guard try await list().contains(where: { $0.id == request.instance }) else {
-            throw .untrue(
-                "\(script.words[0]) said that it launched \(request.instance), and does not list it"
+            throw .notLaunched(
+                "\(script.words[0]) reported that it launched \(request.instance), but does not list it"
             )
         }
-        let line = said.split(separator: UInt8(ascii: "\n")).last ?? []
+        let line = outputBytes.split(separator: UInt8(ascii: "\n")).last ?? []
         return String(String(decoding: line.prefix(100), as: UTF8.self))
     }
 
@@ -70,12 +56,12 @@ package struct CommandProvisioner: Provisioner {
     ) async throws(ProvisionerError) -> [UInt8] {
         let command = Command(
             words: script.words,
-            environment: Spawning.inherited(script.inherited) + variables
-                + ["HOKMD_CLUSTER=\(script.cluster)"],
+            environment: Spawning.inherited(Self.inherited) + variables
+                + ["HOKMD_CLUSTER=\(cluster)"],
             timeMax: script.timeMax)
         let outcome = try await command.run(arguments)
         let what = "\(script.words[0]) \(arguments[0])"
-        let reason = outcome.complaint.map { ": \($0)" } ?? ""
+        let reason = outcome.lastErrorLine.map { ": \($0)" } ?? ""
         switch outcome.ending {
         case .exit(0): return outcome.output
         case .exit(Self.exhausted): throw .exhausted("\(what)\(reason)")

@@ -52,7 +52,6 @@ package final class ProcessProvisioner: Provisioner {
     /// is unique.
     package static var ownStart: UInt64 { ProcessTable.identity(getpid())?.startTicks ?? 0 }
 
-    package let kind = "process"
     private let template: Template
     /// Reads /proc and starts programs, which both block. It does one at a time.
     private let thread: NIOThreadPool
@@ -78,7 +77,7 @@ package final class ProcessProvisioner: Provisioner {
     }
 
     package func launch(_ request: LaunchRequest) async throws(ProvisionerError) -> String {
-        precondition(request.instance.isPlain, "no name of a server: \(request.instance)")
+        precondition(request.instance.isPlain, "invalid server name: \(request.instance)")
         return try await blocking { provisioner throws(SystemFailure) in
             if let found = try provisioner.servers().first(where: { $0.id == request.instance }) {
                 return "pid \(found.identity.pid)"

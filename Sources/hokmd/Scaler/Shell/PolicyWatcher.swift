@@ -2,7 +2,6 @@ internal import Glibc
 package import Logging
 package import NIOCore
 package import NIOPosix
-package import Policy
 
 /// Watches the policy file and reports each new version, valid or not.
 ///
@@ -11,14 +10,6 @@ package import Policy
 /// systems, of symbolic links, of a folder that was created anew, and of a deleted file. Must be
 /// used on its event loop only.
 package final class PolicyWatcher {
-    package enum Finding: Sendable {
-        case loaded(ScalingPolicy)
-        /// The reason, with line and column if known.
-        case refused(String)
-        /// The file was deleted.
-        case gone
-    }
-
     /// Identifies a file and its content. If two signatures are equal, the file was neither
     /// replaced nor written.
     package struct Signature: Equatable, Sendable {
@@ -40,12 +31,12 @@ package final class PolicyWatcher {
     }
 
     private let path: String
-    private let read: @Sendable (String) -> Finding
+    private let read: @Sendable (String) -> PolicyChange
     private let interval: TimeAmount
     private let loop: any EventLoop
     private let thread: NIOThreadPool
     private let log: Logger
-    private let onFinding: (Finding) -> Void
+    private let onChange: (PolicyChange) -> Void
     private var known: Signature?
     /// The signature at the last check. A file is read only when two checks in a row agree, because
     /// it may still be being written.
@@ -63,12 +54,12 @@ package final class PolicyWatcher {
     /// - Parameters:
     ///   - known: the signature that the file had before it was last read.
     ///   - read: reads and checks the file; called on `thread`.
-    ///   - onFinding: called on `loop`.
+    ///   - onChange: called on `loop`.
     package init(
         _ path: String, known: Signature?, interval: TimeAmount = PolicyWatcher.intervalDefault,
         loop: any EventLoop, thread: NIOThreadPool, log: Logger,
-        read: @escaping @Sendable (String) -> Finding,
-        onFinding: @escaping (Finding) -> Void
+        read: @escaping @Sendable (String) -> PolicyChange,
+        onChange: @escaping (PolicyChange) -> Void
     ) {
         self.path = path
         self.known = known
@@ -77,7 +68,7 @@ package final class PolicyWatcher {
         self.thread = thread
         self.log = log
         self.read = read
-        self.onFinding = onFinding
+        self.onChange = onChange
         seen = known
     }
 
@@ -100,7 +91,7 @@ package final class PolicyWatcher {
 
     /// Handles an inotify event: the file was closed after writing, or moved here, so it is
     /// complete.
-    private func heard() {
+    private func handleWrite() {
         isOutdated = isReading
         // If the file is already gone again, another one is about to replace it.
         if let present = Signature(path), present != known { readNow(present) }
@@ -118,7 +109,7 @@ package final class PolicyWatcher {
         guard let signature else {
             let wasThere = known != nil
             known = nil
-            if wasThere { onFinding(.gone) }
+            if wasThere { onChange(.gone) }
             return
         }
         isReading = true
@@ -127,16 +118,16 @@ package final class PolicyWatcher {
         thread.runIfActive(eventLoop: loop) { read(path) }.whenComplete { result in
             let watcher = bound.value
             watcher.isReading = false
-            guard case .success(let finding) = result, !watcher.isStopped else { return }
+            guard case .success(let change) = result, !watcher.isStopped else { return }
             watcher.known = signature
-            watcher.onFinding(finding)
-            if watcher.isOutdated { watcher.heard() }
+            watcher.onChange(change)
+            if watcher.isOutdated { watcher.handleWrite() }
         }
     }
 
     private func listen() {
         let descriptor = inotify_init()
-        guard descriptor >= 0 else { return say("\(SystemFailure.last)") }
+        guard descriptor >= 0 else { return warnOfPolling("\(SystemFailure.last)") }
         _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC)
         _ = fcntl(descriptor, F_SETFL, O_NONBLOCK)
         let slash = path.lastIndex(of: "/")
@@ -146,7 +137,7 @@ package final class PolicyWatcher {
         // with them.
         let events = UInt32(IN_CLOSE_WRITE | IN_MOVED_TO)
         guard inotify_add_watch(descriptor, folder, events) >= 0 else {
-            say("\(SystemFailure.last)")
+            warnOfPolling("\(SystemFailure.last)")
             close(descriptor)
             return
         }
@@ -157,7 +148,7 @@ package final class PolicyWatcher {
             .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
                     try channel.pipeline.syncOperations.addHandler(
-                        FolderHandler(name) { bound.value.heard() })
+                        FolderHandler(name) { bound.value.handleWrite() })
                 }
             }
             .takingOwnershipOfDescriptor(input: descriptor)
@@ -165,14 +156,14 @@ package final class PolicyWatcher {
             .whenComplete { result in
                 switch result {
                 case .success(let channel): bound.value.channel = channel
-                case .failure(let error): bound.value.say("\(error)")
+                case .failure(let error): bound.value.warnOfPolling("\(error)")
                 }
             }
     }
 
-    private func say(_ reason: String) {
+    private func warnOfPolling(_ reason: String) {
         log.warning(
-            "policy is only looked at now and then",
+            "cannot watch the policy file; polling it instead",
             metadata: ["file": "\(path)", "reason": "\(reason)"])
     }
 }
@@ -182,24 +173,24 @@ package final class PolicyWatcher {
 private final class FolderHandler: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     private let name: String
-    private let hear: () -> Void
+    private let onWrite: () -> Void
 
-    init(_ name: String, _ hear: @escaping () -> Void) {
+    init(_ name: String, _ onWrite: @escaping () -> Void) {
         self.name = name
-        self.hear = hear
+        self.onWrite = onWrite
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         var events = unwrapInboundIn(data)
-        var isMeant = false
+        var isWatchedFile = false
         // inotify(7): the watch, the mask, a cookie, the name's length; then the name, filled with
         // zeros.
         while let head = events.readMultipleIntegers(
             endianness: .host, as: (Int32, UInt32, UInt32, UInt32).self),
             let bytes = events.readBytes(length: Int(head.3))
         {
-            if bytes.prefix(while: { $0 != 0 }).elementsEqual(name.utf8) { isMeant = true }
+            if bytes.prefix(while: { $0 != 0 }).elementsEqual(name.utf8) { isWatchedFile = true }
         }
-        if isMeant { hear() }
+        if isWatchedFile { onWrite() }
     }
 }

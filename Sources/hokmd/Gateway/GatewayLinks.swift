@@ -13,15 +13,12 @@ public final class GatewayLinks: ServerPort {
     /// The ID of this node.
     public let own: NodeID
     private let local: InProcessServer?
-    private let logger: Logger
     private var keyring: Keyring?
     private var subscription: ClusterSubscription?
     private weak var sessions: PlayerSessions?
-    /// The servers to which this loop has an open link.
-    private var up: Set<NodeID> = []
     /// Sends this node's load report to the scalers, unless another part of the node does.
-    private var telling: RepeatedTask?
-    private let tellsFigures: Bool
+    private var reporting: RepeatedTask?
+    private let sendsReports: Bool
 
     /// - Parameter local: the rooms of this process, if it has any.
     public init(
@@ -34,12 +31,11 @@ public final class GatewayLinks: ServerPort {
         self.gossip = gossip
         self.board = board
         self.local = local
-        self.logger = logger
         own = NodeID(name: identity.name)
         // A node that also runs rooms sends its report from there. Otherwise the node's first event
         // loop sends it.
-        tellsFigures = local == nil && identity.loop == 1
-        hub.onEvent = { [unowned self] in take($0) }
+        sendsReports = local == nil && identity.loop == 1
+        hub.onEvent = { [unowned self] in handle($0) }
     }
 
     /// Starts to connect to the servers and to forward their frames to these sessions.
@@ -47,24 +43,24 @@ public final class GatewayLinks: ServerPort {
         self.sessions = sessions
         if local != nil { sessions.linkUp(own) }
         let bound = NIOLoopBound(self, eventLoop: hub.eventLoop)
-        subscription = gossip.subscribe(on: hub.eventLoop) { bound.value.take($0) }
-        guard tellsFigures else { return }
+        subscription = gossip.subscribe(on: hub.eventLoop) { bound.value.handle($0) }
+        guard sendsReports else { return }
         let interval = gossip.timeScale.amount(.seconds(1))
-        telling = hub.eventLoop.scheduleRepeatedTask(
+        reporting = hub.eventLoop.scheduleRepeatedTask(
             initialDelay: interval, delay: interval
-        ) { _ in bound.value.tellFigures() }
+        ) { _ in bound.value.sendReport() }
     }
 
     /// Sends this node's load report to one server, which forwards it to every scaler.
-    private func tellFigures() {
-        guard let server = up.min(), let figures = board.figures.own else { return }
-        hub.send(.figures, figures.encode().span.bytes, to: server)
+    private func sendReport() {
+        guard let server = sessions?.reportReceiver, let report = board.figures.own else { return }
+        hub.send(.figures, report.encode().span.bytes, to: server)
     }
 
     /// Closes all links in an orderly way.
     public func stop() -> EventLoopFuture<Void> {
         subscription?.cancel()
-        telling?.cancel()
+        reporting?.cancel()
         return hub.stop()
     }
 
@@ -75,54 +71,33 @@ public final class GatewayLinks: ServerPort {
         }
     }
 
-    private func take(_ update: ClusterUpdate) {
-        let snapshot = update.snapshot
-        if update.keyring != keyring { take(update.keyring) }
-        hub.keepLinks(to: snapshot, except: local == nil ? nil : own)
-        guard let view = snapshot.view, view.number > hub.view else { return }
-        hub.view = view.number
-        sessions?.install(view)
-    }
-
-    private func take(_ keyring: Keyring) {
-        self.keyring = keyring
-        hub.use(keyring)
-        if let tokens = keyring.seatTokens { sessions?.use(tokens) }
-    }
-
-    private func take(_ event: LinkEvent) {
-        hub.report(event, to: gossip)
-        switch event {
-        case .up(let link):
-            up.insert(link.node)
-            sessions?.linkUp(link.node)
-        case .down(let link, _):
-            up.remove(link.node)
-            sessions?.linkDown(link.node)
-        case .frame(let type, let payload, let link, let node):
-            take(type, payload, on: link, from: node)
+    private func handle(_ update: ClusterUpdate) {
+        if update.keyring != keyring {
+            keyring = update.keyring
+            hub.use(update.keyring)
+            sessions?.use(update.keyring)
         }
+        hub.keepLinks(to: update.snapshot, except: local == nil ? nil : own)
+        guard let sessions, let view = update.snapshot.view else { return }
+        sessions.install(view)
+        hub.view = sessions.viewNumber
     }
 
-    private func take(
-        _ type: FrameType, _ payload: ByteBuffer, on link: LinkID, from node: NodeID
-    ) {
-        do throws(WireError) {
-            let bytes = payload.readableBytesSpan
-            switch type {
-            case .rooms:
-                let batch = try FrameBatch<RoomFrame>(decoding: bytes)
-                hub.learn(batch.view, at: node, by: gossip)
-                sessions?.receive(batch.frames, from: node)
-            case .load:
-                let load = try ServerLoad(decoding: bytes)
+    private func handle(_ event: LinkEvent) {
+        hub.report(event, to: gossip)
+        guard let sessions else { return }
+        switch event {
+        case .up(let link): sessions.linkUp(link.node)
+        case .down(let link, _): sessions.linkDown(link.node)
+        case .frame(let type, let payload, let link, let node):
+            switch sessions.receive(type, payload.readableBytesSpan, from: node) {
+            case .fetchView(let number)?: gossip.newerView(number, at: node)
+            case .storeLoad(let load)?:
                 board.note(load, of: node)
-                sessions?.load(node, load)
                 gossip.heard(node)
-            default: break
+            case .closeLink(let reason)?: hub.closeMisbehavingLink(link, reason)
+            case nil: break
             }
-        } catch {
-            hub.closeMisbehavingLink(link, "\(error)")
         }
     }
 }

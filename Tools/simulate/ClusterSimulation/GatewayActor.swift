@@ -6,10 +6,10 @@ internal import Link
 internal import PlayerProtocol
 internal import Simulation
 
-/// Runs the sessions of a simulated gateway. It uses the product's `SessionTable`, and replaces
-/// `PlayerSessions`, which runs it in the product.
+/// Drives the product's `GatewayServer` on a simulated node. It stands in for the players' WebSockets
+/// and their timers, and passes the gateway's output through `GatewayBugs`.
 final class GatewayActor {
-    private(set) var table: SessionTable
+    private var gateway: GatewayServer
     private var generator: SplitMix64
     private var wakes: [SessionID: Instant] = [:]
     private var sessionOf: [SocketID: SessionID] = [:]
@@ -19,7 +19,10 @@ final class GatewayActor {
     /// gateway.
     private var departures: [(at: Instant, socket: SocketID)] = []
     private(set) var isDraining = false
-    let bugs: GatewayBugs
+    /// Sessions whose sockets this gateway closed. The session table is informed at the end of the
+    /// turn.
+    private var closing: [SessionID] = []
+    private let bugs: GatewayBugs
 
     /// The shortest time for a timer.
     private static let tick = Duration.milliseconds(10)
@@ -27,9 +30,9 @@ final class GatewayActor {
     init(clients: SimulatedPlayers, seed: UInt64) {
         generator = SplitMix64(seed: seed)
         bugs = GatewayBugs(clients.bug)
-        table = SessionTable(
-            firstID: generator.next(),
-            tokens: SeatTokens(key: [UInt8](repeating: 1, count: 32)), hold: .seconds(30))
+        let tokens = SeatTokens(key: [UInt8](repeating: 1, count: 32))
+        gateway = GatewayServer(
+            sessions: SessionTable(firstID: generator.next(), tokens: tokens, hold: .seconds(30)))
     }
 
     var nextDeadline: Instant {
@@ -38,6 +41,7 @@ final class GatewayActor {
         return next
     }
 
+    var viewNumber: UInt64 { gateway.viewNumber }
     var isEmpty: Bool { sessionOf.isEmpty }
 
     func takeEffects() -> [ActorEffect] {
@@ -45,28 +49,28 @@ final class GatewayActor {
         return effects
     }
 
-    func use(_ tokens: SeatTokens) { table.use(tokens) }
+    func use(_ keyring: Keyring) { gateway.use(keyring) }
 
     // MARK: Players
 
-    func hear(_ input: SocketInput, on socket: SocketID, now: Instant, wallClock: Int64) {
+    func handle(_ input: SocketInput, on socket: SocketID, now: Instant, wallClock: Int64) {
         switch input {
         case .opened:
             guard !isDraining else {
                 effects.append(.closeOutside(socket, code: CloseCode.restart.rawValue))
                 return
             }
-            let id = table.newID()
+            let id = gateway.sessions.newID()
             sessionOf[socket] = id
             socketOf[id] = socket
-            table.open(id, now: now)
+            gateway.sessions.open(id, now: now)
         case .bytes(let bytes):
             guard let id = sessionOf[socket] else { return }
-            table.received(
+            gateway.sessions.received(
                 bytes.span.bytes, from: id, now: now, wallClock: wallClock, using: &generator)
         case .closed: forget(socket)
         }
-        carryOut(now)
+        performEffects(now)
     }
 
     private func forget(_ socket: SocketID) {
@@ -74,7 +78,7 @@ final class GatewayActor {
         socketOf[id] = nil
         wakes[id] = nil
         departures.removeAll { $0.socket == socket }
-        table.closed(id)
+        gateway.sessions.closed(id)
     }
 
     /// Closes all sockets, spread over two seconds.
@@ -96,42 +100,49 @@ final class GatewayActor {
         let due = wakes.filter { $0.value <= now }.keys
         for id in due.sorted(by: { $0.rawValue < $1.rawValue }) {
             wakes[id] = nil
-            table.tick(id, now: now)
+            gateway.sessions.tick(id, now: now)
         }
-        carryOut(now)
+        performEffects(now)
     }
 
     // MARK: Servers
 
+    func receive(_ type: FrameType, _ payload: RawSpan, from node: NodeID, now: Instant)
+        -> GatewayServer.LinkEffect?
+    {
+        defer { performEffects(now) }
+        return gateway.receive(type, payload, from: node, now: now, using: &generator)
+    }
+
     func receive(_ frames: [RoomFrame], from node: NodeID, now: Instant) {
-        table.receive(frames, from: node, now: now, using: &generator)
-        carryOut(now)
+        gateway.sessions.receive(frames, from: node, now: now, using: &generator)
+        performEffects(now)
     }
 
     func linkUp(_ node: NodeID, now: Instant) {
-        table.linkUp(node, now: now)
-        carryOut(now)
+        gateway.linkUp(node, now: now)
+        performEffects(now)
     }
 
     func linkDown(_ node: NodeID, now: Instant) {
-        table.linkDown(node, now: now)
-        carryOut(now)
+        gateway.linkDown(node, now: now)
+        performEffects(now)
     }
 
     func install(_ view: View, now: Instant) {
-        table.install(view, now: now)
-        carryOut(now)
+        gateway.install(view, now: now)
+        performEffects(now)
     }
 
-    func note(_ load: ServerLoad, of node: NodeID) { table.note(load, of: node) }
+    func note(_ load: ServerLoad, of node: NodeID) { gateway.sessions.note(load, of: node) }
 
     func takeOutgoing() -> [(node: NodeID, frames: [GatewayFrame])] {
-        table.takeOutgoing().map { ($0.node, bugs.sending($0.frames)) }
+        gateway.sessions.takeOutgoing().map { ($0.node, bugs.sending($0.frames)) }
     }
 
-    private func carryOut(_ now: Instant) {
-        guard !table.effects.isEmpty else { return }
-        for effect in table.effects {
+    private func performEffects(_ now: Instant) {
+        guard !gateway.sessions.effects.isEmpty else { return }
+        for effect in gateway.sessions.effects {
             switch effect {
             case .wake(let id, let time):
                 let time = max(time, now.advanced(by: Self.tick))
@@ -139,15 +150,15 @@ final class GatewayActor {
             case .session(let id, let effect): perform(effect, of: id)
             }
         }
-        table.clearEffects()
+        gateway.sessions.clearEffects()
     }
 
     private func perform(_ effect: SessionEffect, of id: SessionID) {
         guard let socket = socketOf[id] else { return }
         switch effect {
         case .send(let message):
-            for said in bugs.telling(message, session: id) {
-                effects.append(.sendOutside(socket, said))
+            for bytes in bugs.sending(message, to: id) {
+                effects.append(.sendOutside(socket, bytes))
             }
         case .close(let code):
             effects.append(.closeOutside(socket, code: code.rawValue))
@@ -160,14 +171,10 @@ final class GatewayActor {
         }
     }
 
-    /// Sessions whose sockets this gateway closed. The session table is informed at the end of the
-    /// turn.
-    private var closing: [SessionID] = []
-
     func finishTurn(now: Instant) {
         while let id = closing.popLast() {
-            table.closed(id)
-            carryOut(now)
+            gateway.sessions.closed(id)
+            performEffects(now)
         }
     }
 }

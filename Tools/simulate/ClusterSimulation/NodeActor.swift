@@ -1,5 +1,6 @@
 package import Core
 internal import Game
+internal import Gateway
 internal import Gossip
 internal import Link
 internal import PlayerProtocol
@@ -16,15 +17,12 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     private(set) var rooms: RoomsActor?
     private(set) var gateway: GatewayActor?
     private var links = NodeLinks(own: NodeID(rawValue: 0), instance: 0, purposes: [])
-    private var view: UInt64 = 0
     private var effects: [ActorEffect] = []
-    private var toldLoad: ServerLoad?
+    private var reportedLoad: ServerLoad?
     private var reportAt = Instant.never
 
     /// The gateway on the same node.
     private static let local = GatewayID(0)
-    private static let linkedGateways = 1 << 32
-    private static let reportInterval = Duration.seconds(1)
 
     package init(index: Int, clients: SimulatedPlayers) {
         self.index = index
@@ -40,7 +38,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         return next
     }
 
-    package var isEmpty: Bool { (rooms?.isEmpty ?? true) && (gateway?.isEmpty ?? true) }
+    package var isEmpty: Bool { (rooms?.isDrained ?? true) && (gateway?.isEmpty ?? true) }
 
     package var holdings: String {
         let rooms = rooms.map { "rooms \($0.host.roomCount), copies \($0.host.copyCount)" } ?? "-"
@@ -65,13 +63,17 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         case .wake:
             links.wake(now: now, using: &generator)
             gateway?.wake(now: now)
-            if reportAt <= now { report() }
+            rooms?.wake(now: time)
+            if reportAt <= now {
+                reportAt = .never
+                rooms?.reportLoad(now: time)
+            }
         case .view(let view): install(view, now: now)
-        case .member(let member): note(member, now: now, using: &generator)
+        case .member(let member): update(member, now: now, using: &generator)
         case .keyring(let keyring):
             guard let tokens = keyring.seatTokens else { break }
             rooms?.use(tokens)
-            gateway?.use(tokens)
+            gateway?.use(keyring)
             clients.learned(keyring, tokens, at: index)
         case .opened(let link, let node, let isOurs):
             links.opened(link, with: node, isOurs: isOurs, now: now)
@@ -80,11 +82,12 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         case .frame(let link, let bytes):
             links.received(bytes, on: link, now: now, using: &generator)
         case .closed(let link): links.closed(link, now: now, using: &generator)
-        case .sight(let seesMajority, _): rooms?.see(majority: seesMajority)
-        case .socket(let socket, let what):
-            gateway?.hear(what, on: socket, now: now, wallClock: Int64(clients.wallClock) * 1_000)
+        case .sight(let seesMajority, _): rooms?.update(seesMajority: seesMajority, now: time)
+        case .socket(let socket, let event):
+            gateway?.handle(
+                event, on: socket, now: now, wallClock: Int64(clients.wallClock) * 1_000)
         }
-        finishTurn(now, time, using: &generator)
+        finishStep(now: now, using: &generator)
         add(links.takeEffects())
         if let gateway { add(gateway.takeEffects()) }
         nextDeadline = deadline
@@ -115,204 +118,161 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         clients.began(self, at: index, life: life)
     }
 
-    private func note(
-        _ member: Gossip.Member, now: Instant, using generator: inout Randomness
-    ) {
-        guard member.id != own else {
-            if member.incarnation.instance > life.instance {
-                outlive(as: member.incarnation.instance, now: now, using: &generator)
-            }
-            if member.metadata.state == .draining {
-                gateway?.drain(now: now)
-                rooms?.bugs.isDraining = true
+    private func update(_ member: Gossip.Member, now: Instant, using generator: inout Randomness) {
+        let time = Self.milliseconds(now)
+        rooms?.update(member, now: time)
+        guard member.id == own else {
+            links.note(member, now: now)
+            if let forged = rooms?.bugs.forgedView(without: member, after: rooms?.host.map.view) {
+                rooms?.install(forged, now: time)
+                gateway?.install(forged, now: now)
             }
             return
         }
-        links.note(member, now: now)
-        rooms?.note(member, now: Self.milliseconds(now))
-        if let forged = rooms?.bugs.recruits(without: member, of: rooms?.host.map.view) {
-            rooms?.install(forged, now: Self.milliseconds(now))
-            gateway?.install(forged, now: now)
+        if member.incarnation.instance > life.instance {
+            life = ServerInstance(id: own, instance: member.incarnation.instance)
+            clients.began(self, at: index, life: life)
+            links.begin(life.instance, now: now, using: &generator)
         }
-    }
-
-    private func outlive(
-        as instance: UInt64, now: Instant, using generator: inout Randomness
-    ) {
-        life = ServerInstance(id: life.id, instance: instance)
-        clients.began(self, at: index, life: life)
-        rooms?.adoptNewerInstance(life, now: Self.milliseconds(now))
-        links.begin(instance, now: now, using: &generator)
-        takeNews(now, using: &generator)
+        if member.metadata.state == .draining { gateway?.drain(now: now) }
     }
 
     private func install(_ view: View, now: Instant) {
-        guard view.number > self.view else { return }
-        self.view = view.number
+        guard view.number > links.view else { return }
         links.view = view.number
         clients.oracle.learned(view, by: life)
         rooms?.install(view, now: Self.milliseconds(now))
         gateway?.install(view, now: now)
     }
 
-    // MARK: End of a turn
+    // MARK: Effects
 
-    private func finishTurn(
-        _ now: Instant, _ time: Milliseconds, using generator: inout Randomness
-    ) {
-        takeNews(now, using: &generator)
-        var isQuiet = false
-        while !isQuiet {
-            rooms?.finishTurn(time)
-            isQuiet = !handOver(now, time)
-        }
-        for peer in rooms?.takeBreaks() ?? [] { breakLinks(to: peer, now, using: &generator) }
-        if let rooms, rooms.becomesReady() { effects.append(.ready) }
-        if reportAt == .never, let load = rooms?.load, load != toldLoad {
-            reportAt = now.advanced(by: Self.reportInterval)
+    /// Passes effects between the links, the rooms and the gateway until none is left.
+    private func finishStep(now: Instant, using generator: inout Randomness) {
+        repeat {
+            performRoomEffects(now: now, using: &generator)
+            while !links.news.isEmpty {
+                for event in links.takeNews() {
+                    handle(event, now: now)
+                    performRoomEffects(now: now, using: &generator)
+                }
+            }
+        } while flushGateway(now: now)
+        // The product reports every second. Reports that would change nothing are skipped here,
+        // because they would take most of a run's time.
+        if reportAt == .never, let load = rooms?.load, load != reportedLoad || load.queue > 0 {
+            reportAt = now.advanced(by: RoomServer.reportInterval)
         }
     }
 
-    /// Passes on the frames between rooms, gateways and other servers.
-    ///
-    /// - Returns: whether rooms and sessions of this node sent each other frames.
-    private func handOver(_ now: Instant, _ time: Milliseconds) -> Bool {
-        var hasSpoken = false
-        if let rooms {
-            for (peer, frames) in rooms.takeToPeers() where rooms.isUp(peer) {
-                guard let link = links.way(to: peer.id, .node) else { continue }
-                for batch in FrameBatch.encode(frames, view: view) {
-                    links.send(.peers, batch, on: link)
-                }
-            }
-            for (gateway, frames) in rooms.takeToGateways() {
-                if gateway == Self.local {
-                    hasSpoken = true
-                    self.gateway?.receive(frames, from: own, now: now)
-                } else {
-                    let link = WorldLinkID(number: gateway.rawValue - Self.linkedGateways)
-                    for batch in FrameBatch.encode(frames, view: view) {
-                        links.send(.rooms, batch, on: link)
-                    }
-                }
+    private func performRoomEffects(now: Instant, using generator: inout Randomness) {
+        guard let rooms else { return }
+        let time = Self.milliseconds(now)
+        while let effect = rooms.popEffect(now: time) {
+            switch effect {
+            case .sendToGateway(let batch, .local):
+                gateway?.receive(batch.frames, from: own, now: now)
+            case .sendToGateway(let batch, .link(let link)):
+                send(.rooms, batch, on: WorldLinkID(link))
+            case .sendToPeer(let batch, _, let link): send(.peers, batch, on: WorldLinkID(link))
+            case .send(let type, let payload, let link):
+                links.send(type, payload, on: WorldLinkID(link))
+            case .closeLink(let link, _):
+                links.closeMisbehavingLink(WorldLinkID(link), now: now, using: &generator)
+            case .processBacklog: rooms.processBacklog(now: time)
+            case .ready: effects.append(.ready)
+            case .fetchView(let number, let node): effects.append(.newerView(number, at: node))
+            case .confirmAlive(let node): effects.append(.heard(node))
+            case .sendLoadToLocalGateway(let load, _): gateway?.note(load, of: own)
+            case .storeLoad(let load, let node): if node == own { reportedLoad = load }
+            case .sendToGateway(_, .disconnected), .findBotMove, .cancelBotMove, .sendToLocalScaler,
+                .storeNodeReport, .installedView, .adoptedInstance, .peerOverflowed, .committed,
+                .failedOver:
+                break
             }
         }
-        guard let gateway else { return hasSpoken }
+    }
+
+    /// Sends the gateway's frames to the servers.
+    ///
+    /// - Returns: whether the rooms of this node received some.
+    private func flushGateway(now: Instant) -> Bool {
+        guard let gateway else { return false }
         gateway.finishTurn(now: now)
+        var hasSentLocally = false
         for (node, frames) in gateway.takeOutgoing() {
             if node == own {
-                hasSpoken = true
-                rooms?.receive(
-                    frames, from: Self.local, now: time, wallClock: clients.wallClock)
+                hasSentLocally = true
+                rooms?.receive(frames, from: Self.local)
             } else if let link = links.way(to: node, .gateway) {
-                for batch in FrameBatch.encode(frames, view: view) {
-                    links.send(.sessions, batch, on: link)
-                }
+                send(.sessions, FrameBatch(view: gateway.viewNumber, frames: frames), on: link)
             }
         }
-        return hasSpoken
+        return hasSentLocally
     }
 
-    private func breakLinks(
-        to peer: ServerInstance, _ now: Instant, using generator: inout Randomness
+    private func send(
+        _ type: FrameType, _ batch: FrameBatch<some BatchedFrame>, on link: WorldLinkID
     ) {
-        guard let link = links.way(to: peer.id, .node) else { return }
-        links.closeMisbehavingLink(link, now: now, using: &generator)
-        takeNews(now, using: &generator)
-    }
-
-    private func report() {
-        reportAt = .never
-        guard let load = rooms?.load else { return }
-        toldLoad = load
-        gateway?.note(load, of: own)
-        let bytes = load.encode()
-        for way in links.ways where way.isOurs == (way.purpose == .node) {
-            links.send(.load, bytes, on: way.id)
+        for payload in FrameBatch.encode(batch.frames, view: batch.view) {
+            links.send(type, payload, on: link)
         }
     }
 
     // MARK: Links
 
-    private func takeNews(_ now: Instant, using generator: inout Randomness) {
-        guard !links.news.isEmpty else { return }
-        var news = links.takeNews()
-        while !news.isEmpty {
-            for each in news { take(each, now: now, using: &generator) }
-            news = links.takeNews()
-        }
-    }
-
-    private func take(
-        _ news: NodeLinks.News, now: Instant, using generator: inout Randomness
-    ) {
+    private func handle(_ event: NodeLinks.News, now: Instant) {
         let time = Self.milliseconds(now)
-        switch news {
-        case .up(let way, let number):
-            learn(number, at: way.node)
-            effects.append(.heard(way.node))
-            if way.purpose == .node {
-                rooms?.comes(way, now: time)
-            } else if way.isOurs {
-                gateway?.linkUp(way.node, now: now)
+        switch event {
+        case .up(let link, let view):
+            if view > links.view { effects.append(.newerView(view, at: link.node)) }
+            effects.append(.heard(link.node))
+            // A lobby considers a server full from the loss of a link until its next report.
+            if link.purpose == .node { reportedLoad = nil }
+            if link.isOfOwnGateway {
+                gateway?.linkUp(link.node, now: now)
             } else {
-                rooms?.register(gatewayID(way))
-                if let load = rooms?.load { links.send(.load, load.encode(), on: way.id) }
+                rooms?.linkUp(link.serverLink, now: time)
             }
-        case .down(let way):
-            if way.purpose == .node {
-                rooms?.goes(way, now: time)
-            } else if way.isOurs {
-                gateway?.linkDown(way.node, now: now)
-            } else {
-                rooms?.lost(gatewayID(way), now: time)
-            }
-        case .frame(let way, let type, let payload):
-            do throws(WireError) {
-                let isFine = try take(type, payload, on: way, now: now)
-                if !isFine { links.closeMisbehavingLink(way.id, now: now, using: &generator) }
-            } catch {
-                clients.oracle.expect(false, .rest, "a frame that nobody understands: \(error)")
-            }
+        case .down(let link) where link.isOfOwnGateway: gateway?.linkDown(link.node, now: now)
+        case .down(let link): rooms?.linkDown(link.serverLink, now: time)
+        case .frame(let link, let type, let frame): receive(type, frame, on: link, now: now)
         }
     }
 
-    private func gatewayID(_ way: NodeLinks.Way) -> GatewayID {
-        GatewayID(Self.linkedGateways + way.id.number)
-    }
-
-    private func take(
-        _ type: FrameType, _ frame: [UInt8], on way: NodeLinks.Way, now: Instant
-    ) throws(WireError) -> Bool {
-        let bytes = frame.span.bytes.extracting(1...)
-        switch type {
-        case .sessions:
-            let batch = try FrameBatch<GatewayFrame>(decoding: bytes)
-            learn(batch.view, at: way.node)
-            rooms?.receive(
-                batch.frames, from: gatewayID(way), view: batch.view,
-                now: Self.milliseconds(now),
-                wallClock: clients.wallClock)
-        case .rooms:
-            let batch = try FrameBatch<RoomFrame>(decoding: bytes)
-            learn(batch.view, at: way.node)
-            gateway?.receive(batch.frames, from: way.node, now: now)
-        case .peers:
-            let batch = try FrameBatch<PeerFrame>(decoding: bytes)
-            learn(batch.view, at: way.node)
-            return rooms?.receive(batch, on: way, now: Self.milliseconds(now)) ?? true
-        case .load:
-            let load = try ServerLoad(decoding: bytes)
-            rooms?.note(load, of: way.node)
-            gateway?.note(load, of: way.node)
-            effects.append(.heard(way.node))
-        default: break
+    private func receive(_ type: FrameType, _ frame: [UInt8], on link: NodeLinks.Way, now: Instant)
+    {
+        let payload = frame.span.bytes.extracting(1...)
+        if link.isOfOwnGateway {
+            switch gateway?.receive(type, payload, from: link.node, now: now) {
+            case .fetchView(let number)?: effects.append(.newerView(number, at: link.node))
+            case .storeLoad?: effects.append(.heard(link.node))
+            case .closeLink(let reason)?:
+                clients.oracle.expect(
+                    false, .rest, "a gateway received a malformed frame: \(reason)")
+            case nil: break
+            }
+            return
         }
-        return true
+        do throws(WireError) {
+            let message = try ServerLinkMessage(type, decoding: payload)
+            rooms?.receive(message, on: link.serverLink, now: Self.milliseconds(now))
+        } catch {
+            clients.oracle.expect(false, .rest, "a server received a malformed frame: \(error)")
+        }
     }
+}
 
-    /// Fetches a newer view if another node has one.
-    private func learn(_ number: UInt64, at node: NodeID) {
-        if number > view { effects.append(.newerView(number, at: node)) }
+extension NodeLinks.Way {
+    fileprivate var isOfOwnGateway: Bool { isOurs && purpose == .gateway }
+
+    fileprivate var serverLink: ServerLink {
+        ServerLink(
+            id: LinkID(UInt64(id.number)), peer: ServerInstance(id: node, instance: instance),
+            purpose: purpose, direction: isOurs ? .dialled : .accepted)
     }
+}
+
+extension WorldLinkID {
+    fileprivate init(_ link: LinkID) { self.init(number: Int(link.rawValue)) }
 }

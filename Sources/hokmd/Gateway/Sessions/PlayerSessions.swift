@@ -1,20 +1,19 @@
 public import Core
 public import Game
-internal import Glibc
 public import Gossip
 public import Link
 public import NIOCore
 public import PlayerProtocol
 
-/// The players' sessions of one event loop. It drives their `SessionTable` and sends the resulting
+/// The players' sessions of one event loop. It drives a `GatewayServer` and sends the resulting
 /// frames to the servers, once per event-loop tick. Used on that loop only.
 public final class PlayerSessions: SessionSource {
     private let loop: ConnectionLoop
     private let servers: any ServerPort
-    private var table: SessionTable
+    private var gateway: GatewayServer
     private var sockets: [SessionID: any SessionSocket] = [:]
     private var generator = SystemRandomNumberGenerator()
-    private var willHandOver = false
+    private var isFlushScheduled = false
 
     /// - Parameters:
     ///   - servers: sends frames to all servers; used by this loop only.
@@ -24,33 +23,34 @@ public final class PlayerSessions: SessionSource {
     ) {
         self.loop = loop
         self.servers = servers
-        table = SessionTable(firstID: generator.next(), tokens: tokens, hold: hold)
+        gateway = GatewayServer(
+            sessions: SessionTable(firstID: generator.next(), tokens: tokens, hold: hold))
     }
 
     public func session(for address: SocketAddress?, now: Instant) -> PlayerSession {
-        PlayerSession(id: table.newID(), sessions: self)
+        PlayerSession(id: gateway.sessions.newID(), sessions: self)
     }
 
     public func echo(_ room: RoomCode, now: Instant) -> RoomEchoSession {
-        RoomEchoSession(id: table.newID(), room: room, sessions: self)
+        RoomEchoSession(id: gateway.sessions.newID(), room: room, sessions: self)
     }
 
-    fileprivate func carryOut() {
-        for effect in table.effects {
+    fileprivate func performEffects() {
+        for effect in gateway.sessions.effects {
             switch effect {
             case .session(let id, let effect): sockets[id]?.perform(effect)
             case .wake(let id, let time): sockets[id]?.wake(at: time)
             }
         }
-        table.clearEffects()
-        guard table.hasOutgoing, !willHandOver else { return }
-        willHandOver = true
-        loop.eventLoop.assumeIsolated().execute { self.handOver() }
+        gateway.sessions.clearEffects()
+        guard gateway.sessions.hasOutgoing, !isFlushScheduled else { return }
+        isFlushScheduled = true
+        loop.eventLoop.assumeIsolated().execute { self.flush() }
     }
 
-    private func handOver() {
-        willHandOver = false
-        for (node, frames) in table.takeOutgoing() { servers.send(frames, to: node) }
+    private func flush() {
+        isFlushScheduled = false
+        for (node, frames) in gateway.sessions.takeOutgoing() { servers.send(frames, to: node) }
     }
 }
 
@@ -65,77 +65,83 @@ protocol SessionSocket: AnyObject {
 extension PlayerSessions {
     func open(_ session: PlayerSession, now: Instant) {
         sockets[session.id] = session
-        table.open(session.id, now: now)
-        carryOut()
+        gateway.sessions.open(session.id, now: now)
+        performEffects()
     }
 
     func openEcho(_ session: RoomEchoSession, room: RoomCode, now: Instant) {
         sockets[session.id] = session
-        table.openEcho(session.id, room: room, now: now)
-        carryOut()
+        gateway.sessions.openEcho(session.id, room: room, now: now)
+        performEffects()
     }
 
     func received(_ text: RawSpan, from session: PlayerSession, now: Instant) {
-        table.received(
+        gateway.sessions.received(
             text, from: session.id, now: now, wallClock: WallClock.milliseconds,
             using: &generator)
-        carryOut()
+        performEffects()
     }
 
     func received(echo payload: RawSpan, isBinary: Bool, from id: SessionID) {
-        table.received(echo: payload, isBinary: isBinary, from: id)
-        carryOut()
+        gateway.sessions.received(echo: payload, isBinary: isBinary, from: id)
+        performEffects()
     }
 
     func tick(_ id: SessionID, now: Instant) {
-        table.tick(id, now: now)
-        carryOut()
+        gateway.sessions.tick(id, now: now)
+        performEffects()
     }
 
     func closed(_ id: SessionID) {
-        table.closed(id)
+        gateway.sessions.closed(id)
         sockets[id] = nil
-        carryOut()
+        performEffects()
     }
 }
 
 // MARK: - From servers
 
 extension PlayerSessions {
-    /// Handles frames from a server.
+    var viewNumber: UInt64 { gateway.viewNumber }
+    var reportReceiver: NodeID? { gateway.reportReceiver }
+
+    /// Handles a frame from the link to a server.
+    func receive(_ type: FrameType, _ payload: RawSpan, from node: NodeID) -> GatewayServer
+        .LinkEffect?
+    {
+        defer { performEffects() }
+        return gateway.receive(type, payload, from: node, now: loop.now, using: &generator)
+    }
+
+    /// Handles frames from the server in this process.
     public func receive(_ frames: [RoomFrame], from node: NodeID) {
-        table.receive(frames, from: node, now: loop.now, using: &generator)
-        carryOut()
+        gateway.sessions.receive(frames, from: node, now: loop.now, using: &generator)
+        performEffects()
     }
 
-    /// Handles a new link: frames to this server arrive from now on.
     public func linkUp(_ node: NodeID) {
-        table.linkUp(node, now: loop.now)
-        carryOut()
+        gateway.linkUp(node, now: loop.now)
+        performEffects()
     }
 
-    /// Handles the loss of a link. Frames that this server did not answer may be lost, and no more
-    /// frames come from it before the next `linkUp`.
     public func linkDown(_ node: NodeID) {
-        table.linkDown(node, now: loop.now)
-        carryOut()
+        gateway.linkDown(node, now: loop.now)
+        performEffects()
     }
 
-    /// - Parameter view: the latest view. A view that is not newer than the installed one is
-    ///   ignored.
     public func install(_ view: View) {
-        table.install(view, now: loop.now)
-        carryOut()
+        gateway.install(view, now: loop.now)
+        performEffects()
     }
 
     /// Uses the seat tokens of the cluster's new keys.
-    public func use(_ tokens: SeatTokens) {
-        table.use(tokens)
+    public func use(_ keyring: Keyring) {
+        gateway.use(keyring)
     }
 
     /// Stores the latest load report of a server.
-    public func load(_ node: NodeID, _ load: ServerLoad) {
-        table.note(load, of: node)
+    public func record(_ load: ServerLoad, of node: NodeID) {
+        gateway.sessions.note(load, of: node)
     }
 
     /// Returns the port through which a server in this process sends frames to these sessions.
@@ -157,16 +163,6 @@ private struct SessionsPort: GatewayPort {
     }
 
     func note(_ load: ServerLoad) {
-        eventLoop.execute { sessions.value.load(node, load) }
-    }
-}
-
-/// The time of day, for values that clients or other programs compare with their own clocks.
-enum WallClock {
-    /// Milliseconds since 1970.
-    static var milliseconds: Int64 {
-        var time = timespec()
-        clock_gettime(CLOCK_REALTIME, &time)
-        return Int64(time.tv_sec) * 1_000 + Int64(time.tv_nsec) / 1_000_000
+        eventLoop.execute { sessions.value.record(load, of: node) }
     }
 }

@@ -24,7 +24,7 @@ public struct Router {
     }
 
     private var placement = RoomPlacement()
-    private var reachable: Set<NodeID> = []
+    private(set) var reachable: Set<NodeID> = []
 
     private static let lobbyKey = PlacementKey(name: "lobby")
 

@@ -1,4 +1,4 @@
-public import Link
+internal import Link
 
 /// The two links between this server and another one: this server sends on the link that it dialled
 /// and receives on the one that it accepted.
@@ -7,24 +7,24 @@ public import Link
 /// The accepted link may be up some milliseconds before the dialled one and bring frames that need
 /// an answer. They are kept until the answer can be sent, because the peer would wait for it
 /// forever.
-public struct PeerLinks {
-    public let server: ServerInstance
-    public private(set) var dialled: LinkID?
-    public private(set) var accepted: LinkID?
+struct PeerLinks {
+    let server: ServerInstance
+    private(set) var dialled: LinkID?
+    private(set) var accepted: LinkID?
     private var earlyBatches: [FrameBatch<PeerFrame>] = []
 
     /// All copies and offers of a full server, twice.
     static let earlyBatchesMax = 4_096
 
-    public init(server: ServerInstance) {
+    init(server: ServerInstance) {
         self.server = server
     }
 
     /// Whether both links are up.
-    public var isConnected: Bool { dialled != nil && accepted != nil }
-    public var isEmpty: Bool { dialled == nil && accepted == nil }
+    var isConnected: Bool { dialled != nil && accepted != nil }
+    var isEmpty: Bool { dialled == nil && accepted == nil }
 
-    public mutating func add(_ link: LinkID, _ direction: NodeLink.Direction) {
+    mutating func add(_ link: LinkID, _ direction: NodeLink.Direction) {
         switch direction {
         case .dialled: dialled = link
         case .accepted:
@@ -34,7 +34,7 @@ public struct PeerLinks {
     }
 
     /// - Returns: false if the link was none of the two.
-    public mutating func remove(_ link: LinkID) -> Bool {
+    mutating func remove(_ link: LinkID) -> Bool {
         if dialled == link {
             dialled = nil
         } else if accepted == link {
@@ -46,7 +46,7 @@ public struct PeerLinks {
         return true
     }
 
-    public enum Reception: Equatable {
+    enum Reception: Equatable {
         /// The caller handles the batch now.
         case handle
         /// The batch was kept for `takeEarlyBatches`.
@@ -56,7 +56,7 @@ public struct PeerLinks {
     }
 
     /// Receives a batch from the accepted link.
-    public mutating func receive(_ batch: FrameBatch<PeerFrame>) -> Reception {
+    mutating func receive(_ batch: FrameBatch<PeerFrame>) -> Reception {
         guard !isConnected else { return .handle }
         guard earlyBatches.count < Self.earlyBatchesMax else { return .overflow }
         earlyBatches.append(batch)
@@ -64,7 +64,7 @@ public struct PeerLinks {
     }
 
     /// Returns the batches that arrived before both links were up.
-    public mutating func takeEarlyBatches() -> [FrameBatch<PeerFrame>] {
+    mutating func takeEarlyBatches() -> [FrameBatch<PeerFrame>] {
         defer { earlyBatches = [] }
         return earlyBatches
     }

@@ -82,9 +82,9 @@ public final class RoomsService: RoomsPort {
         linkAddress = try await loop.flatSubmit {
             state.value.hub.listen(on: node.listen)
         }.get()
-        subscription = gossip.subscribe(on: loop) { state.value.take($0) }
+        subscription = gossip.subscribe(on: loop) { state.value.handle($0) }
         board.figures.onWeight { factor in
-            loop.execute { state.value.weightFactor = factor }
+            loop.execute { state.value.setWeightFactor(factor) }
         }
     }
 
@@ -95,16 +95,17 @@ public final class RoomsService: RoomsPort {
 
     /// Removes gateways whose event loops end. They receive nothing any more.
     public func unregister(_ gateways: [GatewayID]) async {
-        try? await loop.submit { for gateway in gateways { self.state.value.lost(gateway) } }.get()
+        try? await loop.submit { for gateway in gateways { self.state.value.unregister(gateway) } }
+            .get()
     }
 
     public func send(_ frames: [GatewayFrame], from gateway: GatewayID) {
         loop.execute { self.state.value.receive(frames, from: gateway) }
     }
 
-    /// The present figures, for metrics.
+    /// The current totals, for metrics.
     public func figures() -> EventLoopFuture<RoomsTotals> {
-        loop.submit { self.state.value.figures }
+        loop.submit { self.state.value.totals }
     }
 
     /// Waits until this server holds no room any more, because each has moved or ended.
@@ -112,7 +113,7 @@ public final class RoomsService: RoomsPort {
     /// - Returns: whether that happened within this time.
     public func emptied(within time: Duration) async -> Bool {
         let promise = loop.makePromise(of: Bool.self)
-        loop.execute { self.state.value.whenEmpty(promise) }
+        loop.execute { self.state.value.whenDrained(promise) }
         loop.scheduleTask(in: TimeAmount(time)) { promise.succeed(false) }
         return (try? await promise.futureResult.get()) ?? false
     }
@@ -137,47 +138,4 @@ public final class RoomsService: RoomsPort {
     public func announce(_ text: String) -> EventLoopFuture<Void> {
         loop.submit { self.state.value.announce(text) }
     }
-}
-
-/// The figures of a server's rooms.
-public struct RoomsTotals: Sendable {
-    public var counters: RoomCounters
-    public var rooms: Int
-    /// Rooms that no other server has a copy of.
-    public var unreplicatedRooms: Int
-    /// Rooms that are paused because a successor is not connected.
-    public var pausedRooms: Int
-    /// Copies of other servers' rooms.
-    public var copies: Int
-    public var capacity: Int
-    /// Players who wait for a seat; 0 if another server has the lobby.
-    public var queueLength: Int
-    public var links: LinkCounters
-    /// What a server that is still joining waits for.
-    public var missingLinks: [MissingLink]
-
-    public init(
-        counters: RoomCounters = RoomCounters(), rooms: Int = 0, unreplicatedRooms: Int = 0,
-        pausedRooms: Int = 0, copies: Int = 0, capacity: Int, queueLength: Int = 0,
-        links: LinkCounters = LinkCounters(), missingLinks: [MissingLink] = []
-    ) {
-        self.counters = counters
-        self.rooms = rooms
-        self.unreplicatedRooms = unreplicatedRooms
-        self.pausedRooms = pausedRooms
-        self.copies = copies
-        self.capacity = capacity
-        self.queueLength = queueLength
-        self.missingLinks = missingLinks
-        self.links = links
-    }
-}
-
-/// A server that isn't linked with this one both ways.
-public struct MissingLink: Sendable, Equatable {
-    public let server: NodeID
-    /// Whether this server's own link to it is up, so that only the way back is missing.
-    public let isDialled: Bool
-    /// Why the last attempt failed.
-    public let reason: String?
 }

@@ -1,0 +1,251 @@
+internal import Core
+internal import Game
+internal import Gossip
+internal import Link
+internal import Logging
+internal import NIOCore
+internal import PlayerProtocol
+
+/// Runs a `RoomServer` on an event loop: passes it events and the time, and carries out its
+/// effects. Confined to that loop.
+final class RoomsLoop {
+    let hub: LinkHub
+    private var server: RoomServer
+    private let gossip: GossipService
+    private let board: LoadBoard
+    private let observer: RoomsService.Observer
+    private let botWorkers: BotWorkers
+    private let logger: Logger
+    private let clock: Clock
+    private var keyring: Keyring?
+    private var localGateways: [GatewayID: any GatewayPort] = [:]
+    private var timer: (task: Scheduled<Void>, deadline: Milliseconds)?
+    private var reporting: RepeatedTask?
+    private var drainWaiters: [EventLoopPromise<Bool>] = []
+
+    /// After a failure thousands of players may return at once, and each needs the missed events.
+    /// A turn that handled all of them would leave the links silent until they time out.
+    private static let turnMax = TimeAmount.milliseconds(50)
+    /// The time between two such turns. The loop reads its sockets only when no task is due.
+    private static let backlogPause = TimeAmount.milliseconds(1)
+
+    init(
+        settings: RoomSettings, tokens: SeatTokens, instance: ServerInstance, hub: LinkHub,
+        gossip: GossipService, board: LoadBoard, observer: RoomsService.Observer,
+        botWorkers: BotWorkers, logger: Logger
+    ) {
+        self.board = board
+        self.observer = observer
+        self.hub = hub
+        self.gossip = gossip
+        self.botWorkers = botWorkers
+        self.logger = logger
+        clock = Clock(timeScale: gossip.timeScale)
+        var system = SystemRandomNumberGenerator()
+        server = RoomServer(
+            settings: settings, tokens: tokens, instance: instance, wasSingleNode: gossip.wasAlone,
+            using: &system, newSecret: Seed.random)
+        hub.onEvent = { [unowned self] in handle($0) }
+        reporting = loop.scheduleRepeatedTask(
+            initialDelay: .zero, delay: gossip.timeScale.amount(RoomServer.reportInterval)
+        ) { [bound = NIOLoopBound(self, eventLoop: loop)] _ in bound.value.reportLoad() }
+    }
+
+    private var loop: any EventLoop { hub.eventLoop }
+
+    func stop() -> EventLoopFuture<Void> {
+        timer?.task.cancel()
+        reporting?.cancel()
+        completeDrain()
+        return hub.stop()
+    }
+
+    // MARK: Queries
+
+    var totals: RoomsTotals {
+        let missingLinks = server.awaitedServers.map { node in
+            MissingLink(
+                server: node, isDialled: hub.isUp(node),
+                reason: hub.trouble(with: node).map { "\($0)" })
+        }
+        let host = server.host
+        return RoomsTotals(
+            counters: host.counters, rooms: host.roomCount,
+            unreplicatedRooms: host.unreplicatedCount, pausedRooms: host.pausedCount,
+            copies: host.copyCount, capacity: server.reporter.capacity,
+            queueLength: server.queueLength, links: hub.counters, missingLinks: missingLinks)
+    }
+
+    var listing: [RoomListing] { server.host.listing }
+
+    func listing(of room: RoomCode) -> RoomListing? { server.host.listing(of: room) }
+
+    // MARK: Events
+
+    func register(_ gateway: GatewayID, _ port: any GatewayPort) {
+        localGateways[gateway] = port
+        refreshOwnReport()
+        run { server, _ in server.register(gateway) }
+    }
+
+    func unregister(_ gateway: GatewayID) {
+        localGateways[gateway] = nil
+        run { server, _ in server.unregister(gateway) }
+    }
+
+    func receive(_ frames: [GatewayFrame], from gateway: GatewayID) {
+        run { server, _ in server.receive(frames, from: gateway) }
+    }
+
+    func announce(_ text: String) { run { $0.announce(text, now: $1) } }
+
+    func setWeightFactor(_ factor: UInt32) { server.reporter.weightFactor = factor }
+
+    /// Completes the promise at the end of the drain, with whether all rooms have left.
+    func whenDrained(_ promise: EventLoopPromise<Bool>) {
+        drainWaiters.append(promise)
+        run { $0.advance(to: $1) }
+    }
+
+    /// Handles a change of the cluster: views, members or keys.
+    func handle(_ update: ClusterUpdate) {
+        for case .announcement(let bytes, _) in update.events {
+            if let text = String(validating: bytes, as: UTF8.self) { announce(text) }
+        }
+        let (snapshot, own) = (update.snapshot, update.snapshot.own)
+        run { $0.updateOwnRecord(instance: own.instance, state: own.state, now: $1) }
+        if update.keyring != keyring {
+            keyring = update.keyring
+            hub.use(update.keyring)
+            if let tokens = update.keyring.seatTokens { server.use(tokens) }
+        }
+        hub.keepLinks(to: snapshot, except: own.id)
+        var views: [View] = []
+        for case .installed(let view) in update.events { views.append(view) }
+        if let view = snapshot.view { views.append(view) }
+        let draining = snapshot.present.filter { $0.state == .draining }
+            .map { ServerInstance(id: $0.id, instance: $0.instance) }
+        run {
+            $0.updateCluster(
+                views: views, draining: Set(draining), seesMajority: snapshot.seesMajority, now: $1)
+        }
+    }
+
+    private func handle(_ event: LinkEvent) {
+        hub.report(event, to: gossip)
+        switch event {
+        case .up(let link):
+            refreshOwnReport()
+            run { $0.linkUp(ServerLink(link), now: $1) }
+        case .down(let link, _): run { $0.linkDown(ServerLink(link), now: $1) }
+        case .frame(let type, let payload, let link, let node):
+            do throws(WireError) {
+                let message = try ServerLinkMessage(type, decoding: payload.readableBytesSpan)
+                run { $0.receive(message, on: link, from: node, now: $1) }
+            } catch {
+                hub.closeMisbehavingLink(link, "\(error)")
+            }
+        }
+    }
+
+    private func reportLoad() {
+        refreshOwnReport()
+        run { $0.reportLoad(now: $1) }
+    }
+
+    private func refreshOwnReport() { server.reporter.ownReport = board.figures.own }
+
+    // MARK: Effects
+
+    /// Passes an event to the server and carries out the effects. Calls may nest, because the hub
+    /// reports at once the end of a link that an effect closed.
+    private func run(_ event: (inout RoomServer, _ now: Milliseconds) -> Void) {
+        let now = clock.now
+        event(&server, now)
+        while let effect = server.popEffect() { perform(effect, now: now) }
+        if !drainWaiters.isEmpty, server.isDrained(canHandOver: gossip.snapshot.hasHeir) {
+            completeDrain()
+        }
+        scheduleTimer(now: now)
+    }
+
+    private func perform(_ effect: RoomServerEffect, now: Milliseconds) {
+        switch effect {
+        case .sendToGateway(let batch, .local(let gateway)):
+            localGateways[gateway]?.deliver(batch.frames)
+        case .sendToGateway(let batch, .link(let link)): send(.rooms, batch, on: link)
+        case .sendToGateway(_, .disconnected): break
+        case .sendToPeer(let batch, _, let link): send(.peers, batch, on: link)
+        case .send(let type, let payload, let link): hub.send(type, payload.span.bytes, on: link)
+        case .closeLink(let link, let reason): hub.closeMisbehavingLink(link, reason)
+        case .processBacklog(afterPause: false): processBacklog(of: &server, now: now)
+        case .processBacklog(afterPause: true): processBacklogAfterPause()
+        case .findBotMove(let request):
+            botWorkers.findMove(request, for: loop) { [weak self] action in
+                self?.run { $0.botMoved(action, for: request, now: $1) }
+            }
+        case .cancelBotMove(let room): botWorkers.cancel(room)
+        case .ready: gossip.update { if $0.state == .joining { $0.state = .ready } }
+        case .fetchView(let number, let node): gossip.newerView(number, at: node)
+        case .confirmAlive(let node): gossip.heard(node)
+        case .sendLoadToLocalGateway(let load, let gateway): localGateways[gateway]?.note(load)
+        case .sendToLocalScaler(let message): board.figures.heard(.scaler(message))
+        case .storeLoad(let load, let node): board.note(load, of: node)
+        case .storeNodeReport(let report): board.figures.heard(.figures(report))
+        case .installedView(let number, let rooms):
+            hub.view = number
+            logger.debug("view installed", metadata: ["number": "\(number)", "rooms": "\(rooms)"])
+        case .adoptedInstance(let number, let rooms):
+            logger.warning(
+                "continuing as a newer instance",
+                metadata: [
+                    "instance": "\(number)", "rooms": "\(rooms)",
+                    "reason": "other nodes know a newer instance of this node",
+                ])
+        case .peerOverflowed(let node):
+            logger.error("peer sent too many frames at once", metadata: ["peer": "\(node)"])
+        case .committed(let time, let endsPause):
+            observer.commit(.milliseconds(time))
+            if endsPause { observer.pause(.milliseconds(time)) }
+        case .failedOver(let time): observer.failover(.milliseconds(time))
+        }
+    }
+
+    private func send(_ type: FrameType, _ batch: FrameBatch<some BatchedFrame>, on link: LinkID) {
+        for payload in FrameBatch.encode(batch.frames, view: batch.view) {
+            hub.send(type, payload.span.bytes, on: link)
+        }
+    }
+
+    private func processBacklog(of server: inout RoomServer, now: Milliseconds) {
+        let end = NIODeadline.now() + Self.turnMax
+        server.processBacklog(now: now, wallClock: clock.wallSeconds) { NIODeadline.now() < end }
+    }
+
+    private func processBacklogAfterPause() {
+        // Scheduled after this turn's writes, which may take longer than the pause.
+        loop.assumeIsolated().execute {
+            self.loop.assumeIsolated().scheduleTask(in: Self.backlogPause) {
+                self.run(self.processBacklog)
+            }
+        }
+    }
+
+    private func completeDrain() {
+        for promise in drainWaiters { promise.succeed(server.host.holdsNothing) }
+        drainWaiters = []
+    }
+
+    /// Runs one timer at a time, for the earliest deadline.
+    private func scheduleTimer(now: Milliseconds) {
+        guard let deadline = server.nextDeadline, deadline < timer?.deadline ?? .max else { return }
+        timer?.task.cancel()
+        let delay = clock.amount(max(0, deadline - now))
+        let task = loop.assumeIsolated().scheduleTask(in: delay) { [weak self] in
+            guard let self else { return }
+            timer = nil
+            run { $0.advance(to: $1) }
+        }
+        timer = (task, deadline)
+    }
+}

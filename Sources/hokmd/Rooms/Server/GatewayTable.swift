@@ -1,0 +1,85 @@
+internal import DequeModule
+internal import Link
+
+/// The gateways that are connected to a server, with the frames that wait in both directions.
+struct GatewayTable {
+    enum Event {
+        case frame(GatewayFrame, from: GatewayID, view: UInt64)
+        case loss(of: GatewayID)
+    }
+
+    private var connected: Set<GatewayID> = []
+    /// The events that no turn has handled yet, in order.
+    private var backlog: Deque<Event> = []
+    /// Whether a `processBacklog` effect has yet to be carried out.
+    private var isBacklogScheduled = false
+    private var outgoing = OutgoingFrames<GatewayID, RoomFrame>()
+
+    var sorted: [GatewayID] { connected.sorted { $0.rawValue < $1.rawValue } }
+
+    mutating func add(_ gateway: GatewayID) { connected.insert(gateway) }
+
+    mutating func remove(_ gateway: GatewayID) {
+        connected.remove(gateway)
+        backlog.append(.loss(of: gateway))
+    }
+
+    // MARK: From gateways
+
+    var hasBacklog: Bool { !backlog.isEmpty }
+
+    mutating func enqueue(_ frames: [GatewayFrame], from gateway: GatewayID, view: UInt64) {
+        backlog.append(contentsOf: frames.lazy.map { .frame($0, from: gateway, view: view) })
+    }
+
+    mutating func popEvent() -> Event? { backlog.popFirst() }
+
+    /// Requests a turn for new events, unless one is requested already.
+    mutating func scheduleBacklog(effects: inout Deque<RoomServerEffect>) {
+        guard !isBacklogScheduled else { return }
+        isBacklogScheduled = true
+        effects.append(.processBacklog(afterPause: false))
+    }
+
+    /// Requests another turn if the one that has just ended ran out of time.
+    mutating func scheduleRestOfBacklog(effects: inout Deque<RoomServerEffect>) {
+        isBacklogScheduled = hasBacklog
+        if hasBacklog { effects.append(.processBacklog(afterPause: true)) }
+    }
+
+    // MARK: To gateways
+
+    mutating func send(_ frame: RoomFrame, to gateway: GatewayID) {
+        outgoing.append(frame, for: gateway)
+    }
+
+    mutating func send(_ answers: [LobbyEffect]) {
+        for answer in answers { send(answer.frame, to: answer.gateway) }
+    }
+
+    /// Sends the frames of this turn, as one batch per gateway.
+    mutating func flush(view: UInt64, effects: inout Deque<RoomServerEffect>) {
+        for (gateway, frames) in outgoing.groups {
+            let batch = FrameBatch(view: view, frames: frames)
+            effects.append(.sendToGateway(batch, route(to: gateway)))
+        }
+        outgoing.removeAll()
+    }
+
+    private func route(to gateway: GatewayID) -> RoomServerEffect.GatewayRoute {
+        guard connected.contains(gateway) else { return .disconnected }
+        return gateway.link.map { .link($0) } ?? .local(gateway)
+    }
+}
+
+extension GatewayID {
+    /// Gateways of this process have small numbers. Those on links get numbers from here on.
+    private static let firstLinked = 1 << 32
+
+    init(link: LinkID) { self.init(Self.firstLinked + Int(link.rawValue)) }
+
+    /// The gateway's link; nil for a gateway of this process.
+    var link: LinkID? {
+        rawValue < Self.firstLinked ? nil : LinkID(UInt64(rawValue - Self.firstLinked))
+    }
+}

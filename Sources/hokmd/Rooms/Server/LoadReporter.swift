@@ -1,0 +1,45 @@
+internal import Core
+internal import Link
+
+/// Builds the load reports of a server, and tracks the scalers that receive them.
+struct LoadReporter {
+    let capacity: Int
+    private let weight: UInt32
+    /// The scaler multiplies `weight` by it: 0 for a server whose release it rolls back.
+    var weightFactor: UInt32 = 1
+    /// The latest measurements of this node.
+    var ownReport: NodeFigures?
+    /// Links of scalers. They receive load reports, and each other's messages.
+    private(set) var scalers: [LinkID] = []
+    /// The reports of balancers and scalers since this server's last report. A node may report to
+    /// another server next, and then the old report must not be repeated.
+    private var forwarded: [NodeID: NodeDigest] = [:]
+
+    init(settings: RoomSettings) {
+        capacity = settings.capacity
+        weight = settings.weight
+    }
+
+    mutating func addScaler(_ link: LinkID) { scalers.append(link) }
+    mutating func removeScaler(_ link: LinkID) { scalers.removeAll { $0 == link } }
+
+    /// Includes the report of a node without rooms in this server's next report.
+    mutating func include(_ report: NodeFigures) { forwarded[report.id] = report.digest }
+    mutating func startNextInterval() { forwarded = [:] }
+
+    /// The part of the load that the lobby needs to place players.
+    func load(players: Int) -> ServerLoad {
+        ServerLoad(players: players, capacity: capacity, weight: weight &* weightFactor)
+    }
+
+    func load(of host: borrowing RoomHost, on node: NodeID, queueLength: Int) -> ServerLoad {
+        var load = load(players: host.counters.players)
+        load.rooms = host.roomCount
+        load.unreplicatedRooms = host.unreplicatedCount
+        load.pausedRooms = host.pausedCount
+        load.queue = queueLength
+        load.digests = forwarded
+        if let ownReport { load.digests[node] = ownReport.digest }
+        return load
+    }
+}

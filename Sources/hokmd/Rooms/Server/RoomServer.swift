@@ -1,0 +1,373 @@
+public import Core
+internal import DequeModule
+public import Game
+public import Gossip
+public import Link
+public import PlayerProtocol
+
+/// A game server as a state machine without I/O: its rooms, its lobby, and its links to gateways,
+/// scalers and other servers. `RoomsLoop` drives it in the product, and so does the simulator.
+///
+/// After each call the caller carries out the effects from `popEffect`. It calls `advance` at
+/// `nextDeadline`, and `reportLoad` once per `reportInterval`.
+///
+/// Work is done in *turns*. At the end of a turn the changed rooms are replicated, and the frames
+/// for each receiver become one batch.
+public struct RoomServer {
+    public private(set) var instance: ServerInstance
+    public private(set) var host: RoomHost
+    var reporter: LoadReporter
+    private var lobby = Lobby()
+    /// For the codes of the rooms that the lobby opens.
+    private var generator: SplitMix64
+    private var gateways = GatewayTable()
+    private var peers = PeerTable()
+    private var isJoining = true
+    private var effects: Deque<RoomServerEffect> = []
+
+    public static let reportInterval = Duration.seconds(1)
+    private static let lobbyKey = PlacementKey(name: "lobby")
+
+    /// `RoomHost.init` describes the parameters.
+    public init(
+        settings: RoomSettings, tokens: SeatTokens, instance: ServerInstance,
+        wasSingleNode: Bool = false, using random: inout some RandomNumberGenerator,
+        newSecret: @escaping @Sendable () -> Game.Seed
+    ) {
+        self.instance = instance
+        reporter = LoadReporter(settings: settings)
+        generator = SplitMix64(seed: random.next())
+        host = RoomHost(
+            settings: settings, tokens: tokens, instance: instance, replicas: settings.replicas,
+            wasSingleNode: wasSingleNode, seed: random.next(), newSecret: newSecret)
+    }
+
+    /// Removes and returns the oldest effect. The caller may pass new events to the server while it
+    /// carries one out.
+    public mutating func popEffect() -> RoomServerEffect? { effects.popFirst() }
+
+    public var nextDeadline: Milliseconds? { host.nextDeadline }
+
+    /// Does everything that is due.
+    public mutating func advance(to now: Milliseconds) { finishTurn(now) }
+
+    /// Handles the move that a `findBotMove` effect asked for.
+    mutating func botMoved(_ action: Action, for request: BotMoveRequest, now: Milliseconds) {
+        host.botMoved(action, in: request.room, at: request.mark, now: now)
+        finishTurn(now)
+    }
+
+    /// Sends a notice to every member of every room that runs here.
+    mutating func announce(_ text: String, now: Milliseconds) {
+        host.announce(text, now: now)
+        finishTurn(now)
+    }
+
+    // MARK: The cluster
+
+    /// Uses the seat tokens of the cluster's new keys.
+    public mutating func use(_ tokens: SeatTokens) { host.use(tokens) }
+
+    /// Handles gossip's record of this node. Its instance number rises if other nodes know a newer
+    /// instance of this server.
+    public mutating func updateOwnRecord(
+        instance number: UInt64, state: Metadata.State, now: Milliseconds
+    ) {
+        isJoining = state == .joining
+        guard number > instance.instance else { return }
+        effects.append(.adoptedInstance(number, rooms: host.roomCount))
+        instance = ServerInstance(id: instance.id, instance: number)
+        host.adoptNewerInstance(instance, now: now)
+        finishTurn(now)
+    }
+
+    /// Handles a change of the cluster.
+    ///
+    /// - Parameters:
+    ///   - views: every view since the last call, in order. A room continues from one view to the
+    ///     next only if none is missing.
+    ///   - draining: the present members that drain according to gossip.
+    public mutating func updateCluster(
+        views: [View], draining: Set<ServerInstance>, seesMajority: Bool, now: Milliseconds
+    ) {
+        host.seesMajority = seesMajority
+        if draining != host.draining {
+            host.note(draining: draining, now: now)
+            finishTurn(now)
+        }
+        for view in views where view.number > host.map.number { install(view, now: now) }
+        announceIfReady()
+    }
+
+    private mutating func install(_ view: View, now: Milliseconds) {
+        let wasLobbyHere = isLobbyHere
+        host.install(view, now: now)
+        lobby.install(view)
+        effects.append(.installedView(view.number, rooms: host.roomCount))
+        if wasLobbyHere, !isLobbyHere { gateways.send(lobby.close()) }
+        // The lobby may have moved to a server that does not know the vacancies.
+        host.announceVacancies()
+        finishTurn(now)
+    }
+
+    /// The servers that may have rooms to offer and are not connected yet, while this one joins.
+    /// Without those links it would pause every room that a view assigns to it.
+    var awaitedServers: [NodeID] {
+        guard isJoining, let view = host.map.view else { return [] }
+        return view.servers.filter {
+            $0.id != instance.id && $0.state != .warming && peers.connectedServer($0.id) == nil
+        }.map(\.id)
+    }
+
+    private mutating func announceIfReady() {
+        if isJoining, host.map.view != nil, awaitedServers.isEmpty { effects.append(.ready) }
+    }
+
+    /// Whether a draining server may stop: it holds no room or copy, or waiting would not help.
+    ///
+    /// - Parameter canHandOver: whether another server is present that can take over rooms.
+    public func isDrained(canHandOver: Bool) -> Bool { host.holdsNothing || !canHandOver }
+
+    // MARK: Links
+
+    public mutating func linkUp(_ link: ServerLink, now: Milliseconds) {
+        switch link.purpose {
+        case .gateway: register(GatewayID(link: link.id))
+        case .scaler: reporter.addScaler(link.id)
+        default:
+            if let replaced = peers.connectedServer(link.peer.id) { lost(replaced, now: now) }
+            guard let earlyBatches = peers.add(link) else { return }
+            host.reached(link.peer, now: now)
+            host.announceVacancies()
+            finishTurn(now)
+            announceIfReady()
+            for batch in earlyBatches { receive(batch, from: link.peer, now: now) }
+        }
+    }
+
+    public mutating func linkDown(_ link: ServerLink, now: Milliseconds) {
+        switch link.purpose {
+        case .gateway: unregister(GatewayID(link: link.id))
+        case .scaler: reporter.removeScaler(link.id)
+        default: if let peer = peers.remove(link) { lost(peer, now: now) }
+        }
+    }
+
+    public mutating func receive(
+        _ message: ServerLinkMessage, on link: LinkID, from node: NodeID, now: Milliseconds
+    ) {
+        switch message {
+        case .sessions(let batch):
+            fetchIfNewer(batch.view, from: node)
+            receive(batch.frames, from: GatewayID(link: link), view: batch.view)
+        case .peers(let batch):
+            fetchIfNewer(batch.view, from: node)
+            switch peers.receive(batch, on: link, from: node) {
+            case (.handle, let peer)?: receive(batch, from: peer, now: now)
+            case (.overflow, _)?:
+                effects.append(
+                    .closeLink(link, reason: "too many frames before both links were up"))
+            case (.kept, _)?, nil: break
+            }
+        case .load(let load):
+            lobby.note(load, of: node)
+            effects.append(.storeLoad(load, of: node))
+            effects.append(.confirmAlive(node))
+        case .nodeReport(let report, let encoded):
+            reporter.include(report)
+            effects.append(.storeNodeReport(report))
+            sendToScalers(.figures, encoded, except: link)
+        case .scaler(let message, let encoded):
+            effects.append(.sendToLocalScaler(message))
+            sendToScalers(.scaler, encoded, except: link)
+        case .weight(let factor): reporter.weightFactor = factor
+        case .unknown: break
+        }
+    }
+
+    private mutating func fetchIfNewer(_ view: UInt64, from node: NodeID) {
+        if view > host.map.number { effects.append(.fetchView(view, from: node)) }
+    }
+
+    // MARK: Other servers
+
+    /// Handles the frames of a connected server.
+    public mutating func receive(
+        _ batch: FrameBatch<PeerFrame>, from peer: ServerInstance, now: Milliseconds
+    ) {
+        for frame in batch.frames {
+            switch frame {
+            case .vacancy, .arrived: handleInLobby(frame, from: peer.id)
+            default: host.receive(frame, from: peer, view: batch.view, now: now)
+            }
+        }
+        finishTurn(now)
+    }
+
+    private mutating func lost(_ peer: ServerInstance, now: Milliseconds) {
+        host.lost(peer, now: now)
+        lobby.lost(peer.id)
+        finishTurn(now)
+    }
+
+    // MARK: Gateways
+
+    /// Adds an event loop of a gateway, and sends it this server's load.
+    public mutating func register(_ gateway: GatewayID) {
+        gateways.add(gateway)
+        send(load, to: gateway)
+    }
+
+    /// Handles the loss of a gateway. Its earlier frames still count: it does not resend a player's
+    /// last input.
+    mutating func unregister(_ gateway: GatewayID) {
+        gateways.remove(gateway)
+        gateways.scheduleBacklog(effects: &effects)
+    }
+
+    /// Adds a gateway's frames to the backlog.
+    ///
+    /// - Parameter view: the number of the gateway's view; 0 for gateways of this process.
+    public mutating func receive(
+        _ frames: [GatewayFrame], from gateway: GatewayID, view: UInt64 = 0
+    ) {
+        gateways.enqueue(frames, from: gateway, view: view)
+        gateways.scheduleBacklog(effects: &effects)
+    }
+
+    /// Handles events of gateways in one turn, as a `processBacklog` effect asked for.
+    ///
+    /// - Parameters:
+    ///   - wallClock: seconds since 1970.
+    ///   - hasTime: called between two events; false leaves the rest to a later turn.
+    public mutating func processBacklog(
+        now: Milliseconds, wallClock: UInt64, while hasTime: () -> Bool
+    ) {
+        repeat {
+            switch gateways.popEvent() {
+            case .frame(let frame, let gateway, let view)?:
+                handle(frame, from: gateway, view: view, now: now, wallClock: wallClock)
+            case .loss(let gateway)?:
+                updateLobby { $0.lost(gateway, using: &$1) }
+                host.lost(gateway, now: now)
+            case nil: break
+            }
+        } while gateways.hasBacklog && hasTime()
+        finishTurn(now)
+        gateways.scheduleRestOfBacklog(effects: &effects)
+    }
+
+    private mutating func handle(
+        _ frame: GatewayFrame, from gateway: GatewayID, view: UInt64, now: Milliseconds,
+        wallClock: UInt64
+    ) {
+        switch frame {
+        case .seek(let session, let id, _, let wasFull):
+            guard isLobbyHere else { return gateways.send(.moved(session), to: gateway) }
+            updateLobby { $0.seek(session, of: gateway, id: id, wasFull: wasFull, using: &$1) }
+        case .abandon(let session):
+            updateLobby { $0.abandon(session, of: gateway, using: &$1) }
+        case .echo(let session, _, let isBinary, let payload):
+            gateways.send(.echoed(session, isBinary: isBinary, payload), to: gateway)
+        case .attach, .input, .detach, .withdraw:
+            host.receive(frame, from: gateway, view: view, now: now, wallClock: wallClock)
+        }
+    }
+
+    // MARK: The end of a turn
+
+    private mutating func finishTurn(_ now: Milliseconds) {
+        host.advance(to: now)
+        host.endTurn()
+        for effect in host.takeEffects() { route(effect) }
+        for time in host.takeFailoverTimes() { effects.append(.failedOver(after: time)) }
+        if lobby.queueLength > 0 { updateLobby { $0.settle(using: &$1) } }
+        gateways.flush(view: host.map.number, effects: &effects)
+        peers.flush(view: host.map.number, effects: &effects)
+    }
+
+    private mutating func route(_ effect: RoomEffect) {
+        switch effect {
+        case .send(let gateway, let frame): gateways.send(frame, to: gateway)
+        case .peer(let peer, let frame): peers.send(frame, to: peer)
+        case .closeMisbehavingLink(let peer):
+            effects.append(.peerOverflowed(peer.id))
+            peers.closeAfterFlush(peer)
+        case .committed(let time, let endsPause):
+            effects.append(.committed(after: time, endsPause: endsPause))
+        case .findBotMove(let request): effects.append(.findBotMove(request))
+        case .cancelBotMove(let room): effects.append(.cancelBotMove(room))
+        case .vacancy(let room, let free): sendToLobby(.vacancy(room, freeSeats: free))
+        case .arrived(let session): sendToLobby(.arrived(session))
+        }
+    }
+
+    // MARK: The lobby
+
+    /// The number of players who wait for a seat; 0 if another server has the lobby.
+    var queueLength: Int { lobby.queueLength }
+    private var lobbyOwner: NodeID? { host.map.owner(of: Self.lobbyKey) }
+    private var isLobbyHere: Bool { lobbyOwner == instance.id }
+
+    private mutating func sendToLobby(_ frame: PeerFrame) {
+        guard let lobbyOwner else { return }
+        if lobbyOwner == instance.id {
+            handleInLobby(frame, from: instance.id)
+        } else if let peer = peers.connectedServer(lobbyOwner) {
+            peers.send(frame, to: peer)
+        }
+    }
+
+    private mutating func handleInLobby(_ frame: PeerFrame, from node: NodeID) {
+        switch frame {
+        case .vacancy(let room, let free):
+            updateLobby { $0.update(room, freeSeats: free, by: node, using: &$1) }
+        case .arrived(let session): lobby.arrived(session)
+        default: preconditionFailure("the lobby receives only vacancies and arrivals")
+        }
+    }
+
+    /// Gives the lobby this server's current load, changes it, and sends its answers.
+    private mutating func updateLobby(_ body: (inout Lobby, inout SplitMix64) -> [LobbyEffect]) {
+        lobby.note(reporter.load(players: host.counters.players), of: instance.id)
+        gateways.send(body(&lobby, &generator))
+    }
+
+    // MARK: Load reports
+
+    public var load: ServerLoad {
+        reporter.load(of: host, on: instance.id, queueLength: lobby.queueLength)
+    }
+
+    /// Sends this server's load to all gateways, servers and scalers that are linked to it.
+    public mutating func reportLoad(now: Milliseconds) {
+        let load = load
+        let encoded = load.encode()
+        effects.append(.storeLoad(load, of: instance.id))
+        for gateway in gateways.sorted { send(load, to: gateway) }
+        for link in peers.dialledLinks { effects.append(.send(.load, encoded, on: link)) }
+        sendToScalers(.load, encoded)
+        if !reporter.scalers.isEmpty, let report = reporter.ownReport {
+            sendToScalers(.figures, report.encode())
+        }
+        reporter.startNextInterval()
+        // Players in the queue may get seats that became free on other servers.
+        if lobby.queueLength > 0 { finishTurn(now) }
+    }
+
+    private mutating func send(_ load: ServerLoad, to gateway: GatewayID) {
+        if let link = gateway.link {
+            effects.append(.send(.load, load.encode(), on: link))
+        } else {
+            effects.append(.sendLoadToLocalGateway(load, gateway))
+        }
+    }
+
+    private mutating func sendToScalers(
+        _ type: FrameType, _ payload: [UInt8], except sender: LinkID? = nil
+    ) {
+        for link in reporter.scalers where link != sender {
+            effects.append(.send(type, payload, on: link))
+        }
+    }
+}

@@ -1,0 +1,59 @@
+public import Core
+public import Game
+public import Link
+
+/// What the caller of `RoomServer` has to carry out. Large and rare cases are `indirect`, so that
+/// the frequent ones are cheap to move.
+public enum RoomServerEffect: Equatable, Sendable {
+    /// How frames reach a gateway.
+    public enum GatewayRoute: Equatable, Sendable {
+        /// The gateway is in this process.
+        case local(GatewayID)
+        case link(LinkID)
+        /// The gateway is not connected any more, so the frames are dropped.
+        case disconnected
+    }
+
+    // MARK: Sending
+
+    case sendToGateway(FrameBatch<RoomFrame>, GatewayRoute)
+    case sendToPeer(FrameBatch<PeerFrame>, ServerInstance, on: LinkID)
+    /// Sends a frame that is encoded already.
+    case send(FrameType, [UInt8], on: LinkID)
+    /// Closes a link whose peer misbehaved. The peer resends its frames on the next one.
+    case closeLink(LinkID, reason: String)
+
+    // MARK: Work
+
+    /// Call `processBacklog`: at once, or after the sockets were served.
+    case processBacklog(afterPause: Bool)
+    /// Find a strong bot's move outside of the event loop, and return it with `botMoved`.
+    indirect case findBotMove(BotMoveRequest)
+    case cancelBotMove(RoomCode)
+
+    // MARK: Gossip
+
+    /// This server can take rooms: change its state from `joining` to `ready`.
+    case ready
+    /// That node has a newer view.
+    case fetchView(UInt64, from: NodeID)
+    /// A report of that node has arrived, so the node is alive.
+    case confirmAlive(NodeID)
+
+    // MARK: Other parts of this process
+
+    indirect case sendLoadToLocalGateway(ServerLoad, GatewayID)
+    indirect case sendToLocalScaler(ScalerMessage)
+    indirect case storeLoad(ServerLoad, of: NodeID)
+    indirect case storeNodeReport(NodeFigures)
+
+    // MARK: Log and metrics
+
+    case installedView(UInt64, rooms: Int)
+    case adoptedInstance(UInt64, rooms: Int)
+    /// A server sent more frames than this one can store.
+    case peerOverflowed(NodeID)
+    case committed(after: Milliseconds, endsPause: Bool)
+    /// The time from the loss of a room's owner to the first commit on this server.
+    case failedOver(after: Milliseconds)
+}

@@ -1,0 +1,32 @@
+public import Core
+public import Link
+
+/// A decoded frame that a server received on a link.
+///
+/// Frames that the server forwards keep their encoding, because it may have fields of a newer
+/// version.
+public enum ServerLinkMessage: Sendable {
+    case sessions(FrameBatch<GatewayFrame>)
+    case peers(FrameBatch<PeerFrame>)
+    case load(ServerLoad)
+    indirect case nodeReport(NodeFigures, encoded: [UInt8])
+    indirect case scaler(ScalerMessage, encoded: [UInt8])
+    case weight(factor: UInt32)
+    /// A frame of a newer version, which is ignored.
+    case unknown
+
+    public init(_ type: FrameType, decoding bytes: RawSpan) throws(WireError) {
+        switch type {
+        case .sessions: self = .sessions(try FrameBatch(decoding: bytes))
+        case .peers: self = .peers(try FrameBatch(decoding: bytes))
+        case .load: self = .load(try ServerLoad(decoding: bytes))
+        case .figures:
+            self = .nodeReport(try NodeFigures(decoding: bytes), encoded: Self.array(bytes))
+        case .scaler: self = .scaler(try ScalerMessage(decoding: bytes), encoded: Self.array(bytes))
+        case .weight: self = .weight(factor: try ServerWeight.decode(bytes))
+        default: self = .unknown
+        }
+    }
+
+    private static func array(_ bytes: RawSpan) -> [UInt8] { bytes.withUnsafeBytes { Array($0) } }
+}

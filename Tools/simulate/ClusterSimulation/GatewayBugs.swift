@@ -1,0 +1,39 @@
+internal import Link
+
+/// Injects the bugs of a gateway.
+final class GatewayBugs {
+    private let bug: InjectedClusterBug
+    private var rejoined: Set<SessionID> = []
+
+    init(_ bug: InjectedClusterBug) { self.bug = bug }
+
+    func sending(_ frames: [GatewayFrame]) -> [GatewayFrame] {
+        switch bug {
+        case .inputDroppedAtReattach:
+            var again: Set<SessionID> = []
+            return frames.filter { frame in
+                if case .attach(let session, _, _, .rejoin) = frame { again.insert(session) }
+                if case .input = frame { return !again.contains(frame.session) }
+                return true
+            }
+        case .versionRunsAhead:
+            return frames.map { frame in
+                guard case .attach(let session, let id, let room, .rejoin(var rejoin)) = frame
+                else { return frame }
+                rejoin.version += 1
+                return .attach(session, id: id, room, .rejoin(rejoin))
+            }
+        case .outputSentTwice:
+            for case .attach(let session, _, _, .rejoin) in frames { rejoined.insert(session) }
+            return frames
+        default: return frames
+        }
+    }
+
+    func sending(_ message: [UInt8], to session: SessionID) -> [[UInt8]] {
+        guard bug == .outputSentTwice, message.starts(with: #"{"type":"events""#.utf8),
+            rejoined.remove(session) != nil
+        else { return [message] }
+        return [message, message]
+    }
+}

@@ -20,7 +20,7 @@ import Testing
     /// The order of sets and dictionaries depends on their sizes and addresses too, so it may
     /// differ between two runs of one process. The script `run` beside this file compares two
     /// processes.
-    @Test func `one seed of a cluster is one run, and another seed another`() {
+    @Test func `equal seeds give equal runs, and different seeds different ones`() {
         let outcomes = [UInt64(5), 5, 6].map { seed in
             var run = ClusterRun(seed: seed, minutes: 0.2)
             return run.go()

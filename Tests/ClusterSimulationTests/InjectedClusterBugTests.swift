@@ -14,7 +14,7 @@ import Testing
             (.committedAlone, 1), (.inputDroppedAtReattach, 15), (.replayAppliedTwice, 101),
             (.strangersCardInField, 1),
         ] as [(InjectedClusterBug, UInt64)])
-    func `a cluster that makes a mistake is found out`(bug: InjectedClusterBug, seed: UInt64) {
+    func `an injected bug is found`(bug: InjectedClusterBug, seed: UInt64) {
         let given = getenv("SEED").flatMap { UInt64(String(cString: $0)) } ?? 1
         let first = given == 1 ? seed : given
         for seed in first..<first + 60 {
@@ -24,7 +24,7 @@ import Testing
                 return
             }
         }
-        Issue.record("nobody noticed \(bug)")
+        Issue.record("no seed found \(bug)")
     }
 
     private func isSoundWithout(_ seed: UInt64) -> Bool {

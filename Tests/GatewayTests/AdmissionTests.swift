@@ -11,7 +11,9 @@ import Testing
         return Admission.origin(of: try SocketAddress(ipAddress: address, port: 1), limits: limits)
     }
 
-    @Test func `an IPv6 subscriber is a 64 and a mapped IPv4 address is itself`() throws {
+    @Test func `an IPv6 address counts by its 64-bit prefix, and a mapped IPv4 address as IPv4`()
+        throws
+    {
         #expect(try origin("2001:db8::1") == origin("2001:db8::ffff:2"))
         #expect(try origin("2001:db8:0:1::1") != origin("2001:db8::1"))
         #expect(try origin("::ffff:192.0.2.7") == origin("192.0.2.7"))
@@ -19,12 +21,12 @@ import Testing
     }
 
     @Test(arguments: ["127.0.0.1", "::1", "::ffff:127.0.0.1"])
-    func `loopback counts only where it shall`(address: String) throws {
+    func `loopback addresses count only if the limits include them`(address: String) throws {
         #expect(try origin(address) == nil)
         #expect(try origin(address, countsLoopback: true) != nil)
     }
 
-    @Test func `limits refuse and room comes back`() throws {
+    @Test func `connections above a limit are refused until others end`() throws {
         var limits = GatewayLimits()
         limits.connectionsMax = 3
         limits.connectionsPerAddressMax = 2
@@ -33,16 +35,16 @@ import Testing
         let one = try origin("192.0.2.1")
         let other = try origin("192.0.2.2")
 
-        #expect(admission.begins(one) == .admitted)
-        #expect(admission.begins(one) == .admitted)
-        #expect(admission.begins(one) == .refused(.address))
-        #expect(admission.begins(one) == .shut(.address))
-        #expect(admission.begins(other) == .admitted)
-        #expect(admission.begins(other) == .shut(.connections))
+        #expect(admission.admit(one) == .admitted)
+        #expect(admission.admit(one) == .admitted)
+        #expect(admission.admit(one) == .refused(.address))
+        #expect(admission.admit(one) == .dropped(.address))
+        #expect(admission.admit(other) == .admitted)
+        #expect(admission.admit(other) == .dropped(.connections))
         admission.ended(one, decision: .refused(.address))
-        #expect(admission.begins(other) == .refused(.connections))
+        #expect(admission.admit(other) == .refused(.connections))
         admission.ended(one, decision: .admitted)
-        #expect(admission.begins(one) == .admitted)
+        #expect(admission.admit(one) == .admitted)
         #expect(admission.connections == 3)
     }
 }

@@ -14,7 +14,7 @@ import Testing
         #expect(GatewayCounters.Event.allCases.count <= GatewayCounters.slots)
     }
 
-    @Test func `names are as metrics have them`() {
+    @Test func `event names have the form of metric names`() {
         #expect(GatewayCounters.Event.refusedOrigin.name == "refused_origin")
         #expect(GatewayCounters.Event.lost.name == "lost")
     }

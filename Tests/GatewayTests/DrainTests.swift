@@ -14,7 +14,7 @@ import Testing
         return await client.receiveToEnd()
     }
 
-    @Test func `a gateway that stops says so to whoever asks, and takes no new player`()
+    @Test func `a stopping gateway fails its readiness check and refuses new players`()
         async throws
     {
         let isDraining = Atomic<Bool>(false)
@@ -46,7 +46,7 @@ import Testing
         }
     }
 
-    @Test func `what stands first in the pipeline is made for each connection`() async throws {
+    @Test func `each connection gets its own TLS handlers`() async throws {
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         let listener = try await PlayerListener.start(
             host: "127.0.0.1", port: 0, group: group, routes: Routes(),

@@ -66,7 +66,7 @@ import Testing
     static let protocolError = WebSocketFrame.fail(.protocolError)
 
     @Test(arguments: table.map(\.name))
-    func `each sequence of frames has its decisions`(name: String) throws {
+    func `each sequence of frames gives the expected results`(name: String) throws {
         let (_, bytes, frames) = try #require(Self.table.first { $0.name == name })
         #expect(Transcript(bytes).frames == frames)
     }
@@ -82,7 +82,7 @@ import Testing
         }
     }
 
-    @Test func `a message is the sum of its fragments and control frames stand apart`() {
+    @Test func `fragments form one message, also with control frames between them`() {
         let bytes =
             textFrame("سل", isFinal: false) + frame(0x9, [7, 8]) + frame(0x0, Array("ام".utf8))
             + closeFrame(4321, "تمام")
@@ -117,7 +117,7 @@ import Testing
             4000,
             4999,
         ] as [UInt16])
-    func `a close code that may be sent is taken`(code: UInt16) {
+    func `a close code that may be sent is accepted`(code: UInt16) {
         #expect(Transcript(closeFrame(code)).frames == [.close(WebSocketCloseCode(rawValue: code))])
     }
 
@@ -128,7 +128,7 @@ import Testing
         #expect(Transcript(closeFrame(code)).frames == [.fail(.protocolError)])
     }
 
-    @Test func `binary is refused by its first byte where it is not taken`() {
+    @Test func `a binary frame is refused at its first byte if only text is accepted`() {
         let bytes = [frame(0x2, [1, 2, 3])[0]]
         #expect(Transcript(bytes, binary: false).frames == [.fail(.unacceptableData)])
     }

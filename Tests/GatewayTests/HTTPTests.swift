@@ -69,7 +69,7 @@ import Testing
         ("DELETE /readyz HTTP/1.0\r\n\r\n", 405), ("GET /v1/play HTTP/1.0\r\n\r\n", 426),
         ("GET /\(String(repeating: "a", count: 9_000)) HTTP/1.0\r\n\r\n", 431),
     ])
-    func `every answer has a date, and says when the connection ends`(
+    func `every response has a date, and announces the end of the connection`(
         request: String, status: Int
     ) async throws {
         let answer = try await exchange(request)
@@ -96,7 +96,7 @@ import Testing
         #expect(refused.hasSuffix("\r\n\r\n"), "HEAD has no body")
     }
 
-    @Test func `who does not ask for a WebSocket is told how, and who does gets a date`()
+    @Test func `a request without an upgrade is told to upgrade, and an upgrade has a date`()
         async throws
     {
         let refused = try await exchange("GET /v1/play HTTP/1.1\r\nHost: a\r\n\r\n")
@@ -151,7 +151,7 @@ import Testing
         #expect(answer.contains("; connect-src 'self'\(sources); "))
     }
 
-    @Test func `a page with another policy is another page`() async throws {
+    @Test func `the entity tag of a page changes with its security policy`() async throws {
         func tag(_ host: String) async throws -> Substring? {
             let answer = try await exchange("GET / HTTP/1.0\r\nHost: \(host)\r\n\r\n")
             return answer.split(separator: "\r\n").first { $0.hasPrefix("ETag: ") }

@@ -16,7 +16,7 @@ import Testing
         ("http://[2001:db8::1]", "http://[2001:DB8:0:0::0001]:80"),
         ("http://[::ffff:192.0.2.1]:8080", "http://[::FFFF:c000:201]:8080"),
     ])
-    func `one origin has one form`(canonical: String, written: String) throws {
+    func `equal origins have one canonical form`(canonical: String, written: String) throws {
         let origin = try #require(WebOrigin(written))
         #expect(origin == WebOrigin(canonical))
         #expect(origin.description == canonical)
@@ -39,7 +39,7 @@ import Testing
         "https://a:-1", "https://a:b", "https://[::1", "https://[1.2.3.4]", "https://[::1]x",
         "https://a?b", "https://\(String(repeating: "ü", count: 254))",
     ])
-    func `what is no origin is refused`(text: String) {
+    func `an invalid origin is refused`(text: String) {
         #expect(WebOrigin(text) == nil)
     }
 

@@ -34,7 +34,7 @@ import Testing
         }
     }
 
-    @Test func `a host that is none is named`() async throws {
+    @Test func `the error for an unknown host names it`() async throws {
         await #expect(throws: ListenError.unknownHost("no-such-host.invalid")) {
             _ = try await PlayerListener.start(
                 host: "no-such-host.invalid", port: 0,

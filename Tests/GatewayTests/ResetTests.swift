@@ -28,9 +28,9 @@ import Testing
             (output, input) = (ends[0], ends[1])
         }
 
-        func say() { _ = write(input, "x", 1) }
+        func sendText() { _ = write(input, "x", 1) }
 
-        func hear() {
+        func receiveText() {
             var byte: UInt8 = 0
             _ = read(output, &byte, 1)
         }
@@ -55,7 +55,7 @@ import Testing
     }
 
     @Test(arguments: ["close", "keep-alive"], ["", "\u{0}", "GET /"])
-    func `an answer that cannot be written harms nobody else`(
+    func `a failed write does not affect other connections`(
         connection: String, more: String
     ) async throws {
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
@@ -70,7 +70,7 @@ import Testing
         // While the event loop is blocked, the closer's byte arrives first, and then the request.
         // The loop reads both in one turn, so it handles the request when the client is already
         // gone.
-        let (trigger, started, goOn) = (try Pipe(), try Pipe(), try Pipe())
+        let (trigger, started, needsMore) = (try Pipe(), try Pipe(), try Pipe())
         let closer = try await NIOPipeBootstrap(group: group)
             .channelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
@@ -79,20 +79,22 @@ import Testing
             }
             .takingOwnershipOfDescriptor(input: trigger.output).get()
         group.next().execute {
-            started.say()
-            goOn.hear()
+            started.sendText()
+            needsMore.receiveText()
         }
-        started.hear()
-        trigger.say()
+        started.receiveText()
+        trigger.sendText()
         ask(client, connection, more: more)
-        goOn.say()
+        needsMore.sendText()
 
         let other = try await RawClient.connect(to: listener.address)
         try await other.send("GET /healthz HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
         #expect(await other.receiveToEnd().hasPrefix("HTTP/1.1 200 OK\r\n"))
         #expect(listener.total(.requests) == 3)
         try await closer.close()
-        for end in [trigger.input, started.input, started.output, goOn.input, goOn.output] {
+        for end in [
+            trigger.input, started.input, started.output, needsMore.input, needsMore.output,
+        ] {
             close(end)
         }
         try await group.shutdownGracefully()
@@ -102,7 +104,7 @@ import Testing
         "Upgrade", "Upgrade\t", "\tUpgrade", "Upgrade ", "keep-alive,Upgrade",
         "keep-alive\t,Upgrade",
     ])
-    func `what follows an upgrade is no request, however it was asked for`(
+    func `bytes after an upgrade request are never read as another request`(
         connection: String
     ) async throws {
         try await withListener { listener in
@@ -118,7 +120,7 @@ import Testing
         }
     }
 
-    @Test func `who asks on without reading is answered so far and no further`() async throws {
+    @Test func `a client that does not read its responses gets no further ones`() async throws {
         try await withListener(routes: Routes(files: WebFile.client)) { listener in
             let client = try await RawClient.connect(to: listener.address, reading: false)
             let request = Array("GET /js/app.js HTTP/1.1\r\nHost: a\r\n\r\n".utf8)

@@ -52,7 +52,7 @@ import Testing
         #expect(machine.ending == .closedHere(.normal))
     }
 
-    @Test mutating func `a failure is told once`() {
+    @Test mutating func `a failure is reported once`() {
         #expect(machine.received(.fail(.invalidText), now: at(1)) == .sendLastClose(.invalidText))
         #expect(machine.received(.fail(.protocolError), now: at(1)) == .nothing)
         #expect(machine.ending == .failed(.invalidText))
@@ -68,15 +68,15 @@ import Testing
         #expect(machine.deadline == at(20))
         #expect(machine.tick(now: at(19)) == .nothing)
         #expect(machine.tick(now: at(20)) == .ping)
-        machine.heard(now: at(21))
+        machine.recordActivity(now: at(21))
         #expect(machine.deadline == at(40))
         #expect(machine.tick(now: at(40)) == .ping)
     }
 
     @Test mutating func `silence for 60 seconds ends it and any byte puts that off`() {
-        machine.heard(now: at(5))
+        machine.recordActivity(now: at(5))
         #expect(machine.tick(now: at(64)) == .ping)
-        machine.heard(now: at(64))
+        machine.recordActivity(now: at(64))
         #expect(machine.tick(now: at(123)) == .ping)
         #expect(machine.deadline == at(124))
         #expect(machine.tick(now: at(124)) == .drop)

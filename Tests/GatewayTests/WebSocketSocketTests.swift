@@ -94,7 +94,7 @@ import Testing
         }
     }
 
-    @Test func `who does not read is closed with 1013 and counted`() async throws {
+    @Test func `a client that does not read is closed with 1013 and counted`() async throws {
         var limits = GatewayLimits.patient
         limits.closeTimeMax = .milliseconds(200)
         try await withListener(limits: limits) { listener in
@@ -125,7 +125,7 @@ import Testing
         }
     }
 
-    @Test func `a stop tells everyone 1012 and ends when all are gone`() async throws {
+    @Test func `a stop closes all sockets with 1012 and ends when all are gone`() async throws {
         var limits = GatewayLimits.patient
         limits.closeTimeMax = .milliseconds(300)
         try await withListener(loops: 2, limits: limits) { listener in

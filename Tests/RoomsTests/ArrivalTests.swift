@@ -11,20 +11,20 @@ import Testing
         let stage = Stage()
         let ana = stage.connect()
         stage.attach(ana, .create(name: "Ana", options()))
-        #expect(stage.heard(ana) == ["joined seat 0 at 1"])
+        #expect(stage.received(ana) == ["joined seat 0 at 1"])
         let ben = stage.connect(gateway: 2)
         stage.attach(ben, .join(name: "Ben", nil))
-        #expect(stage.heard(ben) == ["joined seat 1 at 2"])
+        #expect(stage.received(ben) == ["joined seat 1 at 2"])
         let cleo = stage.connect()
         stage.attach(cleo, .join(name: "Cleo", west))
-        #expect(stage.heard(cleo) == ["joined seat 3 at 3"])
+        #expect(stage.received(cleo) == ["joined seat 3 at 3"])
         let dora = stage.connect()
         stage.attach(dora, .join(name: "Dora", nil))
         let hakem = stage.table.position.hakem
         let start = hakem == north ? "5: hakem deal cards turn" : "5: hakem deal turn"
-        #expect(stage.heard(dora) == ["joined seat 2 at 4", start])
+        #expect(stage.received(dora) == ["joined seat 2 at 4", start])
         #expect(
-            stage.heard(ana) == [
+            stage.received(ana) == [
                 "2: seated", "3: seated", "4: seated",
                 hakem == south ? "5: hakem deal cards turn" : "5: hakem deal turn",
             ])
@@ -53,24 +53,24 @@ import Testing
         let stage = Stage()
         let lost = stage.connect()
         stage.attach(lost, .join(name: "X", nil))
-        #expect(stage.heard(lost) == ["refused no_such_room"])
+        #expect(stage.received(lost) == ["refused no_such_room"])
         stage.attach(lost, .watch)
-        #expect(stage.heard(lost) == ["refused no_such_room"])
+        #expect(stage.received(lost) == ["refused no_such_room"])
         let ana = stage.connect()
         stage.attach(ana, .create(name: "Ana", options()))
         stage.forget()
         let late = stage.connect()
         stage.attach(late, .join(name: "X", south))
-        #expect(stage.heard(late) == ["refused seat_taken"])
+        #expect(stage.received(late) == ["refused seat_taken"])
         stage.attach(late, .create(name: "X", options()))
-        #expect(stage.heard(late) == ["code taken"])
+        #expect(stage.received(late) == ["code taken"])
         for number in 1..<4 { stage.attach(stage.connect(), .join(name: "P\(number)", nil)) }
         stage.forget()
         for seat in [nil, south, west] {
             stage.attach(late, .join(name: "X", seat))
-            #expect(stage.heard(late) == ["refused room_full"])
+            #expect(stage.received(late) == ["refused room_full"])
         }
-        #expect(stage.heard(ana) == [])
+        #expect(stage.received(ana) == [])
         #expect(stage.table.version == 5)
         #expect(stage.host.counters.refusedArrivals == 6)
     }
@@ -83,13 +83,13 @@ import Testing
         stage.attach(ben, .join(name: "Ben", north))
         stage.forget()
         stage.input(ben, .bots, id: 9)
-        let heard = stage.heard(ben)
-        #expect(heard.prefix(3) == ["3: seated", "4: seated", "ok at 4"])
-        #expect(heard[3].hasPrefix("5: hakem deal"))
+        let received = stage.received(ben)
+        #expect(received.prefix(3) == ["3: seated", "4: seated", "ok at 4"])
+        #expect(received[3].hasPrefix("5: hakem deal"))
         #expect(stage.table.position.seats[east.index]?.isBot == true)
         #expect(stage.table.position.seats[west.index]?.isBot == true)
         stage.input(ana, .bots)
-        #expect(stage.heard(ana).last == "error stale")
+        #expect(stage.received(ana).last == "error stale")
         #expect(stage.host.counters.players == 2)
     }
 
@@ -99,10 +99,10 @@ import Testing
         stage.attach(ana, .create(name: "Ana", options(botsAfter: 10)))
         stage.forget()
         stage.wait(9_999)
-        #expect(stage.heard(ana) == [])
+        #expect(stage.received(ana) == [])
         stage.wait(1)
         #expect(
-            stage.heard(ana).prefix(4).map { $0.prefix(9) }
+            stage.received(ana).prefix(4).map { $0.prefix(9) }
                 == [
                     "2: seated", "3: seated", "4: seated", "5: hakem deal",
                 ].map { $0.prefix(9) })
@@ -118,15 +118,15 @@ import Testing
         stage.attach(ana, .quick(name: "Ana", isNew: true))
         let ben = stage.connect()
         stage.attach(ben, .quick(name: "Ben", isNew: true))
-        #expect(stage.heard(ana) == ["joined seat 0 at 1", "2: seated"])
-        #expect(stage.heard(ben) == ["joined seat 1 at 2"])
+        #expect(stage.received(ana) == ["joined seat 0 at 1", "2: seated"])
+        #expect(stage.received(ben) == ["joined seat 1 at 2"])
         #expect(stage.vacancies == [3, 2])
         stage.wait(10_000)
         #expect(stage.table.position.isRunning)
         #expect(stage.vacancies == [3, 2, 0])
         let late = stage.connect()
         stage.attach(late, .quick(name: "Late", isNew: true))
-        #expect(stage.heard(late) == ["refused room_full"])
+        #expect(stage.received(late) == ["refused room_full"])
     }
 
     /// Cluster seed 2000009241: the lobby's server had another view than the room's.
@@ -134,9 +134,9 @@ import Testing
         let stage = Stage()
         let ana = stage.connect()
         stage.attach(ana, .quick(name: "Ana", isNew: false))
-        #expect(stage.heard(ana) == ["refused room_full"])
+        #expect(stage.received(ana) == ["refused room_full"])
         stage.attach(ana, .quick(name: "Ana", isNew: true))
-        #expect(stage.heard(ana).first == "joined seat 0 at 1")
+        #expect(stage.received(ana).first == "joined seat 0 at 1")
     }
 
     @Test func `the lobby sends no player to a deserted table`() {
@@ -150,7 +150,7 @@ import Testing
         stage.wait(RoomSettings.absenceMax)
         #expect(stage.vacancies == [3, 0])
         let again = stage.resume(stage.people[ana].token)
-        #expect(stage.heard(again).first?.hasPrefix("joined seat 0") == true)
+        #expect(stage.received(again).first?.hasPrefix("joined seat 0") == true)
         #expect(stage.vacancies == [3, 0, 3])
     }
 
@@ -164,20 +164,20 @@ import Testing
         let cleo = stage.connect()
         for attach in [Attach.join(name: "C", nil), .quick(name: "C", isNew: true)] {
             stage.attach(cleo, attach)
-            #expect(stage.heard(cleo) == ["refused overloaded"])
+            #expect(stage.received(cleo) == ["refused overloaded"])
         }
         stage.attach(cleo, .create(name: "C", options()), to: RoomCode("ZZZZZZ")!)
-        #expect(stage.heard(cleo) == ["refused overloaded"])
+        #expect(stage.received(cleo) == ["refused overloaded"])
         #expect(stage.host.roomCount == 1)
         // Spectators and returning players take no free seat.
         stage.attach(cleo, .watch)
-        #expect(stage.heard(cleo) == ["joined spectator at 2"])
+        #expect(stage.received(cleo) == ["joined spectator at 2"])
         let again = stage.resume(stage.people[ben].token)
-        #expect(stage.heard(again) == ["joined seat 1 at 2"])
+        #expect(stage.received(again) == ["joined seat 1 at 2"])
         stage.input(again, .leave)
         let dora = stage.connect()
         stage.attach(dora, .join(name: "D", nil))
-        #expect(stage.heard(dora) == ["joined seat 1 at 4"])
+        #expect(stage.received(dora) == ["joined seat 1 at 4"])
     }
 }
 
@@ -187,7 +187,7 @@ import Testing
         stage.attach(stage.connect(), .create(name: "Ana", options()))
         let ben = stage.connect()
         stage.attach(ben, .quick(name: "Ben", isNew: true))
-        #expect(stage.heard(ben) == ["refused room_full"])
+        #expect(stage.received(ben) == ["refused room_full"])
     }
 
     @Test func `at a table whose host asked for no bots they come ten seconds after quick`() {
@@ -211,14 +211,16 @@ import Testing
         stage.attach(cleo, .quick(name: "Cleo", isNew: true))
         stage.input(ben, .leave)
         let promised = try #require(stage.host.rooms[stage.code]).room
-        #expect(promised.fillAt == stage.now + 10_000)
+        #expect(promised.botFill.deadline == stage.now + 10_000)
         stage.input(cleo, .leave)
         let kept = try #require(stage.host.rooms[stage.code]).room
-        #expect(kept.fillAt == nil)
+        #expect(kept.botFill.deadline == nil)
         let copy = try Room(
             record: promised.record(at: stage.now), revision: 1, settings: RoomSettings(),
             now: stage.now)
-        #expect(copy.promised == promised.promised && copy.promised.count == 1)
+        #expect(
+            copy.botFill.quickSeats == promised.botFill.quickSeats
+                && copy.botFill.quickSeats.count == 1)
         stage.wait(3_600_000)
         #expect(!stage.table.position.isRunning)
     }

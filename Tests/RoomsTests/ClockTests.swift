@@ -17,9 +17,9 @@ import Testing
         stage.wait(14_999)
         #expect(stage.table.version == version)
         stage.wait(1)
-        let told = stage.messages(seat.index)
-        #expect(told.map(\.brief).first?.hasPrefix("\(version + 1): played") == true)
-        #expect(told[0].event("played")?["seat"] == .int(Int64(seat.index)))
+        let delivered = stage.messages(seat.index)
+        #expect(delivered.map(\.brief).first?.hasPrefix("\(version + 1): played") == true)
+        #expect(delivered[0].event("played")?["seat"] == .int(Int64(seat.index)))
         #expect(stage.table.position.seats[seat.index]?.isBot == false)
         #expect(stage.host.counters.players == 4)
         stage.wait(15_000)
@@ -30,7 +30,7 @@ import Testing
         let stage = Stage()
         stage.seatFour(options(turnSeconds: 1))
         stage.wait(1_000)
-        #expect(stage.heard(0).last == "6: trump cards turn")
+        #expect(stage.received(0).last == "6: trump cards turn")
     }
 
     @Test func `a turn that began in a pause has its full time after it, and not more`() throws {
@@ -43,9 +43,9 @@ import Testing
         stage.attach(stage.connect(), .create(name: "Ana", options(botsAfter: 20)), to: other)
         room = try #require(stage.host.rooms[other]).room
         room.postpone(by: 5_000, at: stage.now + 8_000)
-        #expect(room.fillAt == stage.now + 25_000)
+        #expect(room.botFill.deadline == stage.now + 25_000)
         room.postpone(by: 60_000, at: stage.now + 8_000)
-        #expect(room.fillAt == stage.now + 28_000)
+        #expect(room.botFill.deadline == stage.now + 28_000)
     }
 
     private let other = RoomCode("ZZZZZZ")!
@@ -81,12 +81,12 @@ import Testing
     {
         let stage = Stage(bots: .strong, thinking: 500...500)
         stage.seatWithBots(options(turnSeconds: 10))
-        while stage.thoughts.isEmpty { stage.playOne() }
-        let thought = stage.thoughts.removeFirst()
+        while stage.botRequests.isEmpty { stage.playOne() }
+        let botRequest = stage.botRequests.removeFirst()
         let (seat, move) = try #require(stage.move())
-        #expect(thought.view.viewer == .seat(seat))
+        #expect(botRequest.view.viewer == .seat(seat))
         let version = stage.table.version
-        stage.botMoved(action(move), for: thought)
+        stage.botMoved(action(move), for: botRequest)
         #expect(stage.table.version == version)
         stage.wait(499)
         #expect(stage.table.version == version)
@@ -99,14 +99,14 @@ import Testing
     {
         let stage = Stage(bots: .strong)
         stage.seatWithBots(options(turnSeconds: 1))
-        while stage.thoughts.isEmpty { stage.playOne() }
-        let thought = stage.thoughts[0]
+        while stage.botRequests.isEmpty { stage.playOne() }
+        let botRequest = stage.botRequests[0]
         let (_, move) = try #require(stage.move())
         let version = stage.table.version
         stage.wait(1_000)
         #expect(stage.table.version == version + 1)
         #expect(stage.stopped == [stage.code])
-        stage.botMoved(action(move), for: thought)
+        stage.botMoved(action(move), for: botRequest)
         stage.wait(0)
         #expect(stage.table.version == version + 1)
     }
@@ -117,11 +117,11 @@ import Testing
         let stage = Stage(seed: UInt64(seed), bots: .strong)
         stage.seatWithBots(options(turnSeconds: 1))
         guard stage.table.turn?.seat != south else { return }
-        let thought = try #require(stage.thoughts.first)
+        let botRequest = try #require(stage.botRequests.first)
         stage.wait(1_000)
-        #expect(stage.thoughts.count == 2)
+        #expect(stage.botRequests.count == 2)
         let version = stage.table.version
-        stage.botMoved(.trump(.spades), for: thought)
+        stage.botMoved(.trump(.spades), for: botRequest)
         stage.wait(0)
         #expect(stage.table.version == version)
     }
@@ -129,7 +129,7 @@ import Testing
     @Test func `a strong bot's turn that ends with its room is stopped`() {
         let stage = Stage(bots: .strong)
         stage.seatWithBots(options(turnSeconds: 0))
-        while stage.thoughts.isEmpty { stage.playOne() }
+        while stage.botRequests.isEmpty { stage.playOne() }
         stage.input(0, .leave)
         #expect(stage.stopped == [stage.code])
         #expect(stage.host.roomCount == 0)
@@ -159,7 +159,7 @@ import Testing
         stage.wait(1)
         #expect(stage.host.roomCount == 0)
         #expect(stage.host.counters.players == 0)
-        #expect(stage.heard(stage.resume(stage.people[0].token)) == ["refused bad_token"])
+        #expect(stage.received(stage.resume(stage.people[0].token)) == ["refused bad_token"])
     }
 
     @Test func `a room that never began ends ten minutes after the last one went away`() {
@@ -182,10 +182,10 @@ import Testing
         let spectator = stage.watch()
         stage.forget()
         stage.wait(600_000 - 1)
-        #expect(stage.heard(0) == [])
+        #expect(stage.received(0) == [])
         stage.wait(1)
-        #expect(stage.heard(0) == ["notice", "closed 1000"])
-        #expect(stage.heard(spectator) == ["notice", "closed 1000"])
+        #expect(stage.received(0) == ["notice", "closed 1000"])
+        #expect(stage.received(spectator) == ["notice", "closed 1000"])
         #expect(stage.host.roomCount == 0)
         #expect(stage.host.nextDeadline == nil || stage.host.roomCount == 0)
     }
@@ -208,8 +208,8 @@ import Testing
         stage.input(ana, .leave)
         let ben = stage.connect()
         stage.attach(ben, .create(name: "Ben", options()))
-        #expect(stage.heard(ben) == ["joined seat 0 at 1"])
-        #expect(stage.heard(stage.resume(token)) == ["refused bad_token"])
+        #expect(stage.received(ben) == ["joined seat 0 at 1"])
+        #expect(stage.received(stage.resume(token)) == ["refused bad_token"])
         // Timers of the former room do not end the new one.
         stage.wait(5 * 3_600_000)
         #expect(stage.host.roomCount == 1)

@@ -16,15 +16,15 @@ import Testing
         let token = stage.people[ben].token
         stage.forget()
         stage.input(ben, .leave)
-        #expect(stage.heard(ben) == ["ok at 3", "closed 1000"])
-        #expect(stage.heard(ana) == ["3: left"])
+        #expect(stage.received(ben) == ["ok at 3", "closed 1000"])
+        #expect(stage.received(ana) == ["3: left"])
         stage.detach(ben)
-        #expect(stage.heard(ana) == [])
-        #expect(stage.heard(stage.resume(token)) == ["refused bad_token"])
+        #expect(stage.received(ana) == [])
+        #expect(stage.received(stage.resume(token)) == ["refused bad_token"])
         let cleo = stage.connect()
         stage.attach(cleo, .join(name: "Cleo", nil))
-        #expect(stage.heard(cleo) == ["joined seat 1 at 4"])
-        #expect(stage.heard(stage.resume(token)) == ["refused bad_token"])
+        #expect(stage.received(cleo) == ["joined seat 1 at 4"])
+        #expect(stage.received(stage.resume(token)) == ["refused bad_token"])
         #expect(stage.vacancies == [3, 2, 3, 2])
     }
 
@@ -39,15 +39,15 @@ import Testing
         // The connection to the gateway was lost meanwhile, so the seat waits for no session.
         stage.lose(gateway: 2)
         stage.withdraw(ben, by: 3)
-        #expect(stage.heard(ana) == ["3: left"])
-        #expect(stage.heard(stage.resume(token)) == ["refused bad_token"])
+        #expect(stage.received(ana) == ["3: left"])
+        #expect(stage.received(stage.resume(token)) == ["refused bad_token"])
         stage.wait(RoomSettings.absenceMax + 1)
-        #expect(stage.heard(ana) == [])
+        #expect(stage.received(ana) == [])
         stage.withdraw(ben, by: 3)
-        #expect(stage.heard(ana) == [])
+        #expect(stage.received(ana) == [])
         let cleo = stage.connect()
         stage.attach(cleo, .join(name: "Cleo", nil))
-        #expect(stage.heard(cleo) == ["joined seat 1 at 4"])
+        #expect(stage.received(cleo) == ["joined seat 1 at 4"])
         #expect(stage.vacancies == [3, 2, 3, 2])
     }
 
@@ -60,17 +60,17 @@ import Testing
         let (token, version) = (stage.people[leaver].token, stage.table.version)
         stage.forget()
         stage.input(leaver, .leave)
-        #expect(stage.heard(leaver) == ["ok at \(version + 1)", "closed 1000"])
-        let told = stage.messages(other)
-        #expect(told.map(\.brief) == ["\(version + 1): left seated"])
-        #expect(told[0].event("seated")?["bot"] == true)
-        #expect(stage.heard(stage.resume(token)) == ["refused bad_token"])
+        #expect(stage.received(leaver) == ["ok at \(version + 1)", "closed 1000"])
+        let delivered = stage.messages(other)
+        #expect(delivered.map(\.brief) == ["\(version + 1): left seated"])
+        #expect(delivered[0].event("seated")?["bot"] == true)
+        #expect(stage.received(stage.resume(token)) == ["refused bad_token"])
         // It was this seat's turn, so the bot moves.
         stage.wait(0)
-        #expect(stage.heard(other).first?.hasPrefix("\(version + 2): played") == true)
+        #expect(stage.received(other).first?.hasPrefix("\(version + 2): played") == true)
         let late = stage.connect()
         stage.attach(late, .join(name: "L", seat))
-        #expect(stage.heard(late) == ["refused room_full"])
+        #expect(stage.received(late) == ["refused room_full"])
         #expect(stage.host.counters.players == 3)
     }
 
@@ -82,13 +82,13 @@ import Testing
         let token = stage.people[3].token
         stage.forget()
         stage.input(3, .leave)
-        #expect(stage.heard(0) == ["\(version + 1): left"])
-        #expect(stage.heard(stage.resume(token)) == ["refused bad_token"])
+        #expect(stage.received(0) == ["\(version + 1): left"])
+        #expect(stage.received(stage.resume(token)) == ["refused bad_token"])
         for person in 0..<3 { stage.input(person, .leave) }
         #expect(stage.host.roomCount == 0)
         #expect(stage.host.counters.players == 0)
         #expect(stage.host.counters.roomsEnded == 1)
-        #expect(stage.heard(2).suffix(2) == ["ok at \(version + 4)", "closed 1000"])
+        #expect(stage.received(2).suffix(2) == ["ok at \(version + 4)", "closed 1000"])
     }
 
     @Test func `spectators see the table, act on nothing, and go unseen`() {
@@ -104,22 +104,22 @@ import Testing
         ]
         for input in inputs {
             stage.input(spectator, input)
-            #expect(stage.heard(spectator) == ["error not_joined"])
+            #expect(stage.received(spectator) == ["error not_joined"])
         }
         stage.input(spectator, .leave)
-        #expect(stage.heard(spectator) == ["ok at 5", "closed 1000"])
-        #expect(stage.heard(0) == [])
+        #expect(stage.received(spectator) == ["ok at 5", "closed 1000"])
+        #expect(stage.received(0) == [])
         stage.input(0, .say("still here"))
-        #expect(stage.heard(spectator) == [])
+        #expect(stage.received(spectator) == [])
     }
 
     @Test func `a room has 64 spectators at most`() {
         let stage = Stage()
         stage.seatFour()
         let spectators = (0..<64).map { _ in stage.watch() }
-        #expect(stage.heard(spectators[63]) == ["joined spectator at 5"])
-        #expect(stage.heard(stage.watch()) == ["refused overloaded"])
+        #expect(stage.received(spectators[63]) == ["joined spectator at 5"])
+        #expect(stage.received(stage.watch()) == ["refused overloaded"])
         stage.detach(spectators[0])
-        #expect(stage.heard(stage.watch()) == ["joined spectator at 5"])
+        #expect(stage.received(stage.watch()) == ["joined spectator at 5"])
     }
 }

@@ -25,14 +25,14 @@ import Testing
     }
 
     /// The capacity that the server reports.
-    private mutating func note(_ capacity: Int?) {
-        if let capacity { lobby.note(ServerLoad(players: 0, capacity: capacity), of: host) }
+    private mutating func record(_ capacity: Int?) {
+        if let capacity { lobby.record(ServerLoad(players: 0, capacity: capacity), of: host) }
     }
 
     private func session(_ number: Int) -> SessionID { SessionID(UInt64(number)) }
 
     private mutating func seek(_ number: Int, capacity: Int? = nil) -> [LobbyEffect] {
-        note(capacity)
+        record(capacity)
         return lobby.seek(session(number), of: gateway, id: Int64(number), using: &generator)
     }
 
@@ -41,20 +41,20 @@ import Testing
         lobby.seek(session(number), of: gateway, id: nil, wasFull: wasFull, using: &generator)
     }
 
-    private mutating func settle(capacity: Int? = nil) -> [LobbyEffect] {
-        note(capacity)
-        return lobby.settle(using: &generator)
+    private mutating func assignSeats(capacity: Int? = nil) -> [LobbyEffect] {
+        record(capacity)
+        return lobby.assignSeats(using: &generator)
     }
 
     private mutating func abandon(_ number: Int, capacity: Int) -> [LobbyEffect] {
-        note(capacity)
+        record(capacity)
         return lobby.abandon(session(number), of: gateway, using: &generator)
     }
 
     private mutating func update(
         _ room: RoomCode, free: Int, capacity: Int = 100
     ) -> [LobbyEffect] {
-        note(capacity)
+        record(capacity)
         return lobby.update(room, freeSeats: free, by: host, using: &generator)
     }
 
@@ -96,29 +96,31 @@ import Testing
         #expect(next != nil && !codes.contains(next!))
     }
 
-    @Test mutating func `when the node is full they wait and hear of each change once`() throws {
+    @Test mutating func `when the node is full players wait and receive each new position once`()
+        throws
+    {
         for number in 1...3 {
             #expect(
                 seek(number, capacity: 0) == [queued(number, at: number, isFirst: true)])
         }
         // A player who waits already keeps his place.
         #expect(seek(2, capacity: 0) == [])
-        #expect(settle(capacity: 0) == [])
+        #expect(assignSeats(capacity: 0) == [])
         #expect(abandon(2, capacity: 0) == [queued(3, at: 2)])
         #expect(abandon(2, capacity: 0) == [])
-        let effects = settle(capacity: 1)
+        let effects = assignSeats(capacity: 1)
         #expect(room(effects, for: 1) != nil)
         #expect(effects.dropFirst() == [queued(3, at: 1)])
         #expect(lobby.queueLength == 1)
     }
 
-    @Test mutating func `a promised seat counts as taken until its player has come`() throws {
+    @Test mutating func `a reserved seat counts as taken until its player has come`() throws {
         let code = try #require(room(seek(1, capacity: 2), for: 1))
         #expect(room(seek(2, capacity: 2), for: 2) == code)
         #expect(room(seek(3, capacity: 2), for: 3) == nil)
         #expect(update(code, free: 3, capacity: 1) == [])
         lobby.arrived(session(1))
-        #expect(settle(capacity: 1) == [])
+        #expect(assignSeats(capacity: 1) == [])
         #expect(lobby.queueLength == 1)
     }
 
@@ -161,9 +163,9 @@ import Testing
         let (busy, idle, canary) = (NodeID(rawValue: 1), NodeID(rawValue: 2), NodeID(rawValue: 3))
         let view = view([busy, idle, canary])
         lobby.install(view)
-        lobby.note(ServerLoad(players: 900, capacity: 1_000), of: busy)
-        lobby.note(ServerLoad(players: 0, capacity: 1_000), of: idle)
-        lobby.note(ServerLoad(players: 0, capacity: 1_000, weight: 0), of: canary)
+        lobby.record(ServerLoad(players: 900, capacity: 1_000), of: busy)
+        lobby.record(ServerLoad(players: 0, capacity: 1_000), of: idle)
+        lobby.record(ServerLoad(players: 0, capacity: 1_000, weight: 0), of: canary)
         let placement = Rendezvous(view)
         for number in 1...40 {
             guard let room = room(seek(number), for: number) else {
@@ -174,14 +176,14 @@ import Testing
         }
     }
 
-    @Test mutating func `a server that was full is asked again once it says that it has seats`() {
+    @Test mutating func `a server that was full is used again once it reports free seats`() {
         let (one, other) = (NodeID(rawValue: 1), NodeID(rawValue: 2))
         let view = view([one, other], number: 2)
         let placement = Rendezvous(view)
         lobby.install(view)
         // Both have become full since their last report.
         for server in [one, other] {
-            lobby.note(ServerLoad(players: 5, capacity: 6), of: server)
+            lobby.record(ServerLoad(players: 5, capacity: 6), of: server)
         }
         var asked: [NodeID?] = []
         var effects = seek(1)
@@ -191,9 +193,9 @@ import Testing
         }
         #expect(Set(asked) == [one, other] && asked.count == 2)
         // He knows his position, so he receives nothing more.
-        #expect(effects == [] && settle() == [] && lobby.queueLength == 1)
-        lobby.note(ServerLoad(players: 5, capacity: 6), of: other)
-        #expect(room(settle(), for: 1) != nil)
+        #expect(effects == [] && assignSeats() == [] && lobby.queueLength == 1)
+        lobby.record(ServerLoad(players: 5, capacity: 6), of: other)
+        #expect(room(assignSeats(), for: 1) != nil)
     }
 
     @Test mutating func `a player whose reserved seat was taken is first in the queue again`() {
@@ -203,7 +205,7 @@ import Testing
         #expect(seekAgain(1) == [queued(2, at: 2), queued(3, at: 3)])
         var order: [Int] = []
         for _ in 1...3 {
-            let effects = settle(capacity: 1)
+            let effects = assignSeats(capacity: 1)
             order += (1...3).filter { room(effects, for: $0) != nil }
             lobby.arrived(session(order.last ?? 0))
         }
@@ -224,8 +226,8 @@ import Testing
         lobby.install(view)
         let number = try #require(placement.code(ownedBy: one, using: &generator))
         let code = try #require(RoomCode(number: number))
-        lobby.note(ServerLoad(players: 6, capacity: 6), of: one)
-        lobby.note(ServerLoad(players: 0, capacity: 6), of: other)
+        lobby.record(ServerLoad(players: 6, capacity: 6), of: one)
+        lobby.record(ServerLoad(players: 0, capacity: 6), of: other)
         #expect(lobby.update(code, freeSeats: 2, by: one, using: &generator) == [])
         let table = try #require(room(seek(1), for: 1))
         #expect(placement.owner(of: PlacementKey(code: table.number)) == other)
@@ -238,11 +240,11 @@ import Testing
     {
         let code = RoomCode(number: 1)!
         #expect(update(code, free: 3) == [])
-        let heir = NodeID(rawValue: 1)
-        lobby.install(view([heir], number: 2))
-        lobby.note(ServerLoad(players: 0, capacity: 100), of: heir)
+        let nextOwner = NodeID(rawValue: 1)
+        lobby.install(view([nextOwner], number: 2))
+        lobby.record(ServerLoad(players: 0, capacity: 100), of: nextOwner)
         #expect(try #require(room(seek(1), for: 1)) != code)
-        #expect(lobby.update(code, freeSeats: 1, by: heir, using: &generator) == [])
+        #expect(lobby.update(code, freeSeats: 1, by: nextOwner, using: &generator) == [])
         #expect(room(seek(2), for: 2) == code)
     }
 
@@ -254,9 +256,9 @@ import Testing
     {
         let first = try #require(room(seek(1), for: 1))
         #expect(room(seek(2), for: 2) == first)
-        let heir = NodeID(rawValue: 1)
-        lobby.install(view([heir], number: 2))
-        lobby.note(ServerLoad(players: 0, capacity: 100), of: heir)
+        let nextOwner = NodeID(rawValue: 1)
+        lobby.install(view([nextOwner], number: 2))
+        lobby.record(ServerLoad(players: 0, capacity: 100), of: nextOwner)
         #expect(try #require(room(seek(3), for: 3)) != first)
     }
 

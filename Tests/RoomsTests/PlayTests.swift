@@ -15,7 +15,7 @@ import Testing
         stage.input(ana, .trump(.spades))
         stage.input(ana, .play(Card("AS")!, nil))
         stage.input(ana, .play(Card("AS")!, TurnMark(hand: 1, ply: 0)))
-        #expect(stage.heard(ana) == Array(repeating: "error not_started", count: 3))
+        #expect(stage.received(ana) == Array(repeating: "error not_started", count: 3))
     }
 
     @Test func `only the hakem names the trump, once, and may say the same again`() throws {
@@ -25,18 +25,18 @@ import Testing
         let other = hakem.next.index
         stage.input(other, .trump(.hearts))
         stage.input(hakem.index, .play(Card("AS")!, nil))
-        #expect(stage.heard(other) == ["error not_the_hakem"])
-        #expect(stage.heard(hakem.index) == ["error not_your_turn"])
+        #expect(stage.received(other) == ["error not_the_hakem"])
+        #expect(stage.received(hakem.index) == ["error not_your_turn"])
         stage.input(hakem.index, .trump(.hearts), id: 5)
         stage.input(hakem.index, .trump(.hearts), id: 6)
         stage.input(hakem.index, .trump(.clubs), id: 7)
         stage.input(other, .trump(.hearts), id: 8)
         #expect(
-            stage.heard(hakem.index) == [
+            stage.received(hakem.index) == [
                 "6: trump cards turn", "ok at 6", "ok at 6", "error stale",
             ]
         )
-        #expect(stage.heard(other) == ["6: trump cards turn", "error not_the_hakem"])
+        #expect(stage.received(other) == ["6: trump cards turn", "error not_the_hakem"])
     }
 
     @Test func `each wrong card has its error and changes nothing`() throws {
@@ -52,15 +52,15 @@ import Testing
         let version = stage.table.version
         let foreign = try #require(CardSet.full.subtracting(hand.held[seat.index]).lowest)
         stage.input(seat.index, .play(foreign, nil))
-        #expect(stage.heard(seat.index) == ["error card_not_in_hand"])
+        #expect(stage.received(seat.index) == ["error card_not_in_hand"])
         let waiting = seat.next
         stage.input(waiting.index, .play(try #require(hand.held[waiting.index].lowest), nil))
-        #expect(stage.heard(waiting.index) == ["error not_your_turn"])
+        #expect(stage.received(waiting.index) == ["error not_your_turn"])
         if !hand.held[seat.index].of(led).isEmpty,
             let revoke = hand.held[seat.index].subtracting(hand.held[seat.index].of(led)).lowest
         {
             stage.input(seat.index, .play(revoke, nil))
-            #expect(stage.heard(seat.index) == ["error must_follow_suit"])
+            #expect(stage.received(seat.index) == ["error must_follow_suit"])
         }
         #expect(stage.table.version == version)
     }
@@ -72,11 +72,11 @@ import Testing
         stage.forget()
         for input in [PlayerInput.trump(.spades), .play(Card("AS")!, nil), .bots] {
             stage.input(0, input)
-            #expect(stage.heard(0) == ["error match_over"])
+            #expect(stage.received(0) == ["error match_over"])
         }
         stage.input(0, .say("well played"))
         #expect(
-            stage.heard(0).map { $0.suffix(4) } == [
+            stage.received(0).map { $0.suffix(4) } == [
                 "said", String("ok at \(stage.table.version)").suffix(4),
             ])
     }
@@ -93,17 +93,17 @@ import Testing
             let version = stage.table.version
             for (seat, input) in sent {
                 stage.input(seat.index, input)
-                #expect(stage.heard(seat.index) == ["ok at \(version)"])
+                #expect(stage.received(seat.index) == ["ok at \(version)"])
             }
             guard stage.table.position.isRunning, case .play(let card, let mark) = input else {
                 continue
             }
             stage.input(seat.next.index, .play(card, mark))
-            #expect(stage.heard(seat.next.index) == ["error stale"])
+            #expect(stage.received(seat.next.index) == ["error stale"])
             let other = try #require(CardSet.full.first { $0 != card })
             stage.input(seat.index, .play(other, mark))
             stage.input(seat.index, .play(card, TurnMark(hand: 9, ply: 3)))
-            #expect(stage.heard(seat.index) == ["error stale", "error stale"])
+            #expect(stage.received(seat.index) == ["error stale", "error stale"])
         }
         #expect(sent.count >= 28)
     }
@@ -122,7 +122,7 @@ import Testing
         // This one is too early, not too late.
         stage.input(last.seat.index, .play(other, TurnMark(hand: 2, ply: 0)))
         #expect(
-            stage.heard(last.seat.index) == [
+            stage.received(last.seat.index) == [
                 "ok at \(stage.table.version)", "error stale", "error not_your_turn",
             ])
     }
@@ -136,7 +136,7 @@ import Testing
         stage.input(last.seat.index, .play(last.card, TurnMark(hand: hand, ply: 0)))
         stage.input(last.seat.index, .play(last.card, TurnMark(hand: hand - 1, ply: 0)))
         #expect(
-            stage.heard(last.seat.index) == [
+            stage.received(last.seat.index) == [
                 "ok at \(stage.table.version)", "error match_over",
             ])
     }
@@ -145,7 +145,7 @@ import Testing
         let stage = Stage()
         stage.seatFour()
         stage.input(0, .say("hi"), id: nil)
-        #expect(stage.heard(0) == ["6: said"])
+        #expect(stage.received(0) == ["6: said"])
         stage.input(0, .bots, id: nil)
         let answer = stage.messages(0)
         #expect(answer.map(\.brief) == ["error stale"])
@@ -169,7 +169,7 @@ import Testing
             let expected = hand.held[seat.index].map { JSONValue.string($0.description) }
             #expect(cards == ["type": "cards", "cards": .array(expected)])
         }
-        #expect(stage.heard(spectator) == ["6: trump turn"])
+        #expect(stage.received(spectator) == ["6: trump turn"])
     }
 
     @Test func `equal messages for several sessions are one frame for each gateway`() {
@@ -193,9 +193,9 @@ import Testing
         stage.attach(ana, .create(name: "Ana", options()))
         stage.forget()
         stage.input(ana, .leave)
-        #expect(stage.heard(ana) == ["ok at 2", "closed 1000"])
+        #expect(stage.received(ana) == ["ok at 2", "closed 1000"])
         stage.input(ana, .say("anyone?"), id: 3)
-        #expect(stage.heard(ana) == ["error no_such_room"])
+        #expect(stage.received(ana) == ["error no_such_room"])
         #expect(stage.host.roomCount == 0)
     }
 }

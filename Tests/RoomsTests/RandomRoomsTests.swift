@@ -8,20 +8,21 @@ import Testing
 @testable import Rooms
 
 /// Players who do anything at any time. The tests check R4 (each seat receives all events in order,
-/// without gaps or repeats: `Stage.hear` checks every frame) and R5 (no message shows a seat what
+/// without gaps or repeats: `Stage.receive` checks every frame) and R5 (no message shows a seat what
 /// it may not see).
 @Suite struct RandomRoomsTests {
     @Test(arguments: 0..<4)
-    func `whatever people do each is told all he may know and nothing else`(run: Int) throws {
+    func `under random inputs each player receives exactly what that seat may see`(run: Int) throws
+    {
         let seed = testSeed &+ UInt64(run)
-        var crowd = Crowd(seed: seed)
-        for _ in 0..<2_000 { crowd.step() }
-        #expect(crowd.resumed > 10 && crowd.framesChecked > 300, "seed \(seed) did too little")
-        #expect(crowd.leaks == [], "seed \(seed)")
+        var clients = SimulatedClients(seed: seed)
+        for _ in 0..<2_000 { clients.step() }
+        #expect(clients.resumed > 10 && clients.framesChecked > 300, "seed \(seed) did too little")
+        #expect(clients.leaks == [], "seed \(seed)")
         // In the end all players leave, and no room is left.
-        crowd.leaveAll()
-        #expect(crowd.stage.host.roomCount == 0, "seed \(seed)")
-        #expect(crowd.stage.host.counters.players == 0, "seed \(seed)")
+        clients.leaveAll()
+        #expect(clients.stage.host.roomCount == 0, "seed \(seed)")
+        #expect(clients.stage.host.counters.players == 0, "seed \(seed)")
     }
 
     @Test func `the check for leaks finds a card that should not be there`() throws {
@@ -57,10 +58,10 @@ enum Leak {
         for ply in 0..<hand.ply { known.insert(hand.plays[ply].card) }
         if case .seat(let seat) = viewer { known = known.union(hand.visibleCards(of: seat)) }
         // The cards drawn for the hakem come from another shuffle, as do those before a new deal.
-        let told = text(bytes, after: #""type":"deal""#)
-        for place in told.indices.dropLast(3) where told[place] == UInt8(ascii: "\"") {
-            guard told[place + 3] == UInt8(ascii: "\""),
-                let card = Card(rank: told[place + 1], suit: told[place + 2]),
+        let delivered = text(bytes, after: #""type":"deal""#)
+        for place in delivered.indices.dropLast(3) where delivered[place] == UInt8(ascii: "\"") {
+            guard delivered[place + 3] == UInt8(ascii: "\""),
+                let card = Card(rank: delivered[place + 1], suit: delivered[place + 2]),
                 !known.contains(card)
             else { continue }
             return "\(card)"
@@ -96,7 +97,7 @@ enum Leak {
 }
 
 /// Players, spectators and visitors in one room after another.
-struct Crowd {
+struct SimulatedClients {
     let stage: Stage
     private var generator: SplitMix64
     private(set) var resumed = 0
@@ -116,25 +117,25 @@ struct Crowd {
             open()
             check()
         }
-        for thought in stage.thoughts where !chance(3) {
-            var generator = SplitMix64(seed: thought.seed)
-            if let move = Bot(.normal).choose(thought.view, using: &generator) {
-                stage.botMoved(move, for: thought)
+        for botRequest in stage.botRequests where !chance(3) {
+            var generator = SplitMix64(seed: botRequest.seed)
+            if let move = Bot(.normal).choose(botRequest.view, using: &generator) {
+                stage.botMoved(move, for: botRequest)
             }
             check()
         }
-        if chance(2) { stage.thoughts = [] }
+        if chance(2) { stage.botRequests = [] }
         switch Int.random(in: 0..<100, using: &generator) {
         case 0..<55: move()
-        case 55..<62: mischief()
+        case 55..<62: sendInvalidInput()
         case 62..<70: detach()
         case 70..<82: comeBack()
         case 82..<86:
             stage.attach(
                 stage.connect(), .join(name: "late", Seat.all.randomElement(using: &generator)))
         case 86..<89: if watchers < 5 { _ = stage.watch() }
-        case 89..<90: if let person = anybody() { stage.input(person, .leave) }
-        case 90..<92: if let person = anybody() { stage.input(person, .bots) }
+        case 89..<90: if let person = randomPerson() { stage.input(person, .leave) }
+        case 90..<92: if let person = randomPerson() { stage.input(person, .bots) }
         default: wait(.random(in: 1...4_000, using: &generator))
         }
         check()
@@ -179,7 +180,7 @@ struct Crowd {
 
     private var watchers: Int { stage.people.count { $0.isIn && $0.seat == nil } }
 
-    private mutating func anybody() -> Int? {
+    private mutating func randomPerson() -> Int? {
         stage.people.indices.filter { stage.people[$0].isIn }.randomElement(using: &generator)
     }
 
@@ -191,8 +192,8 @@ struct Crowd {
         if chance(5) { stage.input(person, input) }
     }
 
-    private mutating func mischief() {
-        guard let person = anybody() else { return }
+    private mutating func sendInvalidInput() {
+        guard let person = randomPerson() else { return }
         let card = Card(index: .random(in: 0..<52, using: &generator))
         let mark = TurnMark(
             hand: .random(in: 0...3, using: &generator), ply: .random(in: 0...51, using: &generator)
@@ -204,7 +205,7 @@ struct Crowd {
     }
 
     private mutating func detach() {
-        if let person = anybody() { stage.detach(person) }
+        if let person = randomPerson() { stage.detach(person) }
     }
 
     private mutating func comeBack() {
@@ -230,7 +231,7 @@ struct Crowd {
             if let seat = person.seat, person.isIn, let token = person.token {
                 tokens[seat] = token
             }
-            guard !person.heard.isEmpty else { continue }
+            guard !person.received.isEmpty else { continue }
             guard stage.host.roomCount > 0 else { continue }
             let viewer = person.seat.map { Viewer.seat($0) } ?? .spectator
             // Only the frame of the present version: earlier ones show another state of the table.
@@ -240,7 +241,8 @@ struct Crowd {
                     leaks.append("\(viewer) at \(stage.table.version): \(leak)")
                 }
             }
-            for case .message(let message) in person.heard where message["state"]?.members != nil {
+            for case .message(let message) in person.received where message["state"]?.members != nil
+            {
                 guard message["version"] == .int(Int64(stage.table.version)) else { continue }
                 framesChecked += 1
                 if let leak = Leak.find(in: message.bytes, for: viewer, stage.table) {

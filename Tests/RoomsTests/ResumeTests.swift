@@ -24,21 +24,21 @@ import Testing
             let person = stage.resume(token, version: version)
             token = stage.people[person].token
             #expect(stage.people[person].seat == north)
-            let heard = stage.messages(person)
-            if heard.first?["resumed"] == true {
+            let received = stage.messages(person)
+            if received.first?["resumed"] == true {
                 resumed += 1
-                #expect(heard[0]["state"] == .null)
-                #expect(heard[0]["version"] == .int(Int64(version)))
-                #expect(heard.count == Int(end - version) + 1)
-                for frame in heard.dropFirst() {
+                #expect(received[0]["state"] == .null)
+                #expect(received[0]["version"] == .int(Int64(version)))
+                #expect(received.count == Int(end - version) + 1)
+                for frame in received.dropFirst() {
                     let version = UInt64(try #require(frame["version"]?.int))
                     let sent = try #require(shown[version])
                     let original = try JSONValue.parse(sent)
                     #expect(frame.eventsWithoutClock == original.eventsWithoutClock)
                 }
             } else {
-                #expect(heard.map(\.brief) == ["joined seat 2 at \(end)"])
-                #expect(heard[0]["state"]?["phase"] == "over")
+                #expect(received.map(\.brief) == ["joined seat 2 at \(end)"])
+                #expect(received[0]["state"]?["phase"] == "over")
                 #expect(version == 0 || version > end || version < stage.table.history.baseVersion)
             }
         }
@@ -68,44 +68,44 @@ import Testing
         let token = stage.people[1].token
         // The return itself creates version 7, so the player cannot have seen it.
         let person = stage.resume(token, version: 7)
-        #expect(stage.heard(person) == ["joined seat 1 at 7"])
+        #expect(stage.received(person) == ["joined seat 1 at 7"])
         let far = stage.resume(token, version: .max)
-        #expect(stage.heard(far) == ["joined seat 1 at 7"])
+        #expect(stage.received(far) == ["joined seat 1 at 7"])
         let zero = stage.resume(token, version: 0)
-        #expect(stage.heard(zero) == ["joined seat 1 at 7"])
+        #expect(stage.received(zero) == ["joined seat 1 at 7"])
         let exact = stage.resume(token, version: 7)
-        #expect(stage.heard(exact) == ["joined seat 1 at 7 resumed"])
+        #expect(stage.received(exact) == ["joined seat 1 at 7 resumed"])
     }
 
     @Test func `all players see when one leaves and returns, including that one`() {
         let stage = Stage()
         stage.seatFour()
         stage.detach(2)
-        #expect(stage.heard(0) == ["6: presence"])
+        #expect(stage.received(0) == ["6: presence"])
         let person = stage.resume(stage.people[2].token, version: 5)
         #expect(
-            stage.heard(person) == ["joined seat 2 at 5 resumed", "6: presence", "7: presence"])
+            stage.received(person) == ["joined seat 2 at 5 resumed", "6: presence", "7: presence"])
         let last = stage.messages(0).last?.event("presence")
         #expect(last == ["type": "presence", "seat": 2, "online": true])
         // A second detach changes nothing.
         stage.detach(2)
-        #expect(stage.heard(0) == [])
+        #expect(stage.received(0) == [])
     }
 
     @Test func `a newer connection takes the seat over and the others see nothing`() {
         let stage = Stage()
         stage.seatFour()
         let person = stage.resume(stage.people[1].token, version: 5, gateway: 3)
-        #expect(stage.heard(1) == ["closed 4001"])
-        #expect(stage.heard(person) == ["joined seat 1 at 5 resumed"])
-        #expect(stage.heard(0) == [])
+        #expect(stage.received(1) == ["closed 4001"])
+        #expect(stage.received(person) == ["joined seat 1 at 5 resumed"])
+        #expect(stage.received(0) == [])
         // The end of the old socket does not affect the seat.
         stage.detach(1)
-        #expect(stage.heard(0) == [])
+        #expect(stage.received(0) == [])
         stage.input(1, .say("ghost"), id: 3)
-        #expect(stage.heard(1) == ["error no_such_room"])
+        #expect(stage.received(1) == ["error no_such_room"])
         stage.input(person, .say("me"))
-        #expect(stage.heard(person) == ["6: said", "ok at 6"])
+        #expect(stage.received(person) == ["6: said", "ok at 6"])
     }
 
     @Test func `a token is good until the one after the next was given`() {
@@ -117,16 +117,16 @@ import Testing
         #expect(second != first)
         // The newer token may have been lost, so the older one is still valid.
         let b = stage.resume(first)
-        #expect(stage.heard(b) == ["joined seat 0 at 5"])
+        #expect(stage.received(b) == ["joined seat 0 at 5"])
         let c = stage.resume(second)
         let third = stage.people[c].token
-        #expect(stage.heard(c) == ["joined seat 0 at 5"])
+        #expect(stage.received(c) == ["joined seat 0 at 5"])
         for old in [first] {
-            #expect(stage.heard(stage.resume(old)) == ["refused bad_token"])
+            #expect(stage.received(stage.resume(old)) == ["refused bad_token"])
         }
-        #expect(stage.heard(stage.resume(second)) == ["joined seat 0 at 5"])
-        #expect(stage.heard(stage.resume(third)) == ["joined seat 0 at 5"])
-        #expect(stage.heard(stage.resume(second)) == ["refused bad_token"])
+        #expect(stage.received(stage.resume(second)) == ["joined seat 0 at 5"])
+        #expect(stage.received(stage.resume(third)) == ["joined seat 0 at 5"])
+        #expect(stage.received(stage.resume(second)) == ["refused bad_token"])
     }
 
     @Test func `an expired token, or one of another room with this code, opens nothing`() throws {
@@ -134,14 +134,14 @@ import Testing
         stage.seatFour()
         let token = stage.people[0].token
         stage.wallClock += 86_399
-        #expect(stage.heard(stage.resume(token)) == ["joined seat 0 at 5"])
+        #expect(stage.received(stage.resume(token)) == ["joined seat 0 at 5"])
         stage.wallClock += 1
-        #expect(stage.heard(stage.resume(token)) == ["refused bad_token"])
+        #expect(stage.received(stage.resume(token)) == ["refused bad_token"])
         let other = Stage(seed: 2)
         other.seatFour()
-        #expect(other.heard(other.resume(token)) == ["refused bad_token"])
+        #expect(other.received(other.resume(token)) == ["refused bad_token"])
         let empty = Stage()
-        #expect(empty.heard(empty.resume(token)) == ["refused bad_token"])
+        #expect(empty.received(empty.resume(token)) == ["refused bad_token"])
         let sealed = try #require(token)
         var claim = try #require(stage.tokens.open(sealed))
         claim.expires = .max
@@ -149,6 +149,6 @@ import Testing
         claim.generation = 9
         let forger = stage.connect()
         stage.attach(forger, .resume(claim, version: 0))
-        #expect(stage.heard(forger) == ["refused bad_token"])
+        #expect(stage.received(forger) == ["refused bad_token"])
     }
 }

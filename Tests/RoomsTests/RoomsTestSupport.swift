@@ -23,7 +23,7 @@ let north = Seat.all[2]
 let west = Seat.all[3]
 
 /// What a session received.
-enum Heard: Equatable {
+enum Received: Equatable {
     case message(JSONValue)
     case closed(CloseCode)
     case refused(ErrorCode)
@@ -43,7 +43,7 @@ struct Person {
     var floor: UInt64 = 0
     var isIn = false
     var inputs: UInt64 = 0
-    var heard: [Heard] = []
+    var received: [Received] = []
     /// Every frame of events, by its version.
     var frames: [UInt64: [UInt8]] = [:]
 }
@@ -57,13 +57,13 @@ final class Stage {
     var now: Milliseconds = 5_000
     var wallClock: UInt64 = 1_700_000_000
     private(set) var people: [Person] = []
-    var thoughts: [BotMoveRequest] = []
+    var botRequests: [BotMoveRequest] = []
     var stopped: [RoomCode] = []
     var vacancies: [Int] = []
     /// Frames for several sessions.
     var outputs: [(gateway: GatewayID, sessions: [SessionID], message: [UInt8])] = []
     /// The events of each version, for one seat or for all.
-    private var told: [Told: [JSONValue]] = [:]
+    private var delivered: [EventMessage: [JSONValue]] = [:]
     private var nextID: Int64 = 0
 
     init(
@@ -140,8 +140,8 @@ final class Stage {
         deliver()
     }
 
-    func botMoved(_ action: Action, for thought: BotMoveRequest) {
-        host.botMoved(action, in: thought.room, at: thought.mark, now: now)
+    func botMoved(_ action: Action, for botRequest: BotMoveRequest) {
+        host.botMoved(action, in: botRequest.room, at: botRequest.mark, now: now)
         deliver()
     }
 
@@ -159,20 +159,20 @@ final class Stage {
     // MARK: What they were told
 
     /// Returns a summary of each message that a person received since the last call.
-    func heard(_ person: Int) -> [String] {
-        defer { people[person].heard = [] }
-        return people[person].heard.map(\.brief)
+    func received(_ person: Int) -> [String] {
+        defer { people[person].received = [] }
+        return people[person].received.map(\.brief)
     }
 
     func messages(_ person: Int) -> [JSONValue] {
-        defer { people[person].heard = [] }
-        return people[person].heard.compactMap {
+        defer { people[person].received = [] }
+        return people[person].received.compactMap {
             if case .message(let message) = $0 { message } else { nil }
         }
     }
 
     func forget() {
-        for person in people.indices { people[person].heard = [] }
+        for person in people.indices { people[person].received = [] }
         outputs = []
     }
 
@@ -180,8 +180,8 @@ final class Stage {
         host.endTurn()
         for effect in host.takeEffects() {
             switch effect {
-            case .send(let gateway, let frame): tell(frame, through: gateway)
-            case .findBotMove(let request): thoughts.append(request)
+            case .send(let gateway, let frame): forward(frame, through: gateway)
+            case .findBotMove(let request): botRequests.append(request)
             case .cancelBotMove(let room): stopped.append(room)
             case .vacancy(_, let free): vacancies.append(free)
             case .arrived: break
@@ -193,29 +193,29 @@ final class Stage {
         #expect(host.counters.players == players)
     }
 
-    private func tell(_ frame: RoomFrame, through gateway: GatewayID) {
+    private func forward(_ frame: RoomFrame, through gateway: GatewayID) {
         switch frame {
         case .attached(let session, let attached, let message):
             let person = index(session, gateway)
             people[person].isIn = true
             people[person].room = attached.room
             people[person].seat = attached.seat
-            if let message { hear(message, person) }
+            if let message { receive(message, person) }
         case .output(let sessions, _, let message):
             outputs.append((gateway, sessions, message))
-            for session in sessions { hear(message, index(session, gateway)) }
+            for session in sessions { receive(message, index(session, gateway)) }
         case .acknowledged(let session, let index, let message):
             let person = self.index(session, gateway)
             #expect(index <= people[person].inputs)
-            if let message { hear(message, person) }
+            if let message { receive(message, person) }
         case .close(let session, let code):
             let person = index(session, gateway)
             people[person].isIn = false
-            people[person].heard.append(.closed(code))
+            people[person].received.append(.closed(code))
         case .refused(let session, let code):
-            people[index(session, gateway)].heard.append(.refused(code))
+            people[index(session, gateway)].received.append(.refused(code))
         case .codeTaken(let session):
-            people[index(session, gateway)].heard.append(.codeTaken)
+            people[index(session, gateway)].received.append(.codeTaken)
         case .queued, .matched, .echoed: Issue.record("rooms have no queue and no echo")
         case .moved, .lost, .paused: Issue.record("one server has all rooms, and no partner")
         }
@@ -227,7 +227,7 @@ final class Stage {
         return index
     }
 
-    private func hear(_ bytes: [UInt8], _ person: Int) {
+    private func receive(_ bytes: [UInt8], _ person: Int) {
         guard let message = try? JSONValue.parse(bytes), let type = message["type"]?.string else {
             Issue.record("not a message: \(String(decoding: bytes, as: UTF8.self))")
             return
@@ -251,12 +251,12 @@ final class Stage {
             people[person].floor = max(people[person].floor, version!)
         default: break
         }
-        people[person].heard.append(.message(message))
+        people[person].received.append(.message(message))
     }
 }
 
 extension Stage {
-    private struct Told: Hashable {
+    private struct EventMessage: Hashable {
         var instance: UInt64
         var version: UInt64
         /// nil for the public events.
@@ -271,14 +271,14 @@ extension Stage {
         var parts = [(nil as Seat?, all)]
         if let seat = person.seat { parts.append((seat, own)) } else { #expect(own == []) }
         for (seat, events) in parts {
-            let key = Told(instance: instance, version: version, seat: seat)
-            if let before = told[key] { #expect(before == events) }
-            told[key] = events
+            let key = EventMessage(instance: instance, version: version, seat: seat)
+            if let before = delivered[key] { #expect(before == events) }
+            delivered[key] = events
         }
     }
 }
 
-extension Heard {
+extension Received {
     var brief: String {
         switch self {
         case .message(let message): message.brief

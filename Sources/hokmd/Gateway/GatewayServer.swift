@@ -62,7 +62,7 @@ public struct GatewayServer {
                 return batch.view > viewNumber ? .fetchView(batch.view) : nil
             case .load:
                 let load = try ServerLoad(decoding: payload)
-                sessions.note(load, of: node)
+                sessions.record(load, of: node)
                 return .storeLoad(load)
             default: return nil
             }

@@ -35,9 +35,9 @@ public struct RoomSettings: Sendable {
     /// Other servers that have the missing views send them within a second.
     static let historyAwaitedMax: Milliseconds = 1_000
     /// Players are told of a pause that lasts this long. Turns do not time out during a pause.
-    static let pauseNoticed: Milliseconds = 1_000
+    static let pauseNoticeDelay: Milliseconds = 1_000
     /// Shorter pauses are normal network delays and do not extend any deadline.
-    static let pauseForgiven: Milliseconds = 200
+    static let ignoredPauseMax: Milliseconds = 200
     /// The most spectators of one room: each receives a copy of every event.
     static let spectatorsMax = 64
     /// The time after which bots fill a table that `quick` opened.

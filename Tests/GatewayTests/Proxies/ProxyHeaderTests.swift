@@ -36,7 +36,7 @@ import Testing
     ]
 
     @Test(arguments: whole.indices)
-    func `a header is what it says, and ends where it ends`(index: Int) {
+    func `a valid header gives its length and the client's address`(index: Int) {
         let (bytes, source) = Self.whole[index]
         let present = ProxyHeader.present(bytes: bytes.count, source: source)
         #expect(ProxyHeader.parse(bytes) == present)
@@ -47,7 +47,7 @@ import Testing
     }
 
     @Test(arguments: ["GET / HTTP/1.1\r\n", "P GET", "PROXYING", "\u{16}\u{3}\u{1}", "\r\nGET"])
-    func `what is no header is the client's own`(text: String) {
+    func `bytes that start no header belong to the client`(text: String) {
         #expect(ProxyHeader.parse(Array(text.utf8)) == .absent)
     }
 
@@ -58,7 +58,7 @@ import Testing
         "PROXY TCP4 192.0.2.7 10.0.0.1 1234 443\n", "PROXY \r\n", "PROXY UNKNOWN\n",
         "PROXY " + String(repeating: "A", count: 200),
     ])
-    func `a line that is not one is refused`(text: String) {
+    func `a malformed line is refused`(text: String) {
         #expect(ProxyHeader.parse(Array(text.utf8)) == .malformed)
     }
 
@@ -86,7 +86,7 @@ import Testing
         }
     }
 
-    @Test func `the client is the last address that is no proxy of ours`() throws {
+    @Test func `the client is the last address that is not a trusted proxy`() throws {
         let ours = try #require(AddressNetwork("10.0.0.0/8"))
         func client(_ values: String...) -> String? {
             var headers = HTTPHeaders()
@@ -111,7 +111,7 @@ import Testing
         return network.contains(try #require(Address(host: host, port: 9)))
     }
 
-    @Test func `a network has the addresses with its beginning`() throws {
+    @Test func `a network contains the addresses with its prefix`() throws {
         #expect(try contains("10.0.0.0/8", "10.255.1.2"))
         #expect(try !contains("10.0.0.0/8", "11.0.0.0"))
         #expect(try contains("10.0.0.0/8", "::ffff:10.1.1.1"))
@@ -127,14 +127,14 @@ import Testing
     }
 
     @Test(arguments: ["10.0.0.0/8", "192.0.2.7/32", "2001:db8::/33", "::/0", "0.0.0.0/0"])
-    func `it is written as it is read`(text: String) {
+    func `a network is printed as it was parsed`(text: String) {
         #expect(AddressNetwork(text)?.description == text)
     }
 
     @Test(arguments: [
         "", "10.0.0.0/", "10.0.0.0/33", "10.0.0.1/8", "ten/8", "::/129", "::/-1", "1/8",
     ])
-    func `what is no network is refused`(text: String) {
+    func `an invalid network is refused`(text: String) {
         #expect(AddressNetwork(text) == nil)
     }
 }

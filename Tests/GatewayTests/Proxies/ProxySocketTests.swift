@@ -54,7 +54,7 @@ import Testing
         }
     }
 
-    @Test func `from elsewhere neither the header nor the list counts`() async throws {
+    @Test func `an untrusted peer cannot name the client's address`() async throws {
         try await withListener(limits: limits(from: "10.0.0.0/8")) { listener in
             let (ended, refused) = try await status(listener, line("192.0.2.7"))
             #expect(refused == "400")
@@ -97,7 +97,9 @@ import Testing
     }
 
     @Test(arguments: [ProxyProtocolUse.required, .never])
-    func `a proxy that does as it was told is served`(use: ProxyProtocolUse) async throws {
+    func `a proxy that follows the configured protocol is served`(use: ProxyProtocolUse)
+        async throws
+    {
         var limits = try limits(from: "127.0.0.0/8")
         limits.proxyProtocol = use
         try await withListener(limits: limits) { listener in
@@ -114,7 +116,7 @@ import Testing
         }
     }
 
-    @Test func `the host that a proxy was asked for counts, from elsewhere it doesn't`()
+    @Test func `a forwarded host counts only if a trusted proxy sent it`()
         async throws
     {
         let headers = ["Origin: https://club.example", "X-Forwarded-Host: club.example"]
@@ -140,7 +142,7 @@ import Testing
         #expect(log.all.first?.contains("malformed") == true)
     }
 
-    @Test func `half a header runs into the time of a request's head`() async throws {
+    @Test func `an incomplete header times out like a request's head`() async throws {
         var limits = try limits(from: "127.0.0.1")
         limits.requestHeadTimeMax = .milliseconds(50)
         try await withListener(limits: limits) { listener in

@@ -9,7 +9,7 @@ import Testing
 
 /// Tests that a gateway repeats the requests that had no answer when their server failed.
 @Suite struct ArrivingTests {
-    @Test func `a room that is being made keeps its code from server to server`() throws {
+    @Test func `a room that is being created keeps its code when its owner changes`() throws {
         var bench = TableBench()
         let first = bench.player(#"{"type":"create","id":1,"name":"Ana"}"#)
         guard case .to(let node, let frame) = try #require(first.first) else {
@@ -32,8 +32,7 @@ import Testing
 
     /// Found by cluster seed 8803046: a server had created the room and was cut off, another server
     /// created the room again under the same code, and each sent new players to its own.
-    @Test func `a room that a server out of reach may have made is made under another code`() throws
-    {
+    @Test func `a room that an unreachable server may have created gets another code`() throws {
         var bench = TableBench()
         let first = try #require(asked(bench.player(#"{"type":"create","id":1,"name":"Ana"}"#)))
         #expect(bench.down(first.node) == [])
@@ -45,7 +44,7 @@ import Testing
     }
 
     /// The server that was cut off may bring the room back, to its owner in any later view.
-    @Test func `a seat that nobody was told of is given up in every view for ten minutes`() throws {
+    @Test func `an unconfirmed seat is withdrawn in every view for ten minutes`() throws {
         var bench = TableBench()
         let first = try #require(asked(bench.player(#"{"type":"create","id":1,"name":"Ana"}"#)))
         let other = first.node == anna ? berta : anna
@@ -60,7 +59,7 @@ import Testing
         #expect(!bench.install(view(6, [anna, berta])).contains(withdrawal))
     }
 
-    @Test func `without a view everyone waits, and goes where the first one says`() {
+    @Test func `sessions wait for the first view and then follow it`() {
         var bench = TableBench(isReady: false)
         #expect(bench.player(#"{"type":"watch","id":1,"room":"\#(bench.room)"}"#) == [])
         #expect(bench.player(#"{"type":"leave","id":2}"#) == [])
@@ -75,7 +74,7 @@ import Testing
 
     /// Found by cluster seeds 399874409739 and 399874409802: a gateway that had just started
     /// answered "bad token", so clients deleted the tokens for their seats.
-    @Test func `a gateway that has yet to hear of the cluster's keys sends nobody away for good`() {
+    @Test func `a gateway that lacks the cluster's keys refuses no token permanently`() {
         var bench = TableBench()
         let changed = SeatTokens(keys: [[UInt8](repeating: 8, count: 32)], generation: 1)
         let claim = SeatClaim(
@@ -88,7 +87,7 @@ import Testing
         #expect(bench.player(message) == [.to(anna, .attach(bench.id, id: 1, bench.room, attach))])
     }
 
-    @Test func `what nobody answers is unavailable in the end, and can be tried again`() {
+    @Test func `an unanswered request ends as unavailable and can be repeated`() {
         var bench = TableBench(isReady: false)
         _ = bench.player(#"{"type":"watch","id":1,"room":"\#(bench.room)"}"#)
         _ = bench.player(#"{"type":"bots","id":2}"#)
@@ -139,7 +138,7 @@ import Testing
         #expect(bench.up(node).count == 1)
     }
 
-    @Test func `where nobody was asked nothing is given up, nor what a token opened before`() {
+    @Test func `no seat is withdrawn if no request was sent or if it was resumed`() {
         var bench = TableBench(isReady: false)
         _ = bench.player(#"{"type":"join","id":1,"room":"\#(bench.room)","name":"Ana"}"#)
         #expect(bench.after(TableBench.hold) == [.error(1, .unavailable)])
@@ -154,7 +153,7 @@ import Testing
                 == [.to(anna, .detach(bench.id, bench.room)), .error(2, .unavailable)])
     }
 
-    @Test func `an attach that is sent off asks again as it was`() {
+    @Test func `a rejected attach is repeated unchanged`() {
         var bench = TableBench()
         let attach = bench.player(#"{"type":"watch","id":1,"room":"\#(bench.room)"}"#)
         #expect(bench.server(anna, .moved(bench.id)) == [])
@@ -171,13 +170,13 @@ import Testing
         return (node, room)
     }
 
-    @Test func `a new table is asked of each server before its player hears that all are full`()
+    @Test func `a new table is refused only after each server has refused it`()
         throws
     {
         var bench = TableBench()
         // These load reports may be outdated, so the gateway still asks both servers.
         let full = ServerLoad(players: 6, capacity: 6)
-        for node in [anna, berta] { bench.table.note(full, of: node) }
+        for node in [anna, berta] { bench.table.record(full, of: node) }
         let first = try #require(asked(bench.player(#"{"type":"create","id":1,"name":"Ana"}"#)))
         let second = try #require(asked(bench.server(first.node, .refused(bench.id, .overloaded))))
         #expect(Set([first.node, second.node]) == [anna, berta] && first.room != second.room)
@@ -187,7 +186,7 @@ import Testing
 
     // MARK: The queue
 
-    @Test func `who was sent to a seat in vain hears of his position only when it has changed`() {
+    @Test func `a player who returns to the queue receives the position only if it changed`() {
         var bench = TableBench()
         _ = bench.player(#"{"type":"quick","id":4,"name":"Ana"}"#)
         _ = bench.server(lobby, .queued(bench.id, id: 4, position: 1))
@@ -207,7 +206,7 @@ import Testing
         Rendezvous(view(1, [anna, berta])).owner(of: PlacementKey(name: "lobby"))!
     }
 
-    @Test func `who was on his way to a server that is out of reach asks the lobby again`() throws {
+    @Test func `a player whose assigned server is unreachable asks the lobby again`() throws {
         // The server without the lobby.
         let host = lobby == anna ? berta : anna
         var bench = TableBench()
@@ -225,7 +224,7 @@ import Testing
 
     /// Found by cluster seed 2000009241: another player had opened this table at the server that
     /// was out of reach.
-    @Test func `a new table that another server has by now is not opened by who comes late`() {
+    @Test func `a late player does not open a new table again after its owner changed`() {
         let host = lobby == anna ? berta : anna
         var bench = TableBench()
         _ = bench.player(#"{"type":"quick","id":4,"name":"Ana"}"#)
@@ -241,7 +240,7 @@ import Testing
         .to(node, .seek(bench.id, id: id, name: "Ana"))
     }
 
-    @Test func `whoever waits in the queue asks each new lobby, and gets one reply`() {
+    @Test func `a queued player asks each new lobby, and gets one reply`() {
         let (lobby, other) = (lobby, lobby == anna ? berta : anna)
         var bench = TableBench()
         #expect(
@@ -271,7 +270,7 @@ import Testing
                 ])
     }
 
-    @Test func `a queue out of reach for too long ends the wait of whoever was told his place`() {
+    @Test func `a queued player stops waiting if the lobby is unreachable for too long`() {
         let lobby = lobby
         var bench = TableBench()
         _ = bench.player(#"{"type":"quick","id":4,"name":"Ana"}"#)
@@ -283,7 +282,7 @@ import Testing
                 == [.player(.countHeldTooLong), .player(.close(.tryLater))])
     }
 
-    @Test func `whoever is seated at once gets the joined as his reply`() {
+    @Test func `a player who is seated at once gets joined as the reply`() {
         let lobby = lobby
         var bench = TableBench()
         _ = bench.player(#"{"type":"quick","id":4,"name":"Ana"}"#)
@@ -293,7 +292,7 @@ import Testing
             bench.server(lobby, .matched(bench.id, bench.room, isNew: true)) == [.to(anna, attach)])
     }
 
-    @Test func `what waited for a seat that was taken is refused, and a leave leaves the queue`() {
+    @Test func `inputs that waited for a taken seat are refused, and a leave ends the wait`() {
         let lobby = lobby
         var bench = TableBench()
         _ = bench.player(#"{"type":"quick","id":4,"name":"Ana"}"#)

@@ -14,7 +14,7 @@ struct FakeRoom {
         var joinedAt: UInt64
         var lastIndex: UInt64 = 0
         /// All messages for this session since then.
-        var told: [(version: UInt64, message: [UInt8])] = []
+        var outputs: [(version: UInt64, message: [UInt8])] = []
     }
 
     let instance: UInt64
@@ -24,7 +24,7 @@ struct FakeRoom {
     var version: UInt64 = 0
     var members: [SessionID: Member] = [:]
     /// The texts of all chat messages, in order. A text that occurs twice breaks invariant R3.
-    var said: [String] = []
+    var chatTexts: [String] = []
 }
 
 /// Simulated room servers for tests of the gateway. They have no game rules: each chat message is a
@@ -61,11 +61,11 @@ struct FakeServers {
         guard let server = servers[node], server.view.number < view.number else { return }
         servers[node]?.view = view
         for code in rooms.keys.sorted(by: { $0.number < $1.number }) {
-            takeUp(code, on: node)
+            takeOver(code, on: node)
         }
     }
 
-    private mutating func takeUp(_ code: RoomCode, on node: NodeID) {
+    private mutating func takeOver(_ code: RoomCode, on node: NodeID) {
         guard let view = servers[node]?.view, let room = rooms[code], room.epoch < view.number,
             owner(of: code, in: view) == node, servers[node]?.isUp == true
         else { return }
@@ -83,7 +83,7 @@ struct FakeServers {
         guard servers[node]?.isUp == true else { return }
         let members = rooms[code]?.members.keys.sorted { $0.rawValue < $1.rawValue } ?? []
         for session in members where servers[node]?.attached.contains(session) == true {
-            say(.moved(session), on: node)
+            sendToGateway(.moved(session), on: node)
         }
         detachAll(code, on: node)
         if servers[node]!.view.number < view.number { servers[node]?.view = view }
@@ -108,14 +108,14 @@ struct FakeServers {
             .random(in: 0...server.toServer.count, using: &generator))
         for frame in arriving where server.isUp { receive(frame, on: node) }
         server = servers[node]!
-        let heard = Array(
+        let delivered = Array(
             server.toGateway.prefix(.random(in: 0...server.toGateway.count, using: &generator)))
         server.toServer = []
         server.toGateway = []
         server.attached = []
         server.isLinked = false
         servers[node] = server
-        return heard
+        return delivered
     }
 
     /// Delivers some of the frames in flight, or all of them.
@@ -135,21 +135,21 @@ struct FakeServers {
 
     // MARK: A server's rules
 
-    private mutating func say(_ frame: RoomFrame, on node: NodeID) {
+    private mutating func sendToGateway(_ frame: RoomFrame, on node: NodeID) {
         servers[node]?.toGateway.append(frame)
     }
 
     private mutating func receive(_ frame: GatewayFrame, on node: NodeID) {
         switch frame {
         case .attach(let session, let id, let code, let attach):
-            takeUp(code, on: node)
+            takeOver(code, on: node)
             guard let view = servers[node]?.view, owner(of: code, in: view) == node,
                 rooms[code].map({ $0.holder == node }) ?? true
-            else { return say(.moved(session), on: node) }
+            else { return sendToGateway(.moved(session), on: node) }
             self.attach(session, id, code, attach, on: node, epoch: view.number)
         case .input(let session, let id, let code, let index, let input):
             guard rooms[code]?.holder == node, servers[node]?.attached.contains(session) == true
-            else { return say(.moved(session), on: node) }
+            else { return sendToGateway(.moved(session), on: node) }
             carryOut(input, session, id, code, index, on: node)
         case .detach(let session, let code):
             rooms[code]?.members[session] = nil
@@ -180,13 +180,15 @@ struct FakeServers {
         }
         switch attach {
         case .create:
-            guard rooms[code] == nil else { return say(.codeTaken(session), on: node) }
+            guard rooms[code] == nil else { return sendToGateway(.codeTaken(session), on: node) }
             instances += 1
             rooms[code] = FakeRoom(instance: instances, holder: node, epoch: epoch)
         case .join, .watch, .quick, .resume:
-            guard rooms[code] != nil else { return say(.refused(session, .noSuchRoom), on: node) }
+            guard rooms[code] != nil else {
+                return sendToGateway(.refused(session, .noSuchRoom), on: node)
+            }
         case .rejoin:
-            return say(.refused(session, .badToken), on: node)
+            return sendToGateway(.refused(session, .badToken), on: node)
         }
         commit(code, on: node)
         let version = rooms[code]!.version
@@ -202,12 +204,13 @@ struct FakeServers {
         servers[node]?.attached.insert(session)
         let attached = Attached(
             room: code, seat: Seat(0), roomInstance: room.instance, version: version)
-        say(
+        sendToGateway(
             .attached(
                 session, attached,
                 message: isRejoin ? nil : Self.message("joined", id ?? 0, version)), on: node)
-        for event in room.members[session]!.told where event.version > version {
-            say(.output([session], version: event.version, message: event.message), on: node)
+        for event in room.members[session]!.outputs where event.version > version {
+            sendToGateway(
+                .output([session], version: event.version, message: event.message), on: node)
         }
     }
 
@@ -220,10 +223,10 @@ struct FakeServers {
         if index > member.lastIndex {
             precondition(index == member.lastIndex + 1, "an input was left out")
             rooms[code]?.members[session]?.lastIndex = index
-            if case .say(let text) = input { rooms[code]?.said.append(text) }
+            if case .say(let text) = input { rooms[code]?.chatTexts.append(text) }
             commit(code, on: node)
         }
-        say(
+        sendToGateway(
             .acknowledged(session, index: index, message: id.map { Self.message("ok", $0) }),
             on: node)
     }
@@ -235,9 +238,11 @@ struct FakeServers {
         let message = Self.message("event", version)
         let members = rooms[code]!.members.keys.sorted { $0.rawValue < $1.rawValue }
         for session in members {
-            rooms[code]?.members[session]?.told.append((version, message))
+            rooms[code]?.members[session]?.outputs.append((version, message))
         }
         let here = members.filter { servers[node]!.attached.contains($0) }
-        if !here.isEmpty { say(.output(here, version: version, message: message), on: node) }
+        if !here.isEmpty {
+            sendToGateway(.output(here, version: version, message: message), on: node)
+        }
     }
 }

@@ -16,7 +16,7 @@ import Testing
     private static let running = ServerMessage.running()
     private let bots = #"{"type":"bots","id":2}"#
 
-    @Test func `a broken link leads back with what was not acknowledged, each event once`() {
+    @Test func `after a lost link a session resends its inputs and receives each event once`() {
         var bench = TableBench()
         bench.join()
         #expect(bench.player(bots) == [bench.input(anna, 1, .bots, id: 2)])
@@ -44,7 +44,7 @@ import Testing
                 == [.send([7]), .send([9]), .send([0]), .send([3])])
     }
 
-    @Test func `whoever is in a room hears the server that runs it, and no other`() {
+    @Test func `a session in a room accepts frames only from the room's server`() {
         var bench = TableBench()
         bench.join()
         _ = bench.player(bots)
@@ -61,7 +61,7 @@ import Testing
         #expect(bench.player(#"{"type":"leave"}"#) == [bench.input(anna, 2, .leave)])
     }
 
-    @Test func `a view leads to the new owner, and the former one counts for nothing`() {
+    @Test func `a session follows a view to the new owner and ignores the former one`() {
         var bench = TableBench()
         bench.join()
         _ = bench.player(bots)
@@ -80,7 +80,7 @@ import Testing
         #expect(bench.install(view(3, [berta])) == [])
     }
 
-    @Test func `what waits for this turn's end does not go out on a later link`() {
+    @Test func `frames that were queued for a lost link are not sent on the next one`() {
         var bench = TableBench()
         bench.join()
         let events = bench.events { bench in
@@ -95,7 +95,7 @@ import Testing
         #expect(events == [bench.rejoin(anna, after: 5), bench.input(anna, 1, .bots)])
     }
 
-    @Test func `who is sent off asks again, ever later, and at once under a newer view`() {
+    @Test func `a rejected session retries with backoff, and at once under a newer view`() {
         var bench = TableBench()
         bench.join()
         #expect(bench.server(anna, .moved(bench.id)) == [])
@@ -111,7 +111,7 @@ import Testing
         #expect(bench.install(view(3, [berta])) == [bench.rejoin(berta, after: 5)])
     }
 
-    @Test func `a lost room is asked for until the hold is over, and then it is said`() {
+    @Test func `a lost room is requested until the hold is over, and then reported as lost`() {
         var bench = TableBench()
         bench.join()
         _ = bench.install(view(2, [berta]))
@@ -136,7 +136,7 @@ import Testing
         RoomFrame.lost(SessionID(0)), .refused(SessionID(0), .badToken),
         .refused(SessionID(0), .noSuchRoom),
     ])
-    func `who left and heard no answer has left, whatever became of the room`(answer: RoomFrame) {
+    func `a leave whose answer was lost succeeds, whatever became of the room`(answer: RoomFrame) {
         var bench = TableBench()
         bench.join()
         _ = bench.player(#"{"type":"leave","id":4}"#)
@@ -154,7 +154,7 @@ import Testing
         (RoomFrame.refused(SessionID(0), .badToken), CloseCode.takenOver),
         (.close(SessionID(0), .left), .left),
     ])
-    func `the answer to a rejoin may be an end`(
+    func `the answer to a rejoin may close the session`(
         answer: RoomFrame, code: CloseCode
     ) {
         var bench = TableBench()
@@ -165,7 +165,7 @@ import Testing
                 == [.to(berta, .detach(bench.id, bench.room)), .player(.close(code))])
     }
 
-    @Test func `a player hears of a pause after a second, and once whoever pauses`() {
+    @Test func `a player gets one notice of a pause after a second, whatever its causes`() {
         var bench = TableBench()
         bench.join()
         _ = bench.down(anna)
@@ -190,7 +190,7 @@ import Testing
         #expect(bench.server(anna, attached) == [])
     }
 
-    @Test func `pings are answered while a player is held, until he is sent away`() {
+    @Test func `pings are answered until the hold is over`() {
         var bench = TableBench()
         bench.join()
         _ = bench.down(anna)
@@ -204,7 +204,7 @@ import Testing
         #expect(bench.up(anna) == [])
     }
 
-    @Test func `whoever has left is not taken back`() {
+    @Test func `a player who has left does not rejoin`() {
         var bench = TableBench()
         bench.join()
         _ = bench.player(#"{"type":"leave","id":2}"#)
@@ -212,18 +212,18 @@ import Testing
         #expect(bench.down(anna) == [.player(.close(.left))])
     }
 
-    @Test func `sixty-four inputs may wait, then the socket does, and nobody is refused`() {
+    @Test func `reading pauses at sixty-four pending inputs, and none is refused`() {
         var bench = TableBench()
         bench.join()
         _ = bench.down(anna)
-        var told: [TableBench.Event] = []
+        var notices: [TableBench.Event] = []
         for index in 1...66 {
             bench.now = bench.now.advanced(by: .milliseconds(50))
             let events = bench.player(#"{"type":"bots","id":\#(index + 1)}"#)
             if index == 64 { #expect(events == [.player(.pauseReading)]) }
-            told += events
+            notices += events
         }
-        #expect(told == [.player(.pauseReading)])
+        #expect(notices == [.player(.pauseReading)])
         #expect(bench.up(anna).count == 1 + 66)
         _ = bench.server(anna, .attached(bench.id, bench.attached(5), message: nil))
         for index in 1...66 {
@@ -233,7 +233,7 @@ import Testing
         }
     }
 
-    @Test func `thirty-two KiB of chat fill the waiting room as well, before the room answers`() {
+    @Test func `reading also pauses at 32 KiB of chat, even before the room answers`() {
         var bench = TableBench()
         _ = bench.player(#"{"type":"watch","id":1,"room":"\#(bench.room)"}"#)
         let text = String(repeating: "🂡", count: 200)
@@ -248,7 +248,7 @@ import Testing
         #expect(events.count == 2 + 38)
     }
 
-    @Test func `a player who goes is taken out of the room where that is known`() {
+    @Test func `a closed session is detached from its room if a server has it`() {
         var bench = TableBench()
         bench.join()
         var held = bench

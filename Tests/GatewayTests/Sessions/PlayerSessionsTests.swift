@@ -56,7 +56,7 @@ import Testing
             waiting = (count, promise)
         }
 
-        func tell(_ text: String) {
+        func sendOutput(_ text: String) {
             guard let session = inputs.first?.session else { return }
             sessions?.receive(
                 [.output([session], version: nil, message: Array(text.utf8))], from: anna)
@@ -103,7 +103,7 @@ import Testing
             try await client.send(textFrame(#"{"type":"ping","id":7}"#))
             // The loop checks its sockets before each of these tasks, so it would read the ping.
             for _ in 0..<5 { try await loop.submit {}.get() }
-            try await loop.submit { server.value.tell("goes on") }.get()
+            try await loop.submit { server.value.sendOutput("goes on") }.get()
             #expect(await client.receiveFrame() == .text("goes on"))
             try await loop.submit { server.value.acknowledgeAll() }.get()
             let pong = await client.receiveFrame()?.payload ?? []

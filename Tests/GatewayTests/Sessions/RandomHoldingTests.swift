@@ -35,7 +35,7 @@ private struct FailoverRun {
         var replies: [Int64: Int] = [:]
         var joinedAt: UInt64?
         var lastVersion: UInt64 = 0
-        var said: [String] = []
+        var chatTexts: [String] = []
         var isWaiting = false
         var isClosed = false
         var nextAction = Instant.origin
@@ -175,7 +175,7 @@ private struct FailoverRun {
         let known = players[0].room
         guard players[index].nextMessage == 0 else {
             let text = "p\(index)m\(players[index].nextMessage)"
-            players[index].said.append(text)
+            players[index].chatTexts.append(text)
             return send(#""type":"say","text":"\#(text)""#, index)
         }
         if index == 0 {
@@ -276,9 +276,10 @@ private struct FailoverRun {
             for (id, replies) in player.replies where replies != 1 {
                 findings.append("player \(index) got \(replies) replies to \(id)")
             }
-            let mine = room.said.filter { $0.hasPrefix("p\(index)m") }
-            if mine != player.said {
-                findings.append("player \(index) said \(player.said.count), applied \(mine.count)")
+            let mine = room.chatTexts.filter { $0.hasPrefix("p\(index)m") }
+            if mine != player.chatTexts {
+                findings.append(
+                    "player \(index) said \(player.chatTexts.count), applied \(mine.count)")
             }
             if player.isWaiting { findings.append("player \(index) waits for ever") }
         }

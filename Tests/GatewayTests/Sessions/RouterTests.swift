@@ -15,7 +15,7 @@ import Testing
         for server in view.servers where !without.contains(server.id) {
             router.linkUp(server.id)
         }
-        for (node, load) in loads { router.note(load, of: node) }
+        for (node, load) in loads { router.record(load, of: node) }
         return router
     }
 
@@ -25,7 +25,8 @@ import Testing
         var generator = SplitMix64(seed: 5)
         var shares: [NodeID: Int] = [:]
         for _ in 0..<1_000 {
-            guard case .open(let node) = router.way(to: router.newRoom(using: &generator)) else {
+            guard case .open(let node) = router.route(to: router.placeNewRoom(using: &generator))
+            else {
                 Issue.record("a room on a server that cannot be reached")
                 continue
             }
@@ -34,25 +35,25 @@ import Testing
         return shares
     }
 
-    @Test func `what goes where follows the view and the links`() {
+    @Test func `routes follow the view and the links`() {
         var router = Router()
         let room = TableBench.code(of: berta)
-        #expect(router.way(to: room) == .unknown)
+        #expect(router.route(to: room) == .unknown)
         #expect(router.install(view(4, [anna, berta])) == true)
-        #expect(router.way(to: room) == .broken(berta))
+        #expect(router.route(to: room) == .broken(berta))
         router.linkUp(berta)
-        #expect(router.way(to: room) == .open(berta))
+        #expect(router.route(to: room) == .open(berta))
         #expect(router.install(view(4, [anna])) == false)
         #expect(router.install(view(5, [anna])) == true)
-        #expect(router.way(to: room) == .broken(anna))
+        #expect(router.route(to: room) == .broken(anna))
         #expect(router.viewNumber == 5)
         // Another lineage is another cluster, with its own view numbers.
         #expect(
             router.install(View(number: 1, lineage: 2, servers: [], voters: Voters([]))) == true)
-        #expect(router.wayToLobby == .unknown)
+        #expect(router.routeToLobby == .unknown)
     }
 
-    @Test func `new rooms go where the most room is, and even out`() {
+    @Test func `new rooms go to the emptiest server, so that loads even out`() {
         let busy = [anna: ServerLoad(players: 500, capacity: 5_000)]
         let shares = shares(
             router(
@@ -63,7 +64,7 @@ import Testing
         #expect(shares[berta] == 750)
     }
 
-    @Test func `a server that has said nothing counts as empty`() {
+    @Test func `a server without a load report counts as empty`() {
         let shares = shares(
             router(
                 view(1, [anna, berta]), loads: [anna: ServerLoad(players: 1, capacity: 5_000)]))
@@ -93,12 +94,12 @@ import Testing
         #expect(shares == [dora: 1_000])
     }
 
-    @Test func `ties are drawn`() {
+    @Test func `ties are broken at random`() {
         let shares = shares(router(view(1, [anna, berta])))
         #expect((400...600).contains(shares[anna] ?? 0))
     }
 
-    @Test func `where all are full a room is tried all the same and the server says no`() {
+    @Test func `a server is chosen even if all are full`() {
         let full = ServerLoad(players: 10, capacity: 10)
         let shares = shares(
             router(view(1, [anna, berta]), loads: [anna: full, berta: full]))

@@ -97,7 +97,7 @@ private func error(_ id: Int64?, _ code: ErrorCode) -> SessionEffect {
     }
 
     @Test(arguments: ["bots", "leave"])
-    func `what needs a seat is refused before there is one`(type: String) {
+    func `inputs are refused before the player has a seat`(type: String) {
         var bench = Bench()
         #expect(bench.player(#"{"type":"\#(type)","id":3}"#) == [error(3, .notJoined)])
     }
@@ -112,7 +112,7 @@ private func error(_ id: Int64?, _ code: ErrorCode) -> SessionEffect {
             bench.player(#"{"type":"create","id":3,"name":"Ana"}"#) == [error(3, .alreadyJoined)])
     }
 
-    @Test func `what comes before the room has answered waits for the answer`() {
+    @Test func `inputs wait until the room has answered the attach`() {
         var bench = Bench()
         _ = bench.player(#"{"type":"watch","id":1,"room":"k7m2qx"}"#)
         #expect(bench.player(#"{"type":"leave","id":2}"#) == [])
@@ -121,7 +121,7 @@ private func error(_ id: Int64?, _ code: ErrorCode) -> SessionEffect {
                 == [.send([1]), .toRooms(.input(id, id: 2, room, index: 1, .leave))])
     }
 
-    @Test func `a refused attach refuses what waited for it, and another may follow`() {
+    @Test func `a refused attach refuses its pending inputs, and another may follow`() {
         var bench = Bench()
         _ = bench.player(#"{"type":"watch","id":1,"room":"k7m2qx"}"#)
         _ = bench.player(#"{"type":"bots","id":2}"#)
@@ -158,7 +158,7 @@ private func error(_ id: Int64?, _ code: ErrorCode) -> SessionEffect {
             bench.rooms(.refused(id, .roomFull)) == [.toRooms(.seek(id, id: nil, name: "Ana"))])
     }
 
-    @Test func `whoever leaves the queue is taken out of it`() {
+    @Test func `a player who leaves the queue is removed from the lobby`() {
         var bench = Bench()
         _ = bench.player(#"{"type":"quick","id":4,"name":"Ana"}"#)
         #expect(
@@ -181,7 +181,7 @@ private func error(_ id: Int64?, _ code: ErrorCode) -> SessionEffect {
                 == [.toRooms(.attach(id, id: 2, room, .resume(claim, version: 3)))])
     }
 
-    @Test func `a connection that says nothing for ten seconds is closed, a seated one is not`() {
+    @Test func `a silent connection is closed after ten seconds unless it has a seat`() {
         var bench = Bench()
         bench.now = .origin.advanced(by: .seconds(9))
         #expect(bench.player(#"{"type":"ping"}"#).count == 1)
@@ -197,7 +197,7 @@ private func error(_ id: Int64?, _ code: ErrorCode) -> SessionEffect {
         #expect(seated.tick() == [])
     }
 
-    @Test func `forty at once are allowed, then refused by name, then shown out`() {
+    @Test func `after forty messages at once more are refused, and then the socket is closed`() {
         var bench = Bench()
         bench.join()
         for _ in 0..<39 { _ = bench.player(#"{"type":"ping","id":1}"#) }
@@ -211,7 +211,7 @@ private func error(_ id: Int64?, _ code: ErrorCode) -> SessionEffect {
             ])
     }
 
-    @Test func `twenty a second go on for ever`() {
+    @Test func `twenty messages a second are never limited`() {
         var limit = RateLimit(now: .origin)
         for message in 0..<10_000 {
             let now = Instant.origin.advanced(by: .milliseconds(50 * message))

@@ -24,17 +24,17 @@ final class ClusterStage {
     }
 
     /// One direction of a connection. The gateway is nil.
-    struct Way: Hashable, Comparable {
+    struct Connection: Hashable, Comparable {
         let source: ServerInstance?
         let target: ServerInstance?
 
-        static func < (one: Way, other: Way) -> Bool { one.order < other.order }
+        static func < (one: Connection, other: Connection) -> Bool { one.order < other.order }
         private var order: (UInt64, UInt64) {
             (source?.id.rawValue ?? 0, target?.id.rawValue ?? 0)
         }
     }
 
-    enum Parcel {
+    enum Envelope {
         case peer(PeerFrame, view: UInt64)
         case toRoom(GatewayFrame)
         case toGateway(RoomFrame)
@@ -43,9 +43,9 @@ final class ClusterStage {
     var now: Milliseconds = 10_000
     private(set) var servers: [ServerInstance: Server] = [:]
     private(set) var view: View
-    var queues = WayQueues()
+    var queues = ConnectionQueues()
     /// Connections that are up, with the lesser end first.
-    private(set) var up: Set<Way> = []
+    private(set) var up: Set<Connection> = []
     let gateway = GatewayID(1)
     var sessions: [SessionID: FakeSession] = [:]
     /// The gateway's view.
@@ -138,8 +138,8 @@ final class ClusterStage {
 
     func disconnect(_ one: ServerInstance?, _ other: ServerInstance?) {
         guard up.remove(key(one, other)) != nil else { return }
-        queues.removeAll(on: Way(source: one, target: other))
-        queues.removeAll(on: Way(source: other, target: one))
+        queues.removeAll(on: Connection(source: one, target: other))
+        queues.removeAll(on: Connection(source: other, target: one))
         for (end, far) in [(one, other), (other, one)] {
             if let end, let far {
                 act(end) { $0.lost(far, now: now) }
@@ -147,7 +147,7 @@ final class ClusterStage {
                 act(end) { $0.lost(gateway, now: now) }
             } else if let far {
                 for id in sortedSessions where sessions[id]?.route == far {
-                    sessions[id]?.loseWay()
+                    sessions[id]?.loseRoute()
                 }
             }
         }
@@ -157,10 +157,10 @@ final class ClusterStage {
         up.contains(key(one, other))
     }
 
-    private func key(_ one: ServerInstance?, _ other: ServerInstance?) -> Way {
-        let way = Way(source: one, target: other)
-        let back = Way(source: other, target: one)
-        return way < back ? way : back
+    private func key(_ one: ServerInstance?, _ other: ServerInstance?) -> Connection {
+        let connection = Connection(source: one, target: other)
+        let back = Connection(source: other, target: one)
+        return connection < back ? connection : back
     }
 
     // MARK: Views
@@ -184,7 +184,7 @@ final class ClusterStage {
             guard let session = sessions[id], session.route != owner(of: session.room) else {
                 continue
             }
-            sessions[id]?.loseWay()
+            sessions[id]?.loseRoute()
         }
         for instance in instances { resumeSessions(at: instance) }
     }
@@ -206,39 +206,39 @@ final class ClusterStage {
         for instance in instances where servers[instance]?.isPaused == false {
             act(instance) { $0.advance(to: now) }
         }
-        for id in sortedSessions where sessions[id]!.wantsWay { send(id) }
+        for id in sortedSessions where sessions[id]!.needsRoute { send(id) }
     }
 
     /// Connections on which a frame can be delivered, in order.
-    var open: [Way] { queues.busy.filter(isAwake) }
+    var open: [Connection] { queues.busy.filter(isAwake) }
 
-    private func isAwake(at way: Way) -> Bool {
-        guard let target = way.target else { return true }
+    private func isAwake(at connection: Connection) -> Bool {
+        guard let target = connection.target else { return true }
         return servers[target]?.isPaused == false
     }
 
-    func deliver(on way: Way) {
-        guard let parcel = queues.removeFirst(on: way) else { return }
-        switch parcel {
+    func deliver(on connection: Connection) {
+        guard let envelope = queues.removeFirst(on: connection) else { return }
+        switch envelope {
         case .peer(let frame, let number):
-            guard let source = way.source, let target = way.target else { return }
+            guard let source = connection.source, let target = connection.target else { return }
             deliver(frame, from: source, to: target, view: number)
         case .toRoom(let frame):
-            guard let target = way.target else { return }
+            guard let target = connection.target else { return }
             mistake?.beforeInput(frame, at: servers[target]!.host)
             act(target) { $0.receive(frame, from: gateway, now: now, wallClock: 1_700_000_000) }
         case .toGateway(let frame):
-            if let source = way.source { hear(frame, from: source) }
+            if let source = connection.source { receive(frame, from: source) }
         }
     }
 
     /// Delivers all frames, again and again, while time passes.
-    func settle(_ milliseconds: Milliseconds, step: Milliseconds = 50) {
+    func runUntilIdle(_ milliseconds: Milliseconds, step: Milliseconds = 50) {
         let end = now + milliseconds
         repeat {
             var budget = 200_000
-            while let way = queues.busy.first(where: isAwake), budget > 0 {
-                deliver(on: way)
+            while let connection = queues.busy.first(where: isAwake), budget > 0 {
+                deliver(on: connection)
                 budget -= 1
             }
             oracle.expect(budget > 0, "frames beget frames without end")
@@ -291,8 +291,8 @@ final class ClusterStage {
         mistake?.afterTurn(of: server, in: self)
     }
 
-    func post(_ parcel: Parcel, from source: ServerInstance?, to target: ServerInstance?) {
+    func post(_ envelope: Envelope, from source: ServerInstance?, to target: ServerInstance?) {
         guard isUp(source, target) else { return }
-        queues.append(parcel, on: Way(source: source, target: target))
+        queues.append(envelope, on: Connection(source: source, target: target))
     }
 }

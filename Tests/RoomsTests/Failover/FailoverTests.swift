@@ -16,9 +16,9 @@ import Testing
         options.turnSeconds = 0
         options.botsAfterSeconds = botsAfter
         let ana = stage.player(1, in: code, .create(name: "Ana", options))
-        stage.settle(50)
+        stage.runUntilIdle(50)
         let ben = stage.player(2, in: code, .join(name: "Ben", nil))
-        stage.settle(50)
+        stage.runUntilIdle(50)
         return [ana, ben]
     }
 
@@ -37,7 +37,7 @@ import Testing
         stage.deliver(on: .init(source: pair[0], target: pair[1]))
         #expect(stage.sessions[people[0]]?.version == before)
         stage.deliver(on: .init(source: pair[1], target: pair[0]))
-        stage.settle(0)
+        stage.runUntilIdle(0)
         #expect(stage.sessions[people[0]]?.version == before + 1)
         #expect(stage.sessions[people[0]]?.unanswered.isEmpty == true)
     }
@@ -47,16 +47,16 @@ import Testing
         let people = table(on: stage)
         let pair = pair(on: stage)
         stage.say("one", by: people[0])
-        stage.settle(50)
+        stage.runUntilIdle(50)
         stage.say("two", by: people[1])
         stage.deliver(on: .init(source: nil, target: pair[0]))
         stage.kill(pair[0])
         stage.agree(on: stage.instances.map { .init(id: $0.id, instance: $0.instance) })
         for instance in stage.instances { stage.install(at: instance) }
         stage.installAtGateway()
-        stage.settle(200)
+        stage.runUntilIdle(200)
         #expect(self.pair(on: stage)[0] == pair[1])
-        #expect(stage.oracle.wasHeard("two"))
+        #expect(stage.oracle.wasReceived("two"))
         stage.oracle.checkOnce()
         #expect(stage.oracle.faults == [])
         for id in people {
@@ -71,14 +71,14 @@ import Testing
         let people = table(on: stage)
         for number in 10..<30 {
             stage.say("\(number)" + String(repeating: "x", count: 198), by: people[0])
-            stage.settle(50)
+            stage.runUntilIdle(50)
         }
         stage.kill(pair(on: stage)[0])
         stage.say(String(repeating: "y", count: 200), by: people[0])
         stage.agree(on: stage.instances.map { .init(id: $0.id, instance: $0.instance) })
         for instance in stage.instances { stage.install(at: instance) }
         stage.installAtGateway()
-        stage.settle(200)
+        stage.runUntilIdle(200)
         for id in people {
             #expect(stage.sessions[id]?.isClosed == false)
             #expect(stage.sessions[id]?.isIn == true)
@@ -98,9 +98,9 @@ import Testing
                 $0.receive(leave, from: stage.gateway, now: stage.now, wallClock: 1_700_000_000)
             }
         }
-        stage.settle(100)
+        stage.runUntilIdle(100)
         stage.connect(pair[0], pair[1])
-        stage.settle(100)
+        stage.runUntilIdle(100)
         #expect(stage.servers[pair[0]]?.host.holdsNothing == true)
         #expect(stage.servers[pair[1]]?.host.holdsNothing == true)
     }
@@ -110,7 +110,7 @@ import Testing
         let pair = pair(on: stage)
         let third = stage.instances.first { !pair.contains($0) }!
         // Each server has completed its offers in this view.
-        stage.settle(50)
+        stage.runUntilIdle(50)
         stage.disconnect(pair[0], third)
         let people = table(on: stage)
         #expect(people.allSatisfy { stage.sessions[$0]?.isIn == true })
@@ -120,16 +120,16 @@ import Testing
         let stage = ClusterStage(servers: 3)
         let people = table(on: stage)
         stage.say("one", by: people[0])
-        stage.settle(50)
+        stage.runUntilIdle(50)
         #expect(stage.failovers == [])
         let owner = pair(on: stage)[0]
         stage.kill(owner)
         let lost = stage.now
-        stage.settle(150)
+        stage.runUntilIdle(150)
         stage.agree(on: stage.instances.map { .init(id: $0.id, instance: $0.instance) })
         for instance in stage.instances { stage.install(at: instance) }
         stage.installAtGateway()
-        stage.settle(200)
+        stage.runUntilIdle(200)
         #expect(stage.failovers.count == 1)
         let length = stage.failovers.first ?? 0
         #expect((150...stage.now - lost).contains(length), "\(length)")
@@ -143,7 +143,7 @@ import Testing
             ])
         for instance in stage.instances { stage.install(at: instance) }
         stage.installAtGateway()
-        stage.settle(200)
+        stage.runUntilIdle(200)
         #expect(pair(on: stage)[0] != next)
         #expect(stage.failovers.count == 1)
     }
@@ -158,17 +158,17 @@ import Testing
         stage.agree(on: rest.map { .init(id: $0.id, instance: $0.instance) })
         for instance in rest { stage.install(at: instance) }
         stage.installAtGateway()
-        stage.settle(300)
-        #expect(stage.oracle.wasHeard("while it sleeps"))
+        stage.runUntilIdle(300)
+        #expect(stage.oracle.wasReceived("while it sleeps"))
         stage.servers[sleeper]?.isPaused = false
-        stage.settle(300)
+        stage.runUntilIdle(300)
         stage.agree(
             on: (rest + [sleeper]).map { .init(id: $0.id, instance: $0.instance) })
         for instance in stage.instances { stage.install(at: instance) }
         stage.installAtGateway()
         stage.say("it is back", by: people[1])
-        stage.settle(300)
-        #expect(stage.oracle.wasHeard("it is back"))
+        stage.runUntilIdle(300)
+        #expect(stage.oracle.wasReceived("it is back"))
         stage.oracle.checkOnce()
         #expect(stage.oracle.faults == [])
         #expect(stage.servers.values.count { $0.host.rooms[code] != nil } == 1)
@@ -181,7 +181,7 @@ import Testing
         stage.agree(on: stage.instances.map { .init(id: $0.id, instance: $0.instance) })
         for instance in stage.instances { stage.install(at: instance) }
         stage.installAtGateway()
-        stage.settle(600)
+        stage.runUntilIdle(600)
         #expect(people.allSatisfy { stage.sessions[$0]!.isLost })
     }
 
@@ -191,16 +191,16 @@ import Testing
         let holders = pair(on: stage)
         #expect(holders.count == 3)
         stage.say("one", by: people[0])
-        stage.settle(50)
-        #expect(stage.oracle.wasHeard("one"))
+        stage.runUntilIdle(50)
+        #expect(stage.oracle.wasReceived("one"))
         stage.say("two", by: people[1])
         for instance in holders.prefix(2) { stage.kill(instance) }
         stage.agree(on: stage.instances.map { .init(id: $0.id, instance: $0.instance) })
         for instance in stage.instances { stage.install(at: instance) }
         stage.installAtGateway()
-        stage.settle(200)
+        stage.runUntilIdle(200)
         #expect(stage.servers[holders[2]]?.host.rooms[code] != nil)
-        #expect(stage.oracle.wasHeard("two"))
+        #expect(stage.oracle.wasReceived("two"))
         stage.oracle.checkOnce()
         #expect(stage.oracle.faults == [])
     }
@@ -212,13 +212,13 @@ import Testing
         func bots() -> Int? { stage.servers[pair[0]]?.host.listing(of: code)?.bots }
         stage.disconnect(pair[0], pair[1])
         stage.say("held", by: people[0])
-        stage.settle(60_000, step: 500)
+        stage.runUntilIdle(60_000, step: 500)
         #expect(bots() == 0)
         stage.connect(pair[0], pair[1])
-        stage.settle(18_000, step: 500)
-        #expect(stage.oracle.wasHeard("held"))
+        stage.runUntilIdle(18_000, step: 500)
+        #expect(stage.oracle.wasReceived("held"))
         #expect(bots() == 0, "of the 20 s hardly one had passed before the pause")
-        stage.settle(3_000, step: 500)
+        stage.runUntilIdle(3_000, step: 500)
         #expect(bots() == 2)
     }
 
@@ -231,13 +231,13 @@ import Testing
         let pair = pair(on: stage)
         stage.disconnect(pair[0], pair[1])
         stage.say("held", by: people[0])
-        stage.settle(1_200)
-        #expect(!stage.oracle.wasHeard("held"))
-        #expect(stage.sessions[people[0]]?.pausesTold == [true])
+        stage.runUntilIdle(1_200)
+        #expect(!stage.oracle.wasReceived("held"))
+        #expect(stage.sessions[people[0]]?.pauseNotices == [true])
         stage.connect(pair[0], pair[1])
-        stage.settle(200)
-        #expect(stage.oracle.wasHeard("held"))
-        #expect(stage.sessions[people[0]]?.pausesTold == [true, false])
+        stage.runUntilIdle(200)
+        #expect(stage.oracle.wasReceived("held"))
+        #expect(stage.sessions[people[0]]?.pauseNotices == [true, false])
     }
 
     @Test func `rooms follow a server that joins and leave one that drains, and nothing is lost`() {
@@ -251,12 +251,12 @@ import Testing
                 stage.player(number + 1, in: code, .create(name: "P", options))
             ]
         }
-        stage.settle(100)
+        stage.runUntilIdle(100)
         let joined = stage.add(9)
         stage.agree(on: stage.instances.map { .init(id: $0.id, instance: $0.instance) })
         for instance in stage.instances { stage.install(at: instance) }
         stage.installAtGateway()
-        stage.settle(100)
+        stage.runUntilIdle(100)
         let share = stage.servers[joined]!.host.roomCount
         #expect((5...25).contains(share), "\(share) of 40 rooms moved to one server of three")
         stage.agree(
@@ -267,7 +267,7 @@ import Testing
         for instance in stage.instances { stage.install(at: instance) }
         stage.installAtGateway()
         for (_, people) in rooms { stage.say("after \(people[0].rawValue)", by: people[0]) }
-        stage.settle(100)
+        stage.runUntilIdle(100)
         #expect(stage.servers[joined]!.host.roomCount == 0)
         #expect(stage.servers[joined]!.host.copies.isEmpty)
         #expect(stage.servers.values.reduce(0) { $0 + $1.host.roomCount } == 40)
@@ -277,8 +277,8 @@ import Testing
     }
 }
 
-extension ClusterStage.Parcel: Equatable {
-    static func == (one: ClusterStage.Parcel, other: ClusterStage.Parcel) -> Bool {
+extension ClusterStage.Envelope: Equatable {
+    static func == (one: ClusterStage.Envelope, other: ClusterStage.Envelope) -> Bool {
         switch (one, other) {
         case (.peer(let one, let a), .peer(let other, let b)): one == other && a == b
         case (.toRoom(let one), .toRoom(let other)): one == other

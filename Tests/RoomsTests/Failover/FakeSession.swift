@@ -22,17 +22,17 @@ struct FakeSession {
     var notBefore = Milliseconds.min
     /// The version that the gateway counts, and the one that the player received.
     var version: UInt64 = 0
-    var told: UInt64 = 0
+    var delivered: UInt64 = 0
     var unanswered: [(index: UInt64, text: String)] = []
     var nextIndex: UInt64 = 1
     var answers: [UInt64: JSONValue] = [:]
     var isClosed = false
     var isLost = false
-    var pausesTold: [Bool] = []
+    var pauseNotices: [Bool] = []
 
-    var wantsWay: Bool { route == nil && !isClosed }
+    var needsRoute: Bool { route == nil && !isClosed }
 
-    mutating func loseWay() {
+    mutating func loseRoute() {
         route = nil
         isIn = false
     }
@@ -49,7 +49,7 @@ extension ClusterStage {
         var options = TableOptions()
         options.turnSeconds = 0
         stage.player(1, in: room, .create(name: "Ana", options))
-        stage.settle(50)
+        stage.runUntilIdle(50)
         return stage
     }
 
@@ -67,7 +67,7 @@ extension ClusterStage {
         session.nextIndex += 1
         session.unanswered.append((index, text))
         sessions[id] = session
-        oracle.said(text, in: session.room)
+        oracle.chatSent(text, in: session.room)
         // After a rejoin an input is sent at once. After a first attach it waits for the answer.
         if session.attached != nil, session.route != nil {
             post(input(index, text, of: session), from: nil, to: session.route)
@@ -76,12 +76,12 @@ extension ClusterStage {
 
     func resumeSessions(at instance: ServerInstance) {
         for id in sortedSessions
-        where sessions[id]!.wantsWay && owner(of: sessions[id]!.room) == instance { send(id) }
+        where sessions[id]!.needsRoute && owner(of: sessions[id]!.room) == instance { send(id) }
     }
 
     /// Attaches to the room's owner if it is connected.
     func send(_ id: SessionID) {
-        guard var session = sessions[id], session.wantsWay, session.notBefore <= now,
+        guard var session = sessions[id], session.needsRoute, session.notBefore <= now,
             let owner = owner(of: session.room), isUp(nil, owner)
         else { return }
         session.route = owner
@@ -102,7 +102,7 @@ extension ClusterStage {
         }
     }
 
-    private func input(_ index: UInt64, _ text: String, of session: FakeSession) -> Parcel {
+    private func input(_ index: UInt64, _ text: String, of session: FakeSession) -> Envelope {
         .toRoom(
             .input(
                 session.id, id: Int64(index), session.room, index: index, .say(text)))
@@ -118,24 +118,24 @@ extension ClusterStage {
                 .attach(SessionID(id), id: 1, code, attach), from: gateway, now: now,
                 wallClock: 1_700_000_000)
         }
-        return queues[.init(source: instance, target: nil)].compactMap { parcel in
-            if case .toGateway(let frame) = parcel { frame } else { nil }
+        return queues[.init(source: instance, target: nil)].compactMap { envelope in
+            if case .toGateway(let frame) = envelope { frame } else { nil }
         }
     }
 
-    func hear(_ frame: RoomFrame, from server: ServerInstance) {
+    func receive(_ frame: RoomFrame, from server: ServerInstance) {
         switch frame {
         case .output(let audience, let version, let message):
-            for id in audience { hear(version, message, by: id, from: server) }
+            for id in audience { receive(version, message, by: id, from: server) }
         case .paused(let audience, let isPaused):
-            for id in audience { sessions[id]?.pausesTold.append(isPaused) }
+            for id in audience { sessions[id]?.pauseNotices.append(isPaused) }
         case .attached(let id, let attached, let message):
             guard sessions[id]?.route == server else { return }
             sessions[id]?.isIn = true
             if message != nil {
                 sessions[id]?.attached = attached
                 sessions[id]?.version = attached.version
-                sessions[id]?.told = attached.version
+                sessions[id]?.delivered = attached.version
                 let held = sessions[id]!.unanswered
                 for (index, text) in held {
                     post(input(index, text, of: sessions[id]!), from: nil, to: server)
@@ -152,11 +152,11 @@ extension ClusterStage {
             sessions[id]?.answers[index] = message.flatMap { try? JSONValue.parse($0) }
         case .moved(let id):
             guard sessions[id]?.route == server else { return }
-            sessions[id]?.loseWay()
+            sessions[id]?.loseRoute()
             sessions[id]?.notBefore = now + 50
         case .lost(let id):
             guard sessions[id]?.route == server else { return }
-            sessions[id]?.loseWay()
+            sessions[id]?.loseRoute()
             sessions[id]?.isLost = true
             sessions[id]?.notBefore = now + 500
         case .refused(let id, let code):
@@ -171,7 +171,7 @@ extension ClusterStage {
     }
 
     /// Checks R4: events arrive in order, without gaps or repeats.
-    private func hear(
+    private func receive(
         _ version: UInt64?, _ message: [UInt8], by id: SessionID, from server: ServerInstance
     ) {
         // Events between a rejoin and its answer belong to the former connection.
@@ -181,9 +181,9 @@ extension ClusterStage {
         // Events that were on their way during the rejoin are sent again after its answer.
         guard version > session.version else { return }
         oracle.expect(
-            version == session.told + 1, "session \(id.rawValue) missed something")
+            version == session.delivered + 1, "session \(id.rawValue) missed something")
         sessions[id]?.version = version
-        sessions[id]?.told = version
+        sessions[id]?.delivered = version
         sessions[id]?.isLost = false
     }
 }

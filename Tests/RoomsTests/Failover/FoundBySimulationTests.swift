@@ -14,7 +14,7 @@ import Testing
     private func stage(servers count: Int) -> ClusterStage {
         let stage = ClusterStage.hosting(code, servers: count)
         stage.player(2, in: code, .join(name: "Ben", nil))
-        stage.settle(50)
+        stage.runUntilIdle(50)
         return stage
     }
 
@@ -25,7 +25,7 @@ import Testing
         stage.agree(on: instances.map { .init(id: $0.id, instance: $0.instance) })
         for instance in instances + others where instance != sleeper { stage.install(at: instance) }
         stage.installAtGateway()
-        stage.settle(200)
+        stage.runUntilIdle(200)
     }
 
     @Test func `a server outside of the view drops its copies once other servers hold the rooms`() {
@@ -37,7 +37,7 @@ import Testing
         agree(stage, on: rest, at: [])
         for other in rest { stage.connect(pair[1], other) }
         stage.install(at: pair[1])
-        stage.settle(200)
+        stage.runUntilIdle(200)
         #expect(stage.servers[pair[1]]?.host.holdsNothing == true)
         #expect(stage.servers[pair[0]]?.host.rooms[code] != nil)
     }
@@ -47,7 +47,7 @@ import Testing
         let stage = stage(servers: 4)
         let pair = stage.gatewayMap.holders(of: code)
         stage.say("one", by: SessionID(1))
-        stage.settle(50)
+        stage.runUntilIdle(50)
         stage.kill(pair[0])
         let rest = stage.instances.filter { $0 != pair[1] }
         agree(stage, on: rest, at: [pair[1]])
@@ -93,13 +93,13 @@ import Testing
         let rest = stage.instances.filter { $0 != pair[1] }
         for _ in 0..<3 { agree(stage, on: rest + [pair[1]], at: [], except: pair[1]) }
         stage.install(at: pair[1])
-        stage.settle(100)
+        stage.runUntilIdle(100)
         stage.say("one", by: SessionID(1))
-        stage.settle(200)
-        #expect(stage.oracle.wasHeard("one"))
+        stage.runUntilIdle(200)
+        #expect(stage.oracle.wasReceived("one"))
         stage.kill(pair[0])
         agree(stage, on: stage.instances, at: [])
-        stage.settle(300)
+        stage.runUntilIdle(300)
         #expect(stage.servers[pair[1]]?.host.rooms[code] != nil)
         stage.oracle.checkOnce()
         #expect(stage.oracle.faults == [])
@@ -107,7 +107,7 @@ import Testing
 
     // MARK: Refusals
 
-    private var strangersToken: Attach {
+    private var foreignToken: Attach {
         .resume(
             SeatClaim(
                 room: code, seat: south, roomInstance: 1, generation: 1, expires: .max),
@@ -121,20 +121,20 @@ import Testing
         for one in pair { for other in rest { stage.disconnect(one, other) } }
         agree(stage, on: rest, at: [])
         let owner = stage.gatewayMap.holders(of: code)[0]
-        for attach in [.watch, .join(name: "Eve", nil), strangersToken] as [Attach] {
-            let heard = stage.answers(to: attach, by: 90, in: code, at: owner)
-            #expect(heard == [.refused(SessionID(90), .unavailable)], "\(attach)")
+        for attach in [.watch, .join(name: "Eve", nil), foreignToken] as [Attach] {
+            let received = stage.answers(to: attach, by: 90, in: code, at: owner)
+            #expect(received == [.refused(SessionID(90), .unavailable)], "\(attach)")
         }
         // The wait is limited.
         stage.now += RoomSettings.newestCopyWaitMax
         #expect(
-            stage.answers(to: strangersToken, by: 91, in: code, at: owner)
+            stage.answers(to: foreignToken, by: 91, in: code, at: owner)
                 == [.refused(SessionID(91), .badToken)])
     }
 
     @Test func `a server that missed its own removal does not deny a newer room`() {
         let stage = ClusterStage(servers: 3)
-        stage.settle(100)
+        stage.runUntilIdle(100)
         let pair = stage.gatewayMap.holders(of: code)
         let rest = stage.instances.filter { $0 != pair[0] }
         for other in rest { stage.disconnect(pair[0], other) }
@@ -152,7 +152,7 @@ import Testing
     /// Cluster seed 2000006435.
     @Test func `two servers that are cut off together do not deny a newer room`() {
         let stage = ClusterStage(servers: 4)
-        stage.settle(100)
+        stage.runUntilIdle(100)
         let pair = stage.gatewayMap.holders(of: code)
         let rest = stage.instances.filter { !pair.contains($0) }
         for one in pair { for other in rest { stage.disconnect(one, other) } }
@@ -169,14 +169,14 @@ import Testing
         let rest = stage.instances.filter { $0 != pair[0] }
         for other in rest { stage.disconnect(pair[0], other) }
         agree(stage, on: rest, at: [])
-        #expect(stage.answers(to: strangersToken, by: 90, in: code, at: pair[0]) == [])
+        #expect(stage.answers(to: foreignToken, by: 90, in: code, at: pair[0]) == [])
         // When it installs the view, the refused session is sent to the room's new owner.
         stage.queues.removeAll(on: .init(source: pair[0], target: nil))
         stage.install(at: pair[0])
-        let told = stage.queues[.init(source: pair[0], target: nil)]
+        let delivered = stage.queues[.init(source: pair[0], target: nil)]
         #expect(
-            told.contains { parcel in
-                if case .toGateway(.moved(SessionID(90))) = parcel { true } else { false }
+            delivered.contains { envelope in
+                if case .toGateway(.moved(SessionID(90))) = envelope { true } else { false }
             })
     }
 
@@ -196,8 +196,8 @@ import Testing
         let pair = stage.gatewayMap.holders(of: code)
         stage.disconnect(pair[0], pair[1])
         stage.say("one", by: SessionID(1))
-        stage.settle(1_500)
-        #expect(stage.sessions[SessionID(1)]?.pausesTold == [true])
+        stage.runUntilIdle(1_500)
+        #expect(stage.sessions[SessionID(1)]?.pauseNotices == [true])
         let since = try #require(
             stage.servers[pair[0]]?.host.rooms[code]?.replication.pendingSince)
         // The pause continues under the new holders.
@@ -205,15 +205,15 @@ import Testing
         stage.install(at: pair[0])
         #expect(stage.servers[pair[0]]?.host.rooms[code]?.replication.pendingSince == since)
         agree(stage, on: [pair[0]], at: [])
-        #expect(stage.oracle.wasHeard("one"))
-        #expect(stage.sessions[SessionID(1)]?.pausesTold == [true, false])
+        #expect(stage.oracle.wasReceived("one"))
+        #expect(stage.sessions[SessionID(1)]?.pauseNotices == [true, false])
     }
 
     @Test func `a new owner reports a full room to the lobby`() throws {
         let stage = ClusterStage(servers: 3)
         for number in 1...4 {
             stage.player(number, in: code, .quick(name: "p\(number)", isNew: true))
-            stage.settle(50)
+            stage.runUntilIdle(50)
         }
         let pair = stage.gatewayMap.holders(of: code)
         stage.vacancies = []

@@ -18,7 +18,7 @@ import Testing
         stage.agree(on: servers)
         for instance in instances { stage.install(at: instance) }
         stage.installAtGateway()
-        stage.settle(200)
+        stage.runUntilIdle(200)
     }
 
     private func serving(_ instances: [ServerInstance]) -> [View.Server] {
@@ -91,7 +91,7 @@ import Testing
         let stage = ClusterStage.hosting(code, servers: 3)
         let pair = stage.gatewayMap.holders(of: code)
         stage.say("one", by: SessionID(1))
-        stage.settle(50)
+        stage.runUntilIdle(50)
         let next = stage.adoptNewerInstance(pair[0])
         #expect(stage.servers[next]?.host.roomCount == 0)
         #expect(stage.servers[next]?.host.copies[code] != nil)
@@ -99,11 +99,11 @@ import Testing
         // No server waits for the offers of the former instance.
         let other = RoomCode("XYZ234")!
         stage.player(2, in: other, .create(name: "Ben", TableOptions()))
-        stage.settle(100)
+        stage.runUntilIdle(100)
         #expect(stage.sessions[SessionID(2)]?.isIn == true)
         stage.say("two", by: SessionID(1))
-        stage.settle(200)
-        #expect(stage.oracle.wasHeard("one") && stage.oracle.wasHeard("two"))
+        stage.runUntilIdle(200)
+        #expect(stage.oracle.wasReceived("one") && stage.oracle.wasReceived("two"))
         stage.oracle.checkOnce()
         #expect(stage.oracle.faults == [])
     }
@@ -112,7 +112,7 @@ import Testing
         let stage = ClusterStage.hosting(code, servers: 4)
         let pair = stage.gatewayMap.holders(of: code)
         stage.say("one", by: SessionID(1))
-        stage.settle(50)
+        stage.runUntilIdle(50)
         let next = stage.adoptNewerInstance(pair[0])
         agree(stage, on: serving(stage.instances.filter { $0 != next }), at: stage.instances)
         #expect(stage.servers.values.contains { $0.host.rooms[code] != nil })
@@ -156,10 +156,11 @@ import Testing
         let stage = ClusterStage(servers: 3)
         let owner = stage.gatewayMap.holders(of: code)[0]
         let leaving = try #require(stage.instances.first { $0 != owner })
-        let offer = offerDoubtful(on: stage, by: leaving, who: .draining, isForgotten: isForgotten)
+        let offer = offerPossiblyStale(
+            on: stage, by: leaving, who: .draining, isForgotten: isForgotten)
         if isForgotten {
             #expect(stage.servers[leaving]?.host.holdsNothing == false)
-            stage.settle(RoomSettings.historyAwaitedMax)
+            stage.runUntilIdle(RoomSettings.historyAwaitedMax)
         }
         #expect(stage.servers[leaving]?.host.holdsNothing == true)
         let kept = try #require(stage.servers[owner]?.host.copies[code])
@@ -171,7 +172,7 @@ import Testing
         let stage = ClusterStage(servers: 3)
         let owner = stage.gatewayMap.holders(of: code)[0]
         let newcomer = try #require(stage.instances.first { $0 != owner })
-        _ = offerDoubtful(on: stage, by: newcomer, who: .warming)
+        _ = offerPossiblyStale(on: stage, by: newcomer, who: .warming)
         #expect(stage.servers[owner]?.host.takeovers.pending[code]?.possiblyStaleSince != nil)
         #expect(stage.servers[newcomer]?.host.holdsNothing == false)
     }
@@ -183,17 +184,17 @@ import Testing
         let stage = ClusterStage(servers: 3)
         let owner = stage.gatewayMap.holders(of: code)[0]
         let absent = try #require(stage.instances.first { $0 != owner })
-        _ = offerDoubtful(on: stage, by: absent, who: nil)
+        _ = offerPossiblyStale(on: stage, by: absent, who: nil)
         #expect(stage.servers[owner]?.host.takeovers.pending[code]?.possiblyStaleSince != nil)
         #expect(stage.servers[absent]?.host.holdsNothing == false)
-        stage.act(owner) { $0.note(draining: [absent], now: stage.now) }
-        stage.settle(200)
+        stage.act(owner) { $0.update(draining: [absent], now: stage.now) }
+        stage.runUntilIdle(200)
         #expect(stage.servers[absent]?.host.holdsNothing == true)
         #expect(stage.servers[owner]?.host.copies[code] != nil)
     }
 
     /// One server offers a copy of a room that later had other holders, which are gone.
-    private func offerDoubtful(
+    private func offerPossiblyStale(
         on stage: ClusterStage, by holder: ServerInstance, who state: View.Server.State?,
         isForgotten: Bool = false
     ) -> RoomOffer {

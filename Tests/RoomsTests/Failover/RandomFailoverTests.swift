@@ -62,11 +62,11 @@ struct Storm {
             let code = RoomCode.random(using: &generator)
             rooms.append(code)
             stage.player(number * 2 + 1, in: code, .create(name: "A", options))
-            stage.settle(20, step: 10)
+            stage.runUntilIdle(20, step: 10)
             stage.player(number * 2 + 2, in: code, .join(name: "B", nil))
         }
         self.rooms = rooms
-        stage.settle(100)
+        stage.runUntilIdle(100)
     }
 
     mutating func rage(steps: Int) {
@@ -82,7 +82,7 @@ struct Storm {
             case .talk: speak()
             case .time: stage.tick(.random(in: 1...80, using: &generator))
             case .learning: learn()
-            case .breaking: breakWay()
+            case .breaking: breakConnection()
             case .mending: mendAll()
             case .sleep: sleepOrWake()
             case .agreement: agree()
@@ -110,7 +110,9 @@ struct Storm {
     }
 
     private mutating func deliver() {
-        if let way = stage.open.randomElement(using: &generator) { stage.deliver(on: way) }
+        if let connection = stage.open.randomElement(using: &generator) {
+            stage.deliver(on: connection)
+        }
     }
 
     private mutating func speak() {
@@ -129,7 +131,7 @@ struct Storm {
         }
     }
 
-    private mutating func breakWay() {
+    private mutating func breakConnection() {
         let all = [nil] + stage.instances.map(Optional.some)
         guard let one = all.randomElement(using: &generator),
             let other = all.randomElement(using: &generator), one != other
@@ -189,11 +191,11 @@ struct Storm {
     mutating func calm() {
         for instance in stage.instances { stage.servers[instance]?.isPaused = false }
         mendAll()
-        stage.settle(200)
+        stage.runUntilIdle(200)
         stage.agree(on: stage.instances.map { View.Server(id: $0.id, instance: $0.instance) })
         for instance in stage.instances { stage.install(at: instance) }
         stage.installAtGateway()
-        stage.settle(3_000)
+        stage.runUntilIdle(3_000)
     }
 
     func check() {

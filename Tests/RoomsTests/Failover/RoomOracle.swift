@@ -14,9 +14,9 @@ final class RoomOracle {
     }
 
     /// The public events of each version, without remaining times.
-    private var told: [Place: [JSONValue]] = [:]
-    private var said: [String: RoomCode] = [:]
-    private var heard: [String: Int] = [:]
+    private var delivered: [Place: [JSONValue]] = [:]
+    private var chatTexts: [String: RoomCode] = [:]
+    private var received: [String: Int] = [:]
     private var rooms: [SessionID: RoomCode] = [:]
     /// The holders with the latest committed state of each room.
     private(set) var safePairs: [RoomCode: (epoch: UInt64, holders: [ServerInstance])] = [:]
@@ -31,7 +31,7 @@ final class RoomOracle {
 
     func died(_ instance: ServerInstance) { dead.insert(instance) }
     func agreed(_ view: View) { views.learn(view) }
-    func said(_ text: String, in room: RoomCode) { said[text] = room }
+    func chatSent(_ text: String, in room: RoomCode) { chatTexts[text] = room }
 
     /// Checks R1 and R2: all sessions see the same history.
     func released(_ frame: RoomFrame, by server: ServerInstance) {
@@ -44,13 +44,13 @@ final class RoomOracle {
             else { return }
             let place = Place(room: room, version: version)
             let events = frame.eventsWithoutClock.filter { !$0.isCards }
-            if let before = told[place] {
+            if let before = delivered[place] {
                 expect(before == events, "\(room)'s version \(version) was told in two ways")
                 return
             }
-            told[place] = events
+            delivered[place] = events
             for event in events {
-                if let text = event["text"]?.string { heard[text, default: 0] += 1 }
+                if let text = event["text"]?.string { received[text, default: 0] += 1 }
             }
         default: break
         }
@@ -81,13 +81,13 @@ final class RoomOracle {
 
     /// Checks R3: each chat text appears at most once.
     func checkOnce() {
-        for (text, count) in heard where count != 1 {
+        for (text, count) in received where count != 1 {
             expect(false, "'\(text)' was said \(count) times")
         }
     }
 
-    func wasHeard(_ text: String) -> Bool { heard[text] != nil }
+    func wasReceived(_ text: String) -> Bool { received[text] != nil }
 
-    var texts: [String] { said.keys.sorted() }
-    func room(of text: String) -> RoomCode? { said[text] }
+    var texts: [String] { chatTexts.keys.sorted() }
+    func room(of text: String) -> RoomCode? { chatTexts[text] }
 }

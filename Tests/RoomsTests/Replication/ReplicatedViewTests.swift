@@ -24,28 +24,28 @@ import Testing
 
     @Test func `servers that die one after the other lose no room`() {
         let stage = ClusterStage(servers: 4)
-        stage.settle(100)
+        stage.runUntilIdle(100)
         for instance in stage.gatewayMap.holders(of: code) {
             stage.kill(instance)
             agree(stage, on: stage.instances)
-            stage.settle(200)
+            stage.runUntilIdle(200)
         }
         #expect(answer(stage) == [.refused(SessionID(90), .noSuchRoom)])
     }
 
     @Test func `a joining server learns which past views were replicated`() {
         let stage = ClusterStage(servers: 4)
-        stage.settle(100)
+        stage.runUntilIdle(100)
         let pair = stage.gatewayMap.holders(of: code)
         for instance in pair {
             stage.kill(instance)
             agree(stage, on: stage.instances)
-            stage.settle(200)
+            stage.runUntilIdle(200)
         }
         for id: UInt64 in 50...80 {
             stage.add(id)
             agree(stage, on: stage.instances)
-            stage.settle(200)
+            stage.runUntilIdle(200)
             if stage.gatewayMap.holders(of: code)[0].id.rawValue == id { break }
         }
         #expect(stage.gatewayMap.holders(of: code)[0].id.rawValue >= 50)
@@ -54,14 +54,14 @@ import Testing
 
     @Test func `a room may be lost if its second holder died before a new copy existed`() {
         let stage = ClusterStage(servers: 4)
-        stage.settle(100)
+        stage.runUntilIdle(100)
         let pair = stage.gatewayMap.holders(of: code)
         stage.kill(pair[0])
         agree(stage, on: stage.instances)
         // The second server dies before it has announced the view as replicated.
         stage.kill(pair[1])
         agree(stage, on: stage.instances)
-        stage.settle(200)
+        stage.runUntilIdle(200)
         #expect(answer(stage) == [.refused(SessionID(90), .unavailable)])
         stage.now += RoomSettings.newestCopyWaitMax
         #expect(answer(stage) == [.refused(SessionID(90), .noSuchRoom)])
@@ -81,11 +81,11 @@ import Testing
         // The owner is not connected to its new successor.
         stage.disconnect(holders[0], holders[1])
         agree(stage, on: next)
-        stage.settle(200)
+        stage.runUntilIdle(200)
         let owner = try #require(stage.servers[holders[0]]?.host)
         #expect(owner.replicationState.replicatedViews.contains(stage.view.number) == false)
         stage.connect(holders[0], holders[1])
-        stage.settle(200)
+        stage.runUntilIdle(200)
         for instance in next {
             #expect(
                 stage.servers[instance]?.host.replicationState.replicatedViews.contains(

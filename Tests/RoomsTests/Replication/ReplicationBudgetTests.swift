@@ -16,13 +16,13 @@ import Testing
         options.target = 3
         options.turnSeconds = 1
         let ana = stage.player(1, in: code, .create(name: "Ana", options))
-        stage.settle(50)
+        stage.runUntilIdle(50)
         for number in 2...4 {
             stage.player(number, in: code, .join(name: "Player \(number)", nil))
-            stage.settle(20)
+            stage.runUntilIdle(20)
         }
         stage.framesOfCopies = []
-        stage.settle(400_000, step: 250)
+        stage.runUntilIdle(400_000, step: 250)
         let room = try #require(stage.servers.values.compactMap { $0.host.rooms[code] }.first)
         #expect(room.room.table.position.handNumber > 4, "a match was played")
         #expect(stage.sessions[ana]?.isClosed == false)

@@ -76,7 +76,7 @@ package struct ClusterRun {
             run.judge { cloud.conclude(in: &$0) }
         }
         return Outcome(
-            run: outcome, players: clients.figures, strikes: strikes,
+            run: outcome, players: clients.statistics, strikes: strikes,
             chaos: min(run.plan.chaos, outcome.simulated),
             framesChecked: clients.oracle.deck.checked, scaling: cloud?.figures,
             violation: run.world.violation)

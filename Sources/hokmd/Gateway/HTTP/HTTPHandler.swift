@@ -16,7 +16,7 @@ final class HTTPHandler<Source: SessionSource>: ChannelDuplexHandler, RemovableC
     private let loop: ConnectionLoop
     private let source: Source
     private let routes: Routes
-    private let visitor: Visitor
+    private let client: ClientAdmission
     private var state: State
     private var context: ChannelHandlerContext?
     /// The bytes received since the current head began.
@@ -43,14 +43,14 @@ final class HTTPHandler<Source: SessionSource>: ChannelDuplexHandler, RemovableC
     }
 
     init(
-        loop: ConnectionLoop, source: Source, routes: Routes, visitor: Visitor,
+        loop: ConnectionLoop, source: Source, routes: Routes, client: ClientAdmission,
         isSecured: Bool
     ) {
         self.isSecured = isSecured
         self.loop = loop
         self.source = source
         self.routes = routes
-        self.visitor = visitor
+        self.client = client
         state = .awaitingHead
     }
 
@@ -150,14 +150,14 @@ extension HTTPHandler {
     private func received(_ head: HTTPRequestHead) {
         loop.counters.count(.requests)
         guard head.bytes <= loop.limits.requestHeadBytesMax else { return refuseHead() }
-        if case .refused = visitor.decision { return refuseConnection(head) }
+        if case .refused = client.decision { return refuseConnection(head) }
         // No route accepts a body. Respond without reading it and close the connection.
         guard !head.hasBody else { return answer(head, last: true) }
         state = .awaitingEnd(head)
     }
 
     private func answer(_ head: HTTPRequestHead, last: Bool = false) {
-        switch routes.answer(head, isFromProxy: visitor.isProxy) {
+        switch routes.answer(head, isFromProxy: client.isProxy) {
         case .respond(var response):
             // The decoder stops after a request with an `Upgrade` header, so the connection must
             // close.
@@ -173,17 +173,19 @@ extension HTTPHandler {
             send(response, to: head)
         case .upgrade where last:
             loop.counters.count(.refusedUpgrade)
-            send(HTTPResponse(.badRequest, text: "an upgrade has no body", closes: true))
+            send(
+                HTTPResponse(
+                    .badRequest, text: "an upgrade request must not have a body", closes: true))
         case .upgrade where departure != .never:
             send(
                 HTTPResponse(
-                    .unavailable, text: "this gateway stops",
+                    .unavailable, text: "this gateway is shutting down",
                     headers: [HTTPResponse.Header("Retry-After", "1")], closes: true))
         case .upgrade(let service, let response):
             // Before the upgrade, a proxy may have used this connection for several clients. From
             // now on it belongs to one.
-            visitor.identify(by: head.headers)
-            guard visitor.decision == .admitted else { return refuseConnection(head) }
+            client.identify(by: head.headers)
+            guard client.decision == .admitted else { return refuseConnection(head) }
             upgrade(to: service, response)
         }
     }
@@ -221,7 +223,7 @@ extension HTTPHandler {
         }
         if event == .refusedOrigin {
             loop.refusals.log(
-                .origin, from: visitor.address, now: loop.now,
+                .origin, from: client.address, now: loop.now,
                 ["origin": field("origin"), "host": field("host")])
         } else if event == .refusedUpgrade, head.headers.contains(name: "sec-websocket-key"),
             !head.headers.contains(name: "upgrade")
@@ -229,7 +231,7 @@ extension HTTPHandler {
             // A proxy that is not configured for WebSocket removes the hop-by-hop headers `Upgrade`
             // and `Connection` but keeps the key.
             loop.refusals.log(
-                .noUpgrade, from: visitor.address, now: loop.now, ["host": field("host")])
+                .noUpgrade, from: client.address, now: loop.now, ["host": field("host")])
         }
     }
 
@@ -278,7 +280,7 @@ extension HTTPHandler {
         leaveLoop(.upgraded)
 
         let now = loop.now
-        let address = visitor.socketAddress
+        let address = client.socketAddress
         let webSocket = WebSocketHandler(
             session(address, now), loop: loop, address: address, now: now)
         let pipeline = context.pipeline.syncOperations
@@ -316,7 +318,7 @@ extension HTTPHandler {
 extension HTTPHandler: LoopMember {
     func deadlineReached(now: Instant) {
         guard let context else { return }
-        if now < departure, isStillReading(context) {
+        if now < departure, checkReadProgress(context) {
             return loop.setDeadline(headDeadline, of: self)
         }
         switch state {
@@ -325,7 +327,7 @@ extension HTTPHandler: LoopMember {
             drain()
         case .awaitingHead, .awaitingEnd:
             loop.counters.count(.headTimeouts)
-            send(HTTPResponse(.requestTimeout, text: "too slow a request", closes: true))
+            send(HTTPResponse(.requestTimeout, text: "the request took too long", closes: true))
         case .draining, .upgraded, .gone:
             context.close(mode: .all, promise: nil)
         }
@@ -340,7 +342,7 @@ extension HTTPHandler: LoopMember {
     }
 
     /// Whether a response is being sent and the client has read some of it since the last check.
-    private func isStillReading(_ context: ChannelHandlerContext) -> Bool {
+    private func checkReadProgress(_ context: ChannelHandlerContext) -> Bool {
         let options = context.channel.syncOptions
         let waiting = (try? options?.getOption(.bufferedWritableBytes)) ?? 0
         defer { waitingBytes = waiting }

@@ -106,7 +106,8 @@ public struct Routes: Sendable {
         ]
         if service == .play, !request.subprotocols.isEmpty {
             guard request.subprotocols.contains(Self.subprotocol) else {
-                let refusal = UpgradeRequest.Refusal.malformed("this is \(Self.subprotocol)")
+                let refusal = UpgradeRequest.Refusal.malformed(
+                    "the subprotocol must be \(Self.subprotocol)")
                 return .refuse(Self.response(to: refusal), .refusedUpgrade)
             }
             headers.append(HTTPResponse.Header("Sec-WebSocket-Protocol", Self.subprotocol))
@@ -120,7 +121,7 @@ public struct Routes: Sendable {
             return HTTPResponse(.badRequest, text: reason, closes: true)
         case .notWebSocket, .version:
             return HTTPResponse(
-                .upgradeRequired, text: "WebSocket version 13 is spoken here",
+                .upgradeRequired, text: "WebSocket version 13 is required",
                 headers: [
                     HTTPResponse.Header("Upgrade", "websocket"),
                     HTTPResponse.Header("Sec-WebSocket-Version", "13"),

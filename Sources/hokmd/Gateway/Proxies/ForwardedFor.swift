@@ -12,8 +12,8 @@ enum ForwardedFor {
     /// - Returns: `nil` if the header is missing or its last entry is not an address.
     static func client(_ headers: HTTPHeaders, isTrusted: (Address) -> Bool) -> Address? {
         var client: Address?
-        for word in headers[canonicalForm: "x-forwarded-for"].reversed() {
-            guard let address = address(word) else { return client }
+        for entry in headers[canonicalForm: "x-forwarded-for"].reversed() {
+            guard let address = address(entry) else { return client }
             client = address
             guard isTrusted(address) else { return client }
         }
@@ -21,12 +21,12 @@ enum ForwardedFor {
     }
 
     /// Parses an address with or without a port: `192.0.2.7:1234`, `[2001:db8::7]:1234`.
-    private static func address(_ word: Substring) -> Address? {
-        if let address = Address(host: String(word), port: 0) { return address }
-        if word.hasPrefix("["), let end = word.firstIndex(of: "]") {
-            return Address(host: String(word[..<end].dropFirst()), port: 0)
+    private static func address(_ entry: Substring) -> Address? {
+        if let address = Address(host: String(entry), port: 0) { return address }
+        if entry.hasPrefix("["), let end = entry.firstIndex(of: "]") {
+            return Address(host: String(entry[..<end].dropFirst()), port: 0)
         }
-        guard let colon = word.lastIndex(of: ":") else { return nil }
-        return Address(host: String(word[..<colon]), port: 0)
+        guard let colon = entry.lastIndex(of: ":") else { return nil }
+        return Address(host: String(entry[..<colon]), port: 0)
     }
 }

@@ -22,7 +22,7 @@ enum ProxyHeader: Equatable {
     /// The maximum length of a version 2 header with its extensions. hokmd uses no extensions, and
     /// common ones are under 100 bytes.
     private static let bytesMax = 2_048
-    private static let word = Array("PROXY ".utf8)
+    private static let linePrefix = Array("PROXY ".utf8)
     private static let signature: [UInt8] = [
         0x0D, 0x0A, 0x0D, 0x0A, 0x00, 0x0D, 0x0A, 0x51, 0x55, 0x49, 0x54, 0x0A,
     ]
@@ -32,7 +32,7 @@ enum ProxyHeader: Equatable {
     /// - Parameter bytes: all bytes received so far.
     static func parse(_ bytes: some Collection<UInt8>) -> ProxyHeader {
         // Fast path: most connections begin with an HTTP method or with TLS.
-        guard let first = bytes.first, first == word[0] || first == signature[0] else {
+        guard let first = bytes.first, first == linePrefix[0] || first == signature[0] else {
             return bytes.isEmpty ? .incomplete : .absent
         }
         return parse(Array(bytes))
@@ -42,8 +42,8 @@ enum ProxyHeader: Equatable {
         let first = bytes.prefix(signature.count)
         if first.elementsEqual(signature) { return binary(bytes) }
         if signature.starts(with: first) { return .incomplete }
-        if bytes.starts(with: word) { return line(bytes) }
-        return word.starts(with: bytes) ? .incomplete : .absent
+        if bytes.starts(with: linePrefix) { return line(bytes) }
+        return linePrefix.starts(with: bytes) ? .incomplete : .absent
     }
 
     /// Parses version 1: `PROXY TCP4 192.0.2.7 192.0.2.1 56324 443\r\n`.
@@ -54,15 +54,15 @@ enum ProxyHeader: Equatable {
         }
         guard end > 0, bytes[end - 1] == 0x0D else { return .malformed }
         let text = String(decoding: bytes[..<(end - 1)], as: UTF8.self)
-        let words = text.split(separator: " ", omittingEmptySubsequences: false)
-        guard words.count >= 2 else { return .malformed }
-        if words[1] == "UNKNOWN" { return .present(bytes: end + 1, source: nil) }
-        guard words.count == 6, words[1] == "TCP4" || words[1] == "TCP6",
-            let port = UInt16(words[4]), UInt16(words[5]) != nil,
-            let source = Address(host: String(words[2]), port: port),
-            Address(host: String(words[3]), port: 0) != nil,
+        let fields = text.split(separator: " ", omittingEmptySubsequences: false)
+        guard fields.count >= 2 else { return .malformed }
+        if fields[1] == "UNKNOWN" { return .present(bytes: end + 1, source: nil) }
+        guard fields.count == 6, fields[1] == "TCP4" || fields[1] == "TCP6",
+            let port = UInt16(fields[4]), UInt16(fields[5]) != nil,
+            let source = Address(host: String(fields[2]), port: port),
+            Address(host: String(fields[3]), port: 0) != nil,
             // TCP6 may also carry an IPv4-mapped address.
-            words[1] == "TCP6" || source.isIPv4
+            fields[1] == "TCP6" || source.isIPv4
         else { return .malformed }
         return .present(bytes: end + 1, source: source)
     }

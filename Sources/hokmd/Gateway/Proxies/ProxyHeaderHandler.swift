@@ -12,17 +12,17 @@ final class ProxyHeaderHandler: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = ByteBuffer
     typealias InboundOut = ByteBuffer
 
-    private let visitor: Visitor
+    private let client: ClientAdmission
     private let loop: ConnectionLoop
     /// `nil` if the peer is not a trusted proxy.
     private let use: ProxyProtocolUse?
     private var bytes = ByteBuffer()
     private var isDone = false
 
-    init(_ visitor: Visitor, loop: ConnectionLoop) {
-        self.visitor = visitor
+    init(_ client: ClientAdmission, loop: ConnectionLoop) {
+        self.client = client
         self.loop = loop
-        use = visitor.isProxy ? loop.limits.proxyProtocol : nil
+        use = client.isProxy ? loop.limits.proxyProtocol : nil
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
@@ -37,17 +37,17 @@ final class ProxyHeaderHandler: ChannelInboundHandler, RemovableChannelHandler {
         case (.absent, _):
             break
         case (_, nil):
-            return refuse(.proxyHeaderFromStranger, context)
+            return refuse(.untrustedProxyHeader, context)
         case (_, .never):
             return refuse(.unwantedProxyHeader, context)
         case (.malformed, _):
             return refuse(.badProxyHeader, context)
         case (.present(let header, let source), _):
             bytes.moveReaderIndex(forwardBy: header)
-            if let source { visitor.identify(as: source) }
+            if let source { client.identify(as: source) }
         }
         isDone = true
-        if case .shut = visitor.decision { return context.close(mode: .all, promise: nil) }
+        if case .dropped = client.decision { return context.close(mode: .all, promise: nil) }
         let rest = bytes
         bytes = ByteBuffer()
         if rest.readableBytes > 0 { context.fireChannelRead(wrapInboundOut(rest)) }
@@ -57,7 +57,7 @@ final class ProxyHeaderHandler: ChannelInboundHandler, RemovableChannelHandler {
     private func refuse(_ reason: RefusalLog.Reason, _ context: ChannelHandlerContext) {
         isDone = true
         loop.counters.count(.badProxyHeaders)
-        loop.refusals.log(reason, from: visitor.address, now: loop.now)
+        loop.refusals.log(reason, from: client.address, now: loop.now)
         // The end of a malformed header is unknown, and so is whether HTTP follows. An HTTP
         // response is therefore not possible.
         guard reason != .badProxyHeader else { return context.close(mode: .all, promise: nil) }

@@ -18,10 +18,10 @@ struct EchoMachine {
     private let id: SessionID
     private let room: RoomCode
     private let hold: Duration
-    private var approach: ConnectAttempt
+    private var attempt: ConnectAttempt
     private var pending: [Message] = []
     private var bytes = 0
-    private var isReadingPaused = false
+    private var reading = ReadGate()
 
     private static let countMax = 64
     private static let bytesMax = 256 << 10
@@ -30,11 +30,11 @@ struct EchoMachine {
         self.id = id
         self.room = room
         self.hold = hold
-        approach = ConnectAttempt(since: now)
+        attempt = ConnectAttempt(since: now)
     }
 
     var deadline: Instant {
-        approach.asked == nil ? approach.since.advanced(by: hold) : .never
+        attempt.asked == nil ? attempt.since.advanced(by: hold) : .never
     }
 
     mutating func received(
@@ -43,36 +43,33 @@ struct EchoMachine {
         let message = Message(payload: payload.withUnsafeBytes { Array($0) }, isBinary: isBinary)
         pending.append(message)
         bytes += message.payload.count
-        if let node = approach.asked { send(message, to: node, effects: &effects) }
-        guard !isReadingPaused, pending.count >= Self.countMax || bytes >= Self.bytesMax else {
-            return
+        if let node = attempt.asked { send(message, to: node, effects: &effects) }
+        if pending.count >= Self.countMax || bytes >= Self.bytesMax {
+            reading.pause(effects: &effects)
         }
-        isReadingPaused = true
-        effects.append(.pauseReading)
     }
 
     mutating func received(
         _ payload: [UInt8], isBinary: Bool, from node: NodeID, effects: inout [SessionEffect]
     ) {
         // Ignore a late echo from a server that this session no longer uses.
-        guard approach.asked == node, let first = pending.first, first.payload == payload,
+        guard attempt.asked == node, let first = pending.first, first.payload == payload,
             first.isBinary == isBinary
         else { return }
         pending.removeFirst()
         bytes -= payload.count
         effects.append(.echo(payload, isBinary: isBinary))
-        guard isReadingPaused, pending.count <= Self.countMax / 2, bytes <= Self.bytesMax / 2
-        else { return }
-        isReadingPaused = false
-        effects.append(.resumeReading)
+        if pending.count <= Self.countMax / 2, bytes <= Self.bytesMax / 2 {
+            reading.resume(effects: &effects)
+        }
     }
 
     mutating func rerouted(_ router: Router, now: Instant, effects: inout [SessionEffect]) {
-        let way = router.way(to: room)
-        if let former = approach.asked, way != .open(former) {
-            approach = ConnectAttempt(since: now)
+        let route = router.route(to: room)
+        if let former = attempt.asked, route != .open(former) {
+            attempt = ConnectAttempt(since: now)
         }
-        guard let node = approach.follow(way, now: now) else { return }
+        guard let node = attempt.follow(route, now: now) else { return }
         for message in pending { send(message, to: node, effects: &effects) }
     }
 

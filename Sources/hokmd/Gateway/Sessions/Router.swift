@@ -7,7 +7,7 @@ public import Link
 /// the servers' load reports, and does no I/O.
 public struct Router {
     /// The route to the server that owns a room or the lobby.
-    public enum Way: Equatable, Sendable {
+    public enum Route: Equatable, Sendable {
         /// No view is installed yet, or the view has no server.
         case unknown
         /// This server is the owner, but this event loop has no link to it now.
@@ -59,30 +59,31 @@ public struct Router {
     public func isReachable(_ node: NodeID) -> Bool { reachable.contains(node) }
 
     /// Stores the latest load report of a server.
-    public mutating func note(_ load: ServerLoad, of node: NodeID) {
+    public mutating func record(_ load: ServerLoad, of node: NodeID) {
         placement.note(load, of: node)
     }
 
-    public func way(to room: RoomCode) -> Way {
-        way(PlacementKey(code: room.number))
+    public func route(to room: RoomCode) -> Route {
+        route(PlacementKey(code: room.number))
     }
 
-    public var wayToLobby: Way { way(Self.lobbyKey) }
+    public var routeToLobby: Route { route(Self.lobbyKey) }
 
-    private func way(_ key: PlacementKey) -> Way {
+    private func route(_ key: PlacementKey) -> Route {
         guard let node = placement.owner(of: key) else { return .unknown }
         return reachable.contains(node) ? .open(node) : .broken(node)
     }
 
     /// Returns a code for a new room such that the server with the most free capacity owns it.
-    public mutating func newRoom(using generator: inout some RandomNumberGenerator) -> RoomCode {
-        newRoom(except: [], using: &generator) ?? .random(using: &generator)
+    public mutating func placeNewRoom(using generator: inout some RandomNumberGenerator) -> RoomCode
+    {
+        placeNewRoom(except: [], using: &generator) ?? .random(using: &generator)
     }
 
     /// Does the same, but skips servers that had no seat.
     ///
     /// - Returns: `nil` if no other server is reachable.
-    public mutating func newRoom(
+    public mutating func placeNewRoom(
         except full: Set<NodeID>, using generator: inout some RandomNumberGenerator
     ) -> RoomCode? {
         for node in full { placement.noteFull(node) }

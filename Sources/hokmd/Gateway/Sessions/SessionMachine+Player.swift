@@ -14,17 +14,17 @@ extension SessionMachine {
         case .ping:
             effects.append(.send(ServerMessage.pong(re: message.id, time: wallClock)))
         case .input(let input):
-            play(input, id: message.id, effects: &effects)
+            submit(input, id: message.id, effects: &effects)
         case .create, .join, .quick, .resume, .watch:
             guard case .fresh = state else {
                 return refuse(message.id, .alreadyJoined, effects: &effects)
             }
-            arrive(message, now: now, router: &router, using: &generator, effects: &effects)
+            requestSeat(message, now: now, router: &router, using: &generator, effects: &effects)
         }
     }
 
     /// Handles a request for a seat, or for a place as a spectator.
-    private mutating func arrive(
+    private mutating func requestSeat(
         _ message: ClientMessage, now: Instant, router: inout Router,
         using generator: inout some RandomNumberGenerator, effects: inout [SessionEffect]
     ) {
@@ -32,7 +32,7 @@ extension SessionMachine {
         let attach: Attach
         switch message.body {
         case .create(let name, let options):
-            room = router.newRoom(using: &generator)
+            room = router.placeNewRoom(using: &generator)
             attach = .create(name: name, options)
         case .join(let code, let name, let seat):
             (room, attach) = (code, .join(name: name, seat))
@@ -51,54 +51,38 @@ extension SessionMachine {
             return seek(
                 name, .owed(id: message.id), now: now, router: router, effects: &effects)
         case .ping, .input:
-            preconditionFailure("these do not ask for a seat")
+            preconditionFailure("pings and inputs are not requests for a seat")
         }
         self.attach(
             to: room, attach, .owed(id: message.id), now: now, router: router, effects: &effects)
     }
 
     /// Handles an input for the player's room. It is stored until the room acknowledges it.
-    private mutating func play(
+    private mutating func submit(
         _ input: PlayerInput, id: Int64?, effects: inout [SessionEffect]
     ) {
         switch state {
         case .joined(var joined):
             state = .closed  // Drops this reference, so that the change copies no array.
-            pass(input, id: id, &joined.membership, to: joined.node, effects: &effects)
+            joined.membership.submit(
+                input, id: id, to: joined.node, reading: &reading, effects: &effects)
             state = .joined(joined)
         case .rejoining(var rejoining):
             state = .closed
-            pass(
-                input, id: id, &rejoining.membership, to: rejoining.approach.asked,
+            rejoining.membership.submit(
+                input, id: id, to: rejoining.attempt.asked, reading: &reading,
                 effects: &effects)
             state = .rejoining(rejoining)
         case .attaching(var attaching):
             state = .closed
             _ = attaching.pending.add(input, id: id)
-            pauseReading(if: attaching.pending.isFull, effects: &effects)
+            if attaching.pending.isFull { reading.pause(effects: &effects) }
             state = .attaching(attaching)
         case .queued where input == .leave:
             leaveQueue(id, effects: &effects)
         case .fresh, .queued: refuse(id, .notJoined, effects: &effects)
         case .closed: return
         }
-    }
-
-    /// - Parameter node: the server that has the session's attach request and so receives its
-    ///   inputs.
-    private mutating func pass(
-        _ input: PlayerInput, id: Int64?, _ membership: inout SessionState.Membership,
-        to node: NodeID?, effects: inout [SessionEffect]
-    ) {
-        let pending = membership.pending.add(input, id: id)
-        if let node {
-            effects.append(.toServer(node, frame(pending, in: membership.room)))
-        }
-        pauseReading(if: membership.pending.isFull, effects: &effects)
-    }
-
-    func frame(_ pending: PendingInputs.Input, in room: RoomCode) -> GatewayFrame {
-        .input(id, id: pending.id, room, index: pending.index, pending.input)
     }
 
     mutating func leaveQueue(_ id: Int64?, effects: inout [SessionEffect]) {

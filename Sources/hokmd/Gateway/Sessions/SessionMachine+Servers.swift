@@ -17,54 +17,20 @@ extension SessionMachine {
         switch state {
         case .joined(var joined) where joined.node == node:
             state = .closed  // Drops this reference, so that the change copies no array.
-            if say(frame, to: &joined.membership, effects: &effects) {
-                state = .joined(joined)
-            } else {
-                state = .joined(joined)
-                leaveRoom(frame, joined, now: now, router: router, effects: &effects)
-            }
-        case .attaching(let attaching) where attaching.approach.asked == node:
-            answer(
+            let isInRoom = joined.membership.forward(frame, reading: &reading, effects: &effects)
+            state = .joined(joined)
+            if !isInRoom { leaveRoom(frame, joined, now: now, router: router, effects: &effects) }
+        case .attaching(let attaching) where attaching.attempt.asked == node:
+            handleAnswer(
                 frame, attaching, node, now: now, router: &router, using: &generator,
                 effects: &effects)
-        case .rejoining(let rejoining) where rejoining.approach.asked == node:
-            answer(frame, rejoining, node, now: now, router: router, effects: &effects)
-        case .queued(let queued) where queued.approach.asked == node:
-            answer(frame, queued, node, now: now, router: router, effects: &effects)
+        case .rejoining(let rejoining) where rejoining.attempt.asked == node:
+            handleAnswer(frame, rejoining, node, now: now, router: router, effects: &effects)
+        case .queued(let queued) where queued.attempt.asked == node:
+            handleAnswer(frame, queued, node, now: now, router: router, effects: &effects)
         case .fresh, .attaching, .queued, .joined, .rejoining, .closed:
             return
         }
-    }
-
-    /// Forwards a room's frame to a player in that room.
-    ///
-    /// - Returns: whether the session is still in the room.
-    private mutating func say(
-        _ frame: RoomFrame, to membership: inout SessionState.Membership,
-        effects: inout [SessionEffect]
-    ) -> Bool {
-        switch frame {
-        case .output(_, let version, let message):
-            if let version {
-                guard version > membership.version else { return true }
-                membership.version = version
-            }
-            effects.append(.send(message))
-        case .acknowledged(_, let index, let message):
-            guard let input = membership.pending.acknowledge(index) else { return true }
-            if input == .leave { membership.hasLeft = true }
-            if let message { effects.append(.send(message)) }
-            if membership.pending.hasRoom { resumeReading(effects: &effects) }
-        case .paused(_, let isPaused):
-            if let notice = membership.pause.room(isPaused: isPaused) {
-                effects.append(.send(notice))
-            }
-        case .close, .moved, .lost: return false
-        case .attached, .refused, .codeTaken, .queued, .matched, .echoed:
-            // These answer a request that is no longer pending.
-            return true
-        }
-        return true
     }
 
     private mutating func leaveRoom(
@@ -72,17 +38,17 @@ extension SessionMachine {
         effects: inout [SessionEffect]
     ) {
         if case .close(_, let code) = frame { return close(code, effects: &effects) }
-        var approach = ConnectAttempt(since: now)
+        var attempt = ConnectAttempt(since: now)
         if case .lost = frame {
-            approach.lost(by: joined.node, now: now)
+            attempt.lost(by: joined.node, now: now)
         } else {
-            approach.moved(by: joined.node, now: now)
+            attempt.moved(by: joined.node, now: now)
         }
-        rejoin(joined.membership, approach, router, now: now, effects: &effects)
+        rejoin(joined.membership, attempt, router, now: now, effects: &effects)
     }
 
-    private mutating func answer(
-        _ frame: RoomFrame, _ attaching: SessionState.Attaching, _ node: NodeID, now: Instant,
+    private mutating func handleAnswer(
+        _ frame: RoomFrame, _ attaching: AttachRequest, _ node: NodeID, now: Instant,
         router: inout Router, using generator: inout some RandomNumberGenerator,
         effects: inout [SessionEffect]
     ) {
@@ -90,11 +56,9 @@ extension SessionMachine {
         switch frame {
         case .attached(_, let attached, let message):
             if let message { effects.append(.send(message)) }
-            let membership = SessionState.Membership(attached, pending: attaching.pending)
+            let membership = RoomMembership(attached, session: id, pending: attaching.pending)
             state = .joined(SessionState.Joined(membership: membership, node: node))
-            for pending in attaching.pending.inputs {
-                effects.append(.toServer(node, self.frame(pending, in: attached.room)))
-            }
+            membership.sendPendingInputs(to: node, effects: &effects)
         case .refused(_, let code):
             guard code == .overloaded, case .create = attaching.attach else {
                 return refused(code, attaching, now: now, router: router, effects: &effects)
@@ -102,21 +66,21 @@ extension SessionMachine {
             // Load reports can be a second old, so a server may be full although its report shows
             // free seats. Each other server is asked once.
             attaching.full.insert(node)
-            guard let room = router.newRoom(except: attaching.full, using: &generator) else {
+            guard let room = router.placeNewRoom(except: attaching.full, using: &generator) else {
                 return refused(code, attaching, now: now, router: router, effects: &effects)
             }
             attaching.room = room
-            attaching.approach.askAgain()
+            attaching.attempt.askAgain()
             state = .attaching(attaching)
             rerouted(router, now: now, effects: &effects)
         case .codeTaken:
             guard case .create = attaching.attach else { return }
-            attaching.room = router.newRoom(using: &generator)
-            attaching.approach.askAgain()
+            attaching.room = router.placeNewRoom(using: &generator)
+            attaching.attempt.askAgain()
             state = .attaching(attaching)
             rerouted(router, now: now, effects: &effects)
         case .moved, .lost:
-            attaching.approach.moved(by: node, now: now)
+            attaching.attempt.moved(by: node, now: now)
             state = .attaching(attaching)
         case .close(_, let code): close(code, effects: &effects)
         case .paused, .output, .acknowledged, .queued, .matched, .echoed: return
@@ -124,7 +88,7 @@ extension SessionMachine {
     }
 
     mutating func refused(
-        _ code: ErrorCode, _ attaching: SessionState.Attaching, now: Instant, router: Router,
+        _ code: ErrorCode, _ attaching: AttachRequest, now: Instant, router: Router,
         effects: inout [SessionEffect]
     ) {
         guard case .quick(let name, _) = attaching.attach else {
@@ -135,9 +99,11 @@ extension SessionMachine {
         }
         // A server that was asked earlier may have given the player a seat in this room. Release
         // it.
-        if attaching.approach.unsure != nil { effects.append(.withdraw(attaching.room)) }
+        if attaching.attempt.mayHaveBeenAppliedBy != nil {
+            effects.append(.withdraw(attaching.room))
+        }
         // Another player took the seat in the meantime. Ask the lobby for another one.
-        resumeReading(effects: &effects)
+        reading.resume(effects: &effects)
         seek(
             name, attaching.reply, position: attaching.position, wasFull: code == .overloaded,
             now: now, router: router, effects: &effects)
@@ -151,7 +117,7 @@ extension SessionMachine {
         }
     }
 
-    private mutating func answer(
+    private mutating func handleAnswer(
         _ frame: RoomFrame, _ rejoining: SessionState.Rejoining, _ node: NodeID, now: Instant,
         router: Router, effects: inout [SessionEffect]
     ) {
@@ -166,12 +132,12 @@ extension SessionMachine {
             // The room had already handled the player's leave, and only its answer was lost. The
             // room may have ended since, if this was its last player.
             if let leave = rejoining.membership.pending.leave {
-                return left(leave, rejoining.membership, effects: &effects)
+                return confirmLeave(leave, rejoining.membership, effects: &effects)
             }
             if case .refused(_, .badToken) = frame { return close(.takenOver, effects: &effects) }
-            rejoining.approach.lost(by: node, now: now)
+            rejoining.attempt.lost(by: node, now: now)
         case .close(_, let code): return close(code, effects: &effects)
-        case .moved, .refused: rejoining.approach.moved(by: node, now: now)
+        case .moved, .refused: rejoining.attempt.moved(by: node, now: now)
         case .paused, .output, .acknowledged, .codeTaken, .queued, .matched, .echoed:
             // The server sent these before it received the rejoin. It repeats them after its
             // answer.
@@ -180,8 +146,8 @@ extension SessionMachine {
         state = .rejoining(rejoining)
     }
 
-    private mutating func left(
-        _ leave: PendingInputs.Input, _ membership: SessionState.Membership,
+    private mutating func confirmLeave(
+        _ leave: PendingInputs.Input, _ membership: RoomMembership,
         effects: inout [SessionEffect]
     ) {
         if let id = leave.id {
@@ -190,8 +156,8 @@ extension SessionMachine {
         close(.left, effects: &effects)
     }
 
-    private mutating func answer(
-        _ frame: RoomFrame, _ queued: SessionState.Queued, _ node: NodeID, now: Instant,
+    private mutating func handleAnswer(
+        _ frame: RoomFrame, _ queued: LobbyRequest, _ node: NodeID, now: Instant,
         router: Router, effects: inout [SessionEffect]
     ) {
         var queued = queued
@@ -210,8 +176,8 @@ extension SessionMachine {
                 to: room, .quick(name: queued.name, isNew: isNew), queued.reply,
                 position: queued.position, now: now, router: router, effects: &effects)
         case .moved, .lost:
-            queued.approach = ConnectAttempt(since: now)
-            queued.approach.moved(by: node, now: now)
+            queued.attempt = ConnectAttempt(since: now)
+            queued.attempt.moved(by: node, now: now)
         case .close(_, let code): return close(code, effects: &effects)
         case .attached, .paused, .output, .codeTaken, .acknowledged, .echoed: return
         }

@@ -8,7 +8,7 @@ public import PlayerProtocol
 ///
 /// It answers messages that need no room and forwards all others in order. It stores each input
 /// until the room acknowledges it, and sends it again when another server takes the room over. This
-/// is how a player's socket survives the death of a server; `SessionMachine+Way.swift` has the
+/// is how a player's socket survives the death of a server; `SessionMachine+Failover.swift` has the
 /// steps.
 ///
 /// The type does no I/O. It appends effects to an array that the caller owns and clears.
@@ -20,7 +20,7 @@ public struct SessionMachine {
     let hold: Duration
     var state: SessionState
     private var rate: RateLimit
-    var isReadingPaused = false
+    var reading = ReadGate()
 
     /// How long a client without a seat may be silent before it is disconnected.
     static let idleMax = Duration.seconds(10)
@@ -41,20 +41,20 @@ public struct SessionMachine {
     public var deadline: Instant {
         switch state {
         case .fresh(let until): until
-        case .attaching(let attaching): deadline(attaching.approach)
-        case .queued(let queued) where queued.approach.asked == nil: deadline(queued.approach)
-        case .rejoining(let rejoining) where rejoining.membership.pause.byWay:
-            deadline(rejoining.approach)
+        case .attaching(let attaching): deadline(attaching.attempt)
+        case .queued(let queued) where queued.attempt.asked == nil: deadline(queued.attempt)
+        case .rejoining(let rejoining) where rejoining.membership.pause.byRoute:
+            deadline(rejoining.attempt)
         case .rejoining(let rejoining):
             min(
-                deadline(rejoining.approach),
-                rejoining.approach.since.advanced(by: Self.waitingAfter))
+                deadline(rejoining.attempt),
+                rejoining.attempt.since.advanced(by: Self.waitingAfter))
         case .queued, .joined, .closed: .never
         }
     }
 
-    private func deadline(_ approach: ConnectAttempt) -> Instant {
-        min(approach.retryAt, approach.since.advanced(by: hold))
+    private func deadline(_ attempt: ConnectAttempt) -> Instant {
+        min(attempt.retryAt, attempt.since.advanced(by: hold))
     }
 
     /// Handles a text frame from the player.
@@ -98,21 +98,21 @@ public struct SessionMachine {
             effects.append(.countIdle)
             close(.idle, effects: &effects)
         case .attaching(let attaching):
-            guard now < attaching.approach.since.advanced(by: hold) else {
+            guard now < attaching.attempt.since.advanced(by: hold) else {
                 return giveUp(attaching, now: now, effects: &effects)
             }
             rerouted(router, now: now, effects: &effects)
         case .queued(let queued):
-            guard queued.approach.asked == nil else { return }
-            guard now < queued.approach.since.advanced(by: hold) else {
+            guard queued.attempt.asked == nil else { return }
+            guard now < queued.attempt.since.advanced(by: hold) else {
                 return giveUp(queued, now: now, effects: &effects)
             }
             rerouted(router, now: now, effects: &effects)
         case .rejoining(let rejoining):
-            guard now < rejoining.approach.since.advanced(by: hold) else {
+            guard now < rejoining.attempt.since.advanced(by: hold) else {
                 return giveUp(rejoining, effects: &effects)
             }
-            tellWaiting(rejoining, now: now, effects: &effects)
+            sendWaitingNotice(rejoining, now: now, effects: &effects)
             rerouted(router, now: now, effects: &effects)
         case .joined, .closed: return
         }
@@ -130,7 +130,7 @@ public struct SessionMachine {
 
     mutating func becomeFresh(now: Instant, effects: inout [SessionEffect]) {
         state = .fresh(until: now.advanced(by: Self.idleMax))
-        resumeReading(effects: &effects)
+        reading.resume(effects: &effects)
     }
 
     mutating func close(_ code: CloseCode, effects: inout [SessionEffect]) {
@@ -144,28 +144,14 @@ public struct SessionMachine {
         switch state {
         case .joined(let joined):
             effects.append(.toServer(joined.node, .detach(id, joined.membership.room)))
-        case .attaching(let attaching): bidFarewell(attaching, effects: &effects)
+        case .attaching(let attaching): attaching.release(id, effects: &effects)
         case .rejoining(let rejoining):
-            guard let node = rejoining.approach.asked else { return }
+            guard let node = rejoining.attempt.asked else { return }
             effects.append(.toServer(node, .detach(id, rejoining.membership.room)))
         case .queued(let queued):
-            guard let node = queued.approach.asked else { return }
+            guard let node = queued.attempt.asked else { return }
             effects.append(.toServer(node, .abandon(id)))
         case .fresh, .closed: return
         }
-    }
-
-    // MARK: Backpressure
-
-    mutating func pauseReading(if isFull: Bool, effects: inout [SessionEffect]) {
-        guard isFull, !isReadingPaused else { return }
-        isReadingPaused = true
-        effects.append(.pauseReading)
-    }
-
-    mutating func resumeReading(effects: inout [SessionEffect]) {
-        guard isReadingPaused else { return }
-        isReadingPaused = false
-        effects.append(.resumeReading)
     }
 }

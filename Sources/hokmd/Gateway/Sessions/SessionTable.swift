@@ -35,7 +35,7 @@ public struct SessionTable {
     public private(set) var router = Router()
     public private(set) var effects: [Effect] = []
     /// The effects of the session that is being handled; empty between calls.
-    private var served: [SessionEffect] = []
+    private var sessionEffects: [SessionEffect] = []
     private var outgoing: [(node: NodeID, frames: [GatewayFrame])] = []
     private var withdrawals = Withdrawals()
 
@@ -87,7 +87,7 @@ extension SessionTable {
 
     public mutating func openEcho(_ id: SessionID, room: RoomCode, now: Instant) {
         var machine = EchoMachine(id: id, room: room, hold: hold, now: now)
-        machine.rerouted(router, now: now, effects: &served)
+        machine.rerouted(router, now: now, effects: &sessionEffects)
         echoes[id] = EchoEntry(machine: machine)
         finish(id)
     }
@@ -99,27 +99,27 @@ extension SessionTable {
     ) {
         sessions[id]?.machine.received(
             text, now: now, wallClock: wallClock, router: &router, using: &generator,
-            effects: &served)
+            effects: &sessionEffects)
         finish(id)
     }
 
     public mutating func received(echo payload: RawSpan, isBinary: Bool, from id: SessionID) {
-        echoes[id]?.machine.received(payload, isBinary: isBinary, effects: &served)
+        echoes[id]?.machine.received(payload, isBinary: isBinary, effects: &sessionEffects)
         finish(id)
     }
 
     /// Handles the time that a `wake` effect asked for.
     public mutating func tick(_ id: SessionID, now: Instant) {
         sessions[id]?.wakeAt = .never
-        sessions[id]?.machine.tick(now: now, router: router, effects: &served)
+        sessions[id]?.machine.tick(now: now, router: router, effects: &sessionEffects)
         echoes[id]?.wakeAt = .never
-        echoes[id]?.machine.tick(now: now, effects: &served)
+        echoes[id]?.machine.tick(now: now, effects: &sessionEffects)
         finish(id)
     }
 
     /// Handles a socket that has closed or is closing.
     public mutating func closed(_ id: SessionID) {
-        sessions[id]?.machine.ended(effects: &served)
+        sessions[id]?.machine.ended(effects: &sessionEffects)
         sessions[id] = nil
         echoes[id] = nil
         finish(id)
@@ -127,7 +127,7 @@ extension SessionTable {
 
     /// Turns the effects of one session into frames for servers and effects for the caller.
     private mutating func finish(_ id: SessionID) {
-        for effect in served {
+        for effect in sessionEffects {
             switch effect {
             case .toServer(let node, let frame):
                 if case .attach(_, _, let room, _) = frame { withdrawals.forget(id, room) }
@@ -137,7 +137,7 @@ extension SessionTable {
             default: effects.append(.session(id, effect))
             }
         }
-        served.removeAll(keepingCapacity: true)
+        sessionEffects.removeAll(keepingCapacity: true)
         if let entry = sessions[id], entry.machine.deadline < entry.wakeAt {
             sessions[id]?.wakeAt = entry.machine.deadline
             effects.append(.wake(id, entry.machine.deadline))
@@ -169,7 +169,7 @@ extension SessionTable {
                 for id in audience { receive(frame, of: id, from: node, now, &generator) }
             case .echoed(let id, let isBinary, let payload):
                 echoes[id]?.machine.received(
-                    payload, isBinary: isBinary, from: node, effects: &served)
+                    payload, isBinary: isBinary, from: node, effects: &sessionEffects)
                 finish(id)
             case .attached(let id, _, _), .refused(let id, _), .moved(let id), .lost(let id),
                 .codeTaken(let id), .acknowledged(let id, _, _), .close(let id, _),
@@ -184,7 +184,8 @@ extension SessionTable {
         _ generator: inout some RandomNumberGenerator
     ) {
         sessions[id]?.machine.received(
-            frame, from: node, now: now, router: &router, using: &generator, effects: &served)
+            frame, from: node, now: now, router: &router, using: &generator,
+            effects: &sessionEffects)
         finish(id)
     }
 
@@ -208,8 +209,8 @@ extension SessionTable {
         reroute(isNewView: true, now: now)
     }
 
-    public mutating func note(_ load: ServerLoad, of node: NodeID) {
-        router.note(load, of: node)
+    public mutating func record(_ load: ServerLoad, of node: NodeID) {
+        router.record(load, of: node)
     }
 
     /// Tells all sessions about a new route, in the order of their IDs so that a run can be
@@ -217,14 +218,14 @@ extension SessionTable {
     private mutating func reroute(isNewView: Bool = false, now: Instant) {
         // This comes first, because one of the sessions may ask for a seat in the same room again.
         withdrawals.expire(now: now)
-        for (node, frame) in withdrawals.takeDue(router) { send(frame, to: node) }
+        for (node, frame) in withdrawals.sendDue(router) { send(frame, to: node) }
         for id in sessions.keys.sorted(by: { $0.rawValue < $1.rawValue }) {
             sessions[id]?.machine.rerouted(
-                router, isNewView: isNewView, now: now, effects: &served)
+                router, isNewView: isNewView, now: now, effects: &sessionEffects)
             finish(id)
         }
         for id in echoes.keys.sorted(by: { $0.rawValue < $1.rawValue }) {
-            echoes[id]?.machine.rerouted(router, now: now, effects: &served)
+            echoes[id]?.machine.rerouted(router, now: now, effects: &sessionEffects)
             finish(id)
         }
     }

@@ -16,7 +16,7 @@ struct Withdrawals {
         /// When the entry expires. Set by the next call that passes the time.
         var until: Instant?
         /// The server to which the withdrawal was last sent, and the view at that time.
-        var said: (node: NodeID, view: UInt64)?
+        var lastSent: (node: NodeID, view: UInt64)?
     }
 
     /// The entries, oldest first.
@@ -33,7 +33,7 @@ struct Withdrawals {
     ) -> (node: NodeID, frame: GatewayFrame)? {
         if entries.count == Self.countMax { entries.removeFirst() }
         entries.append(Entry(session: session, room: room))
-        return say(entries.count - 1, router)
+        return sendIfDue(entries.count - 1, router)
     }
 
     /// Removes a withdrawal because the session asks for a seat in this room again.
@@ -43,8 +43,8 @@ struct Withdrawals {
 
     /// Marks everything that was sent to this node as unsent, because its link was lost.
     mutating func lost(_ node: NodeID) {
-        for index in entries.indices where entries[index].said?.node == node {
-            entries[index].said = nil
+        for index in entries.indices where entries[index].lastSent?.node == node {
+            entries[index].lastSent = nil
         }
     }
 
@@ -55,19 +55,19 @@ struct Withdrawals {
         }
     }
 
-    /// Returns the withdrawals that can be sent now and were not yet sent in this view.
-    mutating func takeDue(_ router: Router) -> [(node: NodeID, frame: GatewayFrame)] {
-        entries.indices.compactMap { say($0, router) }
+    /// Marks as sent, and returns, the withdrawals that can be sent now and were not in this view.
+    mutating func sendDue(_ router: Router) -> [(node: NodeID, frame: GatewayFrame)] {
+        entries.indices.compactMap { sendIfDue($0, router) }
     }
 
-    private mutating func say(
+    private mutating func sendIfDue(
         _ index: Int, _ router: Router
     ) -> (node: NodeID, frame: GatewayFrame)? {
         let entry = entries[index]
-        guard case .open(let node) = router.way(to: entry.room), let view = router.viewNumber,
-            entry.said?.node != node || entry.said?.view != view
+        guard case .open(let node) = router.route(to: entry.room), let view = router.viewNumber,
+            entry.lastSent?.node != node || entry.lastSent?.view != view
         else { return nil }
-        entries[index].said = (node, view)
+        entries[index].lastSent = (node, view)
         return (node, .withdraw(entry.session, entry.room))
     }
 }

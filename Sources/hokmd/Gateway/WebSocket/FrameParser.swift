@@ -23,7 +23,7 @@ public struct FrameParser: ~Copyable {
     private var stage = Stage.opcode
     /// The type of the message whose fragments are being received. Control frames may arrive in
     /// between.
-    private var underWay: MessageKind?
+    private var fragmentedKind: MessageKind?
     private var message = PayloadBuffer()
     private var control = PayloadBuffer()
     private var text = UTF8Validator()
@@ -49,7 +49,7 @@ public struct FrameParser: ~Copyable {
     }
 
     private enum Step {
-        case goOn
+        case needsMore
         case frame(WebSocketFrame)
     }
 
@@ -72,7 +72,7 @@ public struct FrameParser: ~Copyable {
                 let count = min(bytesLeft, bytes.byteCount - index)
                 let part = bytes.extracting(index..<index + count)
                 index += count
-                if let frame = take(part, of: header, bytesLeft: bytesLeft, key: key) {
+                if let frame = consume(part, of: header, bytesLeft: bytesLeft, key: key) {
                     return frame
                 }
                 continue
@@ -80,7 +80,7 @@ public struct FrameParser: ~Copyable {
             guard !hasFailed else { break }
             let byte = bytes.unsafeLoad(fromByteOffset: index, as: UInt8.self)
             index += 1
-            if case .frame(let frame) = take(byte) { return frame }
+            if case .frame(let frame) = consume(byte) { return frame }
         }
         if hasFailed { index = bytes.byteCount }
         return nil
@@ -111,41 +111,41 @@ public struct FrameParser: ~Copyable {
 
 extension FrameParser {
     /// Handles one byte of a frame's header.
-    private mutating func take(_ byte: UInt8) -> Step {
+    private mutating func consume(_ byte: UInt8) -> Step {
         switch stage {
         case .opcode:
-            return opened(byte)
+            return parseOpcode(byte)
         case .length(let header):
-            return measured(byte, header)
+            return parseLength(byte, header)
         case .extendedLength(let header, var value, let bytesLeft, let shortest):
             value = value << 8 | UInt64(byte)
             guard bytesLeft == 1 else {
                 stage = .extendedLength(
                     header, value: value, bytesLeft: bytesLeft - 1, shortest: shortest)
-                return .goOn
+                return .needsMore
             }
             // Section 5.2: the most significant bit must be 0, and the shortest encoding must be
             // used.
             guard value >= shortest, value <= UInt64(Int64.max) else {
                 return .frame(fail(.protocolError))
             }
-            return announced(header, length: value)
+            return checkLength(header, length: value)
         case .key(let header, let length, var key, let bytesRead):
             key |= UInt32(byte) << (8 * UInt32(bytesRead))
             guard bytesRead == 3 else {
                 stage = .key(header, length: length, key: key, bytesRead: bytesRead + 1)
-                return .goOn
+                return .needsMore
             }
             stage = .payload(header, bytesLeft: length, key: key)
-            guard length == 0 else { return .goOn }
-            return finished(header).map(Step.frame) ?? .goOn
+            guard length == 0 else { return .needsMore }
+            return finishFrame(header).map(Step.frame) ?? .needsMore
         case .payload, .failed:
-            return .goOn
+            return .needsMore
         }
     }
 
     /// Handles the first byte: FIN, three reserved bits and the opcode.
-    private mutating func opened(_ byte: UInt8) -> Step {
+    private mutating func parseOpcode(_ byte: UInt8) -> Step {
         guard byte & 0x70 == 0, let opcode = Opcode(rawValue: byte & 0x0F) else {
             return .frame(fail(.protocolError))
         }
@@ -154,21 +154,21 @@ extension FrameParser {
         case .close, .ping, .pong:
             guard header.isFinal else { return .frame(fail(.protocolError)) }
         case .continuation:
-            guard underWay != nil else { return .frame(fail(.protocolError)) }
+            guard fragmentedKind != nil else { return .frame(fail(.protocolError)) }
         case .text, .binary:
-            guard underWay == nil else { return .frame(fail(.protocolError)) }
+            guard fragmentedKind == nil else { return .frame(fail(.protocolError)) }
             guard opcode == .text || acceptance.binary else {
                 return .frame(fail(.unacceptableData))
             }
-            underWay = opcode == .text ? .text : .binary
+            fragmentedKind = opcode == .text ? .text : .binary
             text = UTF8Validator()
         }
         stage = .length(header)
-        return .goOn
+        return .needsMore
     }
 
     /// Handles the second byte: the mask bit and the short length.
-    private mutating func measured(_ byte: UInt8, _ header: Header) -> Step {
+    private mutating func parseLength(_ byte: UInt8, _ header: Header) -> Step {
         // Section 5.1: a server must close the connection if a frame is not masked.
         guard byte & 0x80 != 0 else { return .frame(fail(.protocolError)) }
         let length = byte & 0x7F
@@ -181,25 +181,25 @@ extension FrameParser {
         case 127:
             stage = .extendedLength(header, value: 0, bytesLeft: 8, shortest: 65_536)
         default:
-            return announced(header, length: UInt64(length))
+            return checkLength(header, length: UInt64(length))
         }
-        return .goOn
+        return .needsMore
     }
 
-    private mutating func announced(_ header: Header, length: UInt64) -> Step {
+    private mutating func checkLength(_ header: Header, length: UInt64) -> Step {
         if !header.opcode.isControl {
-            let room = acceptance.messageBytesMax - message.count
-            guard length <= UInt64(room) else { return .frame(fail(.messageTooBig)) }
+            let spaceLeft = acceptance.messageBytesMax - message.count
+            guard length <= UInt64(spaceLeft) else { return .frame(fail(.messageTooBig)) }
         }
         stage = .key(header, length: Int(length), key: 0, bytesRead: 0)
-        return .goOn
+        return .needsMore
     }
 }
 
 // MARK: - Payloads
 
 extension FrameParser {
-    private mutating func take(
+    private mutating func consume(
         _ part: RawSpan, of header: Header, bytesLeft: Int, key: UInt32
     ) -> WebSocketFrame? {
         if header.opcode.isControl {
@@ -207,22 +207,22 @@ extension FrameParser {
         } else {
             let start = message.count
             message.append(part, key: key)
-            if underWay == .text {
+            if fragmentedKind == .text {
                 var text = text
                 let isText = text.accept(message.span(from: start))
                 self.text = text
                 guard isText else { return fail(.invalidText) }
             }
         }
-        guard part.byteCount < bytesLeft else { return finished(header) }
+        guard part.byteCount < bytesLeft else { return finishFrame(header) }
         // Rotate the key so that the next part continues at the right byte.
-        let turn = UInt32(part.byteCount & 3) * 8
-        let turned = turn == 0 ? key : key >> turn | key << (32 - turn)
-        stage = .payload(header, bytesLeft: bytesLeft - part.byteCount, key: turned)
+        let shift = UInt32(part.byteCount & 3) * 8
+        let rotated = shift == 0 ? key : key >> shift | key << (32 - shift)
+        stage = .payload(header, bytesLeft: bytesLeft - part.byteCount, key: rotated)
         return nil
     }
 
-    private mutating func finished(_ header: Header) -> WebSocketFrame? {
+    private mutating func finishFrame(_ header: Header) -> WebSocketFrame? {
         stage = .opcode
         switch header.opcode {
         case .ping:
@@ -237,9 +237,9 @@ extension FrameParser {
             if case .fail(let code) = frame { return fail(code) }
             return frame
         case .continuation, .text, .binary:
-            guard header.isFinal, let kind = underWay else { return nil }
+            guard header.isFinal, let kind = fragmentedKind else { return nil }
             guard kind == .binary || text.isComplete else { return fail(.invalidText) }
-            underWay = nil
+            fragmentedKind = nil
             last = .message
             return .message(kind)
         }

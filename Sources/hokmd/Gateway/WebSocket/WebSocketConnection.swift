@@ -51,7 +51,7 @@ public final class WebSocketConnection {
 protocol WebSocketConnectionOwner: AnyObject {
     func wakeSession(now: Instant)
     /// Tells the session that the connection has ended, unless it was told before.
-    func settle(_ ending: WebSocketMachine.Ending, now: Instant)
+    func reportEnd(_ ending: WebSocketMachine.Ending, now: Instant)
 }
 
 // MARK: - For sessions
@@ -139,14 +139,14 @@ extension WebSocketConnection {
         loop.remove(self)
         if machine.isOpen { loop.counters.count(.lost) }
         machine.transportEnded()
-        settle()
+        reportEnd()
     }
 
     /// Called before received bytes are parsed. The resulting messages are flushed together at the
     /// end of the burst.
     func beginBurst(now: Instant) {
         willFlush = true
-        machine.heard(now: now)
+        machine.recordActivity(now: now)
     }
 
     /// Handles the frames that concern the connection itself.
@@ -173,7 +173,7 @@ extension WebSocketConnection {
             isShutDown = true
             context.close(mode: .output, promise: nil)
         }
-        settle()
+        reportEnd()
     }
 
     func writabilityChanged(_ isWritable: Bool) {
@@ -182,17 +182,17 @@ extension WebSocketConnection {
     }
 
     /// Whether the channel may read now. If not, the read is repeated when reading resumes.
-    func mayRead() -> Bool {
+    func requestRead() -> Bool {
         guard isPaused || (isBehind && slowReaderPolicy == .pauseReading) else { return true }
         missedRead = true
         return false
     }
 
     private func readMissed() {
-        guard missedRead, mayRead() else { return }
+        guard missedRead, requestRead() else { return }
         missedRead = false
         // The client was not silent: the gateway had stopped reading.
-        machine.heard(now: loop.now)
+        machine.recordActivity(now: loop.now)
         context?.read()
     }
 
@@ -210,7 +210,7 @@ extension WebSocketConnection {
     private func readerIsSlow(_ context: ChannelHandlerContext) {
         guard slowReaderPolicy == .close, machine.isOpen else { return }
         loop.counters.count(.slowReaders)
-        close(.tryAgainLater, reason: "too slow a reader")
+        close(.tryAgainLater, reason: "the client reads too slowly")
         write(to: context)
     }
 
@@ -225,9 +225,9 @@ extension WebSocketConnection {
         }
     }
 
-    private func settle() {
+    private func reportEnd() {
         guard let ending = machine.ending else { return }
-        owner?.settle(ending, now: loop.now)
+        owner?.reportEnd(ending, now: loop.now)
     }
 
     private func count(failure code: WebSocketCloseCode) {
@@ -246,7 +246,7 @@ extension WebSocketConnection: LoopMember {
     var isPlayer: Bool { true }
 
     func deadlineReached(now: Instant) {
-        if isPaused || isBehind { machine.heard(now: now) }
+        if isPaused || isBehind { machine.recordActivity(now: now) }
         let effect = machine.tick(now: now)
         if case .drop = effect, machine.ending == .silent { loop.counters.count(.silent) }
         perform(effect, payload: ByteBuffer().readableBytesSpan)

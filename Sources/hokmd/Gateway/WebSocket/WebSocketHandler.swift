@@ -15,7 +15,7 @@ final class WebSocketHandler<Session: WebSocketSession>: ChannelDuplexHandler,
     private let connection: WebSocketConnection
     private let counters: GatewayCounters
     private var parser: FrameParser
-    private var isSettled = false
+    private var hasReportedEnd = false
 
     init(_ session: Session, loop: ConnectionLoop, address: SocketAddress?, now: Instant) {
         self.session = session
@@ -69,7 +69,7 @@ final class WebSocketHandler<Session: WebSocketSession>: ChannelDuplexHandler,
     }
 
     func read(context: ChannelHandlerContext) {
-        if connection.mayRead() { context.read() }
+        if connection.requestRead() { context.read() }
     }
 
     func channelWritabilityChanged(context: ChannelHandlerContext) {
@@ -88,9 +88,9 @@ extension WebSocketHandler: WebSocketConnectionOwner {
         session.tick(now: now)
     }
 
-    func settle(_ ending: WebSocketMachine.Ending, now: Instant) {
-        guard !isSettled else { return }
-        isSettled = true
+    func reportEnd(_ ending: WebSocketMachine.Ending, now: Instant) {
+        guard !hasReportedEnd else { return }
+        hasReportedEnd = true
         session.closed(ending, now: now)
     }
 }

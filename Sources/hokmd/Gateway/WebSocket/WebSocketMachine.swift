@@ -46,7 +46,7 @@ public struct WebSocketMachine: Equatable {
     }
 
     private enum State: Equatable {
-        case open(nextPing: Instant, heard: Instant)
+        case open(nextPing: Instant, lastActivity: Instant)
         /// The gateway has sent its Close frame and waits for the client's.
         case closing(Ending, until: Instant)
         /// Both sides have sent a Close frame, or the client's frames are ignored after an error.
@@ -61,7 +61,7 @@ public struct WebSocketMachine: Equatable {
 
     public init(timing: Timing, now: Instant) {
         self.timing = timing
-        state = .open(nextPing: now.advanced(by: timing.pingInterval), heard: now)
+        state = .open(nextPing: now.advanced(by: timing.pingInterval), lastActivity: now)
     }
 
     public var isOpen: Bool { ending == nil }
@@ -86,16 +86,17 @@ public struct WebSocketMachine: Equatable {
     /// When `tick` must be called next.
     public var deadline: Instant {
         switch state {
-        case .open(let nextPing, let heard): min(nextPing, heard.advanced(by: timing.silenceMax))
+        case .open(let nextPing, let lastActivity):
+            min(nextPing, lastActivity.advanced(by: timing.silenceMax))
         case .closing(_, let until), .draining(_, let until): until
         case .closed: .never
         }
     }
 
     /// Records that bytes arrived, whatever they contain.
-    public mutating func heard(now: Instant) {
+    public mutating func recordActivity(now: Instant) {
         guard case .open(let nextPing, _) = state else { return }
-        state = .open(nextPing: nextPing, heard: now)
+        state = .open(nextPing: nextPing, lastActivity: now)
     }
 
     public mutating func received(_ frame: WebSocketFrame, now: Instant) -> Effect {
@@ -127,13 +128,14 @@ public struct WebSocketMachine: Equatable {
 
     public mutating func tick(now: Instant) -> Effect {
         switch state {
-        case .open(let nextPing, let heard):
-            guard now < heard.advanced(by: timing.silenceMax) else {
+        case .open(let nextPing, let lastActivity):
+            guard now < lastActivity.advanced(by: timing.silenceMax) else {
                 state = .closed(.silent)
                 return .drop
             }
             guard now >= nextPing else { return .nothing }
-            state = .open(nextPing: now.advanced(by: timing.pingInterval), heard: heard)
+            state = .open(
+                nextPing: now.advanced(by: timing.pingInterval), lastActivity: lastActivity)
             return .ping
         case .closing(let ending, let until), .draining(let ending, let until):
             guard now >= until else { return .nothing }

@@ -44,7 +44,7 @@ extension RoomHost {
     private static let deliveryMax: Milliseconds = 5_000
 
     /// Updates which servers drain. They need not keep copies that are possibly stale.
-    public mutating func note(draining servers: Set<ServerInstance>, now: Milliseconds) {
+    public mutating func update(draining servers: Set<ServerInstance>, now: Milliseconds) {
         guard servers != peers.draining else { return }
         turn.advance(to: now)
         peers.draining = servers

@@ -134,7 +134,7 @@ extension RoomHost {
 
     /// Ends a room: its copies are dropped everywhere, and the players who wait for it are told.
     private mutating func giveUp(_ code: RoomCode, _ takeover: Takeover, epoch: UInt64) {
-        rooms.noteEnd(of: code, epoch: epoch, at: turn.now)
+        rooms.recordEnd(of: code, epoch: epoch, at: turn.now)
         copies[code] = nil
         takeovers.pending[code] = nil
         turn.counters.roomsEnded += 1

@@ -55,7 +55,7 @@ enum TakeoverDecision {
     /// Whether other servers may have taken the room over after this copy was validated, and have
     /// left with newer state.
     ///
-    /// There is no such doubt if, for each view since, one of the holders that it named is still
+    /// That is ruled out if, for each view since, one of the holders that it named is still
     /// here: that server would have offered its copy. A view without any possible holder of the
     /// room could not take it over.
     private static func isPossiblyStale(_ offer: RoomOffer, in map: ServerMap) -> Bool {

@@ -35,7 +35,7 @@ final class CopyCodec {
                             Int32(record.count), Int32(bound), 1))
                 }
             }
-            precondition(count > 0, "the output buffer has the size that LZ4 asks for")
+            precondition(count > 0, "LZ4 failed although its output buffer is large enough")
         }
     }
 

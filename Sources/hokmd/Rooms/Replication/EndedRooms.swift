@@ -9,7 +9,7 @@ struct EndedRooms {
     /// More rooms than end within the minutes by which a copy can be late.
     private static let countMax = 16_384
 
-    mutating func note(_ code: RoomCode, epoch: UInt64, at now: Milliseconds) {
+    mutating func add(_ code: RoomCode, epoch: UInt64, at now: Milliseconds) {
         if epochs.updateValue(epoch, forKey: code) == nil { order.append((code, now)) }
         if order.count > Self.countMax { epochs[order.removeFirst().code] = nil }
     }

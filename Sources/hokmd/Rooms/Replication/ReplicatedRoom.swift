@@ -24,7 +24,7 @@ final class ReplicatedRoom {
     /// unacknowledged.
     var nextDeadline: Milliseconds? {
         guard let since = replication.pendingSince else { return room.ownDeadline() }
-        let notice = isPauseAnnounced ? nil : since + RoomSettings.pauseNoticed
+        let notice = isPauseAnnounced ? nil : since + RoomSettings.pauseNoticeDelay
         guard let notice, let retry = replication.retryAt else {
             return notice ?? replication.retryAt
         }
@@ -43,7 +43,7 @@ final class ReplicatedRoom {
             if isPauseAnnounced { turn.effects.append(.committed(after: pause, endsPause: true)) }
             endPause(after: pause, in: &turn)
         }
-        let copies = replication.copies(of: room.revision, now: now) { room.record(at: now) }
+        let copies = replication.sendCopies(of: room.revision, now: now) { room.record(at: now) }
         for (target, sent, base) in copies {
             let compressed = codec.compress(sent.record, against: base?.record ?? [])
             turn.counters.copiesSent += 1
@@ -86,7 +86,7 @@ final class ReplicatedRoom {
     /// enough.
     func announceLongPause(in turn: inout HostTurn) {
         guard let since = replication.pendingSince, !isPauseAnnounced,
-            turn.now >= since + RoomSettings.pauseNoticed
+            turn.now >= since + RoomSettings.pauseNoticeDelay
         else { return }
         isPauseAnnounced = true
         turn.counters.pauses += 1
@@ -94,7 +94,7 @@ final class ReplicatedRoom {
     }
 
     private func endPause(after pause: Milliseconds, in turn: inout HostTurn) {
-        if pause > RoomSettings.pauseForgiven { room.postpone(by: pause, at: turn.now) }
+        if pause > RoomSettings.ignoredPauseMax { room.postpone(by: pause, at: turn.now) }
         guard isPauseAnnounced else { return }
         isPauseAnnounced = false
         announcePause(false, in: &turn)
@@ -110,7 +110,7 @@ final class ReplicatedRoom {
     }
 }
 
-/// The figures of a room that `RoomCounters` sums up.
+/// The metrics of a room that `RoomCounters` sums up.
 struct RoomMetrics {
     var players: Int
     var version: UInt64
@@ -119,7 +119,7 @@ struct RoomMetrics {
 // These methods change nothing. They are `mutating` so that Swift reads the room in place instead
 // of copying it.
 extension Room {
-    mutating func figures() -> RoomMetrics {
+    mutating func metrics() -> RoomMetrics {
         RoomMetrics(players: hasEnded ? 0 : playerCount, version: table.version)
     }
 

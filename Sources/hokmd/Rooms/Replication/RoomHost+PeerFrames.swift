@@ -41,7 +41,7 @@ extension RoomHost {
         case .renewals(let views):
             replicationState.learn(views.filter(map.remembered.contains))
         case .vacancy, .arrived:
-            preconditionFailure("the caller gives the lobby's frames to the lobby")
+            preconditionFailure("frames for the lobby must not be passed to RoomHost")
         }
     }
 

@@ -71,8 +71,9 @@ struct RoomReplication {
             .map(\.notBefore).min()
     }
 
-    /// The copies to send now, each with the copy that it is compressed against.
-    mutating func copies(
+    /// Marks the copies that are due as sent, and returns each with the copy that it is compressed
+    /// against.
+    mutating func sendCopies(
         of revision: UInt64, now: Milliseconds, record: () -> [UInt8]
     ) -> [(to: ServerInstance, sent: SentCopy, base: SentCopy?)] {
         guard revision > committed || !isSafe else { return [] }
@@ -85,7 +86,7 @@ struct RoomReplication {
                 successor.notBefore <= now,
                 successor.acknowledged.map({ $0.revision < revision }) ?? true
             else { continue }
-            let sent = copy(of: revision, record)
+            let sent = encodeOnce(revision, record)
             successors[index].unacknowledged = sent
             successors[index].notBefore = .min
             copies.append((successor.server, sent, successor.acknowledged))
@@ -105,8 +106,8 @@ struct RoomReplication {
         return now - since
     }
 
-    private mutating func copy(
-        of revision: UInt64, _ record: () -> [UInt8]
+    private mutating func encodeOnce(
+        _ revision: UInt64, _ record: () -> [UInt8]
     ) -> SentCopy {
         if let latest, latest.revision == revision { return latest }
         let sent = SentCopy(revision: revision, record: record())

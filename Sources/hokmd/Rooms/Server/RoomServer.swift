@@ -92,7 +92,7 @@ public struct RoomServer {
     ) {
         host.seesMajority = seesMajority
         if draining != host.draining {
-            host.note(draining: draining, now: now)
+            host.update(draining: draining, now: now)
             finishTurn(now)
         }
         for view in views where view.number > host.map.number { install(view, now: now) }
@@ -170,7 +170,7 @@ public struct RoomServer {
             case (.kept, _)?, nil: break
             }
         case .load(let load):
-            lobby.note(load, of: node)
+            lobby.record(load, of: node)
             effects.append(.storeLoad(load, of: node))
             effects.append(.confirmAlive(node))
         case .nodeReport(let report, let encoded):
@@ -281,7 +281,7 @@ public struct RoomServer {
         host.endTurn()
         for effect in host.takeEffects() { route(effect) }
         for time in host.takeFailoverTimes() { effects.append(.failedOver(after: time)) }
-        if lobby.queueLength > 0 { updateLobby { $0.settle(using: &$1) } }
+        if lobby.queueLength > 0 { updateLobby { $0.assignSeats(using: &$1) } }
         gateways.flush(view: host.map.number, effects: &effects)
         peers.flush(view: host.map.number, effects: &effects)
     }
@@ -329,7 +329,7 @@ public struct RoomServer {
 
     /// Gives the lobby this server's current load, changes it, and sends its answers.
     private mutating func updateLobby(_ body: (inout Lobby, inout SplitMix64) -> [LobbyEffect]) {
-        lobby.note(reporter.load(players: host.counters.players), of: instance.id)
+        lobby.record(reporter.load(players: host.counters.players), of: instance.id)
         gateways.send(body(&lobby, &generator))
     }
 

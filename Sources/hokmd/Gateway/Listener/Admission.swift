@@ -1,0 +1,148 @@
+internal import Core
+import Gossip
+import NIOCore
+import Synchronization
+
+/// Limits the number of open connections, in total and per address.
+///
+/// All event loops share it. They call it when a connection begins and ends, never for a message.
+final class Admission: Sendable {
+    enum Decision: Equatable {
+        case admitted
+        /// A limit is reached: read the request and respond with 503.
+        case refused(Reason)
+        /// Too many connections already wait for that response: close this one at once.
+        case dropped(Reason)
+    }
+
+    enum Reason: Equatable {
+        case connections
+        case address
+    }
+
+    /// The unit that the limit per address counts: an IPv4 address, or the /64 of an IPv6 address,
+    /// which is what one subscriber gets.
+    struct Origin: Hashable {
+        var isIPv6: Bool
+        var bits: UInt64
+    }
+
+    private struct State {
+        var connections = 0
+        var refusals = 0
+        var byOrigin: [Origin: Int] = [:]
+    }
+
+    private let limits: GatewayLimits
+    private let state = Mutex(State())
+
+    init(limits: GatewayLimits) {
+        self.limits = limits
+    }
+
+    /// The number of admitted connections that have not ended.
+    var connections: Int { state.withLock { $0.connections } }
+
+    /// Counts a new connection. Every decision but `dropped` MUST be followed by a call of `ended`.
+    func admit(_ origin: Origin?) -> Decision {
+        state.withLock { state in
+            if state.connections >= limits.connectionsMax {
+                return refuse(.connections, &state)
+            }
+            if let origin {
+                let number = state.byOrigin[origin, default: 0]
+                guard number < limits.connectionsPerAddressMax else {
+                    return refuse(.address, &state)
+                }
+                state.byOrigin[origin] = number + 1
+            }
+            state.connections += 1
+            return .admitted
+        }
+    }
+
+    /// Counts a connection for another address, once a proxy has named the client.
+    func reassign(_ decision: Decision, from origin: Origin?, to next: Origin?) -> Decision {
+        guard decision == .admitted else { return decision }
+        return state.withLock { state in
+            leave(origin, &state)
+            guard let next else { return .admitted }
+            let number = state.byOrigin[next, default: 0]
+            guard number < limits.connectionsPerAddressMax else {
+                state.connections -= 1
+                return refuse(.address, &state)
+            }
+            state.byOrigin[next] = number + 1
+            return .admitted
+        }
+    }
+
+    func ended(_ origin: Origin?, decision: Decision) {
+        state.withLock { state in
+            switch decision {
+            case .dropped:
+                return
+            case .refused:
+                state.refusals -= 1
+            case .admitted:
+                state.connections -= 1
+                leave(origin, &state)
+            }
+        }
+    }
+
+    private func leave(_ origin: Origin?, _ state: inout State) {
+        guard let origin, let number = state.byOrigin[origin] else { return }
+        state.byOrigin[origin] = number > 1 ? number - 1 : nil
+    }
+
+    private func refuse(_ reason: Reason, _ state: inout State) -> Decision {
+        guard state.refusals < limits.refusalsMax else { return .dropped(reason) }
+        state.refusals += 1
+        return .refused(reason)
+    }
+}
+
+extension Admission {
+    /// Returns the unit that an address counts for, or `nil` if it is not counted.
+    static func origin(of address: SocketAddress?, limits: GatewayLimits) -> Origin? {
+        origin(of: address.flatMap { Address($0) }, limits: limits)
+    }
+
+    static func origin(of address: Address?, limits: GatewayLimits) -> Origin? {
+        guard let address, !address.isLoopback || limits.countsLoopback else { return nil }
+        return address.isIPv4
+            ? Origin(isIPv6: false, bits: UInt64(UInt32(truncatingIfNeeded: address.low)))
+            : Origin(isIPv6: true, bits: address.high)
+    }
+}
+
+extension Address {
+    /// - Returns: `nil` for a Unix domain socket.
+    init?(_ socket: SocketAddress) {
+        // In a `sockaddr`, the address follows the family and the port, and in IPv6 also the flow
+        // label.
+        let port = UInt16(truncatingIfNeeded: socket.port ?? 0)
+        switch socket {
+        case .v4:
+            self.init(ipv4: socket.integer(at: 4, UInt32.self), port: port)
+        case .v6:
+            self.init(
+                high: socket.integer(at: 8, UInt64.self), low: socket.integer(at: 16, UInt64.self),
+                port: port)
+        case .unixDomainSocket: return nil
+        }
+    }
+}
+
+extension SocketAddress {
+    /// Reads an integer in network byte order from the `sockaddr`.
+    fileprivate func integer<T: FixedWidthInteger & BitwiseCopyable>(at offset: Int, _: T.Type) -> T
+    {
+        withSockAddr { address, bytes in
+            let all = UnsafeRawBufferPointer(start: address, count: bytes)
+            guard offset + MemoryLayout<T>.size <= bytes else { return 0 }
+            return T(bigEndian: all.loadUnaligned(fromByteOffset: offset, as: T.self))
+        }
+    }
+}

@@ -1,0 +1,161 @@
+public import Core
+internal import Gossip
+public import NIOCore
+
+/// The state that the connections of one event loop share: clock, timer, counters, and the list of
+/// connections with unflushed data. Used on that loop only.
+public final class ConnectionLoop {
+    public let eventLoop: any EventLoop
+    public let limits: GatewayLimits
+    public let counters: GatewayCounters
+    let refusals: RefusalLog
+    let timeScale: TimeScale
+
+    private var members: [any LoopMember] = []
+    /// The next deadline of each member. They are stored apart from the members, so that a check of
+    /// 10,000 connections reads only 80 KB of memory.
+    private var deadlines: [Instant] = []
+    private var waitingForFlush: [WebSocketConnection] = []
+    private var flushing: [WebSocketConnection] = []
+    private var timer: Scheduled<Void>?
+    /// The accepted channels that have not closed yet. A channel closes one tick after its member
+    /// was removed.
+    private var channels = 0
+    private var whenEmpty: [EventLoopPromise<Void>] = []
+    /// Set when the gateway begins to stop: the close code for the players, and the time until
+    /// which the gateway still answers HTTP requests.
+    private var departure: (code: WebSocketCloseCode, end: Instant)?
+
+    init(
+        eventLoop: any EventLoop, limits: GatewayLimits, counters: GatewayCounters,
+        refusals: RefusalLog,
+        timeScale: TimeScale = .real
+    ) {
+        self.refusals = refusals
+        self.timeScale = timeScale
+        self.eventLoop = eventLoop
+        self.limits = limits
+        self.counters = counters
+    }
+
+    /// The monotonic clock. It is read once for each burst of received bytes.
+    public var now: Instant { timeScale.instant(eventLoop.now) }
+
+    /// The number of connections on this loop, including those that still use HTTP.
+    public var count: Int { members.count }
+}
+
+// MARK: - Deadlines
+
+extension ConnectionLoop {
+    func join(_ member: any LoopMember, deadline: Instant) {
+        member.loopIndex = members.count
+        members.append(member)
+        deadlines.append(deadline)
+        startTimer()
+        if let departure {
+            let now = now
+            let time = member.isPlayer ? now : max(now, departure.end)
+            member.leave(departure.code, at: time, now: now)
+        }
+    }
+
+    func setDeadline(_ deadline: Instant, of member: some LoopMember) {
+        guard member.loopIndex >= 0 else { return }
+        deadlines[member.loopIndex] = deadline
+    }
+
+    /// Moves the member's deadline forward if the new one is earlier.
+    func noLaterThan(_ deadline: Instant, of member: some LoopMember) {
+        guard member.loopIndex >= 0 else { return }
+        deadlines[member.loopIndex] = min(deadline, deadlines[member.loopIndex])
+    }
+
+    func remove(_ member: some LoopMember) {
+        let index = member.loopIndex
+        precondition(index >= 0, "a member left the loop twice")
+        members[index] = members[members.count - 1]
+        deadlines[index] = deadlines[members.count - 1]
+        members[index].loopIndex = index
+        members.removeLast()
+        deadlines.removeLast()
+        member.loopIndex = -1
+        guard members.isEmpty else { return }
+        timer?.cancel()
+        timer = nil
+    }
+
+    func channelBegan() {
+        channels += 1
+    }
+
+    /// Handles a closed channel. Its `ClientAdmission` has already been told.
+    func channelEnded() {
+        channels -= 1
+        guard channels == 0 else { return }
+        for promise in whenEmpty { promise.succeed() }
+        whenEmpty.removeAll()
+    }
+
+    private func startTimer() {
+        guard timer == nil, !members.isEmpty else { return }
+        let interval = timeScale.amount(limits.tickInterval)
+        timer = eventLoop.assumeIsolated().scheduleTask(in: interval) {
+            self.timer = nil
+            self.reachDeadlines(now: self.now)
+            self.startTimer()
+        }
+    }
+
+    /// Calls the members whose deadline has passed.
+    ///
+    /// The loop runs from the last member to the first. A member that leaves is replaced by the
+    /// last one, which was checked already.
+    func reachDeadlines(now: Instant) {
+        var index = members.count - 1
+        while index >= 0 {
+            if index < members.count, deadlines[index] <= now {
+                deadlines[index] = .never
+                members[index].deadlineReached(now: now)
+            }
+            index -= 1
+        }
+    }
+
+    /// Asks all connections to close, players evenly over `spread`, and completes the promise when
+    /// all have closed.
+    func leaveAll(_ code: WebSocketCloseCode, spread: Duration, promise: EventLoopPromise<Void>) {
+        let start = now
+        let players = members.filter(\.isPlayer)
+        let others = members.filter { !$0.isPlayer }
+        let end = players.isEmpty ? start : start.advanced(by: spread)
+        departure = (code, end)
+        guard channels > 0 else { return promise.succeed() }
+        whenEmpty.append(promise)
+        for (index, member) in players.enumerated() {
+            let delay = spread * index / players.count
+            member.leave(code, at: start.advanced(by: delay), now: start)
+        }
+        for member in others { member.leave(code, at: end, now: start) }
+        reachDeadlines(now: start)
+    }
+}
+
+// MARK: - Flushing
+
+extension ConnectionLoop {
+    /// Flushes a connection once, after everything that arrives in this tick of the event loop.
+    func flushLater(_ connection: WebSocketConnection) {
+        waitingForFlush.append(connection)
+        guard waitingForFlush.count == 1 else { return }
+        eventLoop.assumeIsolated().execute { self.flushAll() }
+    }
+
+    private func flushAll() {
+        // The two lists are swapped, so that both keep their memory and a connection that is added
+        // during a flush waits for the next tick.
+        swap(&waitingForFlush, &flushing)
+        for connection in flushing { connection.flush() }
+        flushing.removeAll(keepingCapacity: true)
+    }
+}

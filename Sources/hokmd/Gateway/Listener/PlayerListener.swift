@@ -1,0 +1,190 @@
+public import Gossip
+public import Logging
+public import NIOCore
+import NIOHTTP1
+import NIOPosix
+
+/// The port to which players connect.
+///
+/// Each event loop of the group has its own listening socket and its own `ConnectionLoop`. They
+/// share nothing on the path of a message.
+public final class PlayerListener: Sendable {
+    /// The address that players connect to. If port 0 was requested, it contains the port that the
+    /// kernel chose.
+    public let address: SocketAddress
+    private let ports: [Port]
+    private let admission: Admission
+    private let timeScale: TimeScale
+
+    public typealias Secure = @Sendable (any Channel) throws -> [any ChannelHandler]
+
+    fileprivate struct Port: Sendable {
+        var channel: any Channel
+        var loop: NIOLoopBound<ConnectionLoop>
+        var counters: GatewayCounters
+    }
+
+    private init(
+        address: SocketAddress, ports: [Port], admission: Admission, timeScale: TimeScale
+    ) {
+        self.address = address
+        self.timeScale = timeScale
+        self.ports = ports
+        self.admission = admission
+    }
+
+    /// Listens on all event loops of the group.
+    ///
+    /// - Parameters:
+    ///   - host: a name, an IPv4 address or an IPv6 address; `::` accepts both kinds.
+    ///   - port: 0 chooses a free port.
+    ///   - timeScale: the clock for the times in `limits`.
+    ///   - secure: returns the TLS handlers for the start of a connection's pipeline. Called on the
+    ///     connection's event loop.
+    ///   - log: receives refusals that the operator can prevent with a setting.
+    ///   - makeSource: called once on each event loop; the source stays on that loop.
+    /// - Throws: `ListenError`.
+    public static func start<Source: SessionSource>(
+        host: String, port: Int, group: any EventLoopGroup, limits: GatewayLimits = GatewayLimits(),
+        routes: Routes, timeScale: TimeScale = .real, secure: Secure? = nil,
+        log: Logger = Logger(label: "gateway") { _ in SwiftLogNoOpLogHandler() },
+        makeSource: @escaping @Sendable (ConnectionLoop) throws -> Source
+    ) async throws -> PlayerListener {
+        guard let resolved = SocketAddress.listening(on: host, port: port) else {
+            throw ListenError.unknownHost(host)
+        }
+        let admission = Admission(limits: limits)
+        let refusals = RefusalLog(log)
+        var address = resolved
+        var ports: [Port] = []
+        do {
+            for eventLoop in group.makeIterator() {
+                let socket = try BoundSocket(address, port: ports.isEmpty ? .first : .further)
+                let port = try await Port.open(
+                    socket, on: eventLoop, limits: limits, routes: routes, admission: admission,
+                    refusals: refusals, timeScale: timeScale, secure: secure,
+                    makeSource: makeSource)
+                ports.append(port)
+                address = port.channel.localAddress ?? address
+            }
+        } catch {
+            for port in ports { try? await port.channel.close() }
+            guard let error = error as? IOError else { throw error }
+            throw ListenError(error.errnoCode, address)
+        }
+        return PlayerListener(
+            address: address, ports: ports, admission: admission, timeScale: timeScale)
+    }
+
+    /// The counters of each event loop.
+    public var counters: [GatewayCounters] { ports.map(\.counters) }
+
+    /// The count of an event over all loops.
+    public func total(_ event: GatewayCounters.Event) -> UInt64 {
+        ports.reduce(0) { $0 + $1.counters[event] }
+    }
+
+    /// The number of open connections, which `GatewayLimits.connectionsMax` limits.
+    public var connections: Int { admission.connections }
+
+    /// Stops accepting connections.
+    public func stopAccepting() async {
+        for port in ports { try? await port.channel.close() }
+    }
+
+    /// Disconnects all players, evenly over `spread`, and returns when the last one has gone: at
+    /// most twice `GatewayLimits.closeTimeMax` after the spread.
+    ///
+    /// Until the spread ends, the port still accepts connections, so that health checks get an
+    /// answer. New players are refused.
+    public func closeAll(_ code: WebSocketCloseCode, spread: Duration) async {
+        let departures = ports.map { port in
+            let eventLoop = port.channel.eventLoop
+            let promise = eventLoop.makePromise(of: Void.self)
+            eventLoop.execute {
+                port.loop.value.leaveAll(code, spread: spread, promise: promise)
+            }
+            eventLoop.scheduleTask(in: timeScale.amount(spread)) {
+                port.channel.close(promise: nil)
+            }
+            return promise.futureResult
+        }
+        for departure in departures { try? await departure.get() }
+        await stopAccepting()
+    }
+}
+
+extension PlayerListener.Port {
+    fileprivate static func open<Source: SessionSource>(
+        _ socket: BoundSocket, on eventLoop: any EventLoop, limits: GatewayLimits, routes: Routes,
+        admission: Admission, refusals: RefusalLog, timeScale: TimeScale,
+        secure: PlayerListener.Secure?,
+        makeSource: @escaping @Sendable (ConnectionLoop) throws -> Source
+    ) async throws -> Self {
+        let counters = GatewayCounters()
+        let (loop, source) = try await eventLoop.submit {
+            let loop = ConnectionLoop(
+                eventLoop: eventLoop, limits: limits, counters: counters, refusals: refusals,
+                timeScale: timeScale)
+            return (
+                NIOLoopBound(loop, eventLoop: eventLoop),
+                NIOLoopBound(try makeSource(loop), eventLoop: eventLoop)
+            )
+        }.get()
+        let buffer = FixedSizeRecvByteBufferAllocator(capacity: limits.receiveBufferBytes)
+        let mark = ChannelOptions.Types.WriteBufferWaterMark(
+            low: limits.waitingBytesMax, high: limits.waitingBytesMax)
+        let channel = try await ServerBootstrap(group: eventLoop)
+            .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
+            .childChannelOption(.tcpOption(.unsentBytesMax), value: limits.unsentBytesMax)
+            .childChannelOption(.recvAllocator, value: buffer)
+            .childChannelOption(.writeBufferWaterMark, value: mark)
+            .childChannelInitializer { channel in
+                channel.eventLoop.makeCompletedFuture {
+                    try accept(
+                        channel, loop: loop.value, source: source.value, routes: routes,
+                        admission: admission, secure: secure)
+                }
+            }
+            .listen(on: socket)
+            .get()
+        return Self(channel: channel, loop: loop, counters: counters)
+    }
+
+    private static func accept(
+        _ channel: any Channel, loop: ConnectionLoop, source: some SessionSource, routes: Routes,
+        admission: Admission, secure: PlayerListener.Secure?
+    ) throws {
+        let client = ClientAdmission(
+            at: channel.remoteAddress, admission: admission, limits: loop.limits,
+            counters: loop.counters)
+        if case .dropped = client.decision {
+            channel.close(mode: .all, promise: nil)
+            return
+        }
+        loop.channelBegan()
+        channel.closeFuture.assumeIsolated().whenComplete { _ in
+            client.ended()
+            loop.channelEnded()
+        }
+
+        var handlers: [any ChannelHandler] = [ProxyHeaderHandler(client, loop: loop)]
+        if let secure { handlers += try secure(channel) }
+        let http = HTTPHandler(
+            loop: loop, source: source, routes: routes, client: client, isSecured: secure != nil)
+        var limits = NIOHTTPDecoderLimitConfiguration()
+        limits.maxHeaderFieldSize = loop.limits.requestHeadBytesMax
+        limits.maxHeaderListSize = loop.limits.requestHeadBytesMax
+        let decoder = HTTPRequestDecoder(
+            leftOverBytesStrategy: .forwardBytes, informationalResponseStrategy: .drop,
+            limitConfiguration: limits)
+        handlers += [RequestHeadMeter(http), ByteToMessageHandler(decoder), http]
+        try channel.pipeline.syncOperations.addHandlers(handlers)
+    }
+}
+
+extension NIOBSDSocket.Option {
+    /// TCP_NOTSENT_LOWAT of linux/tcp.h: the socket accepts no more data while this many bytes are
+    /// unsent.
+    fileprivate static let unsentBytesMax = Self(rawValue: 25)
+}

@@ -1,0 +1,68 @@
+public import Core
+internal import Gossip
+internal import Link
+internal import PlayerProtocol
+
+/// The WebSocket of one player. It forwards messages to the event loop's `SessionTable` and carries
+/// out the effects that the table returns.
+public final class PlayerSession: WebSocketSession {
+    let id: SessionID
+    private let sessions: PlayerSessions
+    private var connection: WebSocketConnection?
+
+    init(id: SessionID, sessions: PlayerSessions) {
+        self.id = id
+        self.sessions = sessions
+    }
+
+    public static func acceptance(_ limits: GatewayLimits) -> FrameParser.Acceptance {
+        FrameParser.Acceptance(messageBytesMax: limits.gameMessageBytesMax, binary: false)
+    }
+
+    public static var whenReaderIsSlow: SlowReaderPolicy { .close }
+
+    public func opened(_ connection: WebSocketConnection, now: Instant) {
+        self.connection = connection
+        sessions.open(self, now: now)
+    }
+
+    public func received(text: RawSpan, now: Instant) {
+        sessions.received(text, from: self, now: now)
+    }
+
+    public func received(binary: RawSpan, now: Instant) {
+        preconditionFailure("the parser must refuse binary messages of players")
+    }
+
+    public func tick(now: Instant) {
+        sessions.tick(id, now: now)
+    }
+
+    public func closed(_ ending: WebSocketMachine.Ending, now: Instant) {
+        connection = nil
+        sessions.closed(id)
+    }
+}
+
+extension PlayerSession: SessionSocket {
+    func wake(at time: Instant) {
+        connection?.wake(at: time)
+    }
+
+    func perform(_ effect: SessionEffect) {
+        switch effect {
+        case .send(let message): connection?.send(text: message.span.bytes)
+        case .close(let code):
+            connection?.close(WebSocketCloseCode(rawValue: code.rawValue), reason: code.reason)
+        case .pauseReading: connection?.pauseReading()
+        case .resumeReading: connection?.resumeReading()
+        case .countRateLimited: connection?.loop.counters.count(.rateLimited)
+        case .countTooManyMessages: connection?.loop.counters.count(.tooManyMessages)
+        case .countIdle: connection?.loop.counters.count(.idle)
+        case .countHeldTooLong: connection?.loop.counters.count(.heldTooLong)
+        case .countLossNotice: connection?.loop.counters.count(.lossNotices)
+        case .echo, .toServer, .withdraw:
+            preconditionFailure("this effect does not apply to a player's socket")
+        }
+    }
+}

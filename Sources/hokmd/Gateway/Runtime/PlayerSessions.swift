@@ -1,0 +1,162 @@
+public import Core
+public import Game
+public import Gossip
+public import Link
+public import NIOCore
+public import PlayerProtocol
+
+/// The players' sessions of one event loop. It drives a `GatewayServer` and sends the resulting
+/// frames to the servers, once per event-loop tick. Used on that loop only.
+public final class PlayerSessions: SessionSource {
+    private let loop: ConnectionLoop
+    private let servers: any ServerPort
+    private var gateway: GatewayServer
+    private var sockets: [SessionID: any SessionSocket] = [:]
+    private var generator = SystemRandomNumberGenerator()
+    private var isFlushScheduled = false
+
+    /// - Parameters:
+    ///   - servers: sends frames to all servers; used by this loop only.
+    ///   - hold: how long a player's socket is kept open while the room is unreachable.
+    public init(
+        loop: ConnectionLoop, servers: any ServerPort, tokens: SeatTokens, hold: Duration
+    ) {
+        self.loop = loop
+        self.servers = servers
+        gateway = GatewayServer(
+            sessions: SessionTable(firstID: generator.next(), tokens: tokens, hold: hold))
+    }
+
+    public func session(for address: SocketAddress?, now: Instant) -> PlayerSession {
+        PlayerSession(id: gateway.sessions.newID(), sessions: self)
+    }
+
+    public func echo(_ room: RoomCode, now: Instant) -> RoomEchoSession {
+        RoomEchoSession(id: gateway.sessions.newID(), room: room, sessions: self)
+    }
+
+    fileprivate func performEffects() {
+        for effect in gateway.sessions.effects {
+            switch effect {
+            case .session(let id, let effect): sockets[id]?.perform(effect)
+            case .wake(let id, let time): sockets[id]?.wake(at: time)
+            }
+        }
+        gateway.sessions.clearEffects()
+        guard gateway.sessions.hasOutgoing, !isFlushScheduled else { return }
+        isFlushScheduled = true
+        loop.eventLoop.assumeIsolated().execute { self.flush() }
+    }
+
+    private func flush() {
+        isFlushScheduled = false
+        for (node, frames) in gateway.sessions.takeOutgoing() { servers.send(frames, to: node) }
+    }
+}
+
+// MARK: - From players
+
+extension PlayerSessions {
+    func open(_ session: PlayerSession, now: Instant) {
+        sockets[session.id] = session
+        gateway.sessions.open(session.id, now: now)
+        performEffects()
+    }
+
+    func openEcho(_ session: RoomEchoSession, room: RoomCode, now: Instant) {
+        sockets[session.id] = session
+        gateway.sessions.openEcho(session.id, room: room, now: now)
+        performEffects()
+    }
+
+    func received(_ text: RawSpan, from session: PlayerSession, now: Instant) {
+        gateway.sessions.received(
+            text, from: session.id, now: now, wallClock: WallClock.milliseconds,
+            using: &generator)
+        performEffects()
+    }
+
+    func received(echo payload: RawSpan, isBinary: Bool, from id: SessionID) {
+        gateway.sessions.received(echo: payload, isBinary: isBinary, from: id)
+        performEffects()
+    }
+
+    func tick(_ id: SessionID, now: Instant) {
+        gateway.sessions.tick(id, now: now)
+        performEffects()
+    }
+
+    func closed(_ id: SessionID) {
+        gateway.sessions.closed(id)
+        sockets[id] = nil
+        performEffects()
+    }
+}
+
+// MARK: - From servers
+
+extension PlayerSessions {
+    var viewNumber: UInt64 { gateway.viewNumber }
+    var reportReceiver: NodeID? { gateway.reportReceiver }
+
+    /// Handles a frame from the link to a server.
+    func receive(_ type: FrameType, _ payload: RawSpan, from node: NodeID) -> GatewayServer
+        .LinkEffect?
+    {
+        defer { performEffects() }
+        return gateway.receive(type, payload, from: node, now: loop.now, using: &generator)
+    }
+
+    /// Handles frames from the server in this process.
+    public func receive(_ frames: [RoomFrame], from node: NodeID) {
+        gateway.sessions.receive(frames, from: node, now: loop.now, using: &generator)
+        performEffects()
+    }
+
+    public func linkUp(_ node: NodeID) {
+        gateway.linkUp(node, now: loop.now)
+        performEffects()
+    }
+
+    public func linkDown(_ node: NodeID) {
+        gateway.linkDown(node, now: loop.now)
+        performEffects()
+    }
+
+    public func install(_ view: View) {
+        gateway.install(view, now: loop.now)
+        performEffects()
+    }
+
+    /// Uses the seat tokens of the cluster's new keys.
+    public func use(_ keyring: Keyring) {
+        gateway.use(keyring)
+    }
+
+    /// Stores the latest load report of a server.
+    public func record(_ load: ServerLoad, of node: NodeID) {
+        gateway.sessions.record(load, of: node)
+    }
+
+    /// Returns the port through which a server in this process sends frames to these sessions.
+    public func port(of node: NodeID) -> any GatewayPort {
+        SessionsPort(
+            sessions: NIOLoopBound(self, eventLoop: loop.eventLoop), node: node,
+            eventLoop: loop.eventLoop)
+    }
+}
+
+/// Passes frames from the rooms of this process to the sessions' event loop.
+private struct SessionsPort: GatewayPort {
+    let sessions: NIOLoopBound<PlayerSessions>
+    let node: NodeID
+    let eventLoop: any EventLoop
+
+    func deliver(_ frames: [RoomFrame]) {
+        eventLoop.execute { sessions.value.receive(frames, from: node) }
+    }
+
+    func note(_ load: ServerLoad) {
+        eventLoop.execute { sessions.value.record(load, of: node) }
+    }
+}

@@ -1,0 +1,189 @@
+public import Core
+internal import Game
+internal import Gossip
+internal import Link
+internal import PlayerProtocol
+
+// Keeps a player's session attached to its room when the room moves or its server dies.
+//
+// When the link to the room's server is lost or a new view names another owner, `rerouted` sends a
+// rejoin request to the new owner, followed by all inputs without an acknowledgement. The player's
+// socket stays open meanwhile, for at most `hold`.
+extension SessionMachine {
+    /// Asks the owner of a room to create it or to let the player in.
+    mutating func attach(
+        to room: RoomCode, _ attach: Attach, _ reply: SessionState.Reply, position: Int? = nil,
+        now: Instant, router: Router, effects: inout [SessionEffect]
+    ) {
+        state = .attaching(
+            AttachRequest(
+                room: room, attach: attach, reply: reply, attempt: ConnectAttempt(since: now),
+                host: router.route(to: room).node, position: position))
+        rerouted(router, now: now, effects: &effects)
+    }
+
+    /// Asks the lobby for a seat.
+    ///
+    /// - Parameters:
+    ///   - position: the last queue position that the player received, if the lobby had already
+    ///     assigned a room and the player got no seat there.
+    ///   - wasFull: whether that happened because the server had no free seat.
+    mutating func seek(
+        _ name: String, _ reply: SessionState.Reply, position: Int? = nil, wasFull: Bool = false,
+        now: Instant, router: Router, effects: inout [SessionEffect]
+    ) {
+        state = .queued(
+            LobbyRequest(
+                name: name, reply: reply, position: position, wasFull: wasFull,
+                attempt: ConnectAttempt(since: now)))
+        rerouted(router, now: now, effects: &effects)
+    }
+
+    /// Sends the pending request again if needed. Called when the links or the view change, and
+    /// when the time for a retry has come.
+    public mutating func rerouted(
+        _ router: Router, isNewView: Bool = false, now: Instant, effects: inout [SessionEffect]
+    ) {
+        switch state {
+        case .attaching(var attaching):
+            let route = router.route(to: attaching.room)
+            if case .quick(let name, isNew: true) = attaching.attach, route.node != attaching.host {
+                // The owner has changed since the lobby assigned this new room. Another player of
+                // the same match may have created it on the earlier owner, so this one must join
+                // and not create it.
+                attaching.attach = .quick(name: name, isNew: false)
+            }
+            let node = attaching.attempt.follow(route, isNewView: isNewView, now: now)
+            if node != nil, let former = attaching.attempt.mayHaveBeenAppliedBy,
+                !router.isReachable(former),
+                requestAnotherRoom(attaching, router, now: now, effects: &effects)
+            {
+                return
+            }
+            state = .attaching(attaching)
+            guard let node else { return }
+            effects.append(
+                .toServer(
+                    node,
+                    .attach(id, id: attaching.reply.id, attaching.room, attaching.attach)))
+        case .queued(var queued):
+            queued.reroute(id, router, isNewView: isNewView, now: now, effects: &effects)
+            state = .queued(queued)
+        case .joined(let joined):
+            guard router.route(to: joined.membership.room) != .open(joined.node) else { return }
+            rejoin(
+                joined.membership, ConnectAttempt(since: now), router, now: now, effects: &effects)
+        case .rejoining(let rejoining):
+            requestRejoin(rejoining, router, isNewView: isNewView, now: now, effects: &effects)
+        case .fresh, .closed: return
+        }
+    }
+
+    /// Asks for another new room if the server that was asked first is out of reach.
+    ///
+    /// That server may have created the room and may still run it. Creating it again under the same
+    /// code would give two rooms of one code. For `create`, a new code is derived from the old one,
+    /// which no player has seen. For `quick`, the lobby assigns another room. (A server that is
+    /// still reachable passes the room to the owner that the view names.)
+    ///
+    /// - Returns: `false` if the request is for a room that already existed.
+    private mutating func requestAnotherRoom(
+        _ attaching: AttachRequest, _ router: Router, now: Instant,
+        effects: inout [SessionEffect]
+    ) -> Bool {
+        switch attaching.attach {
+        case .create:
+            effects.append(.withdraw(attaching.room))
+            var attaching = attaching
+            var codes = Randomness(seed: id.rawValue ^ UInt64(attaching.room.number))
+            attaching.room = .random(using: &codes)
+            attaching.attempt.askAgain()
+            state = .attaching(attaching)
+            rerouted(router, now: now, effects: &effects)
+        case .quick:
+            refused(.roomFull, attaching, now: now, router: router, effects: &effects)
+        case .join, .watch, .resume, .rejoin: return false
+        }
+        return true
+    }
+
+    /// Starts to rejoin a room whose server this session has lost.
+    mutating func rejoin(
+        _ membership: RoomMembership, _ attempt: ConnectAttempt, _ router: Router,
+        now: Instant, effects: inout [SessionEffect]
+    ) {
+        guard !membership.hasLeft else {
+            state = .closed
+            return effects.append(.close(.left))
+        }
+        requestRejoin(
+            SessionState.Rejoining(membership: membership, attempt: attempt), router, now: now,
+            effects: &effects)
+    }
+
+    /// Sends the rejoin request and the pending inputs to the room's owner, if it is reachable and
+    /// was not asked yet.
+    private mutating func requestRejoin(
+        _ rejoining: SessionState.Rejoining, _ router: Router, isNewView: Bool = false,
+        now: Instant, effects: inout [SessionEffect]
+    ) {
+        var rejoining = rejoining
+        let membership = rejoining.membership
+        let route = router.route(to: membership.room)
+        let node = rejoining.attempt.follow(route, isNewView: isNewView, now: now)
+        state = .rejoining(rejoining)
+        if let node { membership.sendRejoin(to: node, effects: &effects) }
+    }
+
+    // MARK: Timeouts
+
+    /// Tells the player that the game is waiting, once the room has been unreachable for a while.
+    mutating func sendWaitingNotice(
+        _ rejoining: SessionState.Rejoining, now: Instant, effects: inout [SessionEffect]
+    ) {
+        guard rejoining.attempt.since.advanced(by: Self.waitingAfter) <= now else { return }
+        var rejoining = rejoining
+        if let notice = rejoining.membership.pause.routeLost() { effects.append(.send(notice)) }
+        state = .rejoining(rejoining)
+    }
+
+    /// Ends the wait for a room that did not answer within `hold`.
+    mutating func giveUp(
+        _ attaching: AttachRequest, now: Instant, effects: inout [SessionEffect]
+    ) {
+        guard attaching.reply != .given else { return closeAfterHold(effects: &effects) }
+        attaching.release(id, effects: &effects)
+        becomeFresh(now: now, effects: &effects)
+        refuse(attaching.reply.id, .unavailable, effects: &effects)
+        for held in attaching.pending.inputs { refuse(held.id, .notJoined, effects: &effects) }
+    }
+
+    /// Ends the wait for a lobby that did not answer within `hold`.
+    mutating func giveUp(
+        _ queued: LobbyRequest, now: Instant, effects: inout [SessionEffect]
+    ) {
+        guard queued.reply != .given else { return closeAfterHold(effects: &effects) }
+        becomeFresh(now: now, effects: &effects)
+        refuse(queued.reply.id, .unavailable, effects: &effects)
+    }
+
+    /// Closes the socket of a player whose room was unreachable for longer than `hold`.
+    mutating func giveUp(
+        _ rejoining: SessionState.Rejoining, effects: inout [SessionEffect]
+    ) {
+        if rejoining.attempt.wasLost {
+            effects += [.send(Self.lossNotice), .countLossNotice]
+        }
+        closeAfterHold(effects: &effects)
+    }
+
+    private static let lossNotice = ServerMessage.notice(
+        "both servers that held this room failed at once: it is lost, unless one of them comes back",
+        code: "room_lost")
+
+    /// Closes the socket. The seat's token stays valid, so that the client can resume later.
+    private mutating func closeAfterHold(effects: inout [SessionEffect]) {
+        effects.append(.countHeldTooLong)
+        close(.tryLater, effects: &effects)
+    }
+}

@@ -1,0 +1,39 @@
+internal import Core
+internal import Game
+internal import Link
+internal import PlayerProtocol
+
+/// A session's request for a place in a room, until the room answers.
+struct AttachRequest {
+    var room: RoomCode
+    var attach: Attach
+    var reply: SessionState.Reply
+    var attempt: ConnectAttempt
+    /// The owner of the room when the session first asked for it.
+    var host: NodeID?
+    /// The servers that had no free seat for a new room.
+    var full: Set<NodeID> = []
+    /// The last queue position that the player received, if the lobby assigned this room.
+    var position: Int?
+    /// Inputs that arrived before the room's answer. They are sent to the room after it, or
+    /// refused if the session gets no seat.
+    var pending = PendingInputs()
+
+    /// Releases a seat that the session may have been given and that the player was never told of.
+    /// A player who resumed a seat has its token and keeps the seat.
+    func release(_ session: SessionID, effects: inout [SessionEffect]) {
+        let asked = attempt.asked
+        switch attach {
+        case .create, .join, .quick:
+            // The room keeps the seat that `quick` reserved until it receives an attach or a
+            // withdrawal.
+            let isExpected = if case .quick = attach { true } else { false }
+            if asked != nil || attempt.mayHaveBeenAppliedBy != nil || isExpected {
+                effects.append(.withdraw(room))
+            }
+        case .resume, .watch, .rejoin:
+            if let asked { effects.append(.toServer(asked, .detach(session, room))) }
+        }
+    }
+
+}

@@ -1,0 +1,80 @@
+internal import Core
+internal import Gossip
+
+/// Tracks a session's attempts to get an answer from the server that it needs.
+///
+/// The session sends its request as soon as that server is reachable, once per server, and repeats
+/// it after a pause if the server rejects it. The total time, `hold`, starts at `since` and does
+/// not restart with a new attempt.
+struct ConnectAttempt: Equatable {
+    private enum Step: Equatable {
+        /// No server can be asked: there is no view yet, or no link to the owner.
+        case noRoute
+        case asked(NodeID)
+        /// This server rejected the request. The session asks again at `until`, or earlier if a new
+        /// view is installed.
+        case rejected(NodeID, until: Instant)
+    }
+
+    /// When the session lost, or began to need, its server.
+    let since: Instant
+    private var step = Step.noRoute
+    private var pause = Self.pauseMin
+    /// Whether the latest answer was that the room does not exist on any server.
+    private(set) var wasLost = false
+    /// The server whose link was lost after the request was sent and before an answer came. It may
+    /// have carried out the request.
+    private(set) var mayHaveBeenAppliedBy: NodeID?
+
+    /// The pause between a rejection and the next request. It doubles with each rejection.
+    static let pauseMin = Duration.milliseconds(50)
+    static let pauseMax = Duration.milliseconds(500)
+
+    init(since: Instant) { self.since = since }
+
+    /// The server that has the request and has not answered yet.
+    var asked: NodeID? {
+        if case .asked(let node) = step { node } else { nil }
+    }
+
+    var retryAt: Instant {
+        if case .rejected(_, let until) = step { until } else { .never }
+    }
+
+    /// Handles a change of the route.
+    ///
+    /// - Returns: the server to which the caller must send the request now.
+    mutating func follow(_ route: Router.Route, isNewView: Bool = false, now: Instant) -> NodeID? {
+        if let asked, route != .open(asked) { mayHaveBeenAppliedBy = asked }
+        guard case .open(let node) = route else {
+            step = .noRoute
+            return nil
+        }
+        switch step {
+        case .asked(node): return nil
+        case .rejected(node, let until) where until > now && !isNewView: return nil
+        case .noRoute, .asked, .rejected: break
+        }
+        step = .asked(node)
+        return node
+    }
+
+    /// Handles the answer that, by the server's view, another server owns the room.
+    mutating func moved(by node: NodeID, now: Instant) {
+        step = .rejected(node, until: now.advanced(by: pause))
+        pause = min(pause * 2, Self.pauseMax)
+        wasLost = false
+    }
+
+    /// Handles the answer that the room does not exist, as far as the server can tell.
+    mutating func lost(by node: NodeID, now: Instant) {
+        step = .rejected(node, until: now.advanced(by: Self.pauseMax))
+        wasLost = true
+    }
+
+    /// Starts over with a changed request, which is sent even to a server that was already asked.
+    mutating func askAgain() {
+        step = .noRoute
+        mayHaveBeenAppliedBy = nil
+    }
+}

@@ -1,0 +1,88 @@
+internal import Core
+internal import Game
+internal import Link
+internal import PlayerProtocol
+
+/// What a session in a room needs to rejoin the room on another server.
+struct RoomMembership {
+    let session: SessionID
+    let room: RoomCode
+    let viewer: Viewer
+    let roomInstance: UInt64
+    /// The latest version of the room that was sent to the player.
+    var version: UInt64
+    var pending: PendingInputs
+    var pause = PauseNotice()
+    /// Whether the room has acknowledged the player's leave. Only the socket remains to be
+    /// closed.
+    var hasLeft = false
+
+    init(_ attached: Attached, session: SessionID, pending: PendingInputs) {
+        self.session = session
+        room = attached.room
+        viewer = attached.seat.map { .seat($0) } ?? .spectator
+        roomInstance = attached.roomInstance
+        version = attached.version
+        self.pending = pending
+    }
+
+    /// Stores an input until the room acknowledges it.
+    ///
+    /// - Parameter node: the server that has the session's attach request and so receives its
+    ///   inputs.
+    mutating func submit(
+        _ input: PlayerInput, id: Int64?, to node: NodeID?, reading: inout ReadGate,
+        effects: inout [SessionEffect]
+    ) {
+        let numbered = pending.add(input, id: id)
+        if let node { effects.append(.toServer(node, frame(numbered))) }
+        if pending.isFull { reading.pause(effects: &effects) }
+    }
+
+    /// Asks a server for the events after `version`, and resends the unacknowledged inputs.
+    func sendRejoin(to node: NodeID, effects: inout [SessionEffect]) {
+        let rejoin = Rejoin(viewer: viewer, roomInstance: roomInstance, version: version)
+        effects.append(.toServer(node, .attach(session, id: nil, room, .rejoin(rejoin))))
+        sendPendingInputs(to: node, effects: &effects)
+    }
+
+    func sendPendingInputs(to node: NodeID, effects: inout [SessionEffect]) {
+        for input in pending.inputs { effects.append(.toServer(node, frame(input))) }
+    }
+
+    private func frame(_ input: PendingInputs.Input) -> GatewayFrame {
+        .input(session, id: input.id, room, index: input.index, input.input)
+    }
+
+    /// Forwards a room's frame to a player in that room.
+    ///
+    /// - Returns: whether the session is still in the room.
+    mutating func forward(
+        _ frame: RoomFrame, reading: inout ReadGate,
+        effects: inout [SessionEffect]
+    ) -> Bool {
+        switch frame {
+        case .output(_, let version, let message):
+            if let version {
+                guard version > self.version else { return true }
+                self.version = version
+            }
+            effects.append(.send(message))
+        case .acknowledged(_, let index, let message):
+            guard let input = pending.acknowledge(index) else { return true }
+            if input == .leave { hasLeft = true }
+            if let message { effects.append(.send(message)) }
+            if pending.mayResumeReading { reading.resume(effects: &effects) }
+        case .paused(_, let isPaused):
+            if let notice = pause.roomChanged(isPaused: isPaused) {
+                effects.append(.send(notice))
+            }
+        case .close, .moved, .lost: return false
+        case .attached, .refused, .codeTaken, .queued, .matched, .echoed:
+            // These answer a request that is no longer pending.
+            return true
+        }
+        return true
+    }
+
+}

@@ -1,0 +1,100 @@
+internal import Game
+internal import Link
+
+/// All takeovers in the current view.
+struct Takeovers {
+    var pending: [RoomCode: Takeover] = [:]
+    /// Servers that have offered all their copies in the current view.
+    private var completedOffers: Set<ServerInstance> = []
+
+    /// Four seats with all inputs that a gateway keeps for each, and the most spectators, twice.
+    private static let waitingMax = 2 * (4 * 65 + RoomSettings.spectatorsMax)
+
+    /// Sorted, because equal inputs must give equal effects.
+    var sortedCodes: [RoomCode] { Self.sorted(pending) }
+
+    private static func sorted(_ takeovers: [RoomCode: Takeover]) -> [RoomCode] {
+        takeovers.keys.sorted { $0.number < $1.number }
+    }
+
+    /// Starts over for a newer view.
+    ///
+    /// - Returns: the frames that waited, with their rooms.
+    mutating func restart() -> [(room: RoomCode, waiting: Takeover.WaitingFrame)] {
+        completedOffers = []
+        return interrupt()
+    }
+
+    /// Ends all takeovers without a result.
+    mutating func interrupt() -> [(room: RoomCode, waiting: Takeover.WaitingFrame)] {
+        let interrupted = pending
+        pending = [:]
+        return Self.sorted(interrupted).flatMap { code in
+            (interrupted[code]?.waiting ?? []).map { (room: code, waiting: $0) }
+        }
+    }
+
+    // MARK: Offers
+
+    mutating func completeOffers(of server: ServerInstance) { completedOffers.insert(server) }
+
+    func hasAllOffers(of server: ServerInstance) -> Bool { completedOffers.contains(server) }
+
+    /// Whether every other server of the view has offered all its copies. A room that is not here
+    /// then is on none of them.
+    func hasAllOffers(in map: ServerMap, at own: ServerInstance?) -> Bool {
+        map.servers.allSatisfy { $0 == own || completedOffers.contains($0) }
+    }
+
+    // MARK: Frames that wait
+
+    /// Keeps a frame until the takeover of its room is finished.
+    ///
+    /// - Returns: false if too many frames wait. Then all frames of the session are dropped: it
+    ///   attaches again and resends them.
+    mutating func enqueue(
+        _ frame: GatewayFrame, from gateway: GatewayID, for code: RoomCode
+    ) -> Bool {
+        var takeover = pending[code] ?? Takeover()
+        let hasSpace = takeover.waiting.count < Self.waitingMax
+        var startsOver = !hasSpace
+        if case .attach = frame { startsOver = true }
+        if startsOver { takeover.waiting.removeAll { $0.frame.session == frame.session } }
+        if hasSpace { takeover.waiting.append(.init(frame: frame, gateway: gateway)) }
+        pending[code] = takeover
+        return hasSpace
+    }
+
+    func hasWaiting(_ session: SessionID, of gateway: GatewayID, for code: RoomCode) -> Bool {
+        pending[code]?.waiting.contains { $0.frame.session == session && $0.gateway == gateway }
+            ?? false
+    }
+
+    mutating func removeWaiting(_ session: SessionID, for code: RoomCode) {
+        pending[code]?.waiting.removeAll { $0.frame.session == session }
+    }
+
+    mutating func removeWaiting(of gateway: GatewayID) {
+        for code in Array(pending.keys) {
+            pending[code]?.waiting.removeAll { $0.gateway == gateway }
+        }
+    }
+
+    // MARK: Possibly stale copies
+
+    /// When the first room with a possibly stale copy is given up.
+    var giveUpDeadline: Milliseconds? {
+        guard !pending.isEmpty else { return nil }
+        return pending.values.compactMap(\.possiblyStaleSince).min()
+            .map { $0 + RoomSettings.newestCopyWaitMax }
+    }
+
+    /// Rooms whose newest copy did not arrive in time.
+    func expired(at now: Milliseconds) -> [RoomCode] {
+        guard let giveUpDeadline, giveUpDeadline <= now else { return [] }
+        return sortedCodes.filter { code in
+            pending[code]?.possiblyStaleSince
+                .map { $0 + RoomSettings.newestCopyWaitMax <= now } ?? false
+        }
+    }
+}

@@ -1,0 +1,23 @@
+public import Game
+public import Link
+
+/// What the caller of `RoomHost` has to carry out.
+public enum RoomEffect: Equatable, Sendable {
+    case send(GatewayID, RoomFrame)
+    /// Sends a frame to another server, with the number of this server's view.
+    case peer(ServerInstance, PeerFrame)
+    /// There is no space for the frames of that server: break the link, so that it sends them
+    /// again.
+    case closeMisbehavingLink(ServerInstance)
+    /// A revision was committed this long after the change. If the players were told of a pause, it
+    /// ends now.
+    case committed(after: Milliseconds, endsPause: Bool)
+    /// Find a strong bot's move outside of the event loop, and return it with `botMoved`.
+    case findBotMove(BotMoveRequest)
+    /// The turn is over for which this room's bot needed a move.
+    case cancelBotMove(RoomCode)
+    /// A public room that waits for players has this many free seats; 0 when it waits no longer.
+    case vacancy(RoomCode, freeSeats: Int)
+    /// The lobby need not keep a seat for this player any longer: he has one here, or gave it up.
+    case arrived(SessionID)
+}

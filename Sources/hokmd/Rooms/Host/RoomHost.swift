@@ -1,0 +1,235 @@
+public import Game
+public import Link
+public import PlayerProtocol
+
+/// All rooms of a server, as a state machine without I/O.
+///
+/// Frames, views and the time go in. The caller ends each turn with `endTurn`, then carries out the
+/// effects from `takeEffects` and calls `advance` at `nextDeadline`. No frame for a player is
+/// released before the room's successors hold the state that it shows.
+///
+/// `Replication` keeps copies of each room on other servers. `Failover` handles lost servers and
+/// newer views, and continues rooms from their copies.
+public struct RoomHost {
+    let settings: RoomSettings
+    private(set) var tokens: SeatTokens
+    let newSecret: @Sendable () -> Seed
+    /// The time and the effects of the current turn.
+    var turn: HostTurn
+    var rooms: RunningRooms
+
+    /// This server; nil if it is not part of a cluster. No view is awaited then, and the properties
+    /// below stay empty.
+    public internal(set) var instance: ServerInstance?
+    public internal(set) var map: ServerMap
+    var copies = CopyStore()
+    var replicationState = ReplicationState()
+    var peers = PeerStatus()
+    var takeovers = Takeovers()
+    var history: ViewHistory
+    var deferred = DeferredFrames()
+
+    /// - Parameters:
+    ///   - instance: this server in its cluster; nil outside of one.
+    ///   - replicas: how many servers hold each room.
+    ///   - wasSingleNode: whether no other server was in any view before this instance started.
+    ///   - seed: for the bots' random choices; no secret depends on it.
+    ///   - newSecret: returns 32 unpredictable bytes for each new room.
+    public init(
+        settings: RoomSettings, tokens: SeatTokens, instance: ServerInstance? = nil,
+        replicas: Int = 2, wasSingleNode: Bool = false, seed: UInt64,
+        newSecret: @escaping @Sendable () -> Seed
+    ) {
+        self.settings = settings
+        self.tokens = tokens
+        self.instance = instance
+        self.newSecret = newSecret
+        turn = HostTurn(failoverTimesMax: settings.capacity)
+        rooms = RunningRooms(seed: seed, isClustered: instance != nil)
+        map = ServerMap(replicas: replicas)
+        history = ViewHistory(wasSingleNode: wasSingleNode)
+    }
+
+    // MARK: Metrics
+
+    public var counters: RoomCounters { turn.counters }
+    public var roomCount: Int { rooms.all.count }
+    /// Copies of rooms that other servers run or will run.
+    public var copyCount: Int { copies.count }
+    /// Rooms that no other server has a copy of.
+    public var unreplicatedCount: Int {
+        rooms.all.values.count { !$0.replication.hasSuccessor }
+    }
+    public var pausedCount: Int { rooms.all.values.count(where: \.isPauseAnnounced) }
+    /// Whether this server can stop without taking a room or a copy along.
+    public var holdsNothing: Bool { rooms.all.isEmpty && copies.isEmpty }
+    /// Seats that players can take before the server is full.
+    public var freeCapacity: Int { max(0, settings.capacity - counters.players) }
+
+    /// Servers that drain according to gossip.
+    var draining: Set<ServerInstance> { peers.draining }
+
+    /// Whether this node sees a majority of the voters. Without one, the other servers may have
+    /// installed newer views.
+    public var seesMajority: Bool {
+        get { peers.seesMajority }
+        set { peers.seesMajority = newValue }
+    }
+
+    // MARK: Turns
+
+    public var nextDeadline: Milliseconds? {
+        var next = rooms.nextDeadline
+        if let deadline = takeovers.giveUpDeadline { next = min(deadline, next ?? deadline) }
+        if let deadline = history.awaitedUntil { next = min(deadline, next ?? deadline) }
+        return next
+    }
+
+    /// Does everything that is due.
+    public mutating func advance(to now: Milliseconds) {
+        turn.advance(to: now)
+        if history.endWait(now: turn.now) { decideTakeovers() }
+        giveUpExpiredTakeovers()
+        rooms.runTimers(in: &turn)
+    }
+
+    /// Ends a turn: replicates the rooms that changed, and announces the view as replicated once it
+    /// is.
+    public mutating func endTurn() {
+        rooms.replicateChanges(in: &turn)
+        announceReplicatedView()
+    }
+
+    /// Returns what the caller has to carry out, in order.
+    public mutating func takeEffects() -> [RoomEffect] {
+        defer { turn.effects = [] }
+        return turn.effects
+    }
+
+    /// Returns how long each failover since the last call took, from the loss of a room's owner to
+    /// the first commit on the next one.
+    public mutating func takeFailoverTimes() -> [Milliseconds] { turn.takeFailoverTimes() }
+
+    // MARK: Frames from gateways
+
+    /// - Parameters:
+    ///   - view: the number of the gateway's view; 0 if it always has the same one as this server.
+    ///     Frames with a newer view wait until this server has installed it: the room may have
+    ///     moved to another server and back since.
+    ///   - wallClock: seconds since 1970.
+    public mutating func receive(
+        _ frame: GatewayFrame, from gateway: GatewayID, view: UInt64 = 0,
+        now: Milliseconds, wallClock: UInt64
+    ) {
+        turn.advance(to: now)
+        turn.wallClock = wallClock
+        guard instance == nil || view <= map.number else {
+            if !deferred.add(frame, from: gateway, view: view) {
+                turn.send(.moved(frame.session), to: gateway)
+            }
+            return
+        }
+        handle(frame, from: gateway)
+    }
+
+    /// Handles a frame that has just arrived, or that has waited for a view or for its room.
+    mutating func handle(_ frame: GatewayFrame, from gateway: GatewayID) {
+        let now = turn.now
+        switch frame {
+        case .attach(let session, let id, let code, let attach):
+            guard isOwner(of: code) else { return turn.send(.moved(session), to: gateway) }
+            guard rooms[code] != nil || knowsAllCopies(of: code) else {
+                return waitForTakeover(frame, from: gateway, of: code)
+            }
+            let arrival = Room.Arrival(
+                gateway: gateway, session: session, id: id, wallClock: turn.wallClock)
+            handle(attach, of: arrival, in: code)
+        case .input(let session, let id, let code, let index, let input):
+            guard let member = rooms[code]?.room.member(gateway, session) else {
+                return handleInputWithoutMember(frame, from: gateway)
+            }
+            turn.counters.inputs += 1
+            rooms.change(code, in: &turn) { room, _ in
+                room.handle(input, id: id, index: index, of: member, now: now)
+            }
+        case .detach(let session, let code):
+            takeovers.removeWaiting(session, for: code)
+            rooms.change(code, in: &turn) { room, _ in room.detach(gateway, session, now: now) }
+        case .withdraw(let session, let code):
+            takeovers.removeWaiting(session, for: code)
+            turn.effects.append(.arrived(session))
+            // The frame is not sent to the new owner: the seat that was left there times out.
+            guard isOwner(of: code) else { return }
+            guard rooms[code] != nil || knowsAllCopies(of: code) else {
+                return waitForTakeover(frame, from: gateway, of: code)
+            }
+            rooms.change(code, in: &turn) { room, _ in room.withdraw(session, now: now) }
+        case .seek, .abandon, .echo:
+            preconditionFailure("frames for the lobby must not be passed to RoomHost")
+        }
+    }
+
+    private mutating func handleInputWithoutMember(
+        _ frame: GatewayFrame, from gateway: GatewayID
+    ) {
+        guard case .input(let session, let id, let code, let index, _) = frame else { return }
+        if takeovers.hasWaiting(session, of: gateway, for: code) {
+            return waitForTakeover(frame, from: gateway, of: code)
+        }
+        // In a cluster the room may have moved: the gateway resends the input after the next
+        // rejoin.
+        guard instance == nil else { return }
+        // The room ended while the input was on its way. The gateway will receive the close too.
+        turn.send(
+            .acknowledged(
+                session, index: index,
+                message: id.map { ServerMessage.error(re: $0, .noSuchRoom) }), to: gateway)
+    }
+
+    /// Handles the loss of the connection to a gateway.
+    public mutating func lost(_ gateway: GatewayID, now: Milliseconds) {
+        turn.advance(to: now)
+        deferred.removeAll(from: gateway)
+        takeovers.removeWaiting(of: gateway)
+        let now = turn.now
+        for code in rooms.sortedCodes
+        where rooms[code]?.room.members.contains(where: { $0.gateway == gateway }) ?? false {
+            rooms.change(code, in: &turn) { room, _ in room.lost(gateway, now: now) }
+        }
+    }
+
+    // MARK: Other events
+
+    /// Uses the tokens of the cluster's new keys.
+    public mutating func use(_ tokens: SeatTokens) {
+        self.tokens = tokens
+    }
+
+    /// Handles the move that a `findBotMove` effect asked for.
+    public mutating func botMoved(
+        _ action: Action, in code: RoomCode, at mark: TurnMark, now: Milliseconds
+    ) {
+        turn.advance(to: now)
+        rooms.change(code, in: &turn) { room, _ in
+            room.botTurn?.finishSearch(with: action, at: mark)
+        }
+    }
+
+    /// Reports the free seats of every public room that waits for players again, for a lobby that
+    /// may not know them.
+    public mutating func announceVacancies() {
+        for code in rooms.sortedCodes {
+            guard let free = rooms[code]?.room.announcedVacancy, free > 0 else { continue }
+            turn.effects.append(.vacancy(code, freeSeats: free))
+        }
+    }
+
+    /// Sends a notice to every member of every room.
+    public mutating func announce(_ text: String, now: Milliseconds) {
+        turn.advance(to: now)
+        let message = ServerMessage.notice(text)
+        for code in rooms.sortedCodes {
+            rooms.change(code, in: &turn) { room, _ in room.send(message, to: room.members) }
+        }
+    }
+}

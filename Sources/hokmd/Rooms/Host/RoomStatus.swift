@@ -1,0 +1,36 @@
+public import Game
+public import Link
+
+/// The state of a room on its owner, for programs that check a cluster. It has no card and no name.
+public struct RoomStatus: Equatable, Sendable {
+    public var code: RoomCode
+    /// Distinguishes the room from a later one with the same code.
+    public var instance: UInt64
+    public var version: UInt64
+    public var epoch: UInt64
+    /// The owner first, then the successors.
+    public var holders: [ServerInstance]
+    /// Whether a revision was committed under this epoch.
+    public var isSafe: Bool
+}
+
+extension RoomHost {
+    /// Every room that runs here, in the order of their codes.
+    public var roomStatuses: [RoomStatus] {
+        rooms.sortedCodes.compactMap { code in
+            rooms[code].map { running in
+                RoomStatus(
+                    code: code, instance: running.room.instance,
+                    version: running.room.metrics().version,
+                    epoch: running.replication.epoch, holders: running.replication.holders,
+                    isSafe: running.replication.isSafe)
+            }
+        }
+    }
+
+    /// The full state of a room with all hands, to check what players are shown.
+    public func table(of code: RoomCode) -> Table? { rooms[code]?.room.table }
+
+    /// Whether this server holds a copy of a room that it does not run.
+    public func holdsCopy(of code: RoomCode) -> Bool { copies[code] != nil }
+}

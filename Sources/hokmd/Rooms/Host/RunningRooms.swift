@@ -1,0 +1,204 @@
+internal import Core
+internal import Game
+internal import Link
+internal import PlayerProtocol
+
+/// The rooms that run on this server: changes them, runs their timers and replicates their changes.
+struct RunningRooms {
+    private(set) var all: [RoomCode: ReplicatedRoom] = [:]
+    /// Rooms that ended here, so that a late copy does not bring one back.
+    private(set) var ended = EndedRooms()
+    /// Rooms that were taken over, or got other successors, and have committed nothing since.
+    private(set) var unreplicated: Set<RoomCode> = []
+    private var timers = TimerQueue()
+    /// Rooms that may have something to send at the end of the turn.
+    private var changed: [ReplicatedRoom] = []
+    private var generator: SplitMix64
+    private let codec = CopyCodec()
+    private let isClustered: Bool
+
+    /// Limits the work of one turn: bots without thinking time play a whole hand at once.
+    private static let timersPerTurnMax = 1_024
+
+    /// - Parameters:
+    ///   - seed: for the bots' random choices; no secret depends on it.
+    ///   - isClustered: whether other servers may hold copies.
+    init(seed: UInt64, isClustered: Bool) {
+        generator = SplitMix64(seed: seed)
+        self.isClustered = isClustered
+    }
+
+    subscript(code: RoomCode) -> ReplicatedRoom? { all[code] }
+
+    /// Sorted, because the order of a dictionary differs between runs and equal inputs must give
+    /// equal effects.
+    var sortedCodes: [RoomCode] { all.keys.sorted { $0.number < $1.number } }
+
+    var nextDeadline: Milliseconds? { timers.nextDeadline }
+
+    // MARK: Start and end
+
+    /// Starts a new room.
+    mutating func open(_ running: ReplicatedRoom, in turn: inout HostTurn) {
+        all[running.room.code] = running
+        ended.forget(running.room.code)
+        turn.counters.roomsOpened += 1
+    }
+
+    /// Continues a room that another server ran before.
+    mutating func takeOver(_ running: ReplicatedRoom, in turn: inout HostTurn) {
+        running.room.isDirty = true
+        all[running.room.code] = running
+        unreplicated.insert(running.room.code)
+        turn.counters.roomsTakenOver += 1
+        finishChange(of: running, since: nil, in: &turn)
+    }
+
+    /// Stops running a room and returns its newest state, committed or not, as a copy.
+    ///
+    /// - Parameter validated: the latest view in which its holders are known to have held it.
+    mutating func stop(
+        _ running: ReplicatedRoom, validated: UInt64, in turn: inout HostTurn
+    ) -> HeldCopy {
+        let code = running.room.code
+        let revision = running.room.revision + (running.room.isDirty ? 1 : 0)
+        let copy = HeldCopy(
+            epoch: running.replication.epoch, revision: revision,
+            holders: running.replication.holders, validated: validated,
+            record: running.room.record(at: turn.now))
+        if running.room.botTurn?.isSearching ?? false { turn.effects.append(.cancelBotMove(code)) }
+        for member in running.room.members { turn.send(.moved(member.session), to: member.gateway) }
+        // A session that this server refused may be accepted by the room's new owner.
+        for (session, gateway) in running.room.outbox.refused {
+            turn.send(.moved(session), to: gateway)
+        }
+        turn.counters.players -= running.room.metrics().players
+        turn.counters.roomsGivenAway += 1
+        remove(code)
+        return copy
+    }
+
+    /// Ends a room and tells its other holders to drop their copies.
+    private mutating func end(_ running: ReplicatedRoom, in turn: inout HostTurn) {
+        let code = running.room.code
+        // The last frames of a room that is over need no successor's acknowledgement.
+        running.room.outbox.release(through: .max, into: &turn.effects)
+        remove(code)
+        turn.counters.roomsEnded += 1
+        guard isClustered else { return }
+        let epoch = running.replication.epoch
+        recordEnd(of: code, epoch: epoch, at: turn.now)
+        let others = Set(running.replication.holders.dropFirst())
+            .union(running.replication.formerHolders)
+        for other in others.sorted() { turn.send(.drop(code, epoch: epoch), to: other) }
+    }
+
+    /// Remembers the end of a room, which may have run on another server.
+    mutating func recordEnd(of code: RoomCode, epoch: UInt64, at now: Milliseconds) {
+        ended.add(code, epoch: epoch, at: now)
+    }
+
+    private mutating func remove(_ code: RoomCode) {
+        all[code] = nil
+        unreplicated.remove(code)
+        timers.forget(code)
+    }
+
+    // MARK: Changes
+
+    mutating func change(
+        _ code: RoomCode, in turn: inout HostTurn,
+        _ body: (inout Room, inout SplitMix64) -> Void
+    ) {
+        guard let running = all[code] else { return }
+        let before = running.room.metrics()
+        body(&running.room, &generator)
+        finishChange(of: running, since: before, in: &turn)
+    }
+
+    /// - Throws: `missing` if the room does not run here, or what `body` throws.
+    mutating func change(
+        _ code: RoomCode, orThrow missing: ErrorCode, in turn: inout HostTurn,
+        _ body: (inout Room) throws(ErrorCode) -> Void
+    ) throws(ErrorCode) {
+        guard let running = all[code] else { throw missing }
+        let before = running.room.metrics()
+        defer { finishChange(of: running, since: before, in: &turn) }
+        try body(&running.room)
+    }
+
+    /// Does everything that follows from a change of a room.
+    private mutating func finishChange(
+        of running: ReplicatedRoom, since before: RoomMetrics?, in turn: inout HostTurn
+    ) {
+        running.room.updateAfterChange(now: turn.now, using: &generator, effects: &turn.effects)
+        let after = running.room.metrics()
+        turn.counters.commits += before.map { after.version - $0.version } ?? 0
+        turn.counters.players += after.players - (before?.players ?? 0)
+        if running.room.hasEnded {
+            end(running, in: &turn)
+        } else {
+            markChanged(running)
+            timers.schedule(running.room.code, at: running.nextDeadline)
+        }
+    }
+
+    /// Runs the timers that are due.
+    mutating func runTimers(in turn: inout HostTurn) {
+        let now = turn.now
+        var budget = Self.timersPerTurnMax
+        while budget > 0, let code = timers.popDue(at: now) {
+            budget -= 1
+            guard let running = all[code] else { continue }
+            if running.replication.pendingSince != nil {
+                running.announceLongPause(in: &turn)
+                markChanged(running)
+            } else {
+                change(code, in: &turn) { room, generator in
+                    room.advance(to: now, using: &generator)
+                }
+            }
+        }
+    }
+
+    // MARK: Replication
+
+    /// Has the room replicated at the end of the turn.
+    mutating func markChanged(_ running: ReplicatedRoom) {
+        guard !running.isMarkedChanged else { return }
+        running.isMarkedChanged = true
+        changed.append(running)
+    }
+
+    /// Replicates every room that changed in this turn.
+    mutating func replicateChanges(in turn: inout HostTurn) {
+        for running in changed {
+            running.isMarkedChanged = false
+            let code = running.room.code
+            guard !running.room.hasEnded, all[code] === running else { continue }
+            running.replicate(compressedBy: codec, in: &turn)
+            if running.replication.isSafe { unreplicated.remove(code) }
+            timers.schedule(code, at: running.nextDeadline)
+        }
+        changed.removeAll(keepingCapacity: true)
+    }
+
+    /// Gives a room other holders, or the same holders under a newer epoch.
+    mutating func replace(_ replication: RoomReplication, of running: ReplicatedRoom) {
+        running.replication = replication
+        unreplicated.insert(running.room.code)
+        // The same state is a new revision under the new epoch.
+        running.room.isDirty = true
+        markChanged(running)
+    }
+
+    /// Handles a successor's acknowledgement of a copy.
+    mutating func acknowledged(
+        _ code: RoomCode, epoch: UInt64, revision: UInt64, by successor: ServerInstance,
+        in turn: inout HostTurn
+    ) {
+        guard let running = all[code], running.replication.epoch == epoch else { return }
+        running.acknowledged(by: successor, revision: revision, in: &turn)
+        markChanged(running)
+    }
+}

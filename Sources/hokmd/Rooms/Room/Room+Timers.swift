@@ -1,0 +1,142 @@
+internal import Game
+internal import Link
+
+// What happens in a room without an input: timeouts, the moves of bots, and its end.
+extension Room {
+    /// The next time at which something happens without an input.
+    var nextDeadline: Milliseconds? {
+        guard !hasEnded else { return nil }
+        var next = endsAt
+        for each in [
+            table.deadline, botFill.deadline, absent.first?.until,
+            botTurn.flatMap { $0.isSearching ? nil : $0.due },
+        ] {
+            if let each { next = min(next ?? each, each) }
+        }
+        return next
+    }
+
+    /// Does one thing that is due.
+    mutating func advance(
+        to now: Milliseconds, using generator: inout some RandomNumberGenerator
+    ) {
+        if let deadline = botFill.deadline, deadline <= now {
+            botFill.deadline = nil
+            // This fails if the match has begun, and then no bots are needed.
+            try? fillWithBots(now: now)
+        } else if let botTurn, !botTurn.isSearching, botTurn.due <= now {
+            play(botTurn.turn, botTurn.foundMove, settings.botStrength, now: now, using: &generator)
+        } else if let deadline = table.deadline, deadline <= now, let turn = table.turn {
+            play(turn, nil, .normal, now: now, using: &generator)
+        } else if let absent = absent.first, absent.until <= now {
+            giveUp(absent, now: now)
+        } else if let endsAt, endsAt <= now {
+            end("this room has ended")
+        }
+    }
+
+    /// Extends the deadlines that players see by a pause that ends now, in which no player could
+    /// play. A deadline that was set during the pause gets its full time again, and not more.
+    mutating func postpone(by pause: Milliseconds, at now: Milliseconds) {
+        table.postponeDeadline(by: pause, at: now)
+        botFill.postpone(by: pause, at: now)
+        if let due = botTurn?.due {
+            botTurn?.due = min(due + pause, now + settings.botThinkMilliseconds.upperBound)
+        }
+    }
+
+    /// Plans bots for a player who asked the lobby for any table, so that he does not wait forever.
+    /// If the room's creator wanted no bots, they come after the same time as at a table of
+    /// `quick`.
+    mutating func scheduleBots(for session: SessionID, now: Milliseconds) {
+        guard case .waiting = table.position.phase, table.identity.options.botsAfterSeconds == nil,
+            let seat = seat(of: session), botFill.addQuickSeat(seat, now: now)
+        else { return }
+        isDirty = true
+    }
+
+    /// Updates everything that depends on the table. Called after every change.
+    mutating func updateAfterChange(
+        now: Milliseconds, using generator: inout some RandomNumberGenerator,
+        effects: inout [RoomEffect]
+    ) {
+        if !botFill.quickSeats.isEmpty { botFill.removeQuickSeats(table.position.freeSeats) }
+        startIfFull(now: now)
+        updateExpiry(now: now)
+        planBotTurn(now: now, using: &generator, effects: &effects)
+        announceVacancy(effects: &effects)
+    }
+
+    private mutating func startIfFull(now: Milliseconds) {
+        guard case .waiting = table.position.phase, table.position.freeSeats.isEmpty else { return }
+        botFill.cancel()
+        do throws(RuleViolation) {
+            try commit(.start, by: Seat.all[0], now: now)
+        } catch { preconditionFailure("a full table could not start: \(error)") }
+    }
+
+    private mutating func updateExpiry(now: Milliseconds) {
+        if case .over = table.position.phase, expiry.overSince == nil { expiry.overSince = now }
+        if !members.isEmpty || !absent.isEmpty {
+            expiry.desertedSince = nil
+        } else if playerCount == 0 {
+            // No player holds a token, so none can return.
+            hasEnded = true
+        } else if expiry.desertedSince == nil {
+            expiry.desertedSince = now
+        }
+    }
+
+    private var endsAt: Milliseconds? {
+        if case .waiting = table.position.phase { return expiry.deadline(hasMatchBegun: false) }
+        return expiry.deadline(hasMatchBegun: true)
+    }
+
+    private mutating func planBotTurn(
+        now: Milliseconds, using generator: inout some RandomNumberGenerator,
+        effects: inout [RoomEffect]
+    ) {
+        let turn = hasEnded ? nil : table.turn
+        if let botTurn {
+            guard turn != botTurn.turn else { return }
+            if botTurn.isSearching { effects.append(.cancelBotMove(code)) }
+            self.botTurn = nil
+        }
+        guard let turn, table.position.seats[turn.seat.index]?.isBot == true else { return }
+        let delay = Milliseconds.random(in: settings.botThinkMilliseconds, using: &generator)
+        let isStrong = settings.botStrength == .strong
+        botTurn = BotTurn(
+            turn: turn, due: now + delay, move: isStrong ? .searching : .chosenWhenDue)
+        guard isStrong else { return }
+        effects.append(
+            .findBotMove(
+                BotMoveRequest(
+                    room: code, mark: turn.mark, view: table.view(for: .seat(turn.seat)),
+                    seed: generator.next())))
+    }
+
+    private mutating func play(
+        _ turn: Turn, _ found: Action?, _ strength: BotStrength, now: Milliseconds,
+        using generator: inout some RandomNumberGenerator
+    ) {
+        let view = table.view(for: .seat(turn.seat))
+        guard let move = found ?? Bot(strength).choose(view, using: &generator) else {
+            preconditionFailure("a bot found no move for the seat on turn")
+        }
+        do throws(RuleViolation) {
+            try commit(move, by: turn.seat, now: now)
+        } catch { preconditionFailure("a bot's move broke the rules: \(error)") }
+    }
+
+    private mutating func announceVacancy(effects: inout [RoomEffect]) {
+        guard table.identity.options.isPublic else { return }
+        var free = 0
+        // The lobby must not send a player to a deserted table, where he might wait forever.
+        if case .waiting = table.position.phase, !hasEnded, expiry.desertedSince == nil {
+            free = table.position.freeSeats.count
+        }
+        guard free != announcedVacancy else { return }
+        announcedVacancy = free
+        effects.append(.vacancy(code, freeSeats: free))
+    }
+}

@@ -1,0 +1,120 @@
+import Core
+import Game
+import Gossip
+import Link
+import PlayerProtocol
+import Testing
+
+@testable import Rooms
+
+@Suite final class RoomServerTests {
+    private let own = ServerInstance(id: NodeID(name: "s1"), instance: 1)
+    private let peer = ServerInstance(id: NodeID(name: "s2"), instance: 1)
+    private let gateway = GatewayID(1)
+    private let code = RoomCode("ABC234")!
+    private var server: RoomServer
+
+    init() {
+        var generator = SplitMix64(seed: 1)
+        server = RoomServer(
+            settings: RoomSettings(), tokens: SeatTokens(key: [UInt8](repeating: 7, count: 32)),
+            instance: own, using: &generator,
+            newSecret: { Game.Seed(bytes: [UInt8](repeating: 3, count: 32))! })
+    }
+
+    @discardableResult
+    private func popEffects() -> [RoomServerEffect] {
+        var effects: [RoomServerEffect] = []
+        while let effect = server.popEffect() { effects.append(effect) }
+        return effects
+    }
+
+    @discardableResult
+    private func install(_ servers: [ServerInstance]) -> View {
+        let view = View(
+            number: 1, lineage: 1, servers: servers.map { .init(id: $0.id, instance: $0.instance) },
+            voters: Voters([]))
+        server.updateCluster(views: [view], draining: [], seesMajority: true, now: 0)
+        return view
+    }
+
+    private func link(_ id: UInt64, _ direction: NodeLink.Direction, _ purpose: LinkPurpose = .node)
+        -> ServerLink
+    {
+        ServerLink(id: LinkID(id), peer: peer, purpose: purpose, direction: direction)
+    }
+
+    @Test func `a joining server is ready once both links to each other server are up`() {
+        install([own, peer])
+        server.linkUp(link(1, .dialled), now: 0)
+        #expect(!popEffects().contains(.ready))
+        #expect(server.awaitedServers == [peer.id])
+        server.linkUp(link(2, .accepted), now: 0)
+        #expect(popEffects().contains(.ready))
+    }
+
+    @Test func `a request that arrives before the dialled link is answered on that link`() {
+        let view = install([own, peer])
+        server.linkUp(link(1, .accepted), now: 0)
+        popEffects()
+        let request = FrameBatch<PeerFrame>(view: 2, frames: [.viewsWanted(from: 1, through: 1)])
+        server.receive(.peers(request), on: LinkID(1), from: peer.id, now: 0)
+        #expect(popEffects() == [.fetchView(2, from: peer.id)])
+        server.linkUp(link(2, .dialled), now: 0)
+        let answer = FrameBatch<PeerFrame>(view: 1, frames: [.views([view])])
+        #expect(popEffects().last == .sendToPeer(answer, peer, on: LinkID(2)))
+    }
+
+    @Test func `frames that a turn has no time for are handled in order after a pause`() {
+        func echo(_ byte: UInt8) -> GatewayFrame {
+            .echo(SessionID(1), code, isBinary: true, [byte])
+        }
+        func answer(_ bytes: UInt8...) -> RoomServerEffect {
+            let frames = bytes.map { RoomFrame.echoed(SessionID(1), isBinary: true, [$0]) }
+            return .sendToGateway(FrameBatch(view: 0, frames: frames), .local(gateway))
+        }
+        server.register(gateway)
+        popEffects()
+        server.receive([echo(1), echo(2)], from: gateway)
+        #expect(popEffects() == [.processBacklog(afterPause: false)])
+        server.processBacklog(now: 0, wallClock: 0) { false }
+        server.receive([echo(3)], from: gateway)
+        #expect(popEffects() == [answer(1), .processBacklog(afterPause: true)])
+        server.processBacklog(now: 1, wallClock: 0) { true }
+        #expect(popEffects() == [answer(2, 3)])
+    }
+
+    @Test func `a drain waits for a room only if another server can take it over`() {
+        install([own])
+        #expect(server.isDrained(canHandOver: true))
+        server.receive(
+            [.attach(SessionID(1), id: 1, code, .create(name: "Ana", TableOptions()))],
+            from: gateway)
+        server.processBacklog(now: 0, wallClock: 0) { true }
+        #expect(!server.isDrained(canHandOver: true))
+        #expect(server.isDrained(canHandOver: false))
+    }
+
+    @Test func `a scaler's message is forwarded to the other connected scalers`() throws {
+        for id: UInt64 in 1...3 { server.linkUp(link(id, .accepted, .scaler), now: 0) }
+        server.linkDown(link(3, .accepted, .scaler), now: 0)
+        let message = ScalerMessage(scaler: peer.id, bytes: [1, 2])
+        let bytes = message.encode()
+        let decoded = try ServerLinkMessage(.scaler, decoding: bytes.span.bytes)
+        server.receive(decoded, on: LinkID(1), from: peer.id, now: 0)
+        #expect(
+            popEffects() == [.sendToLocalScaler(message), .send(.scaler, bytes, on: LinkID(2))])
+    }
+
+    @Test func `a load report goes to gateways, servers and scalers with the scaler's weight`() {
+        server.linkUp(link(1, .accepted, .gateway), now: 0)
+        server.linkUp(link(2, .dialled), now: 0)
+        server.linkUp(link(3, .accepted, .scaler), now: 0)
+        server.receive(.weight(factor: 0), on: LinkID(3), from: peer.id, now: 0)
+        popEffects()
+        server.reportLoad(now: 0)
+        let load = ServerLoad(players: 0, capacity: RoomSettings().capacity, weight: 0)
+        let sent = (1...3).map { RoomServerEffect.send(.load, load.encode(), on: LinkID($0)) }
+        #expect(popEffects() == [.storeLoad(load, of: own.id)] + sent)
+    }
+}

@@ -1,0 +1,281 @@
+package import Core
+internal import Game
+internal import Gateway
+internal import Gossip
+internal import Link
+internal import PlayerProtocol
+internal import Rooms
+package import Simulation
+
+/// Simulates the parts of a node above gossip and views: rooms, a gateway, or both, and their
+/// connections.
+package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thread runs a world.
+    private let clients: SimulatedPlayers
+    private let index: Int
+    private var instance = ServerInstance(id: NodeID(rawValue: 0), instance: 0)
+    private var own: NodeID { instance.id }
+    private(set) var rooms: RoomsActor?
+    private(set) var gateway: GatewayActor?
+    private var links = NodeLinks(own: NodeID(rawValue: 0), instance: 0, purposes: [])
+    private var effects: [ActorEffect] = []
+    private var reportedLoad: ServerLoad?
+    private var reportAt = Instant.never
+
+    /// The gateway on the same node.
+    private static let local = GatewayID(0)
+
+    package init(index: Int, clients: SimulatedPlayers) {
+        self.index = index
+        self.clients = clients
+    }
+
+    package private(set) var nextDeadline = Instant.never
+
+    private var deadline: Instant {
+        var next = min(links.nextDeadline, reportAt)
+        if let gateway { next = min(next, gateway.nextDeadline) }
+        if let deadline = rooms?.nextDeadline { next = min(next, Self.instant(deadline)) }
+        return next
+    }
+
+    package var isEmpty: Bool { (rooms?.isDrained ?? true) && (gateway?.isEmpty ?? true) }
+
+    package var holdings: String {
+        let rooms = rooms.map { "rooms \($0.host.roomCount), copies \($0.host.copyCount)" } ?? "-"
+        let sockets = gateway?.isEmpty ?? true ? "" : "sockets, "
+        return "\(own): \(rooms), \(sockets)links \(links.summary)"
+    }
+
+    private static func instant(_ time: Milliseconds) -> Instant {
+        Instant(nanoseconds: Int64(time) * 1_000_000)
+    }
+
+    private static func milliseconds(_ time: Instant) -> Milliseconds {
+        Milliseconds(time.nanoseconds / 1_000_000)
+    }
+
+    package func handle(
+        _ input: ActorInput, now: Instant, using generator: inout Randomness
+    ) -> [ActorEffect] {
+        let time = Self.milliseconds(now)
+        switch input {
+        case .start(let member): start(member, now: now, using: &generator)
+        case .wake:
+            links.wake(now: now, using: &generator)
+            gateway?.wake(now: now)
+            rooms?.wake(now: time)
+            if reportAt <= now {
+                reportAt = .never
+                rooms?.reportLoad(now: time)
+            }
+        case .view(let view): install(view, now: now)
+        case .member(let member): update(member, now: now, using: &generator)
+        case .keyring(let keyring):
+            guard let tokens = keyring.seatTokens else { break }
+            rooms?.use(tokens)
+            gateway?.use(keyring)
+            clients.learned(keyring, tokens, at: index)
+        case .opened(let link, let node, let isOurs):
+            links.opened(link, with: node, isOurs: isOurs, now: now)
+        case .openFailed(let node, _):
+            links.openFailed(node, now: now, using: &generator)
+        case .frame(let link, let bytes):
+            links.received(bytes, on: link, now: now, using: &generator)
+        case .closed(let link): links.closed(link, now: now, using: &generator)
+        case .sight(let seesMajority, _): rooms?.update(seesMajority: seesMajority, now: time)
+        case .socket(let socket, let event):
+            gateway?.handle(
+                event, on: socket, now: now, wallClock: Int64(clients.wallClock) * 1_000)
+        }
+        finishStep(now: now, using: &generator)
+        add(links.takeEffects())
+        if let gateway { add(gateway.takeEffects()) }
+        nextDeadline = deadline
+        defer { effects = [] }
+        return effects
+    }
+
+    private func add(_ more: [ActorEffect]) {
+        if effects.isEmpty { effects = more } else { effects += more }
+    }
+
+    private func start(_ member: Gossip.Member, now: Instant, using generator: inout Randomness) {
+        instance = ServerInstance(id: member.id, instance: member.incarnation.instance)
+        var purposes: [LinkPurpose] = []
+        if member.metadata.modes.contains(.server) {
+            rooms = RoomsActor(instance: instance, clients: clients, seed: generator.next())
+            purposes.append(.node)
+        }
+        if member.metadata.modes.contains(.balancer) {
+            gateway = GatewayActor(clients: clients, seed: generator.next())
+            purposes.append(.gateway)
+        }
+        links = NodeLinks(own: own, instance: instance.instance, purposes: purposes)
+        if rooms != nil, let gateway {
+            rooms?.register(Self.local)
+            gateway.linkUp(own, now: now)
+        }
+        clients.began(self, at: index, instance: instance)
+    }
+
+    private func update(_ member: Gossip.Member, now: Instant, using generator: inout Randomness) {
+        let time = Self.milliseconds(now)
+        rooms?.update(member, now: time)
+        guard member.id == own else {
+            links.note(member, now: now)
+            if let forged = rooms?.bugs.forgedView(without: member, after: rooms?.host.map.view) {
+                rooms?.install(forged, now: time)
+                gateway?.install(forged, now: now)
+            }
+            return
+        }
+        if member.incarnation.instance > instance.instance {
+            instance = ServerInstance(id: own, instance: member.incarnation.instance)
+            clients.began(self, at: index, instance: instance)
+            links.begin(instance.instance, now: now, using: &generator)
+        }
+        if member.metadata.state == .draining { gateway?.drain(now: now) }
+    }
+
+    private func install(_ view: View, now: Instant) {
+        guard view.number > links.view else { return }
+        links.view = view.number
+        clients.oracle.learned(view, by: instance)
+        rooms?.install(view, now: Self.milliseconds(now))
+        gateway?.install(view, now: now)
+    }
+
+    // MARK: Effects
+
+    /// Passes effects between the links, the rooms and the gateway until none is left.
+    private func finishStep(now: Instant, using generator: inout Randomness) {
+        repeat {
+            performRoomEffects(now: now, using: &generator)
+            while !links.news.isEmpty {
+                for event in links.takeNews() {
+                    handle(event, now: now)
+                    performRoomEffects(now: now, using: &generator)
+                }
+            }
+        } while flushGateway(now: now)
+    }
+
+    private func performRoomEffects(now: Instant, using generator: inout Randomness) {
+        guard let rooms, rooms.mayHaveEffects else { return }
+        let time = Self.milliseconds(now)
+        while let effect = rooms.popEffect(now: time) {
+            switch effect {
+            case .sendToGateway(let batch, .local):
+                gateway?.receive(batch.frames, from: own, now: now)
+            case .sendToGateway(let batch, .link(let link)):
+                send(.rooms, batch, on: WorldLinkID(link))
+            case .sendToPeer(let batch, _, let link): send(.peers, batch, on: WorldLinkID(link))
+            case .send(let type, let payload, let link):
+                links.send(type, payload, on: WorldLinkID(link))
+            case .closeLink(let link, _):
+                links.closeMisbehavingLink(WorldLinkID(link), now: now, using: &generator)
+            case .processBacklog: rooms.processBacklog(now: time)
+            case .ready: effects.append(.ready)
+            case .fetchView(let number, let node): effects.append(.newerView(number, at: node))
+            case .confirmAlive(let node): effects.append(.heard(node))
+            case .sendLoadToLocalGateway(let load, _): gateway?.record(load, of: own)
+            case .storeLoad(let load, let node): if node == own { reportedLoad = load }
+            case .sendToGateway(_, .disconnected), .findBotMove, .cancelBotMove, .sendToLocalScaler,
+                .storeNodeReport, .installedView, .adoptedInstance, .peerOverflowed, .committed,
+                .failedOver:
+                break
+            }
+        }
+        if reportAt == .never { scheduleReport(of: rooms.load, now: now) }
+    }
+
+    /// The product reports every second. Reports that would change nothing are skipped here,
+    /// because they would take most of a run's time.
+    private func scheduleReport(of load: ServerLoad, now: Instant) {
+        guard load != reportedLoad || load.queue > 0 else { return }
+        reportAt = now.advanced(by: RoomServer.reportInterval)
+    }
+
+    /// Sends the gateway's frames to the servers.
+    ///
+    /// - Returns: whether the rooms of this node received some.
+    private func flushGateway(now: Instant) -> Bool {
+        guard let gateway else { return false }
+        gateway.finishTurn(now: now)
+        var hasSentLocally = false
+        for (node, frames) in gateway.takeOutgoing() {
+            if node == own {
+                hasSentLocally = true
+                rooms?.receive(frames, from: Self.local)
+            } else if let link = links.way(to: node, .gateway) {
+                send(.sessions, FrameBatch(view: gateway.viewNumber, frames: frames), on: link)
+            }
+        }
+        return hasSentLocally
+    }
+
+    private func send(
+        _ type: FrameType, _ batch: FrameBatch<some BatchedFrame>, on link: WorldLinkID
+    ) {
+        for payload in FrameBatch.encode(batch.frames, view: batch.view) {
+            links.send(type, payload, on: link)
+        }
+    }
+
+    // MARK: Links
+
+    private func handle(_ event: NodeLinks.News, now: Instant) {
+        let time = Self.milliseconds(now)
+        switch event {
+        case .up(let link, let view):
+            if view > links.view { effects.append(.newerView(view, at: link.node)) }
+            effects.append(.heard(link.node))
+            // A lobby considers a server full from the loss of a link until its next report.
+            if link.purpose == .node { reportedLoad = nil }
+            if link.isOfOwnGateway {
+                gateway?.linkUp(link.node, now: now)
+            } else {
+                rooms?.linkUp(link.serverLink, now: time)
+            }
+        case .down(let link) where link.isOfOwnGateway: gateway?.linkDown(link.node, now: now)
+        case .down(let link): rooms?.linkDown(link.serverLink, now: time)
+        case .frame(let link, let type, let frame): receive(type, frame, on: link, now: now)
+        }
+    }
+
+    private func receive(_ type: FrameType, _ frame: [UInt8], on link: NodeLinks.Way, now: Instant)
+    {
+        let payload = frame.span.bytes.extracting(1...)
+        if link.isOfOwnGateway {
+            switch gateway?.receive(type, payload, from: link.node, now: now) {
+            case .fetchView(let number)?: effects.append(.newerView(number, at: link.node))
+            case .storeLoad?: effects.append(.heard(link.node))
+            case .closeLink(let reason)?:
+                clients.oracle.expect(
+                    false, .rest, "a gateway received a malformed frame: \(reason)")
+            case nil: break
+            }
+            return
+        }
+        do throws(WireError) {
+            let message = try ServerLinkMessage(type, decoding: payload)
+            rooms?.receive(message, on: link.serverLink, now: Self.milliseconds(now))
+        } catch {
+            clients.oracle.expect(false, .rest, "a server received a malformed frame: \(error)")
+        }
+    }
+}
+
+extension NodeLinks.Way {
+    fileprivate var isOfOwnGateway: Bool { isOurs && purpose == .gateway }
+
+    fileprivate var serverLink: ServerLink {
+        ServerLink(
+            id: LinkID(UInt64(id.number)), peer: ServerInstance(id: node, instance: instance),
+            purpose: purpose, direction: isOurs ? .dialled : .accepted)
+    }
+}
+
+extension WorldLinkID {
+    fileprivate init(_ link: LinkID) { self.init(number: Int(link.rawValue)) }
+}

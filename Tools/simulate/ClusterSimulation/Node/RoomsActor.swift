@@ -1,0 +1,192 @@
+internal import Core
+internal import Game
+internal import Gossip
+internal import Link
+internal import PlayerProtocol
+internal import Rooms
+
+/// Drives the product's `RoomServer` on a simulated node. It shows the server's output to the
+/// oracle, and passes input and output through `RoomBugs`.
+final class RoomsActor {
+    private var server: RoomServer
+    /// Whether the server got an event since its last effect was popped. Most steps of a node do
+    /// not concern its rooms.
+    private(set) var mayHaveEffects = false
+    private(set) var nextDeadline: Milliseconds?
+    private let clients: SimulatedPlayers
+    let bugs: RoomBugs
+    /// The present members according to gossip, this node included.
+    private var members: [NodeID: Gossip.Member] = [:]
+    private var draining: Set<ServerInstance> = []
+    private var seesMajority = true
+    /// Whether the server had an effect since the oracle last checked its rooms.
+    private var needsCheck = false
+    private var checkedTakeovers = 0
+
+    init(instance: ServerInstance, clients: SimulatedPlayers, seed: UInt64) {
+        self.clients = clients
+        bugs = RoomBugs(clients.bug, instance: instance)
+        var settings = RoomSettings()
+        settings.capacity = clients.capacity
+        settings.replicas = clients.replicas
+        settings.botStrength = .easy
+        settings.botThinkMilliseconds = clients.botThinkMilliseconds
+        var generator = SplitMix64(seed: seed)
+        let secrets = RoomSecrets(seed: generator.next())
+        server = RoomServer(
+            settings: settings, tokens: SeatTokens(key: [UInt8](repeating: 1, count: 32)),
+            instance: instance, using: &generator, newSecret: { secrets.next() })
+    }
+
+    var host: RoomHost { server.host }
+    var load: ServerLoad { read { $0.load } }
+    private var id: NodeID { server.instance.id }
+
+    /// Reads the server in place. A plain call of a getter would copy it in every step.
+    private func read<Value>(_ body: (inout RoomServer) -> Value) -> Value { body(&server) }
+
+    private func run(_ event: (inout RoomServer) -> Void) {
+        event(&server)
+        mayHaveEffects = true
+    }
+
+    var isDrained: Bool {
+        server.isDrained(
+            canHandOver: members.values.contains {
+                $0.id != id && $0.metadata.modes.contains(.server) && $0.metadata.state != .draining
+            })
+    }
+
+    // MARK: Events
+
+    func use(_ tokens: SeatTokens) { run { $0.use(tokens) } }
+    func register(_ gateway: GatewayID) { run { $0.register(gateway) } }
+    func reportLoad(now: Milliseconds) { run { $0.reportLoad(now: now) } }
+
+    func wake(now: Milliseconds) {
+        if let nextDeadline, nextDeadline <= now { run { $0.advance(to: now) } }
+    }
+
+    func update(_ member: Gossip.Member, now: Milliseconds) {
+        if member.id == id {
+            run {
+                $0.updateOwnRecord(
+                    instance: member.incarnation.instance, state: member.metadata.state, now: now)
+            }
+            bugs.instance = server.instance
+            if member.metadata.state == .draining { bugs.isDraining = true }
+        }
+        members[member.id] = member.status.isPresent ? member : nil
+        draining = Set(
+            members.values.filter { $0.metadata.state == .draining }
+                .map { ServerInstance(id: $0.id, instance: $0.incarnation.instance) })
+        updateCluster(now: now)
+    }
+
+    func update(seesMajority: Bool, now: Milliseconds) {
+        self.seesMajority = seesMajority
+        updateCluster(now: now)
+    }
+
+    func install(_ view: View, now: Milliseconds) {
+        guard !bugs.ignoresViews else { return }
+        updateCluster(views: [view], now: now)
+        for peer in bugs.serversWithForgedOffers(in: view) {
+            run {
+                $0.receive(FrameBatch(view: view.number, frames: [.offered]), from: peer, now: now)
+            }
+        }
+    }
+
+    private func updateCluster(views: [View] = [], now: Milliseconds) {
+        run {
+            $0.updateCluster(views: views, draining: draining, seesMajority: seesMajority, now: now)
+        }
+    }
+
+    func linkUp(_ link: ServerLink, now: Milliseconds) {
+        clients.reader?("\(id): link up: \(link)")
+        for lost in bugs.linkUp(link) { run { $0.linkDown(lost, now: now) } }
+        run { $0.linkUp(link, now: now) }
+    }
+
+    func linkDown(_ link: ServerLink, now: Milliseconds) {
+        clients.reader?("\(id): link down: \(link)")
+        if !bugs.hideLoss(of: link) { run { $0.linkDown(link, now: now) } }
+    }
+
+    func receive(_ frames: [GatewayFrame], from gateway: GatewayID) {
+        clients.reader?("\(id) receives \(frames) from its own gateway")
+        run {
+            $0.receive(bugs.receiving(frames, by: .local(gateway), clients: clients), from: gateway)
+        }
+    }
+
+    func receive(_ message: ServerLinkMessage, on link: ServerLink, now: Milliseconds) {
+        var message = message
+        switch message {
+        case .sessions(var batch):
+            clients.reader?("\(id) receives \(batch.frames) from gateway \(link.peer.id)")
+            batch.frames = bugs.receiving(batch.frames, by: .link(link.id), clients: clients)
+            message = .sessions(batch)
+        case .peers(let batch):
+            clients.reader?(
+                """
+                \(id) receives \(batch.frames.map(\.summary)) from \(link.peer.id), \
+                view \(batch.view)
+                """)
+            message = .peers(bugs.receiving(batch, from: link.peer))
+        default: break
+        }
+        run { $0.receive(message, on: link.id, from: link.peer.id, now: now) }
+    }
+
+    func processBacklog(now: Milliseconds) {
+        run { $0.processBacklog(now: now, wallClock: clients.wallClock) { true } }
+    }
+
+    // MARK: Effects
+
+    /// Removes and returns the next effect. After the last one, the oracle checks the rooms.
+    func popEffect(now: Milliseconds) -> RoomServerEffect? {
+        if let forged = bugs.popForgedEffect() { return forged }
+        guard let effect = server.popEffect() else {
+            if needsCheck || takeovers > checkedTakeovers { checkRooms() }
+            nextDeadline = read { $0.nextDeadline }
+            mayHaveEffects = false
+            return nil
+        }
+        switch effect {
+        case .sendToGateway(var batch, let route):
+            needsCheck = true
+            batch.frames = bugs.sending(batch.frames, oracle: clients.oracle)
+            for frame in batch.frames {
+                clients.reader?("\(id) sends \(frame.summary) to gateway \(route)")
+                clients.oracle.released(frame, by: server.instance, takeovers: takeovers) { code in
+                    read { $0.host.table(of: code) }
+                }
+            }
+            return .sendToGateway(batch, route)
+        case .sendToPeer(let batch, let peer, let link):
+            needsCheck = true
+            if let answers = bugs.forgedAnswers(to: batch, of: peer) {
+                server.receive(answers, from: peer, now: now)
+            }
+            return .sendToPeer(bugs.sending(batch), peer, on: link)
+        case .committed, .installedView, .failedOver:
+            needsCheck = true
+            return effect
+        default: return effect
+        }
+    }
+
+    private var takeovers: Int { read { $0.host.counters.roomsTakenOver } }
+
+    private func checkRooms() {
+        needsCheck = false
+        clients.oracle.check(
+            read { $0.host.roomStatuses }, at: server.instance,
+            hasTakenOver: takeovers > checkedTakeovers)
+        checkedTakeovers = takeovers
+    }
+}

@@ -1,0 +1,314 @@
+internal import Core
+internal import Gossip
+internal import JSON
+internal import PlayerProtocol
+internal import Referee
+internal import Simulation
+
+/// Simulates one player: joins a table, plays legal moves by what the server has shown, and resumes
+/// the seat with its token after a lost connection.
+final class PlayerActor {
+    private enum Stage: Equatable {
+        case disconnected(until: Instant)
+        case connecting(SocketID)
+        /// The player has requested its seat.
+        case greeting(SocketID)
+        case joined(SocketID)
+        case done
+    }
+
+    let viewer: Int
+    let isSpectator: Bool
+    private unowned let table: PlayerTable
+    private var stage: Stage
+    private var node = 0
+    /// How often the node had started when the connection was opened.
+    private var startCount = 0
+    private var nextID = 1
+    /// Requests without a reply.
+    private var unanswered: [Int: (type: String, at: Instant)] = [:]
+    private var moveID: Int?
+    private var thinkAt = Instant.never
+    private var disconnectAt = Instant.never
+    private var hasAskedForBots = false
+    /// The newest acknowledged version of the table when this player connected. The server must
+    /// show at least that.
+    private var acknowledgedVersion = 0
+    private var isWaiting = false
+    private var connectUntil = Instant.never
+    /// Since when the player has been trying to join.
+    private var outSince = Instant.never
+
+    private var clients: SimulatedPlayers { table.clients }
+
+    /// How long a client waits for a connection.
+    private static let connectMax = Duration.seconds(3)
+    /// The longest time for an answer after the faults have ended.
+    private static let answerMax = Duration.seconds(5)
+
+    init(viewer: Int, table: PlayerTable, isSpectator: Bool, at start: Instant) {
+        self.viewer = viewer
+        self.table = table
+        self.isSpectator = isSpectator
+        stage = .disconnected(until: start)
+    }
+
+    var isJoined: Bool { if case .joined = stage { true } else { false } }
+    var isQuiet: Bool { stage == .done || isJoined && unanswered.isEmpty }
+
+    private var socket: SocketID? {
+        switch stage {
+        case .disconnected, .done: nil
+        case .connecting(let socket), .greeting(let socket), .joined(let socket): socket
+        }
+    }
+
+    var nextDeadline: Instant {
+        switch stage {
+        case .disconnected(let until): table.isReady(for: self) ? until : .never
+        case .joined:
+            min(thinkAt, disconnectAt, table.wantsBots(self, now: .never) ? botsAt : .never)
+        case .connecting: connectUntil
+        case .greeting, .done: .never
+        }
+    }
+
+    private var botsAt: Instant { hasAskedForBots ? .never : table.botsAt }
+
+    func skipPastDeadline(now: Instant) {
+        if case .disconnected(let until) = stage, until < now { stage = .disconnected(until: now) }
+    }
+
+    func wake(now: Instant) {
+        switch stage {
+        case .disconnected(let until) where until <= now && table.isReady(for: self):
+            guard table.ending == nil else { return stage = .done }
+            connect(now: now)
+        case .joined:
+            if botsAt <= now, table.wantsBots(self, now: now) {
+                hasAskedForBots = true
+                request(["type": "bots"])
+            }
+            if thinkAt <= now { move(now: now) }
+            if disconnectAt <= now {
+                disconnectAt = .never
+                if clients.calmSince == nil { drop(now: now) }
+            }
+        case .connecting where connectUntil <= now:
+            if let socket { clients.close(socket) }
+            reconnectLater(now: now)
+        default: break
+        }
+    }
+
+    private func connect(now: Instant) {
+        guard let gateway = clients.knownGateways.randomElement(using: &clients.generator) else {
+            return reconnectLater(now: now)
+        }
+        node = gateway
+        clients.reader?("player \(table.number).\(viewer) connects to n\(gateway)")
+        outSince = min(outSince, now)
+        connectUntil = now.advanced(by: Self.connectMax)
+        stage = .connecting(clients.connect(self, to: gateway))
+    }
+
+    private func reconnectLater(_ wait: ClosedRange<Int> = 100...1_000, now: Instant) {
+        let wait = clients.generator.pick(wait)
+        if table.referee.token(of: viewer) == nil, !unanswered.isEmpty { clients.lostAnswer() }
+        stage = .disconnected(until: now.advanced(by: .milliseconds(wait)))
+        thinkAt = .never
+        disconnectAt = .never
+        moveID = nil
+        unanswered = [:]
+        nextID = 1
+    }
+
+    /// Drops the connection for no reason, and connects again later.
+    private func drop(now: Instant) {
+        if let socket { clients.close(socket) }
+        table.referee.disconnected(viewer)
+        reconnectLater(0...1_000, now: now)
+    }
+
+    func quit() {
+        if let socket { clients.close(socket) }
+        stage = .done
+    }
+
+    private func request(_ message: JSONValue) {
+        guard let socket else { return }
+        var message = message
+        message["id"] = .int(Int64(nextID))
+        unanswered[nextID] = (message["type"]?.string ?? "", clients.now)
+        nextID += 1
+        table.referee.sent(message, by: viewer)
+        clients.send(message.bytes, on: socket)
+    }
+
+    // MARK: Messages from the server
+
+    func opened(now: Instant) {
+        guard case .connecting(let socket) = stage else { return }
+        stage = .greeting(socket)
+        startCount = clients.startCount(of: node)
+        table.referee.connected(viewer)
+        acknowledgedVersion = table.acknowledgedVersion
+        guard let token = table.referee.token(of: viewer) else {
+            return request(table.greeting(of: self))
+        }
+        let isAll = clients.generator.chance(0.2)
+        let version = isAll ? 0 : table.referee.version(of: viewer)
+        request(["type": "resume", "token": .string(token), "version": .int(Int64(version))])
+    }
+
+    func received(_ bytes: [UInt8], now: Instant) {
+        guard let message = try? JSONValue.parse(bytes) else {
+            return clients.expect(
+                false, .eventsInOrder, "a player received a message that is not JSON")
+        }
+        clients.reader?("player \(table.number).\(viewer) receives \(message)")
+        table.referee.received(message, by: viewer)
+        if let re = message["re"]?.int, message["type"]?.string != "queued" {
+            unanswered[re] = nil
+        }
+        switch message["type"]?.string {
+        case "joined": joined(message, now: now)
+        case "ok":
+            table.acknowledged(message["version"]?.int ?? 0)
+            if message["re"]?.int == moveID { moveID = nil }
+        case "error": refused(message, now: now)
+        case "waiting": isWaiting = true
+        case "running": isWaiting = false
+        default: break
+        }
+        think(now: now)
+        table.checkProgress(now: now)
+    }
+
+    private func joined(_ message: JSONValue, now: Instant) {
+        guard case .greeting(let socket) = stage else { return }
+        stage = .joined(socket)
+        outSince = .never
+        isWaiting = false
+        if table.isQuick { unanswered = unanswered.filter { $0.value.type != "quick" } }
+        let version = message["version"]?.int ?? 0
+        if message["resumed"]?.bool == false {
+            clients.expect(
+                version >= acknowledgedVersion, .acknowledgedStays,
+                "table \(table.number) is shown version \(version) after an ok at \(acknowledgedVersion)"
+            )
+        } else {
+            clients.record(.resumed)
+        }
+        if let disconnectDelays = clients.disconnectDelays, clients.calmSince == nil {
+            disconnectAt = now.advanced(by: .milliseconds(clients.generator.pick(disconnectDelays)))
+        }
+        table.joined(self, now: now)
+    }
+
+    private func refused(_ message: JSONValue, now: Instant) {
+        if let moveID, message["re"]?.int == moveID { self.moveID = nil }
+        let code = message["code"]?.string ?? ""
+        guard !isJoined else {
+            // The table may have changed while the player was thinking, for instance because a bot
+            // moved for it.
+            let isExpected = [
+                "not_your_turn", "not_the_hakem", "stale", "match_over", "card_not_in_hand",
+            ]
+            .contains(code)
+            return clients.expect(
+                isExpected, .inputOnce,
+                "table \(table.number) received the unexpected error \(message)")
+        }
+        switch code {
+        case "unavailable", "overloaded":
+            drop(now: now)
+            stage = .disconnected(
+                until: now.advanced(by: .milliseconds(clients.generator.pick(300...2_000))))
+        case "room_full":
+            table.referee.disconnected(viewer)
+            quit()
+        case "bad_token" where clients.lacksKey(table.referee.token(of: viewer) ?? "", at: node):
+            table.referee.disconnected(viewer)
+            quit()
+        case "no_such_room", "bad_token":
+            table.ended(code)
+            table.referee.disconnected(viewer)
+            quit()
+        default:
+            clients.expect(
+                false, .inputOnce, "table \(table.number) received the unexpected error \(message)")
+        }
+    }
+
+    func closed(_ code: UInt16?, now: Instant) {
+        guard stage != .done else { return }
+        let wasJoined = isJoined
+        table.referee.disconnected(viewer)
+        reconnectLater(now: now)
+        guard wasJoined else { return }
+        switch code {
+        case nil: clients.record(.dropped)
+        case CloseCode.tryLater.rawValue: clients.record(.held)
+        case CloseCode.restart.rawValue:
+            clients.expect(
+                !clients.isOpen(node) || clients.startCount(of: node) != startCount || isLongBehind,
+                .socketsStay,
+                "table \(table.number) player \(viewer) is closed with 1012 by the running n\(node)"
+            )
+        case CloseCode.left.rawValue where table.isOver: stage = .done
+        default:
+            clients.expect(
+                false, .socketsStay,
+                "table \(table.number) player \(viewer) is closed with \(code ?? 0)")
+        }
+    }
+
+    /// Whether the player missed at least a whole hand. A room keeps the events of the current hand
+    /// and of the one before. A player who missed more is sent the whole table.
+    private var isLongBehind: Bool {
+        guard let code = table.roomCode else { return false }
+        return Int(clients.oracle.newest(of: code)) >= table.referee.version(of: viewer) + 28
+    }
+
+    // MARK: Moves
+
+    private func think(now: Instant) {
+        guard isJoined, !isSpectator, thinkAt == .never, moveID == nil, canMove else { return }
+        thinkAt = now.advanced(by: .milliseconds(clients.generator.pick(clients.think)))
+    }
+
+    private var canMove: Bool {
+        var generator = clients.generator
+        return table.referee.choose(for: viewer, using: &generator) != nil
+    }
+
+    private func move(now: Instant) {
+        thinkAt = .never
+        guard isJoined, moveID == nil,
+            let chosen = table.referee.choose(for: viewer, using: &clients.generator)
+        else { return }
+        moveID = nextID
+        request(chosen.message(id: nextID))
+        if clients.generator.chance(0.3) {
+            request(["type": "say", "text": .string(table.nextText())])
+        }
+    }
+
+    /// What this player still waits for after all faults have ended; nil if nothing.
+    var unfinished: String? {
+        switch stage {
+        case .done: return nil
+        case .disconnected, .connecting, .greeting:
+            guard outSince != .never, outSince.duration(to: clients.now) > Self.answerMax else {
+                return nil
+            }
+            return "player \(viewer) has not joined: \(stage)"
+        case .joined:
+            if isWaiting { return "player \(viewer)'s room is still paused" }
+            // Recent requests may still be on their way.
+            let late = unanswered.first { $0.value.at.duration(to: clients.now) > Self.answerMax }
+            return late.map { "player \(viewer) has no answer to its \($0.value.type)" }
+        }
+    }
+}

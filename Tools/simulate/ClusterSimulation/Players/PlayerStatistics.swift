@@ -1,0 +1,25 @@
+/// Counts of what happened to the players of a run.
+package struct PlayerStatistics: Equatable, Sendable {
+    enum Event { case acknowledged, resumed, held, lost, dropped }
+
+    package var messages = 0
+    package var matches = 0
+    package private(set) var acknowledged = 0
+    package private(set) var resumed = 0
+    /// Connections that were closed because the room was unreachable for too long.
+    package private(set) var held = 0
+    /// Rooms that were lost because all servers that held them were gone.
+    package private(set) var lost = 0
+    /// Connections that were lost with their gateways.
+    package private(set) var dropped = 0
+
+    mutating func record(_ event: Event) {
+        switch event {
+        case .acknowledged: acknowledged += 1
+        case .resumed: resumed += 1
+        case .held: held += 1
+        case .lost: lost += 1
+        case .dropped: dropped += 1
+        }
+    }
+}

@@ -1,0 +1,192 @@
+internal import Core
+internal import Game
+internal import Gossip
+internal import JSON
+internal import Referee
+internal import Simulation
+
+/// The simulated players of one room, with a referee that checks what they receive. The referee
+/// shares no code with the server.
+final class PlayerTable {
+    let number: Int
+    unowned let clients: SimulatedPlayers
+    var referee = MatchReferee()
+    private(set) var players: [PlayerActor] = []
+    private(set) var code: String?
+    /// The newest version that the server acknowledged to a player. Every later state must contain
+    /// it.
+    private(set) var acknowledgedVersion = 0
+    /// The error code with which the server told the players that the room no longer exists.
+    private(set) var ending: String?
+    private(set) var isConcluded = false
+    private var texts = 0
+    let isQuick: Bool
+    let hasSpectator: Bool
+    let options: JSONValue
+    /// When the room's creator asks for bots in the free seats.
+    private(set) var botsAt: Instant
+
+    init(_ number: Int, clients: SimulatedPlayers, now: Instant) {
+        self.number = number
+        self.clients = clients
+        let count = clients.generator.pick(1...4)
+        isQuick = clients.generator.chance(0.25)
+        hasSpectator = !isQuick && clients.generator.chance(0.3)
+        let seconds = clients.generator.chance(0.3) ? 0 : clients.generator.pick(2...40)
+        options = [
+            "target": .int(Int64(clients.generator.pick(1...2))),
+            "turn_seconds": .int(Int64(seconds)),
+        ]
+        botsAt = now.advanced(by: .milliseconds(clients.generator.pick(500...5_000)))
+        // A player who asks for any table does not know the others there, so there is only one.
+        let people = isQuick ? 1 : count + (hasSpectator ? 1 : 0)
+        for index in 0..<people {
+            let viewer = referee.addViewer()
+            let wait = clients.generator.pick(0...2_000)
+            players.append(
+                PlayerActor(
+                    viewer: viewer, table: self, isSpectator: hasSpectator && index == count,
+                    at: now.advanced(by: .milliseconds(wait))))
+        }
+    }
+
+    var roomCode: RoomCode? { code.flatMap { RoomCode($0) } }
+
+    var nextDeadline: Instant {
+        var next = Instant.never
+        for player in players { next = min(next, player.nextDeadline) }
+        return next
+    }
+
+    func wake(now: Instant) {
+        for player in players where player.nextDeadline <= now { player.wake(now: now) }
+        checkProgress(now: now)
+    }
+
+    func checkProgress(now: Instant) {
+        reportRefereeFault()
+        concludeIfOver(now: now)
+    }
+
+    /// The number of the table that a player belongs to, from the player's name.
+    static func number(of name: String) -> Int? {
+        name.dropFirst().split(separator: "p").first.flatMap { Int($0) }
+    }
+
+    /// The first request of a player who has no token.
+    func greeting(of player: PlayerActor) -> JSONValue {
+        let name = JSONValue.string("t\(number)p\(player.viewer)")
+        if player.isSpectator { return ["type": "watch", "room": .string(code ?? "")] }
+        if isQuick { return ["type": "quick", "name": name] }
+        guard player.viewer > 0, let code else {
+            return ["type": "create", "name": name, "options": options]
+        }
+        return ["type": "join", "room": .string(code), "name": name]
+    }
+
+    /// Whether a player can connect: the first one creates the room, and the others need its code.
+    func isReady(for player: PlayerActor) -> Bool {
+        player.viewer == 0 || code != nil
+    }
+
+    func joined(_ player: PlayerActor, now: Instant) {
+        guard code == nil else { return }
+        code = referee.room(of: player.viewer)
+        clients.plays(number, in: code)
+        for other in players where other !== player { other.skipPastDeadline(now: now) }
+    }
+
+    /// Whether the player should ask for bots now. The room's creator does so after waiting for
+    /// other players.
+    func wantsBots(_ player: PlayerActor, now: Instant) -> Bool {
+        player.viewer == 0 && !isQuick && botsAt <= now
+    }
+
+    func acknowledged(_ version: Int) {
+        clients.record(.acknowledged)
+        acknowledgedVersion = max(acknowledgedVersion, version)
+    }
+
+    func nextText() -> String {
+        texts += 1
+        return "t\(number)m\(texts)"
+    }
+
+    /// Reports the referee's findings as violations of invariants (docs/architecture.md).
+    private func reportRefereeFault() {
+        guard let fault = referee.faults.first else { return }
+        let invariant: Violation.Invariant =
+            switch fault.law {
+            case .leak, .privateCards: .secrets
+            case .differingEvents: .oneHistory
+            case .okBeforeFrame, .okWithoutMove: .acknowledgedStays
+            case .reply: .inputOnce
+            default: .eventsInOrder
+            }
+        clients.expect(false, invariant, "table \(number), \(code ?? "-"): \(fault)")
+    }
+
+    // MARK: Rooms that ended
+
+    var isOver: Bool { referee.hasEnded() }
+
+    /// Whether the room may be lost, given which servers have failed.
+    var mayBeLost: Bool {
+        guard let roomCode else { return false }
+        return clients.oracle.mayBeLost(roomCode)
+    }
+
+    /// Whether the players wait for a room that no server runs.
+    var waitsForMissingRoom: Bool {
+        guard let roomCode, ending == nil, !isConcluded else { return false }
+        return !clients.isRunning(roomCode)
+    }
+
+    /// Handles the answer that the room does not exist or does not know the player.
+    func ended(_ how: String) {
+        guard ending == nil else { return }
+        ending = how
+        clients.expect(
+            isOver || code == nil || mayBeLost, .acknowledgedStays,
+            "table \(number): \(code ?? "-") ended with \(how), although a holder is alive")
+        clients.record(.lost)
+    }
+
+    private func concludeIfOver(now: Instant) {
+        guard !isConcluded else { return }
+        guard ending != nil || isOver else { return }
+        guard players.allSatisfy({ $0.isQuiet || ending != nil }) else { return }
+        guard ending != nil || laggingPlayer == nil else { return }
+        isConcluded = true
+        // A player in the queue has already received an answer.
+        if ending == nil, !isQuick {
+            for player in players where !player.isJoined { referee.disconnected(player.viewer) }
+            referee.finish()
+            reportRefereeFault()
+        }
+        for player in players { player.quit() }
+    }
+
+    /// A player who has not received everything that others have.
+    private var laggingPlayer: PlayerActor? {
+        players.first { $0.isJoined && referee.lags($0.viewer) }
+    }
+
+    /// What is still wrong at this table after all faults have ended; nil if nothing.
+    func unfinished(isEndAwaited: Bool) -> String? {
+        if isConcluded || ending != nil { return nil }
+        if !isEndAwaited, mayBeLost { return nil }
+        for player in players {
+            if let text = player.unfinished { return "table \(number), \(code ?? "-"): \(text)" }
+        }
+        return laggingPlayer.flatMap { player in
+            isOver ? "table \(number), \(code ?? "-"): player \(player.viewer) misses the end" : nil
+        }
+    }
+}
+
+// These methods change nothing. They are `mutating` because the referee would otherwise be copied.
+extension MatchReferee {
+    fileprivate mutating func hasEnded() -> Bool { isOver }
+    fileprivate mutating func lags(_ viewer: Int) -> Bool { self.version(of: viewer) < version }
+}

@@ -1,0 +1,103 @@
+public import Core
+public import Gossip
+public import Link
+public import Logging
+public import NIOCore
+
+/// Connects one event loop of a gateway to all servers: by a link to each server on another node,
+/// and directly to the rooms of this process, if it has any. Used on that loop only.
+public final class GatewayLinks: ServerPort {
+    private let hub: LinkHub
+    private let gossip: GossipService
+    private let board: LoadBoard
+    /// The ID of this node.
+    public let own: NodeID
+    private let local: InProcessServer?
+    private var keyring: Keyring?
+    private var subscription: ClusterSubscription?
+    private weak var sessions: PlayerSessions?
+    /// Sends this node's load report to the scalers, unless another part of the node does.
+    private var reporting: RepeatedTask?
+    private let sendsReports: Bool
+
+    /// - Parameter local: the rooms of this process, if it has any.
+    public init(
+        eventLoop: any EventLoop, identity: LinkIdentity, keyring: Keyring,
+        gossip: GossipService, board: LoadBoard, local: InProcessServer?, logger: Logger
+    ) throws(TLSError) {
+        hub = try LinkHub(
+            eventLoop: eventLoop, identity: identity, keyring: keyring,
+            timeScale: gossip.timeScale, logger: logger)
+        self.gossip = gossip
+        self.board = board
+        self.local = local
+        own = NodeID(name: identity.name)
+        // A node that also runs rooms sends its report from there. Otherwise the node's first event
+        // loop sends it.
+        sendsReports = local == nil && identity.loop == 1
+        hub.onEvent = { [unowned self] in handle($0) }
+    }
+
+    /// Starts to connect to the servers and to forward their frames to these sessions.
+    public func start(_ sessions: PlayerSessions) {
+        self.sessions = sessions
+        if local != nil { sessions.linkUp(own) }
+        let bound = NIOLoopBound(self, eventLoop: hub.eventLoop)
+        subscription = gossip.subscribe(on: hub.eventLoop) { bound.value.handle($0) }
+        guard sendsReports else { return }
+        let interval = gossip.timeScale.amount(.seconds(1))
+        reporting = hub.eventLoop.scheduleRepeatedTask(
+            initialDelay: interval, delay: interval
+        ) { _ in bound.value.sendReport() }
+    }
+
+    /// Sends this node's load report to one server, which forwards it to every scaler.
+    private func sendReport() {
+        guard let server = sessions?.reportReceiver, let report = board.figures.own else { return }
+        hub.send(.figures, report.encode().span.bytes, to: server)
+    }
+
+    /// Closes all links in an orderly way.
+    public func stop() -> EventLoopFuture<Void> {
+        subscription?.cancel()
+        reporting?.cancel()
+        return hub.stop()
+    }
+
+    public func send(_ frames: [GatewayFrame], to node: NodeID) {
+        if node == own, let local { return local.send(frames, to: node) }
+        for batch in FrameBatch.encode(frames, view: hub.view) {
+            hub.send(.sessions, batch.span.bytes, to: node)
+        }
+    }
+
+    private func handle(_ update: ClusterUpdate) {
+        if update.keyring != keyring {
+            keyring = update.keyring
+            hub.use(update.keyring)
+            sessions?.use(update.keyring)
+        }
+        hub.keepLinks(to: update.snapshot, except: local == nil ? nil : own)
+        guard let sessions, let view = update.snapshot.view else { return }
+        sessions.install(view)
+        hub.view = sessions.viewNumber
+    }
+
+    private func handle(_ event: LinkEvent) {
+        hub.report(event, to: gossip)
+        guard let sessions else { return }
+        switch event {
+        case .up(let link): sessions.linkUp(link.node)
+        case .down(let link, _): sessions.linkDown(link.node)
+        case .frame(let type, let payload, let link, let node):
+            switch sessions.receive(type, payload.readableBytesSpan, from: node) {
+            case .fetchView(let number)?: gossip.newerView(number, at: node)
+            case .storeLoad(let load)?:
+                board.note(load, of: node)
+                gossip.heard(node)
+            case .closeLink(let reason)?: hub.closeMisbehavingLink(link, reason)
+            case nil: break
+            }
+        }
+    }
+}

@@ -8,4 +8,3 @@ package enum PolicyChange: Sendable {
     /// The file was deleted.
     case gone
 }
-

@@ -60,6 +60,7 @@ package struct ClusterRun {
             world.actorsSayReady = true
             world.linkPatience = .milliseconds(600)
             world.linksArePinged = true
+            world.actorsRequestProbes = true
             world.outside = clients
             world.sum = hasCipher ? nil : Checksum.sum
             world.act(clients.wake(now: world.now))

@@ -67,6 +67,8 @@ package enum ActorEffect: Equatable, Sendable {
     case ready
     /// Something was received from the node over a link.
     case heard(NodeID)
+    /// Gossip must probe the node now (`World.actorsRequestProbes`).
+    case probe(NodeID)
     /// The node `at` has a newer view.
     case newerView(UInt64, at: NodeID)
     /// Broadcasts the order that this instance of a node must give away its rooms and leave.

@@ -52,7 +52,7 @@ package final class SimulatedNode {
     package internal(set) var isolated = false
 
     /// Long messages that wait until a stream is available.
-    var waiting: [(bytes: [UInt8], target: NodeID)] = []
+    var directMessages = DirectMessageQueue()
 
     var generator: Randomness
     /// The next scheduled wake-up in the simulation's time, and the deadline that it is for. An
@@ -121,8 +121,8 @@ package final class SimulatedNode {
     /// Whether the node's own record has changed since the last call. The caller must then pass it
     /// to the view machine.
     func hasWordOfItself() -> Bool {
-        let incarnation = swim.table.entries[0].member.incarnation
-        let status = swim.table.entries[0].member.status
+        let incarnation = swim.node.table.entries[0].member.incarnation
+        let status = swim.node.table.entries[0].member.status
         let isNews = toldOwn?.incarnation != incarnation || toldOwn?.status != status
         if isNews { toldOwn = (incarnation, status) }
         return isNews
@@ -133,10 +133,10 @@ package final class SimulatedNode {
 
     /// A suspected member whose suspicion does not end within a minute.
     func endlessSuspect() -> NodeID? {
-        for id in swim.table.suspects {
-            let position = swim.table.position(of: id)
-            let deadline = position.flatMap { swim.table.entries[$0].suspicion?.deadline } ?? .never
-            if swim.now.duration(to: deadline) > .seconds(60) { return id }
+        for id in swim.node.table.suspects {
+            let position = swim.node.table.position(of: id)
+            let deadline = position.flatMap { swim.node.table.entries[$0].suspicion?.deadline } ?? .never
+            if swim.node.now.duration(to: deadline) > .seconds(60) { return id }
         }
         return nil
     }
@@ -154,4 +154,10 @@ package final class SimulatedNode {
         defer { actorDeadlines[actor] = actors[actor].nextDeadline }
         return actors[actor].handle(input, now: now, using: &generator)
     }
+
+    mutating func send(_ bytes: [UInt8], to target: NodeID, now: Instant) {
+        directMessages.send(bytes, to: target, by: &swim, now: now)
+    }
+
+    mutating func sendWaiting(now: Instant) { directMessages.sendWaiting(by: &swim, now: now) }
 }

@@ -20,6 +20,9 @@ extension World {
             case .heard(let id):
                 isStirred = true
                 tell(index, .heard(id))
+            case .probe(let id):
+                isStirred = true
+                nodes[index].swim.hint(id, now: local(index))
             case .newerView(let number, let id):
                 isStirred = true
                 tell(index, .newer(number, at: id))
@@ -150,7 +153,7 @@ extension World {
         case .openFailed(let opener, let target, let isRefused):
             let id = nodes[target].id
             hear(step, at: opener) { world in
-                if isRefused {
+                if isRefused, !world.actorsRequestProbes {
                     world.nodes[opener.node].swim.hint(id, now: world.local(opener.node))
                 }
                 world.tellActor(
@@ -174,7 +177,9 @@ extension World {
             hear(step, at: link.ends[side]) { world in
                 let node = link.ends[side].node
                 world.links.close(id, side: side)
-                world.nodes[node].swim.hint(other, now: world.local(node))
+                if !world.actorsRequestProbes {
+                    world.nodes[node].swim.hint(other, now: world.local(node))
+                }
                 world.tellActor(node, link.ends[side].actor, .closed(id))
             }
         case .retry(let id, let side): retry(id, side: side)

@@ -104,7 +104,7 @@ extension World {
             wallClock: node.clock.wallMicroseconds(at: now) / 1_000_000)
         nodes[index].put(makeActors(index))
         nodes[index].toldOwn = nil
-        nodes[index].waiting = []
+        nodes[index].directMessages = DirectMessageQueue()
         nodes[index].nextWake = nil
         trace.say(now, "n\(index) starts instance \(node.life) at \(node.address)")
         tellActors(index, .start(own: nodes[index].swim.own))

@@ -3,10 +3,6 @@ internal import Gossip
 
 // Does for the state machines what the product's event loops do.
 extension World {
-    /// The greatest number of long messages that wait, and that are being sent at one time.
-    private static let waitingMax = 1_024
-    private static let streamsMax = 16
-
     mutating func wake(_ index: Int) {
         let now = local(index)
         // Another event may already have handled the deadline.
@@ -220,22 +216,11 @@ extension World {
 
     /// Long messages need a stream. A machine has only a few, so the other messages wait.
     private mutating func post(_ bytes: [UInt8], to target: NodeID, from index: Int) {
-        if bytes.count <= GossipLimits.datagramMessageBytesMax {
-            nodes[index].swim.send(bytes, to: target, now: local(index))
-        } else if nodes[index].waiting.count < World.waitingMax {
-            nodes[index].waiting.append((bytes, target))
-        }
+        nodes[index].send(bytes, to: target, now: local(index))
     }
 
     private mutating func sendWaiting(_ index: Int) {
-        guard !nodes[index].waiting.isEmpty else { return }
-        let room = World.streamsMax - nodes[index].swim.gauges.requests
-        guard room > 0 else { return }
-        let now = local(index)
-        for message in nodes[index].waiting.prefix(room) {
-            nodes[index].swim.send(message.bytes, to: message.target, now: now)
-        }
-        nodes[index].waiting.removeFirst(min(room, nodes[index].waiting.count))
+        if !nodes[index].directMessages.isEmpty { nodes[index].sendWaiting(now: local(index)) }
     }
 
     private mutating func persist(_ record: Promises, token: UInt64, at index: Int) {

@@ -46,6 +46,9 @@ package struct World {
     package var linkPatience: Duration = .seconds(3)
     /// Whether links are pinged, so that an idle link also breaks if the network is interrupted.
     package var linksArePinged = false
+    /// Whether the actors decide when a lost link starts a probe. Otherwise every lost or refused
+    /// link does.
+    package var actorsRequestProbes = false
     /// How late the event loops run their timers, in nanoseconds.
     package var lateness: ClosedRange<Int64> = 20_000...500_000
     package var timing = Timing()

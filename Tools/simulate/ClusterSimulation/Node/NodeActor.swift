@@ -122,7 +122,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         let time = Self.milliseconds(now)
         rooms?.update(member, now: time)
         guard member.id == own else {
-            links.note(member, now: now)
+            links.updateMember(member, now: now, using: &generator)
             if let forged = rooms?.bugs.forgedView(without: member, after: rooms?.host.map.view) {
                 rooms?.install(forged, now: time)
                 gateway?.install(forged, now: now)
@@ -132,7 +132,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         if member.incarnation.instance > instance.instance {
             instance = ServerInstance(id: own, instance: member.incarnation.instance)
             clients.began(self, at: index, instance: instance)
-            links.begin(instance.instance, now: now, using: &generator)
+            links.adoptNewerInstance(instance.instance, now: now, using: &generator)
         }
         if member.metadata.state == .draining { gateway?.drain(now: now) }
     }
@@ -227,9 +227,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     private func handle(_ event: NodeLinks.News, now: Instant) {
         let time = Self.milliseconds(now)
         switch event {
-        case .up(let link, let view):
-            if view > links.view { effects.append(.newerView(view, at: link.node)) }
-            effects.append(.heard(link.node))
+        case .up(let link):
             // A lobby considers a server full from the loss of a link until its next report.
             if link.purpose == .node { reportedLoad = nil }
             if link.isOfOwnGateway {

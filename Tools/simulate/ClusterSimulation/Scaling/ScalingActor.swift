@@ -44,8 +44,9 @@ final class ScalingActor: SimulatedActor, @unchecked Sendable {  // One thread r
         case .member(let member):
             if member.id == own {
                 isDraining = member.metadata.state == .draining
+links.adoptNewerInstance(member.incarnation.instance, now: now, using: &generator)
             } else {
-                links.note(member, now: now)
+                links.updateMember(member, now: now, using: &generator)
             }
         case .opened(let link, let node, let isOurs):
             links.opened(link, with: node, isOurs: isOurs, now: now)
@@ -113,7 +114,7 @@ final class ScalingActor: SimulatedActor, @unchecked Sendable {  // One thread r
     private func handleLinkEvents(_ now: Instant) {
         for event in links.takeNews() {
             switch event {
-            case .up(let link, _): if link.isOurs { passToScaler(.linkUp(link.node), now) }
+            case .up(let link): if link.isOurs { passToScaler(.linkUp(link.node), now) }
             case .down(let link): if link.isOurs { passToScaler(.linkDown(link.node), now) }
             case .frame(let link, let type, let frame):
                 do throws(WireError) {

@@ -59,7 +59,7 @@ package struct GossipCheck: Sendable {
     mutating func check(
         _ swim: inout SWIM, at node: Int, isDue: Bool
     ) -> (Violation.Invariant, String)? {
-        let own = swim.table.entries[0].member.incarnation
+        let own = swim.node.table.entries[0].member.incarnation
         if own != observers[node].own {
             if own < observers[node].own {
                 return (.ownIncarnation, "node \(node) went back to \(own)")
@@ -67,15 +67,15 @@ package struct GossipCheck: Sendable {
             observers[node].own = own
             note(swim.own)
         }
-        guard isDue || swim.table.hash != observers[node].hash else { return nil }
-        observers[node].hash = swim.table.hash
-        let observer = swim.table.entries[0].member.id
-        for position in swim.table.entries.indices.dropFirst() {
-            let id = swim.table.entries[position].member.id
-            let status = swim.table.entries[position].member.status
-            let incarnation = swim.table.entries[position].member.incarnation
+        guard isDue || swim.node.table.hash != observers[node].hash else { return nil }
+        observers[node].hash = swim.node.table.hash
+        let observer = swim.node.table.entries[0].member.id
+        for position in swim.node.table.entries.indices.dropFirst() {
+            let id = swim.node.table.entries[position].member.id
+            let status = swim.node.table.entries[position].member.status
+            let incarnation = swim.node.table.entries[position].member.incarnation
             let seen = observers[node].seen[id]
-            if let fault = check(swim.table.entries[position].member, of: observer, seen: seen) {
+            if let fault = check(swim.node.table.entries[position].member, of: observer, seen: seen) {
                 return (fault.0, "at node \(node): \(fault.1)")
             }
             if seen?.status != status || seen?.incarnation != incarnation {

@@ -14,12 +14,10 @@ final class NodeLinks {
         let purpose: LinkPurpose
         /// The instance number of the peer.
         let instance: UInt64
-
-        var number: Int { id.number }
     }
 
     enum News: Equatable {
-        case up(Way, view: UInt64)
+        case up(Way)
         case down(Way)
         /// A frame. Its first byte is its type.
         case frame(Way, FrameType, [UInt8])
@@ -29,7 +27,7 @@ final class NodeLinks {
     private final class Hub {
         let purpose: LinkPurpose
         var registry: LinkRegistry
-        var connections: [HubLinkID: Connection] = [:]
+        var connections: [LinkID: Connection] = [:]
 
         init(_ purpose: LinkPurpose, instance: UInt64) {
             self.purpose = purpose
@@ -45,14 +43,14 @@ final class NodeLinks {
         }
 
         unowned let hub: Hub
-        let id: HubLinkID
+        let id: LinkID
         let node: NodeID
         let isDialled: Bool
         var state = State.connecting
         /// When the connection ends unless it has reached its next state.
         var deadline = Instant.never
 
-        init(_ id: HubLinkID, of hub: Hub, to node: NodeID, isDialled: Bool) {
+        init(_ id: LinkID, of hub: Hub, to node: NodeID, isDialled: Bool) {
             (self.id, self.hub, self.node, self.isDialled) = (id, hub, node, isDialled)
         }
 
@@ -112,17 +110,14 @@ final class NodeLinks {
 
     // MARK: Calls of the node
 
-    /// Continues with a newer instance number.
-    func begin(_ instance: UInt64, now: Instant, using generator: inout Randomness) {
+    func adoptNewerInstance(_ instance: UInt64, now: Instant, using generator: inout Randomness) {
         for hub in hubs {
             perform(hub.registry.adoptNewerInstance(instance), of: hub, now: now, using: &generator)
         }
     }
 
-    func note(_ member: Gossip.Member, now: Instant) {
+    func updateMember(_ member: Member, now: Instant, using generator: inout Randomness) {
         guard member.id != own else { return }
-        // A link that ends here is not dialled again, so no back-off is drawn.
-        var generator = Randomness(seed: 0)
         for hub in diallingHubs {
             let changes = hub.registry.updateMember(
                 member.id, status: member.status, modes: member.metadata.modes,
@@ -234,8 +229,7 @@ final class NodeLinks {
         switch hint {
         case .alive(let node): effects.append(.heard(node))
         case .fetchView(let number, let node): effects.append(.newerView(number, at: node))
-        // The world itself starts a probe when it closes a link.
-        case .probe: break
+        case .probe(let node): effects.append(.probe(node))
         case nil: break
         }
     }
@@ -273,7 +267,7 @@ final class NodeLinks {
         connection.state = .up(way)
         pending.removeAll { $0 === connection }
         ways.append(way)
-        news.append(.up(way, view: hello.view))
+        news.append(.up(way))
         for hint in hub.registry.hintsAfterLinkUp(to: way.node, view: hello.view) { pass(hint) }
         updateDeadline()
     }

@@ -24,7 +24,7 @@ import Testing
 
     @Test
     func `a load report is stored, a malformed one closes its link, other frames are ignored`() {
-        let load = ServerLoad(players: 1, capacity: 2)
+        let load = NodeReport.Load(players: 1, capacity: 2)
         #expect(receive(.load, load.encode()) == .storeLoad(load))
         #expect(receive(FrameType(rawValue: 200), [1]) == nil)
         let isClosed = if case .closeLink? = receive(.load, [1]) { true } else { false }

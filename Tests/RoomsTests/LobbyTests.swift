@@ -26,7 +26,7 @@ import Testing
 
     /// The capacity that the server reports.
     private mutating func record(_ capacity: Int?) {
-        if let capacity { lobby.record(ServerLoad(players: 0, capacity: capacity), of: host) }
+        if let capacity { lobby.record(NodeReport.Load(players: 0, capacity: capacity), of: host) }
     }
 
     private func session(_ number: Int) -> SessionID { SessionID(UInt64(number)) }
@@ -163,9 +163,9 @@ import Testing
         let (busy, idle, canary) = (NodeID(rawValue: 1), NodeID(rawValue: 2), NodeID(rawValue: 3))
         let view = view([busy, idle, canary])
         lobby.install(view)
-        lobby.record(ServerLoad(players: 900, capacity: 1_000), of: busy)
-        lobby.record(ServerLoad(players: 0, capacity: 1_000), of: idle)
-        lobby.record(ServerLoad(players: 0, capacity: 1_000, weight: 0), of: canary)
+        lobby.record(NodeReport.Load(players: 900, capacity: 1_000), of: busy)
+        lobby.record(NodeReport.Load(players: 0, capacity: 1_000), of: idle)
+        lobby.record(NodeReport.Load(players: 0, capacity: 1_000, weight: 0), of: canary)
         let placement = Rendezvous(view)
         for number in 1...40 {
             guard let room = room(seek(number), for: number) else {
@@ -183,7 +183,7 @@ import Testing
         lobby.install(view)
         // Both have become full since their last report.
         for server in [one, other] {
-            lobby.record(ServerLoad(players: 5, capacity: 6), of: server)
+            lobby.record(NodeReport.Load(players: 5, capacity: 6), of: server)
         }
         var asked: [NodeID?] = []
         var effects = seek(1)
@@ -194,7 +194,7 @@ import Testing
         #expect(Set(asked) == [one, other] && asked.count == 2)
         // He knows his position, so he receives nothing more.
         #expect(effects == [] && assignSeats() == [] && lobby.queueLength == 1)
-        lobby.record(ServerLoad(players: 5, capacity: 6), of: other)
+        lobby.record(NodeReport.Load(players: 5, capacity: 6), of: other)
         #expect(room(assignSeats(), for: 1) != nil)
     }
 
@@ -226,8 +226,8 @@ import Testing
         lobby.install(view)
         let number = try #require(placement.code(ownedBy: one, using: &generator))
         let code = try #require(RoomCode(number: number))
-        lobby.record(ServerLoad(players: 6, capacity: 6), of: one)
-        lobby.record(ServerLoad(players: 0, capacity: 6), of: other)
+        lobby.record(NodeReport.Load(players: 6, capacity: 6), of: one)
+        lobby.record(NodeReport.Load(players: 0, capacity: 6), of: other)
         #expect(lobby.update(code, freeSeats: 2, by: one, using: &generator) == [])
         let table = try #require(room(seek(1), for: 1))
         #expect(placement.owner(of: PlacementKey(code: table.number)) == other)
@@ -242,7 +242,7 @@ import Testing
         #expect(update(code, free: 3) == [])
         let nextOwner = NodeID(rawValue: 1)
         lobby.install(view([nextOwner], number: 2))
-        lobby.record(ServerLoad(players: 0, capacity: 100), of: nextOwner)
+        lobby.record(NodeReport.Load(players: 0, capacity: 100), of: nextOwner)
         #expect(try #require(room(seek(1), for: 1)) != code)
         #expect(lobby.update(code, freeSeats: 1, by: nextOwner, using: &generator) == [])
         #expect(room(seek(2), for: 2) == code)
@@ -258,7 +258,7 @@ import Testing
         #expect(room(seek(2), for: 2) == first)
         let nextOwner = NodeID(rawValue: 1)
         lobby.install(view([nextOwner], number: 2))
-        lobby.record(ServerLoad(players: 0, capacity: 100), of: nextOwner)
+        lobby.record(NodeReport.Load(players: 0, capacity: 100), of: nextOwner)
         #expect(try #require(room(seek(3), for: 3)) != first)
     }
 

@@ -33,7 +33,7 @@ import Testing
 
     private func causes(_ snapshot: ClusterSnapshot, acting: String? = "x") -> [String: String] {
         let causes = ClusterCauses(
-            snapshot: snapshot, load: ClusterLoad(of: [], on: LoadBoard()),
+            snapshot: snapshot, load: ClusterLoad(of: [], on: ReportStore()),
             scaler: ScalerPresence(snapshot: snapshot, acting: acting), founders: 0
         ).all
         return Dictionary(uniqueKeysWithValues: causes.map { ($0.name, $0.text) })

@@ -13,7 +13,7 @@ public struct GatewayServer {
         /// The sender has a newer view with this number.
         case fetchView(UInt64)
         /// Store the sender's load report. It also shows that the sender is alive.
-        case storeLoad(ServerLoad)
+        case storeLoad(NodeReport.Load)
         /// The frame was malformed.
         case closeLink(reason: String)
     }
@@ -61,7 +61,7 @@ public struct GatewayServer {
                 sessions.receive(batch.frames, from: node, now: now, using: &generator)
                 return batch.view > viewNumber ? .fetchView(batch.view) : nil
             case .load:
-                let load = try ServerLoad(decoding: payload)
+                let load = try NodeReport.Load(decoding: payload)
                 sessions.record(load, of: node)
                 return .storeLoad(load)
             default: return nil

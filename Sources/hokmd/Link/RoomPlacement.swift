@@ -7,7 +7,7 @@ public import Gossip
 public struct RoomPlacement: Sendable {
     public private(set) var view: View?
     private var rendezvous: Rendezvous?
-    private var loads: [NodeID: ServerLoad] = [:]
+    private var loads: [NodeID: NodeReport.Load] = [:]
 
     public init() {}
 
@@ -20,13 +20,13 @@ public struct RoomPlacement: Sendable {
     public func owner(of key: PlacementKey) -> NodeID? { rendezvous?.owner(of: key) }
 
     /// Stores the latest load report of a server.
-    public mutating func note(_ load: ServerLoad, of node: NodeID) {
+    public mutating func note(_ load: NodeReport.Load, of node: NodeID) {
         loads[node] = load
     }
 
     /// Treats the server as full until its next load report, because it had no free seat.
     public mutating func noteFull(_ node: NodeID) {
-        let load = loads[node] ?? ServerLoad(players: 0, capacity: 0)
+        let load = loads[node] ?? NodeReport.Load(players: 0, capacity: 0)
         loads[node] = load
         loads[node]?.players = max(load.players, load.capacity)
     }

@@ -10,7 +10,7 @@ public struct RoomSettings: Sendable {
     /// agree.
     public var replicas = 2
     /// This server's share of the new players, in percent of a normal server's share.
-    public var weight: UInt32 = ServerLoad.usualWeight
+    public var weight: UInt32 = NodeReport.Load.usualWeight
     public var botStrength = BotStrength.normal
     /// The delay before a bot's move is shown; 0...0 in tests.
     public var botThinkMilliseconds: ClosedRange<Milliseconds> = 500...1_400

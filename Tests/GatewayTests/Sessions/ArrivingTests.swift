@@ -175,7 +175,7 @@ import Testing
     {
         var bench = TableBench()
         // These load reports may be outdated, so the gateway still asks both servers.
-        let full = ServerLoad(players: 6, capacity: 6)
+        let full = NodeReport.Load(players: 6, capacity: 6)
         for node in [anna, berta] { bench.table.record(full, of: node) }
         let first = try #require(asked(bench.player(#"{"type":"create","id":1,"name":"Ana"}"#)))
         let second = try #require(asked(bench.server(first.node, .refused(bench.id, .overloaded))))

@@ -8,7 +8,7 @@ import Testing
 
 @Suite struct RouterTests {
     private func router(
-        _ view: View, loads: [NodeID: ServerLoad] = [:], without: [NodeID] = []
+        _ view: View, loads: [NodeID: NodeReport.Load] = [:], without: [NodeID] = []
     ) -> Router {
         var router = Router()
         _ = router.install(view)
@@ -54,12 +54,12 @@ import Testing
     }
 
     @Test func `new rooms go to the emptiest server, so that loads even out`() {
-        let busy = [anna: ServerLoad(players: 500, capacity: 5_000)]
+        let busy = [anna: NodeReport.Load(players: 500, capacity: 5_000)]
         let shares = shares(
             router(
                 view(1, [anna, berta]),
                 loads: busy.merging(
-                    [berta: ServerLoad(players: 0, capacity: 5_000)]) { one, _ in one }))
+                    [berta: NodeReport.Load(players: 0, capacity: 5_000)]) { one, _ in one }))
         #expect(shares[anna] == 250)
         #expect(shares[berta] == 750)
     }
@@ -67,14 +67,14 @@ import Testing
     @Test func `a server without a load report counts as empty`() {
         let shares = shares(
             router(
-                view(1, [anna, berta]), loads: [anna: ServerLoad(players: 1, capacity: 5_000)]))
+                view(1, [anna, berta]), loads: [anna: NodeReport.Load(players: 1, capacity: 5_000)]))
         #expect(shares == [berta: 1_000])
     }
 
     @Test func `a canary's share is small`() {
         let loads = [
-            anna: ServerLoad(players: 0, capacity: 5_000, weight: 1),
-            berta: ServerLoad(players: 0, capacity: 5_000, weight: 9),
+            anna: NodeReport.Load(players: 0, capacity: 5_000, weight: 1),
+            berta: NodeReport.Load(players: 0, capacity: 5_000, weight: 9),
         ]
         let shares = shares(
             router(view(1, [anna, berta], weights: [anna: 1, berta: 9]), loads: loads))
@@ -88,8 +88,8 @@ import Testing
             router(
                 view(1, [anna, berta, carla, dora], draining: [anna]),
                 loads: [
-                    berta: ServerLoad(players: 10, capacity: 10),
-                    dora: ServerLoad(players: 900, capacity: 5_000),
+                    berta: NodeReport.Load(players: 10, capacity: 10),
+                    dora: NodeReport.Load(players: 900, capacity: 5_000),
                 ], without: [carla]))
         #expect(shares == [dora: 1_000])
     }
@@ -100,7 +100,7 @@ import Testing
     }
 
     @Test func `a server is chosen even if all are full`() {
-        let full = ServerLoad(players: 10, capacity: 10)
+        let full = NodeReport.Load(players: 10, capacity: 10)
         let shares = shares(
             router(view(1, [anna, berta]), loads: [anna: full, berta: full]))
         #expect(shares.values.reduce(0, +) == 1_000)

@@ -113,7 +113,7 @@ import Testing
         server.receive(.weight(factor: 0), on: LinkID(3), from: peer.id, now: 0)
         popEffects()
         server.reportLoad(now: 0)
-        let load = ServerLoad(players: 0, capacity: RoomSettings().capacity, weight: 0)
+        let load = NodeReport.Load(players: 0, capacity: RoomSettings().capacity, weight: 0)
         let sent = (1...3).map { RoomServerEffect.send(.load, load.encode(), on: LinkID($0)) }
         #expect(popEffects() == [.storeLoad(load, of: own.id)] + sent)
     }

@@ -23,7 +23,7 @@ enum WebSocketFuzz {
             var index = 0
             while let frame = parser.next(piece.span.bytes, from: &index) {
                 frames.append(frame)
-                precondition(parser.payload.byteCount <= 200, "a message has its bound")
+                precondition(parser.payload.byteCount <= 200, "a message exceeds its limit")
             }
         }
         return frames

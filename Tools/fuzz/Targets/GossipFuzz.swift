@@ -41,7 +41,7 @@ enum PacketFuzz {
                 var reply: [UInt8] = []
                 _ = machine.receive(
                     request: packet.span.bytes, from: sender.address, now: now, into: &reply)
-                precondition(reply.count <= GossipLimits.frameBytesMax, "a reply has its bound")
+                precondition(reply.count <= GossipLimits.frameBytesMax, "a reply exceeds its limit")
             } else {
                 machine.receive(packet.span.bytes, from: sender.address, now: now)
             }
@@ -57,7 +57,7 @@ enum PacketFuzz {
                 machine.advance(to: now)
             }
         }
-        precondition(machine.gauges.exceeded == nil, "a store has its bound")
+        precondition(machine.gauges.exceeded == nil, "a store exceeds its limit")
         precondition(machine.own.incarnation.counter < .max, "a word is left to say")
     }
 }

@@ -4,20 +4,20 @@ import Link
 enum ReportFuzz {
     /// A decoded value must be equal after it was encoded and decoded again.
     static func decode(_ bytes: [UInt8]) {
-        if let figures = try? NodeFigures(decoding: bytes.span.bytes) {
-            let again = figures.encode()
+        if let report = try? NodeReport(decoding: bytes.span.bytes) {
+            let again = report.encode()
             precondition(
-                (try? NodeFigures(decoding: again.span.bytes)) == figures,
-                "figures are not what they were encoded from")
+                (try? NodeReport(decoding: again.span.bytes)) == report,
+                "encoding changed a report")
         }
-        if let word = try? ScalerMessage(decoding: bytes.span.bytes) {
-            let again = word.encode()
+        if let message = try? ScalerMessage(decoding: bytes.span.bytes) {
+            let again = message.encode()
             precondition(
-                (try? ScalerMessage(decoding: again.span.bytes)) == word,
-                "a word is not what it was encoded from")
+                (try? ScalerMessage(decoding: again.span.bytes)) == message,
+                "encoding changed a scaler message")
         }
         if let weight = try? ServerWeight.decode(bytes.span.bytes) {
-            precondition(weight <= ServerWeight.max, "a weight has its bound")
+            precondition(weight <= ServerWeight.max, "a weight exceeds its limit")
         }
     }
 }

@@ -27,7 +27,7 @@ final class LocalNode: Sendable {
     let name: String
     let metrics: MetricsRegistry
     /// The load reports of all servers.
-    let board = LoadBoard()
+    let reports = ReportStore()
     /// The metrics that the node's parts record.
     let counted: NodeMetrics
     /// The event loops that the watchdog checks.

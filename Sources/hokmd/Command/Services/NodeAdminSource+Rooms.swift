@@ -14,7 +14,7 @@ extension NodeAdminSource {
         return RoomsReport(
             here: listings.count, rooms: listings.prefix(limit).map(report),
             elsewhere: others.compactMap { other in
-                guard let rooms = node.board[other.id]?.rooms, rooms > 0 else { return nil }
+                guard let rooms = node.reports.load(of: other.id)?.rooms, rooms > 0 else { return nil }
                 return RoomsReport.Elsewhere(node: other.name, rooms: rooms)
             })
     }

@@ -39,12 +39,12 @@ struct NodeAdminSource: AdminSource {
         await noteOwnLoad()
         status.nodes = snapshot.members.map(summary)
         let ours = snapshot.present.filter { !snapshot.isApart($0) }
-        let load = ClusterLoad(of: ours, on: node.board)
+        let load = ClusterLoad(of: ours, on: node.reports)
         status.rooms = RoomsSummary(
             total: load.rooms, replicated: load.rooms - load.unreplicatedRooms,
             unreplicated: load.unreplicatedRooms, paused: load.pausedRooms)
         (status.players, status.capacity) = (load.players, load.capacity)
-        status.connections = ours.reduce(0) { $0 + (digest(of: $1)?.connections ?? 0) }
+        status.connections = ours.reduce(0) { $0 + (reportedStatus(of: $1)?.connections ?? 0) }
         status.queue = load.queue
         status.scaler = scaler(in: snapshot)
         status.alarms = alarms.look(await ownFigures()).all
@@ -92,8 +92,8 @@ struct NodeAdminSource: AdminSource {
     /// Updates this node's own load report. Those of other servers may be up to a second old.
     func noteOwnLoad() async {
         guard let figures = await ownFigures() else { return }
-        node.board.note(
-            ServerLoad(
+        node.reports.store(
+            NodeReport.Load(
                 players: figures.counters.players, capacity: figures.capacity,
                 weight: UInt32(clamping: settings.weight), rooms: figures.rooms,
                 unreplicatedRooms: figures.unreplicatedRooms, pausedRooms: figures.pausedRooms,
@@ -122,28 +122,28 @@ struct NodeAdminSource: AdminSource {
 
     /// The latest load report of a member; nil if the member is gone, because other servers have
     /// its rooms now.
-    private func load(of member: ClusterMember) -> ServerLoad? {
-        member.status.isPresent ? node.board[member.id] : nil
+    private func load(of member: ClusterMember) -> NodeReport.Load? {
+        member.status.isPresent ? node.reports.load(of: member.id) : nil
     }
 
     /// The summary of a node. It is current for this node, and up to a second old for others.
-    private func digest(of member: ClusterMember) -> NodeDigest? {
+    private func reportedStatus(of member: ClusterMember) -> NodeReport.Status? {
         guard member.name == node.name else {
-            return member.status.isPresent ? node.board.digest(of: member.id) : nil
+            return member.status.isPresent ? node.reports.status(of: member.id) : nil
         }
-        var digest = node.digest(cpu: nil)
-        digest.cpuPermille = node.board.figures.own?.digest.cpuPermille
-        return digest
+        var reportedStatus = node.reportedStatus(cpu: nil)
+        reportedStatus.cpuPermille = node.reports.own?.status.cpuPermille
+        return reportedStatus
     }
 
     private func summary(of member: ClusterMember) -> NodeSummary {
-        let (load, digest) = (load(of: member), digest(of: member))
+        let (load, reportedStatus) = (load(of: member), reportedStatus(of: member))
         return NodeSummary(
             node: member.name, status: member.status.report, state: member.state.report,
             modes: member.modes.names, zone: member.zone, version: member.version,
             rooms: load?.rooms ?? 0, players: load?.players ?? 0,
-            connections: digest?.connections ?? 0,
-            cpu: digest?.cpuPermille.map { Double($0) / 1_000 }, memoryBytes: digest?.memoryBytes)
+            connections: reportedStatus?.connections ?? 0,
+            cpu: reportedStatus?.cpuPermille.map { Double($0) / 1_000 }, memoryBytes: reportedStatus?.memoryBytes)
     }
 
     private func report(of member: ClusterMember) -> MemberReport {
@@ -153,7 +153,7 @@ struct NodeAdminSource: AdminSource {
             gossip: member.address.description, link: member.linkAddress?.description,
             players: member.playerAddress?.description, admin: member.adminAddress?.description,
             rooms: load(of: member)?.rooms ?? 0,
-            connections: digest(of: member)?.connections ?? 0)
+            connections: reportedStatus(of: member)?.connections ?? 0)
     }
 
     /// The state of the active scaler, on any node. If there is none, the state of this node's own
@@ -162,7 +162,7 @@ struct NodeAdminSource: AdminSource {
         let own = node.scaler?.status
         guard own?.report.isActing != true else { return own?.summary(at: .now) }
         for member in snapshot.present where member.name != node.name {
-            guard let acting = digest(of: member)?.scaler else { continue }
+            guard let acting = reportedStatus(of: member)?.scaler else { continue }
             return ScalerSummary(
                 acting: member.name, policy: acting.policy.map { PolicySummary($0) },
                 instances: acting.instances,

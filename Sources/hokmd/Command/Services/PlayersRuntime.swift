@@ -56,7 +56,7 @@ struct PlayersRuntime {
                 let local = rooms.map { InProcessServer(rooms: $0, gateway: number) }
                 let links = try GatewayLinks(
                     eventLoop: loop.eventLoop, identity: identity, keyring: keyring,
-                    gossip: gossip, board: node.board, local: local, logger: log)
+                    gossip: gossip, reports: node.reports, local: local, logger: log)
                 let sessions = PlayerSessions(
                     loop: loop, servers: links, tokens: tokens, hold: loop.limits.holdTimeMax)
                 rooms?.register(number, sessions.port(of: links.own))

@@ -35,7 +35,7 @@ struct RoomsRuntime {
                 node: RoomsService.Node(
                     identity: settings.linkIdentity(.node, of: gossip), keyring: keyring,
                     listen: address),
-                gossip: gossip, board: node.board, observer: node.observer, loop: group.next(),
+                gossip: gossip, reports: node.reports, observer: node.observer, loop: group.next(),
                 botWorkers: BotWorkers(pool: botThreads),
                 logger: log)
             log.info("listening", metadata: ["link": "\(service.linkAddress)"])

@@ -71,14 +71,14 @@ final class ScalerRuntime: Service {
         let (policy, signature) = (policy.policy, policy.signature)
         var scaling = try ProvisionerPlan(policy.provisioner).scalerSettings
         scaling.isDryRun = settings.dryRun
-        scaling.launchedShare = Double(settings.capacity) * Double(ServerLoad.usualWeight)
+        scaling.launchedShare = Double(settings.capacity) * Double(NodeReport.Load.usualWeight)
         let service = try await ScalerService.start(
             ScalerOptions(
                 policy: policy, policyFile: settings.policy?.text, policySignature: signature,
                 settings: scaling, stateFolder: settings.stateDirectory?.text,
                 identity: settings.linkIdentity(.scaler, of: gossip), keyring: keyring,
                 hasRooms: settings.mode.hasRooms, ports: ports),
-            gossip: gossip, loads: node.board, loop: group.next(), disk: disk, log: log)
+            gossip: gossip, reports: node.reports, loop: group.next(), disk: disk, log: log)
         running.withLock { $0 = service }
         node.scaler = service
         log.info(

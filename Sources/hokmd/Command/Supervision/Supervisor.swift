@@ -75,7 +75,7 @@ final class Supervisor: Service {
         let snapshot = gossip.snapshot
         let isRunning = if case .starting = node.phase { false } else { true }
         var summary = "\(mode) \(node.name) is ready"
-        if let load = node.board[snapshot.own.id] {
+        if let load = node.reports.load(of: snapshot.own.id) {
             summary += "; rooms \(load.rooms), players \(load.players)"
         }
         summary += "; nodes \(snapshot.present.count) of \(snapshot.members.count)"

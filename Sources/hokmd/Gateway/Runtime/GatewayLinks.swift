@@ -9,7 +9,7 @@ public import NIOCore
 public final class GatewayLinks: ServerPort {
     private let hub: LinkHub
     private let gossip: GossipService
-    private let board: LoadBoard
+    private let reports: ReportStore
     /// The ID of this node.
     public let own: NodeID
     private let local: InProcessServer?
@@ -23,13 +23,13 @@ public final class GatewayLinks: ServerPort {
     /// - Parameter local: the rooms of this process, if it has any.
     public init(
         eventLoop: any EventLoop, identity: LinkIdentity, keyring: Keyring,
-        gossip: GossipService, board: LoadBoard, local: InProcessServer?, logger: Logger
+        gossip: GossipService, reports: ReportStore, local: InProcessServer?, logger: Logger
     ) throws(TLSError) {
         hub = try LinkHub(
             eventLoop: eventLoop, identity: identity, keyring: keyring,
             timeScale: gossip.timeScale, logger: logger)
         self.gossip = gossip
-        self.board = board
+        self.reports = reports
         self.local = local
         own = NodeID(name: identity.name)
         // A node that also runs rooms sends its report from there. Otherwise the node's first event
@@ -53,7 +53,7 @@ public final class GatewayLinks: ServerPort {
 
     /// Sends this node's load report to one server, which forwards it to every scaler.
     private func sendReport() {
-        guard let server = sessions?.reportReceiver, let report = board.figures.own else { return }
+        guard let server = sessions?.reportReceiver, let report = reports.own else { return }
         hub.send(.figures, report.encode().span.bytes, to: server)
     }
 
@@ -93,7 +93,7 @@ public final class GatewayLinks: ServerPort {
             switch sessions.receive(type, payload.readableBytesSpan, from: node) {
             case .fetchView(let number)?: gossip.newerView(number, at: node)
             case .storeLoad(let load)?:
-                board.note(load, of: node)
+                reports.store(load, of: node)
                 gossip.heard(node)
             case .closeLink(let reason)?: hub.closeMisbehavingLink(link, reason)
             case nil: break

@@ -134,7 +134,7 @@ extension PlayerSessions {
     }
 
     /// Stores the latest load report of a server.
-    public func record(_ load: ServerLoad, of node: NodeID) {
+    public func record(_ load: NodeReport.Load, of node: NodeID) {
         gateway.sessions.record(load, of: node)
     }
 
@@ -156,7 +156,7 @@ private struct SessionsPort: GatewayPort {
         eventLoop.execute { sessions.value.receive(frames, from: node) }
     }
 
-    func note(_ load: ServerLoad) {
+    func note(_ load: NodeReport.Load) {
         eventLoop.execute { sessions.value.record(load, of: node) }
     }
 }

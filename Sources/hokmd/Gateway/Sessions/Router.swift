@@ -59,7 +59,7 @@ public struct Router {
     public func isReachable(_ node: NodeID) -> Bool { reachable.contains(node) }
 
     /// Stores the latest load report of a server.
-    public mutating func record(_ load: ServerLoad, of node: NodeID) {
+    public mutating func record(_ load: NodeReport.Load, of node: NodeID) {
         placement.note(load, of: node)
     }
 

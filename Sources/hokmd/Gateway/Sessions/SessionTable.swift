@@ -209,7 +209,7 @@ extension SessionTable {
         reroute(isNewView: true, now: now)
     }
 
-    public mutating func record(_ load: ServerLoad, of node: NodeID) {
+    public mutating func record(_ load: NodeReport.Load, of node: NodeID) {
         router.record(load, of: node)
     }
 

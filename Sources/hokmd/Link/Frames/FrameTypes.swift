@@ -6,9 +6,9 @@ extension FrameType {
     public static let rooms = FrameType(rawValue: 17)
     /// Between servers: a batch of `PeerFrame`.
     public static let peers = FrameType(rawValue: 18)
-    /// From a server to all nodes that are linked to it: a `ServerLoad`.
+    /// From a server to all nodes that are linked to it: a `NodeReport.Load`.
     public static let load = FrameType(rawValue: 19)
-    /// From a balancer to a server, and from a server to the scalers: a node's `NodeFigures`.
+    /// From a balancer to a server, and from a server to the scalers: a node's `NodeReport`.
     public static let figures = FrameType(rawValue: 20)
     /// From a scaler through servers to the other scalers: a `ScalerMessage`.
     public static let scaler = FrameType(rawValue: 21)

@@ -64,7 +64,7 @@ public struct Lobby {
     }
 
     /// Updates the load of a server. It does not include the players who are on their way there.
-    public mutating func record(_ load: ServerLoad, of node: NodeID) {
+    public mutating func record(_ load: NodeReport.Load, of node: NodeID) {
         placement.note(load, of: node)
         for reservation in reservations.values where host(of: reservation.room) == node {
             placement.takeSeat(at: node)

@@ -12,7 +12,7 @@ final class RoomsLoop {
     let hub: LinkHub
     private var server: RoomServer
     private let gossip: GossipService
-    private let board: LoadBoard
+    private let reports: ReportStore
     private let observer: RoomsService.Observer
     private let botWorkers: BotWorkers
     private let logger: Logger
@@ -31,10 +31,10 @@ final class RoomsLoop {
 
     init(
         settings: RoomSettings, tokens: SeatTokens, instance: ServerInstance, hub: LinkHub,
-        gossip: GossipService, board: LoadBoard, observer: RoomsService.Observer,
+        gossip: GossipService, reports: ReportStore, observer: RoomsService.Observer,
         botWorkers: BotWorkers, logger: Logger
     ) {
-        self.board = board
+        self.reports = reports
         self.observer = observer
         self.hub = hub
         self.gossip = gossip
@@ -153,7 +153,7 @@ final class RoomsLoop {
         run { $0.reportLoad(now: $1) }
     }
 
-    private func refreshOwnReport() { server.reporter.ownReport = board.figures.own }
+    private func refreshOwnReport() { server.reporter.ownReport = reports.own }
 
     // MARK: Effects
 
@@ -189,9 +189,9 @@ final class RoomsLoop {
         case .fetchView(let number, let node): gossip.newerView(number, at: node)
         case .confirmAlive(let node): gossip.heard(node)
         case .sendLoadToLocalGateway(let load, let gateway): localGateways[gateway]?.note(load)
-        case .sendToLocalScaler(let message): board.figures.heard(.scaler(message))
-        case .storeLoad(let load, let node): board.note(load, of: node)
-        case .storeNodeReport(let report): board.figures.heard(.figures(report))
+        case .sendToLocalScaler(let message): reports.sendToScaler(.scaler(message))
+        case .storeLoad(let load, let node): reports.store(load, of: node)
+        case .storeNodeReport(let report): reports.sendToScaler(.report(report))
         case .installedView(let number, let rooms):
             hub.view = number
             logger.debug("view installed", metadata: ["number": "\(number)", "rooms": "\(rooms)"])

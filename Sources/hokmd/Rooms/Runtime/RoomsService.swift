@@ -60,7 +60,7 @@ public final class RoomsService: RoomsPort {
     /// - Throws: if the server cannot listen on the address for links.
     public init(
         settings: RoomSettings, tokens: SeatTokens, node: Node, gossip: GossipService,
-        board: LoadBoard, observer: Observer, loop: any EventLoop, botWorkers: BotWorkers,
+        reports: ReportStore, observer: Observer, loop: any EventLoop, botWorkers: BotWorkers,
         logger: Logger
     ) async throws {
         self.loop = loop
@@ -75,7 +75,7 @@ public final class RoomsService: RoomsPort {
                 RoomsLoop(
                     settings: settings, tokens: tokens, instance: instance, hub: hub,
                     gossip: gossip,
-                    board: board, observer: observer, botWorkers: botWorkers, logger: logger),
+                    reports: reports, observer: observer, botWorkers: botWorkers, logger: logger),
                 eventLoop: loop)
         }.get()
         self.state = state
@@ -83,7 +83,7 @@ public final class RoomsService: RoomsPort {
             state.value.hub.listen(on: node.listen)
         }.get()
         subscription = gossip.subscribe(on: loop) { state.value.handle($0) }
-        board.figures.onWeight { factor in
+        reports.onWeight { factor in
             loop.execute { state.value.setWeightFactor(factor) }
         }
     }

@@ -8,12 +8,12 @@ struct LoadReporter {
     /// The scaler multiplies `weight` by it: 0 for a server whose release it rolls back.
     var weightFactor: UInt32 = 1
     /// The latest measurements of this node.
-    var ownReport: NodeFigures?
+    var ownReport: NodeReport?
     /// Links of scalers. They receive load reports, and each other's messages.
     private(set) var scalers: [LinkID] = []
     /// The reports of balancers and scalers since this server's last report. A node may report to
     /// another server next, and then the old report must not be repeated.
-    private var forwarded: [NodeID: NodeDigest] = [:]
+    private var forwarded: [NodeID: NodeReport.Status] = [:]
 
     init(settings: RoomSettings) {
         capacity = settings.capacity
@@ -24,22 +24,22 @@ struct LoadReporter {
     mutating func removeScaler(_ link: LinkID) { scalers.removeAll { $0 == link } }
 
     /// Includes the report of a node without rooms in this server's next report.
-    mutating func include(_ report: NodeFigures) { forwarded[report.id] = report.digest }
+    mutating func include(_ report: NodeReport) { forwarded[report.id] = report.status }
     mutating func startNextInterval() { forwarded = [:] }
 
     /// The part of the load that the lobby needs to place players.
-    func load(players: Int) -> ServerLoad {
-        ServerLoad(players: players, capacity: capacity, weight: weight &* weightFactor)
+    func load(players: Int) -> NodeReport.Load {
+        NodeReport.Load(players: players, capacity: capacity, weight: weight &* weightFactor)
     }
 
-    func load(of host: borrowing RoomHost, on node: NodeID, queueLength: Int) -> ServerLoad {
+    func load(of host: borrowing RoomHost, on node: NodeID, queueLength: Int) -> NodeReport.Load {
         var load = load(players: host.counters.players)
         load.rooms = host.roomCount
         load.unreplicatedRooms = host.unreplicatedCount
         load.pausedRooms = host.pausedCount
         load.queue = queueLength
-        load.digests = forwarded
-        if let ownReport { load.digests[node] = ownReport.digest }
+        load.statuses = forwarded
+        if let ownReport { load.statuses[node] = ownReport.status }
         return load
     }
 }

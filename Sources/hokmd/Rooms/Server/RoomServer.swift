@@ -335,7 +335,7 @@ public struct RoomServer {
 
     // MARK: Load reports
 
-    public var load: ServerLoad {
+    public var load: NodeReport.Load {
         reporter.load(of: host, on: instance.id, queueLength: lobby.queueLength)
     }
 
@@ -355,7 +355,7 @@ public struct RoomServer {
         if lobby.queueLength > 0 { finishTurn(now) }
     }
 
-    private mutating func send(_ load: ServerLoad, to gateway: GatewayID) {
+    private mutating func send(_ load: NodeReport.Load, to gateway: GatewayID) {
         if let link = gateway.link {
             effects.append(.send(.load, load.encode(), on: link))
         } else {

@@ -42,10 +42,10 @@ public enum RoomServerEffect: Equatable, Sendable {
 
     // MARK: Other parts of this process
 
-    indirect case sendLoadToLocalGateway(ServerLoad, GatewayID)
+    indirect case sendLoadToLocalGateway(NodeReport.Load, GatewayID)
     indirect case sendToLocalScaler(ScalerMessage)
-    indirect case storeLoad(ServerLoad, of: NodeID)
-    indirect case storeNodeReport(NodeFigures)
+    indirect case storeLoad(NodeReport.Load, of: NodeID)
+    indirect case storeNodeReport(NodeReport)
 
     // MARK: Log and metrics
 

@@ -8,8 +8,8 @@ public import Link
 public enum ServerLinkMessage: Sendable {
     case sessions(FrameBatch<GatewayFrame>)
     case peers(FrameBatch<PeerFrame>)
-    case load(ServerLoad)
-    indirect case nodeReport(NodeFigures, encoded: [UInt8])
+    case load(NodeReport.Load)
+    indirect case nodeReport(NodeReport, encoded: [UInt8])
     indirect case scaler(ScalerMessage, encoded: [UInt8])
     case weight(factor: UInt32)
     /// A frame of a newer version, which is ignored.
@@ -19,9 +19,9 @@ public enum ServerLinkMessage: Sendable {
         switch type {
         case .sessions: self = .sessions(try FrameBatch(decoding: bytes))
         case .peers: self = .peers(try FrameBatch(decoding: bytes))
-        case .load: self = .load(try ServerLoad(decoding: bytes))
+        case .load: self = .load(try NodeReport.Load(decoding: bytes))
         case .figures:
-            self = .nodeReport(try NodeFigures(decoding: bytes), encoded: Self.array(bytes))
+            self = .nodeReport(try NodeReport(decoding: bytes), encoded: Self.array(bytes))
         case .scaler: self = .scaler(try ScalerMessage(decoding: bytes), encoded: Self.array(bytes))
         case .weight: self = .weight(factor: try ServerWeight.decode(bytes))
         default: self = .unknown

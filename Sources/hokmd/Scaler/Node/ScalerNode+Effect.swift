@@ -13,7 +13,7 @@ extension ScalerNode {
 
         // The cluster.
         case send(FrameType, [UInt8], to: NodeID)
-        case storeLoad(ServerLoad, of: NodeID)
+        case storeLoad(NodeReport.Load, of: NodeID)
         /// Sets the share of new rooms of the server in this process.
         case setOwnWeight(UInt32)
         /// Reports to gossip that a frame of this server has arrived.

@@ -9,11 +9,11 @@ extension ScalerNode {
         case linkUp(NodeID)
         case linkDown(NodeID)
         /// A server sent its rooms and capacity over its link.
-        case serverLoad(ServerLoad, of: NodeID)
+        case serverLoad(NodeReport.Load, of: NodeID)
         /// The metrics of another node. The other scalers receive them too.
-        case report(NodeFigures)
+        case report(NodeReport)
         /// The metrics of this node.
-        case ownReport(NodeFigures)
+        case ownReport(NodeReport)
         case sharedState(ScalerMessage)
         case policyFile(PolicyChange)
 
@@ -28,8 +28,8 @@ extension ScalerNode {
         package init?(_ type: FrameType, _ payload: RawSpan, from server: NodeID) throws(WireError)
         {
             switch type {
-            case .load: self = .serverLoad(try ServerLoad(decoding: payload), of: server)
-            case .figures: self = .report(try NodeFigures(decoding: payload))
+            case .load: self = .serverLoad(try NodeReport.Load(decoding: payload), of: server)
+            case .figures: self = .report(try NodeReport(decoding: payload))
             case .scaler: self = .sharedState(try ScalerMessage(decoding: payload))
             default: return nil
             }

@@ -121,7 +121,7 @@ package struct ScalerNode {
         effects += [.publishStatus, .scheduleTick(after: delay)]
     }
 
-    private mutating func store(_ report: NodeFigures, now: Moment) {
+    private mutating func store(_ report: NodeReport, now: Moment) {
         var values: [Metric: Double] = [:]
         for (number, value) in report.values {
             // Newer nodes may send metrics that this version does not have.

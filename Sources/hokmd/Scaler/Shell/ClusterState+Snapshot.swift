@@ -2,11 +2,11 @@ internal import Gossip
 internal import Link
 
 extension ClusterState {
-    init(_ snapshot: ClusterSnapshot, loads: LoadBoard) {
+    init(_ snapshot: ClusterSnapshot, reports: ReportStore) {
         self.init(
             own: snapshot.own, members: snapshot.members, view: snapshot.view,
             seesMajority: snapshot.seesMajority, isIsolated: snapshot.isIsolated,
             isLeaving: snapshot.isLeaving, isOfOtherCluster: snapshot.isApart,
-            latestLoad: { loads[$0] }, recentLoad: { loads.load(of: $0, within: $1) })
+            latestLoad: { reports.load(of: $0) }, recentLoad: { reports.load(of: $0, within: $1) })
     }
 }

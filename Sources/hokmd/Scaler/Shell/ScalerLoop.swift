@@ -14,7 +14,7 @@ final class ScalerLoop {
     /// The links to all servers on other nodes.
     private let hub: LinkHub
     private let gossip: GossipService
-    private let loads: LoadBoard
+    private let reports: ReportStore
     private let disk: NIOThreadPool
     private let store: ScalerStore?
     private let log: Logger
@@ -33,7 +33,7 @@ final class ScalerLoop {
 
     init(
         _ options: ScalerOptions, node: ScalerNode, minutes: MinuteTable, gossip: GossipService,
-        loads: LoadBoard, loop: any EventLoop, disk: NIOThreadPool, store: ScalerStore?,
+        reports: ReportStore, loop: any EventLoop, disk: NIOThreadPool, store: ScalerStore?,
         log: Logger, publish: @escaping @Sendable (ScalerStatus) -> Void
     ) throws(TLSError) {
         hub = try LinkHub(
@@ -43,7 +43,7 @@ final class ScalerLoop {
         self.node = node
         self.minutes = minutes
         self.gossip = gossip
-        self.loads = loads
+        self.reports = reports
         self.disk = disk
         self.store = store
         self.log = log
@@ -55,10 +55,10 @@ final class ScalerLoop {
     func start() {
         let bound = NIOLoopBound(self, eventLoop: loop)
         let post = post
-        loads.figures.onWord { message in
+        reports.onScalerInput { message in
             switch message {
-            case .measured(let report): post(.ownReport(report))
-            case .figures(let report): post(.report(report))
+            case .ownReport(let report): post(.ownReport(report))
+            case .report(let report): post(.report(report))
             case .scaler(let state): post(.sharedState(state))
             }
         }
@@ -76,7 +76,7 @@ final class ScalerLoop {
     /// Stops the scaler. Calls to the provisioner that are running are not cancelled.
     func stop() -> EventLoopFuture<Void> {
         isStopped = true
-        loads.figures.onWord(nil)
+        reports.onScalerInput(nil)
         subscription?.cancel()
         watcher?.stop()
         timer?.cancel()
@@ -115,7 +115,7 @@ final class ScalerLoop {
 
     private func handle(_ event: ScalerNode.Event) {
         guard !isStopped else { return }
-        let effects = node.handle(event, now: .now) { ClusterState(gossip.snapshot, loads: loads) }
+        let effects = node.handle(event, now: .now) { ClusterState(gossip.snapshot, reports: reports) }
         for effect in effects { perform(effect) }
     }
 
@@ -137,8 +137,8 @@ final class ScalerLoop {
         case .log(let entry): ScalerLog(log: log, ports: options.ports).write(entry)
         case .send(let type, let payload, let server):
             hub.send(type, payload.span.bytes, to: server)
-        case .storeLoad(let load, let server): loads.note(load, of: server)
-        case .setOwnWeight(let weight): loads.figures.weigh(weight)
+        case .storeLoad(let load, let server): reports.store(load, of: server)
+        case .setOwnWeight(let weight): reports.setWeight(weight)
         case .confirmAlive(let server): gossip.heard(server)
         case .confirmEnded(let servers): gossip.noteEnded(servers)
         case .drain(let server, _): gossip.drain(server)

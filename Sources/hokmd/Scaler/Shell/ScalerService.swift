@@ -22,7 +22,7 @@ package final class ScalerService: Sendable {
     /// - Throws: an error if the policy names an unsupported provisioner, or if the state folder
     ///   can't be created.
     package static func start(
-        _ options: ScalerOptions, gossip: GossipService, loads: LoadBoard, loop: any EventLoop,
+        _ options: ScalerOptions, gossip: GossipService, reports: ReportStore, loop: any EventLoop,
         disk: NIOThreadPool, log: Logger
     ) async throws -> ScalerService {
         let (store, machine, minutes, faults) = try await disk.runIfActive {
@@ -52,7 +52,7 @@ package final class ScalerService: Sendable {
                     options.policy, source: options.policyFile ?? DefaultPolicy.name, loadedAt: .now
                 ))
             let scaler = try ScalerLoop(
-                options, node: node, minutes: minutes, gossip: gossip, loads: loads, loop: loop,
+                options, node: node, minutes: minutes, gossip: gossip, reports: reports, loop: loop,
                 disk: disk, store: store, log: log
             ) { status in latest.status.withLock { $0 = status } }
             scaler.start()

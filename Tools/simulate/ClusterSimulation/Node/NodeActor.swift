@@ -18,7 +18,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     private(set) var gateway: GatewayActor?
     private var links = NodeLinks(own: NodeID(rawValue: 0), instance: 0, purposes: [])
     private var effects: [ActorEffect] = []
-    private var reportedLoad: ServerLoad?
+    private var reportedLoad: NodeReport.Load?
     private var reportAt = Instant.never
 
     /// The gateway on the same node.
@@ -191,7 +191,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
 
     /// The product reports every second. Reports that would change nothing are skipped here,
     /// because they would take most of a run's time.
-    private func scheduleReport(of load: ServerLoad, now: Instant) {
+    private func scheduleReport(of load: NodeReport.Load, now: Instant) {
         guard load != reportedLoad || load.queue > 0 else { return }
         reportAt = now.advanced(by: RoomServer.reportInterval)
     }

@@ -39,7 +39,7 @@ final class RoomsActor {
     }
 
     var host: RoomHost { server.host }
-    var load: ServerLoad { read { $0.load } }
+    var load: NodeReport.Load { read { $0.load } }
     private var id: NodeID { server.instance.id }
 
     /// Reads the server in place. A plain call of a getter would copy it in every step.

@@ -82,7 +82,7 @@ final class Cloud {
         settings.listEvery = .seconds(1)
         settings.outcomeWithin = .seconds(8)
         settings.meetWithin = .seconds(6)
-        settings.launchedShare = Double(Self.serverCapacity) * Double(ServerLoad.usualWeight)
+        settings.launchedShare = Double(Self.serverCapacity) * Double(NodeReport.Load.usualWeight)
         self.settings = settings
         callFaults = [0, 0, 0.1, 0.4][random.pick(0...3)]
         hangs = [0, 0, 0.1, 0.3][random.pick(0...3)]

@@ -8,7 +8,7 @@ internal import Simulation
 struct ObservedCluster {
     private(set) var own: Gossip.Member
     private(set) var members: [NodeID: Gossip.Member]
-    var loads: [NodeID: (load: ServerLoad, at: Instant)] = [:]
+    var loads: [NodeID: (load: NodeReport.Load, at: Instant)] = [:]
     private var view: View?
     private var seesMajority = false
     private var isIsolated = false

@@ -87,13 +87,13 @@ links.adoptNewerInstance(member.incarnation.instance, now: now, using: &generato
 
     private func sendReports(_ now: Instant) {
         reportAt = now.advanced(by: Self.reportInterval)
-        let load = ServerLoad(
+        let load = NodeReport.Load(
             players: 0, capacity: Cloud.serverCapacity, rooms: node.rooms.map(\.host.roomCount) ?? 0
         )
-        let report = NodeFigures(
+        let report = NodeReport(
             node: name, instance: instance,
             values: [Policy.Metric.players.rawValue: cloud.share(isDraining: isDraining)],
-            digest: NodeDigest(connections: 0, memoryBytes: 0))
+            status: NodeReport.Status(connections: 0, memoryBytes: 0))
         scaler?.storeOwnLoad(load, now: now)
         passToScaler(.ownReport(report), now)
         for link in links.ways where !link.isOurs {

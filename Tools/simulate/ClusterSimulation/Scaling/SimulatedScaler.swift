@@ -57,7 +57,7 @@ final class SimulatedScaler {
         if cluster.apply(input) { tickAt = now }
     }
 
-    func storeOwnLoad(_ load: ServerLoad, now: Instant) { cluster.loads[id] = (load, now) }
+    func storeOwnLoad(_ load: NodeReport.Load, now: Instant) { cluster.loads[id] = (load, now) }
 
     /// Delivers the waiting events, and the tick if it is due.
     func poll(now: Instant) -> [ActorEffect] {

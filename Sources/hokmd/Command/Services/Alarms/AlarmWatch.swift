@@ -48,7 +48,7 @@ final class AlarmWatch: Sendable {
         let snapshot = gossip.snapshot
         let members = snapshot.present.filter { !snapshot.isApart($0) }
         let cluster = ClusterCauses(
-            snapshot: snapshot, load: ClusterLoad(of: members, on: node.board),
+            snapshot: snapshot, load: ClusterLoad(of: members, on: node.reports),
             scaler: ScalerPresence(snapshot: snapshot, acting: acting(among: members)),
             founders: founders
         ).all
@@ -68,13 +68,13 @@ final class AlarmWatch: Sendable {
     private func acting(among members: [ClusterMember]) -> String? {
         if node.scaler?.status?.report.isActing == true { return node.name }
         return members.first {
-            $0.name != node.name && node.board.digest(of: $0.id)?.scaler != nil
+            $0.name != node.name && node.reports.status(of: $0.id)?.scaler != nil
         }?.name
     }
 
     private func causesElsewhere(_ snapshot: ClusterSnapshot) -> [AlarmTracker.Cause] {
         snapshot.present.filter { $0.name != node.name }.flatMap { member in
-            (node.board.digest(of: member.id)?.alarms ?? []).map { alarm in
+            (node.reports.status(of: member.id)?.alarms ?? []).map { alarm in
                 AlarmTracker.Cause(
                     Alarm(
                         alarm.name, alarm.isCritical ? .critical : .warning, alarm.text,

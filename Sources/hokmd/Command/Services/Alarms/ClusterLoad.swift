@@ -11,8 +11,8 @@ struct ClusterLoad: Equatable {
     var queue = 0
 
     /// - Parameter members: the members that are present and belong to the cluster.
-    init(of members: [ClusterMember], on board: LoadBoard) {
-        for load in members.compactMap({ board[$0.id] }) {
+    init(of members: [ClusterMember], on reports: ReportStore) {
+        for load in members.compactMap({ reports.load(of: $0.id) }) {
             rooms += load.rooms
             unreplicatedRooms += load.unreplicatedRooms
             pausedRooms += load.pausedRooms

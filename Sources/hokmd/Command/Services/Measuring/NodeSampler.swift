@@ -69,12 +69,12 @@ final class NodeSampler {
             connections.map(Double.init) ?? rooms.map { Double($0.counters.players) }
         if let rooms { measure(rooms, into: &values) }
         let own = gossip.snapshot.own
-        node.board.figures.measured(
-            NodeFigures(
+        node.reports.storeOwn(
+            NodeReport(
                 node: own.name, instance: own.instance,
                 values: Dictionary(
                     values.map { ($0.key.rawValue, $0.value) }, uniquingKeysWith: { $1 }),
-                digest: node.digest(
+                status: node.reportedStatus(
                     cpu: values[.cpu], process: process, alarms: alarms.look(rooms).ofNode)))
     }
 

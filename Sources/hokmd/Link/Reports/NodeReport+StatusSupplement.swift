@@ -1,12 +1,12 @@
 internal import Core
 
-/// The fields of a digest that version 0.1.0 does not know.
+/// The fields of a status that version 0.1.0 does not know.
 ///
-/// They follow at the end of the message that contains the digest, as one byte string per digest.
+/// They follow at the end of the message that contains the status, as one byte string per status.
 /// An older node skips them. Add a new field at the end of the byte string, and read it only if
 /// bytes are left.
-extension NodeDigest {
-    /// The size of the fields of one digest in bytes. It is larger than needed today, so that
+extension NodeReport.Status {
+    /// The size of the fields of one status in bytes. It is larger than needed today, so that
     /// fields can be added.
     private static let supplementBytesMax = 16 << 10
     /// About 34 years, longer than any process runs.

@@ -9,10 +9,10 @@ extension LocalNode {
     /// - Parameters:
     ///   - cpu: the share of the available CPU time, from 0 to 1; nil if it was not measured.
     ///   - alarms: alarms about this node, which the others can't detect themselves.
-    func digest(
+    func reportedStatus(
         cpu: Double?, process: ProcessMetrics = .current, alarms: [Alarm] = []
-    ) -> NodeDigest {
-        NodeDigest(
+    ) -> NodeReport.Status {
+        NodeReport.Status(
             connections: game?.listener?.connections ?? 0,
             cpuPermille: cpu.map { Int(($0 * 1_000).rounded()) },
             memoryBytes: process.residentBytes, scaler: scaler?.status?.digest,

@@ -4,21 +4,21 @@ import Testing
 
 @testable import Link
 
-@Suite struct NodeFiguresTests {
-    private let figures = NodeFigures(
+@Suite struct NodeReportTests {
+    private let report = NodeReport(
         node: "auto-1", instance: 1_764_000_000_000_000,
         values: [0: 0.25, 5: 120, 13: 1e9],
-        digest: NodeDigest(
+        status: NodeReport.Status(
             connections: 120, cpuPermille: 250, memoryBytes: 24 << 20,
             alarms: [
                 AlarmDigest(name: "one", isCritical: true, text: "first", ageSeconds: 3_600),
                 AlarmDigest(name: "two", isCritical: false, text: "second"),
             ]))
 
-    @Test func `figures, words and weights come out as they went in`() throws {
-        #expect(try NodeFigures(decoding: figures.encode().span.bytes) == figures)
-        let word = ScalerMessage(scaler: NodeID(name: "s1"), bytes: Array("{}".utf8))
-        #expect(try ScalerMessage(decoding: word.encode().span.bytes) == word)
+    @Test func `reports, scaler messages and weights survive encoding`() throws {
+        #expect(try NodeReport(decoding: report.encode().span.bytes) == report)
+        let message = ScalerMessage(scaler: NodeID(name: "s1"), bytes: Array("{}".utf8))
+        #expect(try ScalerMessage(decoding: message.encode().span.bytes) == message)
         for weight in [0, 1, ServerWeight.max] as [UInt32] {
             let bytes = ServerWeight.encode(weight)
             #expect(try ServerWeight.decode(bytes.span.bytes) == weight)
@@ -26,13 +26,13 @@ import Testing
     }
 
     @Test func `what a newer node adds at the end is skipped, and what is cut is refused`() throws {
-        let bytes = figures.encode()
+        let bytes = report.encode()
         let longer = bytes + [1, 2, 3]
-        #expect(try NodeFigures(decoding: longer.span.bytes) == figures)
+        #expect(try NodeReport(decoding: longer.span.bytes) == report)
         let older = bytes.count - supplementBytesCount
         for count in bytes.indices where count != older {
             let cut = Array(bytes.prefix(count))
-            #expect(throws: WireError.self) { try NodeFigures(decoding: cut.span.bytes) }
+            #expect(throws: WireError.self) { try NodeReport(decoding: cut.span.bytes) }
         }
     }
 
@@ -40,20 +40,20 @@ import Testing
     /// policy.
     private let supplementBytesCount = 6
 
-    @Test func `figures and loads of version 0.1.0, which end before the supplement, are read`()
+    @Test func `reports and loads of version 0.1.0, which end before the supplement, are read`()
         throws
     {
-        var expected = figures
-        expected.digest.alarms[0].ageSeconds = nil
-        let older = Array(figures.encode().dropLast(supplementBytesCount))
-        #expect(try NodeFigures(decoding: older.span.bytes) == expected)
+        var expected = report
+        expected.status.alarms[0].ageSeconds = nil
+        let older = Array(report.encode().dropLast(supplementBytesCount))
+        #expect(try NodeReport(decoding: older.span.bytes) == expected)
 
         let node = NodeID(name: "s1")
-        let load = ServerLoad(
-            players: 7, capacity: 100, pausedRooms: 2, digests: [node: figures.digest])
+        let load = NodeReport.Load(
+            players: 7, capacity: 100, pausedRooms: 2, statuses: [node: report.status])
         let olderLoad = Array(load.encode().dropLast(supplementBytesCount))
-        let read = try ServerLoad(decoding: olderLoad.span.bytes)
-        #expect(read.pausedRooms == 2 && read.digests == [node: expected.digest])
+        let read = try NodeReport.Load(decoding: olderLoad.span.bytes)
+        #expect(read.pausedRooms == 2 && read.statuses == [node: expected.status])
     }
 
     @Test func `what no node writes is refused`() {
@@ -61,7 +61,7 @@ import Testing
             var writer = WireWriter()
             write(&writer)
             let bytes = writer.bytes
-            return (try? NodeFigures(decoding: bytes.span.bytes)) == nil
+            return (try? NodeReport(decoding: bytes.span.bytes)) == nil
         }
         func entry(_ writer: inout WireWriter, _ number: UInt8, _ value: Double) {
             writer.byte(number)
@@ -96,47 +96,47 @@ import Testing
         #expect(throws: WireError.self) { try ServerWeight.decode(heavy.span.bytes) }
     }
 
-    @Test func `a server's load brings what it and others take of their machines`() throws {
+    @Test func `a server's load carries its own status and that of other nodes`() throws {
         let (own, balancer) = (NodeID(name: "s1"), NodeID(name: "b1"))
-        let load = ServerLoad(
+        let load = NodeReport.Load(
             players: 7, capacity: 100, pausedRooms: 2, queue: 3,
-            digests: [
-                own: figures.digest, balancer: NodeDigest(connections: 900, memoryBytes: 30 << 20),
+            statuses: [
+                own: report.status, balancer: NodeReport.Status(connections: 900, memoryBytes: 30 << 20),
             ])
-        #expect(try ServerLoad(decoding: load.encode().span.bytes) == load)
-        let board = LoadBoard()
-        board.note(load, of: own)
-        #expect(board.digest(of: balancer)?.connections == 900)
-        #expect(board.digest(of: NodeID(name: "b2")) == nil)
+        #expect(try NodeReport.Load(decoding: load.encode().span.bytes) == load)
+        let reports = ReportStore()
+        reports.store(load, of: own)
+        #expect(reports.status(of: balancer)?.connections == 900)
+        #expect(reports.status(of: NodeID(name: "b2")) == nil)
     }
 
     @Test func `the policy of the scaler that acts comes with its digest`() throws {
         let policy = PolicyDigest(
             name: "predictive", file: "/etc/hokmd/policy.yaml", milliseconds: 1_764_000_000_000,
             refusal: "policy.yaml:4:18: unknown key 'mux'")
-        var scaling = figures
-        scaling.digest.scaler = ScalerDigest(
+        var scaling = report
+        scaling.status.scaler = ScalerDigest(
             instances: 2, decision: nil, action: nil, policy: policy)
-        #expect(try NodeFigures(decoding: scaling.encode().span.bytes) == scaling)
+        #expect(try NodeReport(decoding: scaling.encode().span.bytes) == scaling)
         let node = NodeID(name: "s1")
-        let load = ServerLoad(players: 7, capacity: 100, digests: [node: scaling.digest])
-        #expect(try ServerLoad(decoding: load.encode().span.bytes) == load)
+        let load = NodeReport.Load(players: 7, capacity: 100, statuses: [node: scaling.status])
+        #expect(try NodeReport.Load(decoding: load.encode().span.bytes) == load)
     }
 
     @Test func `a server of no weight is the last that is chosen`() {
-        let full = ServerLoad(players: 99, capacity: 100)
-        let shunned = ServerLoad(players: 0, capacity: 100, weight: 0)
+        let full = NodeReport.Load(players: 99, capacity: 100)
+        let shunned = NodeReport.Load(players: 0, capacity: 100, weight: 0)
         #expect(shunned.fill > full.fill)
-        #expect(ServerLoad(players: 10, capacity: 100, weight: 2).fill == 0.05)
+        #expect(NodeReport.Load(players: 10, capacity: 100, weight: 2).fill == 0.05)
     }
 
     @Test func `a load that is too old is not the present one`() {
-        let board = LoadBoard()
+        let reports = ReportStore()
         let node = NodeID(name: "s1")
-        #expect(board.load(of: node, within: .seconds(3_600)) == nil)
-        board.note(ServerLoad(players: 1, capacity: 2), of: node)
-        #expect(board.load(of: node, within: .seconds(3_600))?.players == 1)
-        #expect(board.load(of: node, within: .nanoseconds(-1)) == nil)
-        #expect(board[node]?.players == 1)
+        #expect(reports.load(of: node, within: .seconds(3_600)) == nil)
+        reports.store(NodeReport.Load(players: 1, capacity: 2), of: node)
+        #expect(reports.load(of: node, within: .seconds(3_600))?.players == 1)
+        #expect(reports.load(of: node, within: .nanoseconds(-1)) == nil)
+        #expect(reports.load(of: node)?.players == 1)
     }
 }

@@ -1,9 +1,10 @@
 public import Core
 internal import Gossip
 
+extension NodeReport {
 /// A server's load report, which determines where new rooms are placed. Each server sends it once a
 /// second.
-public struct ServerLoad: Equatable, Sendable {
+public struct Load: Equatable, Sendable {
     /// The number of people who have a seat on the server.
     public var players: Int
     /// The maximum number of seats.
@@ -21,17 +22,17 @@ public struct ServerLoad: Equatable, Sendable {
     /// The number of players who wait for a seat; 0 on servers that do not run the lobby.
     public var queue: Int
     /// The status of this server and of the nodes without rooms that reported to it.
-    public var digests: [NodeID: NodeDigest]
+    public var statuses: [NodeID: Status]
 
     /// The number of nodes: more than the balancers and scalers that report to one server.
-    static let digestsMax = 256
+    static let statusesMax = 256
 
     public init(
         players: Int, capacity: Int, weight: UInt32 = usualWeight, rooms: Int = 0,
         unreplicatedRooms: Int = 0, pausedRooms: Int = 0, queue: Int = 0,
-        digests: [NodeID: NodeDigest] = [:]
+        statuses: [NodeID: Status] = [:]
     ) {
-        self.digests = digests
+        self.statuses = statuses
         self.rooms = rooms
         self.unreplicatedRooms = unreplicatedRooms
         self.pausedRooms = pausedRooms
@@ -58,14 +59,14 @@ public struct ServerLoad: Equatable, Sendable {
         writer.count(rooms)
         writer.count(unreplicatedRooms)
         writer.count(queue)
-        let sorted = digests.sorted { $0.key < $1.key }.prefix(Self.digestsMax)
+        let sorted = statuses.sorted { $0.key < $1.key }.prefix(Self.statusesMax)
         writer.count(sorted.count)
-        for (node, digest) in sorted {
+        for (node, status) in sorted {
             writer.fixed(node.rawValue)
-            digest.encode(to: &writer)
+            status.encode(to: &writer)
         }
         writer.count(pausedRooms)
-        for (_, digest) in sorted { digest.encodeSupplement(to: &writer) }
+        for (_, status) in sorted { status.encodeSupplement(to: &writer) }
         return writer.bytes
     }
 
@@ -80,13 +81,14 @@ public struct ServerLoad: Equatable, Sendable {
             unreplicatedRooms: try reader.count(max: 1 << 31),
             queue: try reader.count(max: 1 << 31))
         var nodes: [NodeID] = []
-        for _ in 0..<(try reader.count(max: Self.digestsMax)) {
+        for _ in 0..<(try reader.count(max: Self.statusesMax)) {
             let node = NodeID(rawValue: try reader.fixed())
-            digests[node] = try NodeDigest(from: &reader)
+            statuses[node] = try Status(from: &reader)
             nodes.append(node)
         }
         // Older nodes do not send this field.
         if reader.remaining > 0 { pausedRooms = try reader.count(max: 1 << 31) }
-        for node in nodes { try digests[node]?.readSupplement(from: &reader) }
+        for node in nodes { try statuses[node]?.readSupplement(from: &reader) }
     }
+}
 }

@@ -1,0 +1,77 @@
+public import Core
+internal import Synchronization
+
+/// Stores the latest report of each node, and passes reports to this node's scaler, if it has one.
+///
+/// The event loops that receive the reports write them once a second. Any thread may read them.
+public final class ReportStore: Sendable {
+    /// A message for this node's scaler.
+    public enum ScalerInput: Equatable, Sendable {
+        /// This node's own report, which the scaler must forward to other scalers.
+        case ownReport(NodeReport)
+        /// The report of another node. Other scalers receive it as well, so it must not be
+        /// forwarded.
+        case report(NodeReport)
+        /// A message from another scaler.
+        case scaler(ScalerMessage)
+    }
+
+    private struct State {
+        var own: NodeReport?
+        var loads: [NodeID: (load: NodeReport.Load, at: ContinuousClock.Instant)] = [:]
+        var statuses: [NodeID: NodeReport.Status] = [:]
+        var scalerHandler: (@Sendable (ScalerInput) -> Void)?
+        var weightHandler: (@Sendable (UInt32) -> Void)?
+    }
+
+    private let state = Mutex(State())
+
+    public init() {}
+
+    /// The latest report of this node.
+    public var own: NodeReport? { state.withLock { $0.own } }
+
+    /// Stores this node's new report and passes it to the scaler.
+    public func storeOwn(_ report: NodeReport) {
+        state.withLock { $0.own = report }
+        sendToScaler(.ownReport(report))
+    }
+
+    /// Stores a server's load, and the statuses that the server forwarded with it.
+    public func store(_ load: NodeReport.Load, of server: NodeID) {
+        let now = ContinuousClock.now
+        state.withLock { state in
+            state.loads[server] = (load, now)
+            state.statuses.merge(load.statuses) { $1 }
+        }
+    }
+
+    /// Returns the server's latest load, unless it is older than `ageMax`.
+    public func load(of server: NodeID, within ageMax: Duration? = nil) -> NodeReport.Load? {
+        guard let (load, at) = state.withLock({ $0.loads[server] }) else { return nil }
+        if let ageMax, ContinuousClock.now - at > ageMax { return nil }
+        return load
+    }
+
+    /// The latest status of a node of any mode.
+    public func status(of node: NodeID) -> NodeReport.Status? {
+        state.withLock { $0.statuses[node] }
+    }
+
+    // MARK: The scaler of this node
+
+    public func sendToScaler(_ input: ScalerInput) { state.withLock { $0.scalerHandler }?(input) }
+
+    /// Sets the function that receives the scaler's input, on any thread; `nil` removes it.
+    public func onScalerInput(_ handler: (@Sendable (ScalerInput) -> Void)?) {
+        state.withLock { $0.scalerHandler = handler }
+    }
+
+    /// Applies the weight that this node's scaler chose for the rooms of this node.
+    public func setWeight(_ weight: UInt32) { state.withLock { $0.weightHandler }?(weight) }
+
+    /// Sets the function that applies a new weight.
+    public func onWeight(_ handler: @escaping @Sendable (UInt32) -> Void) {
+        state.withLock { $0.weightHandler = handler }
+    }
+}

@@ -1,3 +1,4 @@
+import FaultInjection
 import ClusterSimulation
 import Glibc
 import Simulation
@@ -7,7 +8,7 @@ import Testing
 @Suite struct ClusterSeedTests {
     /// The seeds are the same each time. `make simulate-clusters` runs new ones.
     @Test func `clusters with players keep every invariant`() {
-        let first = getenv("SEED").flatMap { UInt64(String(cString: $0)) } ?? 1
+        let first = TestSeed.given ?? 1
         for seed in first..<first + 6 {
             var run = ClusterRun(seed: seed, minutes: 0.5)
             let outcome = run.go()

@@ -1,3 +1,4 @@
+import FaultInjection
 import ClusterSimulation
 import Glibc
 import Simulation
@@ -6,7 +7,7 @@ import Testing
 /// Tests of simulated clusters whose scalers launch and end servers while players play, under all
 /// kinds of faults.
 @Suite struct ScalingSeedTests {
-    private let first = getenv("SEED").flatMap { UInt64(String(cString: $0)) } ?? 1
+    private let first = TestSeed.given ?? 1
 
     @Test func `scalers keep the desired number of servers, and end no room`() {
         var (launches, spared) = (0, 0)
@@ -24,10 +25,6 @@ import Testing
     /// with an optimised build.
     @Test(arguments: [InjectedClusterBug.everyScalerActs])
     func `an injected bug of scalers is found`(bug: InjectedClusterBug) {
-        for seed in first..<first + 20 {
-            var run = ClusterRun(seed: seed, bug: bug)
-            if run.go().violation != nil { return }
-        }
-        Issue.record("no seed found \(bug)")
-    }
+#expect(ClusterRun.search(for: bug, in: first..<first + 20) != nil)
+}
 }

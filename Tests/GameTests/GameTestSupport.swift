@@ -1,15 +1,11 @@
+import FaultInjection
 import Glibc
 import Testing
 
 @testable import Game
 
 /// The seed of the random tests. `SEED=n` in the environment replays a failure.
-let testSeed: UInt64 = {
-    let seed =
-        getenv("SEED").flatMap { UInt64(String(cString: $0)) } ?? .random(in: 0..<1_000_000)
-    print("GameTests SEED=\(seed)")
-    return seed
-}()
+let testSeed: UInt64 = TestSeed.value
 
 extension Seed {
     static func of(_ generator: inout some RandomNumberGenerator) -> Seed {

@@ -1,3 +1,4 @@
+import FaultInjection
 import Gateway
 import Glibc
 import NIOCore
@@ -6,7 +7,7 @@ import Testing
 /// The seed of a random test. `SEED=n` replays a run; otherwise each run gets a new seed. Put it
 /// into the failure's comment.
 func testSeed() -> UInt64 {
-    getenv("SEED").flatMap { UInt64(String(cString: $0)) } ?? .random(in: 0...UInt64.max)
+    TestSeed.value
 }
 
 /// A WebSocket frame as a client sends it.

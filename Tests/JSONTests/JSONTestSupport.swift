@@ -1,11 +1,10 @@
+import FaultInjection
 import Glibc
 
 @testable import JSON
 
 /// The seed of the random tests. `SEED=n` in the environment replays a failure.
-let seed: UInt64 =
-    getenv("SEED").flatMap { UInt64(String(cString: $0)) }
-    ?? UInt64.random(in: 0...UInt64(UInt32.max))
+let seed: UInt64 = TestSeed.value
 
 /// The error of parsing a text, or nil.
 func refusal(_ bytes: [UInt8], depthMax: Int = 16) -> JSONError? {

@@ -1,3 +1,4 @@
+import FaultInjection
 import Core
 import Game
 import Glibc
@@ -5,11 +6,7 @@ import Link
 import PlayerProtocol
 
 /// The seed of the random tests. `SEED=n` in the environment replays a failure.
-let frameSeed: UInt64 = {
-    let seed = getenv("SEED").flatMap { UInt64(String(cString: $0)) } ?? .random(in: 0..<1_000_000)
-    print("LinkTests SEED=\(seed)")
-    return seed
-}()
+let frameSeed: UInt64 = TestSeed.value
 
 /// Generates random frames of every kind.
 struct FrameDraw {

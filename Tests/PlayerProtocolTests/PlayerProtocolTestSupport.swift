@@ -1,15 +1,11 @@
+import FaultInjection
 import Game
 import Glibc
 
 @testable import PlayerProtocol
 
 /// The seed of the random tests. `SEED=n` in the environment replays a failure.
-let testSeed: UInt64 = {
-    let seed =
-        getenv("SEED").flatMap { UInt64(String(cString: $0)) } ?? .random(in: 0..<1_000_000)
-    print("PlayerProtocolTests SEED=\(seed)")
-    return seed
-}()
+let testSeed: UInt64 = TestSeed.value
 
 func parse(_ text: String) throws(ClientMessageError) -> ClientMessage {
     try ClientMessage(json: Array(text.utf8).span.bytes)

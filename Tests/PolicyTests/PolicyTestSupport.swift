@@ -1,11 +1,11 @@
+import FaultInjection
 import Glibc
 import Policy
 import Testing
 import YAML
 
 /// What random tests start from; `SEED=n` in the environment replays a failure.
-let seed: UInt64 =
-    getenv("SEED").flatMap { UInt64(String(cString: $0)) } ?? .random(in: 0..<1_000_000)
+let seed: UInt64 = TestSeed.value
 
 /// A file of the repository.
 func repositoryFile(_ path: String) throws -> [UInt8] {

@@ -1,12 +1,11 @@
+import FaultInjection
 import Glibc
 import JSON
 
 @testable import Referee
 
 /// The seed of the random tests. `SEED=n` in the environment replays a failure.
-let seed: UInt64 =
-    getenv("SEED").flatMap { UInt64(String(cString: $0)) }
-    ?? UInt64.random(in: 0...UInt64(UInt32.max))
+let seed: UInt64 = TestSeed.value
 
 /// The faults that the referee finds in the messages of up to five viewers.
 func faults(in steps: [Step], finishing: Bool = true) -> [Fault] {

@@ -68,18 +68,17 @@ import Testing
         #expect(Layers.findings(in: file(text, path: path)).isEmpty)
     }
 
-    @Test func `a manifest that opens a wall is seen`() {
+    @Test func `a forbidden dependency in the manifest is found`() {
         let manifest = Manifest(
             """
                 targets: [
-                    .target(name: "Wire", swiftSettings: swiftSettings),
-                    .target(
-                        name: "Game",
-                        dependencies: ["Wire", "Gossip", .product(name: "NIOCore", package: "n")],
-                        swiftSettings: swiftSettings),
-                    .testTarget(name: "GameTests", dependencies: ["Game", "Gossip"]),
+                    .module("Core", "Sources/Core", exclude: ["JSON"]),
+                    .module(
+                        "Game", "Sources/Game", ["Core", "Gossip", "NIOCore"],
+                        exclude: ["PlayerProtocol"]),
+                    .tests("GameTests", ["Game", "Gossip"]),
             """)
-        #expect(manifest.targets.map(\.name) == ["Wire", "Game", "GameTests"])
+        #expect(manifest.targets.map(\.name) == ["Core", "Game", "GameTests"])
         #expect(
             Layers.findings(inManifest: manifest)
                 == [

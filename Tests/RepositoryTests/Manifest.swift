@@ -20,14 +20,13 @@ struct Manifest {
                 current = (index + 1, 0, [])
             }
             guard var target = current else { continue }
-            let parts = line.split(separator: "\"", omittingEmptySubsequences: false)
-            for (place, part) in parts.enumerated() {
-                if place % 2 == 1 {
-                    target.names.append(String(part))
-                } else {
-                    target.depth += part.count { $0 == "(" } - part.count { $0 == ")" }
-                }
-            }
+            // Excluded folders may be named like targets.
+let listed = line.split(separator: "exclude:").first ?? ""
+let parts = listed.split(separator: "\"", omittingEmptySubsequences: false)
+for (place, part) in parts.enumerated() where place % 2 == 1 {
+target.names.append(String(part))
+}
+target.depth += line.count { $0 == "(" } - line.count { $0 == ")" }
             current = target
             if target.depth == 0 {
                 targets.append(

@@ -1,3 +1,4 @@
+import FaultInjection
 import Core
 import Game
 import Glibc
@@ -10,12 +11,7 @@ import Testing
 @testable import Rooms
 
 /// The seed of all random tests. `SEED=n` in the environment replays a failure.
-let testSeed: UInt64 = {
-    let seed =
-        getenv("SEED").flatMap { UInt64(String(cString: $0)) } ?? .random(in: 0..<1_000_000)
-    print("RoomsTests SEED=\(seed)")
-    return seed
-}()
+let testSeed: UInt64 = TestSeed.value
 
 let south = Seat.all[0]
 let east = Seat.all[1]

@@ -1,3 +1,4 @@
+import FaultInjection
 import Core
 import Glibc
 import Gossip
@@ -7,8 +8,7 @@ import Testing
 @testable import Scaler
 
 /// The seed of the random tests. `SEED=n` in the environment replays a failure.
-let testSeed: UInt64 =
-    getenv("SEED").flatMap { UInt64(String(cString: $0)) } ?? .random(in: 0..<1_000_000)
+let testSeed: UInt64 = TestSeed.value
 
 /// A policy with 50 players per instance. It removes an instance 20 s after the need for it has
 /// ended.

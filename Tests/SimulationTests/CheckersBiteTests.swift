@@ -1,3 +1,4 @@
+import FaultInjection
 import Gossip
 import Testing
 
@@ -7,11 +8,9 @@ import Testing
 @Suite struct CheckersBiteTests {
     /// Runs seeds with an injected bug until a check reports a violation.
     private func caught(_ bug: InjectedBug, seeds: Range<UInt64>) -> Violation.Invariant? {
-        for seed in seeds {
-            var run = SeedRun(seed: seed, nodesMax: 5, minutes: 0.5, bug: bug)
-            if let violation = run.run().violation { return violation.invariant }
-        }
-        return nil
+BugSearch.first(in: seeds) { seed, hasBug in
+SeedRun(seed: seed, nodesMax: 5, minutes: 0.5, bug: hasBug ? bug : .none)
+}?.finding.invariant
     }
 
     @Test func `a voter that keeps no promise makes two documents of one number`() {

@@ -1,3 +1,4 @@
+import FaultInjection
 import Glibc
 import Testing
 
@@ -32,7 +33,7 @@ import Testing
     }
 
     @Test func `fresh seeds keep every invariant`() throws {
-        let given = getenv("SEED").flatMap { UInt64(String(cString: $0)) }
+        let given = TestSeed.given
         let first = given ?? UInt64.random(in: 1...(1 << 40))
         for seed in first..<(given == nil ? first + 12 : first + 1) {
             let outcome = outcome(seed, nodes: 7, minutes: 0.3)

@@ -1,3 +1,4 @@
+import FaultInjection
 import Core
 import Glibc
 import Testing
@@ -52,7 +53,7 @@ import Text
     }
 
     @Test func `any text comes out the same from each encoding`() throws {
-        let seed = getenv("SEED").flatMap { UInt64(String(cString: $0)) } ?? .random(in: 0 ... .max)
+        let seed = TestSeed.value
         var generator = SplitMix64(seed: seed)
         let letters: [Unicode.Scalar] = ["a", " ", "\n", "\r", "é", "ک", "♠", "😀", "\u{A0}", "7"]
         for _ in 0..<2000 {

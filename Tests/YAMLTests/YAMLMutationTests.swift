@@ -1,3 +1,4 @@
+import FaultInjection
 import Core
 import Glibc
 import Testing
@@ -20,7 +21,7 @@ import YAML
     private let seed: UInt64
 
     init() {
-        seed = getenv("SEED").flatMap { UInt64(String(cString: $0)) } ?? .random(in: 0 ... .max)
+        seed = TestSeed.value
     }
 
     @Test func `no mutation of a file traps or grows beyond the limits`() throws {

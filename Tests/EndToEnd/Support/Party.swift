@@ -1,3 +1,4 @@
+import FaultInjection
 import Core
 import Glibc
 import JSON
@@ -6,9 +7,7 @@ import Referee
 import Testing
 
 /// The seed of this run's random tests. The environment variable `SEED` replays an earlier run.
-let seed: UInt64 =
-    getenv("SEED").flatMap { UInt64(String(cString: $0)) }
-    ?? UInt64.random(in: 0...UInt64(UInt32.max))
+let seed: UInt64 = TestSeed.value
 
 /// The players and spectators of one table, with a referee that checks what they are sent. One task
 /// drives them all: it sends their requests and moves, and reads their messages.

@@ -1,3 +1,4 @@
+import FaultInjection
 import Core
 import Game
 import Gossip
@@ -11,11 +12,10 @@ import Testing
 @Suite struct RandomHoldingTests {
     @Test func `every input counts once, every event comes once, every message has one reply`() {
         let seed = testSeed()
-        print("RandomHoldingTests SEED=\(seed)")
         var faults = 0
         for round in 0..<150 {
             var run = FailoverRun(seed: seed &+ UInt64(round))
-            run.go()
+            run.execute()
             faults += run.faults
             for fault in run.findings.prefix(3) {
                 Issue.record("SEED=\(seed) round \(round): \(fault)")
@@ -26,7 +26,7 @@ import Testing
     }
 }
 
-private struct FailoverRun {
+private struct FailoverRun: FaultRun {
     private struct Player {
         let id: SessionID
         var nextMessage: Int64 = 0
@@ -71,12 +71,17 @@ private struct FailoverRun {
         settle()
     }
 
-    mutating func go() {
+    var finding: String? { findings.first }
+
+mutating func injectFaults() {
         for _ in 0..<1_200 {
             step(faulty: true)
             act()
         }
-        heal()
+}
+
+mutating func recover() {
+heal()
         for _ in 0..<400 { step(faulty: false) }
         judge()
     }

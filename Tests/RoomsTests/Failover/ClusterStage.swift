@@ -52,7 +52,7 @@ final class ClusterStage {
     var gatewayMap: ServerMap
     let oracle = RoomOracle()
     /// The injected bug.
-    let mistake: Mistake?
+    let bug: InjectedBug?
     let tokens = SeatTokens(key: [UInt8](repeating: 7, count: 32))
     private var secrets: SplitMix64
     private let settings: RoomSettings
@@ -65,11 +65,11 @@ final class ClusterStage {
 
     init(
         servers count: Int, seed: UInt64 = 1, thinking: ClosedRange<Milliseconds> = 100...300,
-        mistake: Mistake? = nil, replicas: Int = 2
+        bug: InjectedBug? = nil, replicas: Int = 2
     ) {
         self.replicas = replicas
         gatewayMap = ServerMap(replicas: replicas)
-        self.mistake = mistake
+        self.bug = bug
         var settings = RoomSettings()
         settings.botThinkMilliseconds = thinking
         settings.botStrength = .easy
@@ -175,7 +175,7 @@ final class ClusterStage {
     func install(at instance: ServerInstance) {
         let view = view
         act(instance) { $0.install(view, now: now) }
-        mistake?.afterInstall(at: instance, in: self)
+        bug?.afterInstall(at: instance, in: self)
     }
 
     func installAtGateway() {
@@ -196,7 +196,7 @@ final class ClusterStage {
         let takenOver = server.host.counters.roomsTakenOver
         body(&server.host)
         if server.host.counters.roomsTakenOver > takenOver {
-            mistake?.afterTakeover(at: server.host)
+            bug?.afterTakeover(at: server.host)
         }
         carryOut(server)
     }
@@ -225,7 +225,7 @@ final class ClusterStage {
             deliver(frame, from: source, to: target, view: number)
         case .toRoom(let frame):
             guard let target = connection.target else { return }
-            mistake?.beforeInput(frame, at: servers[target]!.host)
+            bug?.beforeInput(frame, at: servers[target]!.host)
             act(target) { $0.receive(frame, from: gateway, now: now, wallClock: 1_700_000_000) }
         case .toGateway(let frame):
             if let source = connection.source { receive(frame, from: source) }
@@ -251,8 +251,8 @@ final class ClusterStage {
         view number: UInt64
     ) {
         guard let server = servers[target] else { return }
-        if let mistake,
-            mistake.deliver(frame, from: source, to: server, view: number, in: self)
+        if let bug,
+            bug.deliver(frame, from: source, to: server, view: number, in: self)
         {
             return
         }
@@ -276,7 +276,7 @@ final class ClusterStage {
                 post(.toGateway(frame), from: server.instance, to: nil)
             case .peer(let target, let frame):
                 if case .copy = frame { framesOfCopies.append(frame) }
-                mistake?.sent(frame, by: server, to: target, in: self)
+                bug?.sent(frame, by: server, to: target, in: self)
                 post(
                     .peer(frame, view: server.host.map.number), from: server.instance, to: target)
             case .closeMisbehavingLink(let target):
@@ -288,7 +288,7 @@ final class ClusterStage {
         }
         failovers += server.host.takeFailoverTimes()
         oracle.note(server.host)
-        mistake?.afterTurn(of: server, in: self)
+        bug?.afterTurn(of: server, in: self)
     }
 
     func post(_ envelope: Envelope, from source: ServerInstance?, to target: ServerInstance?) {

@@ -93,10 +93,10 @@ extension ClusterStage {
         let rejoin = Rejoin(
             viewer: attached.seat.map { .seat($0) } ?? .spectator,
             roomInstance: attached.roomInstance,
-            version: session.version + (mistake == .versionRunsAhead ? 1 : 0))
-        if mistake == .versionRunsAhead { sessions[id]?.version += 1 }
+            version: session.version + (bug == .versionRunsAhead ? 1 : 0))
+        if bug == .versionRunsAhead { sessions[id]?.version += 1 }
         post(.toRoom(.attach(id, id: nil, session.room, .rejoin(rejoin))), from: nil, to: owner)
-        guard mistake != .inputsNotSentAgain else { return }
+        guard bug != .inputsNotSentAgain else { return }
         for (index, text) in session.unanswered {
             post(input(index, text, of: session), from: nil, to: owner)
         }

@@ -1,3 +1,4 @@
+import FaultInjection
 import Core
 import Game
 import Gossip
@@ -14,10 +15,8 @@ import Testing
     @Test(arguments: 0..<60)
     func `no acknowledged input is lost or applied twice, whatever faults happen`(run: Int) {
         var storm = Storm(seed: testSeed &+ UInt64(run) &* 7_919)
-        storm.rage(steps: 2_500)
-        storm.calm()
-        storm.check()
-        #expect(storm.stage.oracle.faults == [])
+let finding = storm.execute()
+#expect(finding == nil)
         Self.faults.withLock { $0 += storm.faults }
         #expect(Self.faults.withLock { $0 } > 0, "runs without faults show nothing")
     }
@@ -25,36 +24,29 @@ import Testing
     private static let faults = Mutex(0)
 
     /// Most bugs are found within a few runs. The rarest sometimes takes more than a thousand.
-    @Test(arguments: Mistake.allCases)
-    func `each injected bug is found`(mistake: Mistake) {
-        for run in 0..<6_000 {
-            var storm = Storm(seed: testSeed &+ UInt64(run) &* 104_729, mistake: mistake)
-            storm.rage(steps: 2_500)
-            storm.calm()
-            storm.check()
-            if let fault = storm.stage.oracle.faults.first {
-                print("\(mistake): found in storm \(run + 1): \(fault)")
-                return
-            }
-        }
-        Issue.record("nobody noticed \(mistake)")
-    }
+    @Test(arguments: InjectedBug.allCases)
+    func `each injected bug is found`(bug: InjectedBug) {
+let found = BugSearch.first(in: TestSeed.series(count: 6_000, step: 104_729)) {
+Storm(seed: $0, bug: $1 ? bug : nil)
+}
+#expect(found != nil)
+}
 }
 
-struct Storm {
+struct Storm: FaultRun {
     let stage: ClusterStage
     private var generator: SplitMix64
     private var texts = 0
     private var nextInstance: UInt64 = 2
     private(set) var faults = 0
     private let rooms: [RoomCode]
-    private let weights: [(event: Event, weight: Int)]
+    private let mix: FaultMix<Event>
 
-    init(seed: UInt64, mistake: Mistake? = nil) {
+    init(seed: UInt64, bug: InjectedBug? = nil) {
         generator = SplitMix64(seed: seed)
-        weights = Self.mixture(using: &generator)
+        mix = Self.mixture(using: &generator)
         stage = ClusterStage(
-            servers: Int.random(in: 2...5, using: &generator), seed: seed, mistake: mistake)
+            servers: Int.random(in: 2...5, using: &generator), seed: seed, bug: bug)
         var rooms: [RoomCode] = []
         var options = TableOptions()
         options.turnSeconds = 30
@@ -69,15 +61,11 @@ struct Storm {
         stage.runUntilIdle(100)
     }
 
-    mutating func rage(steps: Int) {
-        let total = weights.reduce(0) { $0 + $1.weight }
-        for _ in 0..<steps {
-            var draw = Int.random(in: 0..<total, using: &generator)
-            let event = weights.first { entry in
-                draw -= entry.weight
-                return draw < 0
-            }
-            switch event?.event ?? .delivery {
+var finding: String? { stage.oracle.faults.first }
+
+mutating func injectFaults() {
+for _ in 0..<2_500 {
+switch mix.draw(using: &generator) ?? .delivery {
             case .delivery: deliver()
             case .talk: speak()
             case .time: stage.tick(.random(in: 1...80, using: &generator))
@@ -99,14 +87,18 @@ struct Storm {
     /// Each run has its own mixture: some faults are missing and some are frequent.
     private static func mixture(
         using generator: inout SplitMix64
-    ) -> [(event: Event, weight: Int)] {
+    ) -> FaultMix<Event> {
         let faults: [(Event, Int)] = [
             (.learning, 25), (.breaking, 17), (.mending, 8), (.sleep, 7), (.agreement, 6),
             (.death, 3), (.arrival, 7),
         ]
         let plain: [(Event, Int)] = [(.delivery, 760), (.talk, 100), (.time, 70)]
-        return plain.map { ($0.0, $0.1) }
-            + faults.map { ($0.0, $0.1 * [0, 1, 1, 2, 5].randomElement(using: &generator)!) }
+var mix = FaultMix<Event>()
+for (event, weight) in plain { mix.add(event, weight: weight) }
+for (event, weight) in faults {
+mix.add(event, weight: weight, timesOneOf: [0, 1, 1, 2, 5], using: &generator)
+}
+return mix
     }
 
     private mutating func deliver() {
@@ -188,7 +180,7 @@ struct Storm {
         stage.add(id, instance: nextInstance)
     }
 
-    mutating func calm() {
+    mutating func recover() {
         for instance in stage.instances { stage.servers[instance]?.isPaused = false }
         mendAll()
         stage.runUntilIdle(200)
@@ -196,9 +188,10 @@ struct Storm {
         for instance in stage.instances { stage.install(at: instance) }
         stage.installAtGateway()
         stage.runUntilIdle(3_000)
+check()
     }
 
-    func check() {
+    private func check() {
         stage.oracle.checkOnce()
         for room in rooms {
             let homes = stage.instances.filter { stage.servers[$0]?.host.rooms[room] != nil }

@@ -43,7 +43,7 @@ final class Stage {
     }
 
     let policy: ScalingPolicy
-    let mistake: Mistake?
+    let bug: InjectedBug?
     private let settings: ScalerSettings
     var generator: SplitMix64
     var plant = Plant()
@@ -54,9 +54,9 @@ final class Stage {
     var callFaults = 0
     var oracle: Oracle
 
-    init(scalers: Int, seed: UInt64, mistake: Mistake?) throws {
+    init(scalers: Int, seed: UInt64, bug: InjectedBug?) throws {
         generator = SplitMix64(seed: seed)
-        self.mistake = mistake
+        self.bug = bug
         policy = try testPolicy()
         var settings = ScalerSettings()
         settings.choosesVersion = true
@@ -65,7 +65,7 @@ final class Stage {
         settings.outcomeWithin = .seconds(8)
         settings.meetWithin = .seconds(5)
         (settings.retryFirst, settings.retryMax) = (.seconds(1), .seconds(8))
-        settings.lostFor = mistake == .lostNotWaitedFor ? .seconds(1) : .seconds(80)
+        settings.lostFor = bug == .lostNotWaitedFor ? .seconds(1) : .seconds(80)
         self.settings = settings
         oracle = Oracle(policy: policy)
         // A node of mode `all`, which no provisioner launched.
@@ -99,7 +99,7 @@ final class Stage {
 
     private func turn(of index: Int) {
         let cluster = cluster(for: nodes[index])
-        nodes[index].machine.update(mistake?.changed(cluster, at: self) ?? cluster)
+        nodes[index].machine.update(bug?.changed(cluster, at: self) ?? cluster)
         let serving = plant.sorted.filter { $0.phase == .ready && $0.cutSince == nil }
         for server in serving where !nodes[index].isCut {
             nodes[index].machine.receive(
@@ -108,7 +108,7 @@ final class Stage {
                     .requests: server.requests, .errors: server.errors,
                 ], from: server.name, at: now + nodes[index].skew)
         }
-        mistake?.beforeTurn(&nodes[index].machine, at: self)
+        bug?.beforeTurn(&nodes[index].machine, at: self)
         let effects = nodes[index].machine.advance(to: now + nodes[index].skew)
         for effect in effects { carryOut(effect, of: index) }
     }
@@ -138,16 +138,16 @@ final class Stage {
         switch effect {
         case .audit(let action):
             oracle.noteAudit(action, by: node, at: self)
-            if node.auditWorks, mistake != .notAudited { nodes[index].audited.insert(action.id) }
+            if node.auditWorks, bug != .notAudited { nodes[index].audited.insert(action.id) }
             send(.audited(action.id, node.auditWorks), to: index, within: 1)
-        case .perform(let action): perform(mistake?.changed(action) ?? action, of: index)
+        case .perform(let action): perform(bug?.changed(action) ?? action, of: index)
         case .list(let request):
             let isBad = chance(callFaults / 2)
             if isBad, chance(50) { return }
             send(.listed(request: request, works: !isBad), to: index, within: 1)
         case .share(let state):
             nodes[index].disk = state
-            guard !node.isCut, mistake != .allAct else { return }
+            guard !node.isCut, bug != .allAct else { return }
             for other in nodes.indices
             where other != index && nodes[other].isUp && !nodes[other].isCut {
                 send(.shared(state, from: NodeID(rawValue: node.number)), to: other, within: 0)
@@ -216,7 +216,7 @@ final class Stage {
         case .audited(let id, let works): nodes[index].machine.handleAuditResult(id, works)
         case .answer(let action, let answer):
             nodes[index].machine.handleAnswer(to: action.id, answer)
-            if mistake == .answerBelieved, answer == .accepted() {
+            if bug == .answerBelieved, answer == .accepted() {
                 oracle.noteOutcome(of: action, .done, at: self)
             }
         case .shared(let state, let from): nodes[index].machine.handleSharedState(state, from: from)

@@ -1,3 +1,4 @@
+import FaultInjection
 import Core
 import Policy
 import Synchronization
@@ -10,10 +11,9 @@ import Testing
 /// everything must be in order.
 @Suite struct StormTests {
     @Test(arguments: 0..<24)
-    func `whatever happens, enough serve and nobody's room is ended`(run: Int) throws {
+    func `enough servers serve and no room is ended, whatever faults happen`(run: Int) throws {
         var storm = try Storm(seed: testSeed &+ UInt64(run) &* 7_919)
-        storm.rage(seconds: 900)
-        storm.calm(seconds: 240)
+        storm.execute()
         #expect(storm.stage.oracle.faults == [], "SEED=\(testSeed) run \(run)")
         let counts = storm.stage.oracle.counts
         Self.counts.withLock { $0.merge(counts, uniquingKeysWith: +) }
@@ -24,40 +24,38 @@ import Testing
 
     /// Regression: a server that became ready while no scaler was active was ended with its rooms.
     @Test(arguments: [97, 63_422] as [UInt64])
-    func `a storm that did harm once does none any more`(seed: UInt64) throws {
+    func `a seed that failed once passes`(seed: UInt64) throws {
         var storm = try Storm(seed: seed)
-        storm.rage(seconds: 900)
-        storm.calm(seconds: 240)
+        storm.execute()
         #expect(storm.stage.oracle.faults == [])
     }
 
     private static let counts = Mutex<[String: Int]>([:])
 
-    @Test(arguments: Mistake.allCases)
-    func `a scaler that makes a mistake is found out`(mistake: Mistake) throws {
-        for run in 0..<40 {
-            var storm = try Storm(seed: testSeed &+ UInt64(run) &* 104_729, mistake: mistake)
-            storm.rage(seconds: 600)
-            if storm.stage.oracle.faults.isEmpty { storm.calm(seconds: 240) }
-            if !storm.stage.oracle.faults.isEmpty { return }
-        }
-        Issue.record("nobody noticed \(mistake), SEED=\(testSeed)")
+    @Test(arguments: InjectedBug.allCases)
+    func `each injected bug is found`(bug: InjectedBug) throws {
+let found = try BugSearch.first(in: TestSeed.series(count: 40, step: 104_729)) {
+try Storm(seed: $0, seconds: 600, bug: $1 ? bug : nil)
+}
+#expect(found != nil)
     }
 
     @Test func `one seed is one run`() throws {
         func actions() throws -> [String] {
-            var storm = try Storm(seed: testSeed)
-            storm.rage(seconds: 300)
+            var storm = try Storm(seed: testSeed, seconds: 300)
+storm.injectFaults()
             return storm.stage.nodes.map { "\($0.machine.state)" }
         }
         #expect(try actions() == actions())
     }
 }
 
-struct Storm {
+struct Storm: FaultRun {
     let stage: Stage
     private var generator: SplitMix64
-    private let kinds: [(kind: Kind, weight: Int)]
+    private var mix = FaultMix<Kind>()
+/// How long faults occur.
+private let seconds: Int
 
     private enum Kind: CaseIterable {
         case kill, zombie, cut, restart, killScaler, cutScaler, audit, calls, hangs, release
@@ -66,35 +64,28 @@ struct Storm {
         var isAboutScalers: Bool { [.killScaler, .cutScaler, .clock, .sleep].contains(self) }
     }
 
-    init(seed: UInt64, mistake: Mistake? = nil) throws {
+    init(seed: UInt64, seconds: Int = 900, bug: InjectedBug? = nil) throws {
         generator = SplitMix64(seed: seed)
         // Each storm has its own mixture of faults: some kinds are missing, others are frequent.
-        var kinds: [(Kind, Int)] = []
         let isSteady = Bool.random(using: &generator)
         for kind in Kind.allCases where !isSteady || !kind.isAboutScalers {
-            kinds.append((kind, [0, 0, 1, 2, 5].randomElement(using: &generator)!))
+            mix.add(kind, timesOneOf: [0, 0, 1, 2, 5], using: &generator)
         }
-        self.kinds = kinds
+        self.seconds = seconds
         stage = try Stage(
-            scalers: Int.random(in: 1...3, using: &generator), seed: seed, mistake: mistake)
+            scalers: Int.random(in: 1...3, using: &generator), seed: seed, bug: bug)
         stage.oracle.scalersChange = !isSteady
         // Gives the instances some seconds to start, so that the faults do not only meet an empty
         // cluster.
         for _ in 0..<20 { stage.turn() }
     }
 
-    mutating func rage(seconds: Int) {
-        let total = kinds.reduce(0) { $0 + $1.weight }
+    var finding: String? { stage.oracle.faults.first }
+
+mutating func injectFaults() {
         for _ in 0..<seconds {
             if chance(4) { change() }
-            if total > 0, chance(6) {
-                var draw = Int.random(in: 0..<total, using: &generator)
-                let picked = kinds.first { entry in
-                    draw -= entry.weight
-                    return draw < 0
-                }
-                if let picked { strike(picked.kind) }
-            }
+            if !mix.isEmpty, chance(6), let kind = mix.draw(using: &generator) { strike(kind) }
             mend()
             stage.turn()
         }
@@ -170,7 +161,7 @@ struct Storm {
         }
     }
 
-    mutating func calm(seconds: Int) {
+    mutating func recover() {
         (stage.callFaults, stage.plant.hangs, stage.plant.players) = (0, 0, 150)
         // A version that was found to be bad stays so, and new servers need another one.
         let isBad = stage.nodes.contains { $0.machine.isBad("1.0") }
@@ -182,7 +173,7 @@ struct Storm {
             stage.nodes[index].auditWorks = true
             stage.nodes[index].asleepUntil = nil
         }
-        for _ in 0..<seconds { stage.turn() }
+        for _ in 0..<240 { stage.turn() }
         stage.oracle.conclude(stage)
     }
 }

@@ -1,3 +1,4 @@
+internal import FaultInjection
 internal import Core
 internal import Gossip
 package import Simulation
@@ -5,7 +6,7 @@ package import Simulation
 /// Simulates a whole cluster from one seed: servers with rooms, gateways, and players at their
 /// tables. All kinds of faults are injected at the same time. Then they stop, and the cluster has
 /// to recover.
-package struct ClusterRun {
+package struct ClusterRun: FaultRun {
     package struct Outcome: Sendable {
         package let run: SeedRun.Outcome
         package let players: PlayerStatistics
@@ -26,6 +27,8 @@ package struct ClusterRun {
     private var run: SeedRun
     package let clients: SimulatedPlayers
     private let cloud: Cloud?
+/// The outcome before the extra time that scalers get to recover.
+private var recovered: SeedRun.Outcome?
 
     /// The most nodes that a simulated cluster starts with.
     package static let nodesMax = 5
@@ -68,14 +71,30 @@ package struct ClusterRun {
         }
     }
 
-    package mutating func go() -> Outcome {
-        let outcome = run.run()
-        let strikes = outcome.injected.filter { !$0.key.isCondition }.values.reduce(0, +)
-        if let cloud, outcome.violation == nil, outcome.isSurvivable {
-            cloud.calm()
-            run.goOn(for: Cloud.calmTime)
-            run.judge { cloud.conclude(in: &$0) }
-        }
+/// Returns the first of these seeds that reveals an injected bug.
+package static func search(for bug: InjectedClusterBug, in seeds: some Sequence<UInt64>, minutes: Double = 1) -> (seed: UInt64, finding: Violation)? {
+BugSearch.first(in: seeds) { seed, hasBug in
+ClusterRun(seed: seed, minutes: minutes, scales: bug.isOfScalers, bug: hasBug ? bug : .none)
+}
+}
+
+package var finding: Violation? { run.finding }
+
+package mutating func injectFaults() { run.injectFaults() }
+
+package mutating func recover() {
+run.recover()
+recovered = run.outcome
+guard let cloud, finding == nil, recovered?.isSurvivable == true else { return }
+cloud.calm()
+run.goOn(for: Cloud.calmTime)
+run.judge { cloud.conclude(in: &$0) }
+}
+
+package mutating func go() -> Outcome {
+execute()
+let outcome = recovered ?? run.outcome
+let strikes = outcome.injected.filter { !$0.key.isCondition }.values.reduce(0, +)
         return Outcome(
             run: outcome, players: clients.statistics, strikes: strikes,
             chaos: min(run.plan.chaos, outcome.simulated),

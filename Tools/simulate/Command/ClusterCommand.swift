@@ -3,7 +3,7 @@ import ClusterSimulation
 import Glibc
 import Simulation
 
-/// `hokmd-simulate --cluster` and `--mistakes`: simulates whole clusters with rooms, gateways and
+/// `hokmd-simulate --cluster` and `--find-bugs`: simulates whole clusters with rooms, gateways and
 /// players.
 struct ClusterCommand {
     let seeds: UInt64?
@@ -13,15 +13,14 @@ struct ClusterCommand {
     let interval: Duration?
     let scales: Bool
     let hasCipher: Bool
-    let mistake: String?
+    let bug: InjectedClusterBug
     let isTraced: Bool
 
     /// The simulator must find each injected bug within five minutes of one core.
-    private static let mistakeSecondsMax = 300.0
+    private static let searchSecondsMax = 300.0
 
-    func run(isForMistakes: Bool) throws {
-        if isForMistakes { return try findMistakes() }
-        let chosen = mistake.flatMap(InjectedClusterBug.init(rawValue:)) ?? .none
+    func run(findsBugs: Bool) throws {
+        if findsBugs { return try findBugs() }
         let start = Cores.seconds
         var (runs, failed, strikes) = (0, 0, 0)
         var (hours, chaos, hash) = (0.0, 0.0, UInt64(0))
@@ -31,7 +30,7 @@ struct ClusterCommand {
             let reader: ((String) -> Void)? = isTraced ? { print($0) } : nil
             var run = ClusterRun(
                 seed: seed, minutes: minutes, interval: interval, scales: scales,
-                hasCipher: hasCipher, bug: chosen, reader: reader)
+                hasCipher: hasCipher, bug: bug, reader: reader)
             let outcome = run.go()
             runs += 1
             hours += outcome.hours
@@ -58,32 +57,19 @@ struct ClusterCommand {
         if failed > 0 { throw ExitCode.failure }
     }
 
-    private func findMistakes() throws {
+    private func findBugs() throws {
         var missed = 0
         for each in InjectedClusterBug.allCases where each != .none {
-            if let mistake, mistake != each.rawValue { continue }
+            if bug != .none, bug != each { continue }
             let start = Cores.seconds
-            var seed = first
-            var found: Violation?
-            while found == nil, Cores.seconds - start < Self.mistakeSecondsMax {
-                // These runs have more faults than others, since an injected bug shows when things
-                // go wrong.
-                var run = ClusterRun(seed: seed, minutes: minutes, bug: each)
-                found = run.go().violation
-                if found != nil {
-                    // A violation that also occurs without the injected bug proves nothing.
-                    var plain = ClusterRun(
-                        seed: seed, minutes: minutes, scales: each.isOfScalers)
-                    if plain.go().violation != nil { found = nil }
-                }
-                seed += 1
-            }
+let seeds = sequence(first: first) { Cores.seconds - start < Self.searchSecondsMax ? $0 + 1 : nil }
+let found = ClusterRun.search(for: each, in: seeds, minutes: minutes)
             let took = Self.text(Cores.seconds - start)
             if found == nil { missed += 1 }
             print(
                 """
-                mistake=\(each.rawValue) seeds=\(seed - first) core_seconds=\(took) \
-                \(found.map { "found: \($0)" } ?? "NOT FOUND")
+                bug=\(each.rawValue) core_seconds=\(took) \
+                \(found.map { "seed=\($0.seed) found: \($0.finding)" } ?? "NOT FOUND")
                 """)
             fflush(nil)
         }

@@ -1,3 +1,4 @@
+import ClusterSimulation
 import ArgumentParser
 import Glibc
 import Gossip
@@ -16,7 +17,7 @@ struct Simulate: ParsableCommand {
     @Option(help: "The first seed; without it one is drawn.")
     var seed: UInt64?
 
-    @Flag(help: "Tell every step. One seed unless --seeds says more.")
+    @Flag(help: "Print every step. One seed unless --seeds says more.")
     var trace = false
 
     @Option(help: "The most nodes that a cluster starts with; in a scenario, how many.")
@@ -28,8 +29,8 @@ struct Simulate: ParsableCommand {
     @Option(help: "Stop after so many seconds, whatever is left.")
     var seconds: Int?
 
-    @Option(help: "A deliberate mistake, to see that it is caught.")
-    var mistake: String?
+    @Option(name: [.long, .customLong("mistake")], help: "Inject this bug.")
+    var bug: String?
 
     @Option(help: "Measure one scenario instead; 'list' names them.")
     var scenario: String?
@@ -46,20 +47,20 @@ struct Simulate: ParsableCommand {
     @Flag(help: "With --cluster: gossip is sealed as in the product, at a seventh more time.")
     var cipher = false
 
-    @Flag(help: "Look for each deliberate mistake of clusters with rooms until it is found.")
-    var mistakes = false
+    @Flag(name: [.long, .customLong("mistakes")], help: "Inject each bug of clusters with rooms, and run seeds until one finds it.")
+    var findBugs = false
 
     @Option(help: "Seconds between two faults in clusters with rooms, on average; 0: as drawn.")
     var interval = 5.0
 
     mutating func run() throws {
-        if cluster || mistakes {
+        if cluster || findBugs {
             try ClusterCommand(
                 seeds: seeds, first: seed ?? UInt64.random(in: 1...(1 << 40)), seconds: seconds,
                 minutes: minutes, interval: interval > 0 ? .seconds(interval) : nil,
                 scales: scaling, hasCipher: cipher,
-                mistake: mistake, isTraced: trace
-            ).run(isForMistakes: mistakes)
+                bug: chosenBug(or: InjectedClusterBug.none), isTraced: trace
+            ).run(findsBugs: findBugs)
             return
         }
         if let scenario {
@@ -69,7 +70,7 @@ struct Simulate: ParsableCommand {
             ).run()
             return
         }
-        let mistake = mistake.flatMap(InjectedBug.init(rawValue:)) ?? .none
+        let bug = try chosenBug(or: InjectedBug.none)
         let first = seed ?? UInt64.random(in: 1...(1 << 40))
         let clock = ContinuousClock()
         let start = clock.now
@@ -87,7 +88,7 @@ struct Simulate: ParsableCommand {
             }
             let isTraced = trace
             var run = SeedRun(
-                seed: number, nodesMax: nodes ?? 50, minutes: minutes, bug: mistake,
+                seed: number, nodesMax: nodes ?? 50, minutes: minutes, bug: bug,
                 reader: isTraced ? { print($0) } : nil)
             let outcome = run.run()
             total.add(outcome)
@@ -106,6 +107,15 @@ struct Simulate: ParsableCommand {
 }
 
 extension Simulate {
+private func chosenBug<Bug: RawRepresentable<String> & CaseIterable>(or none: Bug) throws -> Bug {
+guard let bug else { return none }
+guard let chosen = Bug(rawValue: bug) else {
+let names = Bug.allCases.map(\.rawValue).joined(separator: ", ")
+throw ValidationError("unknown bug '\(bug)'; expected one of \(names)")
+}
+return chosen
+}
+
     /// Prints a line. A program that reads through a pipe gets it at once.
     private func say(_ line: String) {
         print(line)

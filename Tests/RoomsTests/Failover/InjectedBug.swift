@@ -7,7 +7,7 @@ import PlayerProtocol
 
 /// A bug that is injected between the state machines, so that the product has no code for it. The
 /// random tests must find each of them.
-enum Mistake: CaseIterable {
+enum InjectedBug: CaseIterable {
     /// The owner takes a copy as acknowledged as soon as it is sent.
     case acknowledgedBeforeTheSuccessor
     /// Players receive events that no successor holds yet.

@@ -4,7 +4,7 @@ import Policy
 
 /// A bug that a test injects between the scaler and its environment, so that the product contains
 /// none of it. The storm must find each one.
-enum Mistake: CaseIterable {
+enum InjectedBug: CaseIterable {
     /// An instance is ended instead of drained.
     case endedInsteadOfDrained
     /// An instance that is still in the view and has rooms counts as empty.

@@ -11,7 +11,7 @@ public struct GossipCounters: Equatable, Sendable {
     /// Packets that were received before.
     public var packetsReplayed: UInt64 = 0
     /// Packets from an earlier instance of a member.
-    public var packetsFormerLife: UInt64 = 0
+    public var packetsFormerInstance: UInt64 = 0
     /// Authentic packets whose content can't be decoded.
     public var packetsUndecodable: UInt64 = 0
     /// Packets from senders that have not proven their current instance yet.

@@ -96,7 +96,7 @@ enum Sample {
     static let decision = DecisionReport(
         at: "2026-11-25T13:00:00.000Z", ageSeconds: 12, action: "add", count: 1,
         rule: "busy-servers", reason: "players 431 above 400",
-        figures: [DecisionReport.Metric("players", 431)])
+        metrics: [DecisionReport.Metric("players", 431)])
 
     static let members = MembersReport(
         cluster: "hokm", node: "b1", hasQuorum: true,

@@ -1,5 +1,5 @@
-import FaultInjection
 import ClusterSimulation
+import FaultInjection
 import Glibc
 import Simulation
 import Testing
@@ -11,7 +11,7 @@ import Testing
         let first = TestSeed.given ?? 1
         for seed in first..<first + 6 {
             var run = ClusterRun(seed: seed, minutes: 0.5)
-            let outcome = run.go()
+            let outcome = run.simulate()
             #expect(outcome.violation == nil, "SEED=\(seed)")
             #expect(outcome.run.injectedCount > 0)
             #expect(outcome.framesChecked > 0)
@@ -24,7 +24,7 @@ import Testing
     @Test func `equal seeds give equal runs, and different seeds different ones`() {
         let outcomes = [UInt64(5), 5, 6].map { seed in
             var run = ClusterRun(seed: seed, minutes: 0.2)
-            return run.go()
+            return run.simulate()
         }
         #expect(outcomes[0].run.traceHash == outcomes[1].run.traceHash)
         #expect(outcomes[0].run.steps == outcomes[1].run.steps)
@@ -38,7 +38,7 @@ import Testing
         do {
             var run = ClusterRun(seed: 1, minutes: 0.1, scales: scales)
             clients = run.clients
-            _ = run.go()
+            _ = run.simulate()
             #expect(clients != nil)
         }
         #expect(clients == nil)

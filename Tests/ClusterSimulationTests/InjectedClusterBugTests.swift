@@ -1,5 +1,5 @@
-import FaultInjection
 import ClusterSimulation
+import FaultInjection
 import Glibc
 import Simulation
 import Testing
@@ -13,11 +13,11 @@ import Testing
         arguments: [
             (.acknowledgedAndNotKept, 1), (.answeredAtOnce, 1), (.cardsToAll, 1),
             (.committedAlone, 1), (.inputDroppedAtReattach, 15), (.replayAppliedTwice, 101),
-            (.strangersCardInField, 1),
+            (.foreignCardInField, 1),
         ] as [(InjectedClusterBug, UInt64)])
     func `an injected bug is found`(bug: InjectedClusterBug, seed: UInt64) {
         let given = TestSeed.given ?? 1
         let first = given == 1 ? seed : given
-#expect(ClusterRun.search(for: bug, in: first..<first + 60) != nil)
-}
+        #expect(ClusterRun.search(for: bug, in: first..<first + 60) != nil)
+    }
 }

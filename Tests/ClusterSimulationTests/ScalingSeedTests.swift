@@ -1,5 +1,5 @@
-import FaultInjection
 import ClusterSimulation
+import FaultInjection
 import Glibc
 import Simulation
 import Testing
@@ -13,7 +13,7 @@ import Testing
         var (launches, spared) = (0, 0)
         for seed in first..<first + 3 {
             var run = ClusterRun(seed: seed, minutes: 0.7, scales: true)
-            let outcome = run.go()
+            let outcome = run.simulate()
             #expect(outcome.violation == nil, "SEED=\(seed)")
             launches += outcome.scaling?.launches ?? 0
             spared += outcome.scaling?.spared ?? 0
@@ -25,6 +25,6 @@ import Testing
     /// with an optimised build.
     @Test(arguments: [InjectedClusterBug.everyScalerActs])
     func `an injected bug of scalers is found`(bug: InjectedClusterBug) {
-#expect(ClusterRun.search(for: bug, in: first..<first + 20) != nil)
-}
+        #expect(ClusterRun.search(for: bug, in: first..<first + 20) != nil)
+    }
 }

@@ -101,7 +101,8 @@ import Testing
         let load = NodeReport.Load(
             players: 7, capacity: 100, pausedRooms: 2, queue: 3,
             statuses: [
-                own: report.status, balancer: NodeReport.Status(connections: 900, memoryBytes: 30 << 20),
+                own: report.status,
+                balancer: NodeReport.Status(connections: 900, memoryBytes: 30 << 20),
             ])
         #expect(try NodeReport.Load(decoding: load.encode().span.bytes) == load)
         let reports = ReportStore()

@@ -92,7 +92,7 @@ import YAML
     @Test func `the largest of the targets wins`() throws {
         var fixture = EngineFixture(try shipped("target"), ready: 5)
         let decision = fixture.run(.seconds(15), players: 560, cpu: 0.95)
-        #expect(decision.target == 7 && decision.outcome.proposals.map(\.wish).contains(5))
+        #expect(decision.target == 7 && decision.outcome.proposals.map(\.desired).contains(5))
         #expect(fixture.run(.seconds(240), players: 560, cpu: 0.1).target == 7)
         #expect(fixture.run(.seconds(120), players: 560, cpu: 0.1).target == 5)
     }

@@ -32,11 +32,11 @@ import Testing
     }
 
     @Test(arguments: [
-        ("", 0, "a metric or a number belongs"), ("cpu", 0, "every server has its cpu"),
+        ("", 0, "a metric or a number is expected"), ("cpu", 0, "every server has its cpu"),
         ("playrs", 0, "did you mean players?"), ("mx(cpu)", 0, "unknown function"),
         ("rooms_created", 0, "write rate(rooms_created)"), ("rate(players)", 5, "no rate"),
         ("sum(cpu)", 4, "means nothing"), ("1 + ", 4, "the end where"),
-        ("(1", 2, "')' belongs"), ("1 2", 2, "nothing more belongs"),
+        ("(1", 2, "')' is expected"), ("1 2", 2, "nothing more belongs"),
         ("1 $ 2", 2, "unexpected character"),
         ("players + avg(cpu) * 60s", 0, "means nothing"), ("1.", 0, "not a number"),
         ("avg(1, 2)", 4, "one metric"),

@@ -36,7 +36,7 @@ import YAML
     }
 
     @Test(arguments: [
-        ("", "p:1:1: there is nothing in it"), ("[]", "p:1:1: a list where keys with values"),
+        ("", "p:1:1: the file is empty"), ("[]", "p:1:1: a list where keys with values"),
         ("apiVersion: hokmd/v2", "p:1:1: key 'kind' is missing"),
         ("foo: 1", "p:1:1: unknown key 'foo'"), ("polcy: 1", "did you mean policy?"),
     ])
@@ -45,7 +45,7 @@ import YAML
         // Without the version a file is refused for that first.
         #expect(
             found.contains(reason) || found.contains("'apiVersion' is missing")
-                || found.contains("hokmd/v1 belongs"), "\(found)")
+                || found.contains("hokmd/v1 is expected"), "\(found)")
     }
 
     @Test(arguments: [
@@ -61,7 +61,7 @@ import YAML
         ("  buffer: {of: avg(cpu), free: 1}", "p:8:16: a share where a number of players"),
         ("  buffer: {of: players, free: 5m}", "p:8:31: a time where"),
         ("  buffer: {of: players, free: 1, hold: 5}", "p:8:40: '5' where a time"),
-        ("  buffer: {of: players, free: 1, hold: 900d}", "is not from 0 to 400d"),
+        ("  buffer: {of: players, free: 1, hold: 900d}", "is not between 0 and 400d"),
         ("  other: {fixed: 2}", "p:3:9: no policy 'buffer'"),
         ("  buffer: {of: \"players +\", free: 1}", "p:8:26: the end where"),
     ])
@@ -71,7 +71,7 @@ import YAML
     }
 
     @Test(arguments: [
-        ("{min: 5, max: 2}", "min 5 is above max 2"), ("{min: 0}", "0 is not from 1 to 10000"),
+        ("{min: 5, max: 2}", "min 5 is above max 2"), ("{min: 0}", "0 is not between 1 and 10000"),
         ("{min: 2, max: 20, maxup: 3}", "did you mean maxUp?"), ("{max: 1e9}", "a whole number"),
     ])
     func `impossible limits are refused`(limits: String, reason: String) throws {
@@ -80,16 +80,19 @@ import YAML
     }
 
     @Test(arguments: [
-        ("guards: {collapse: {drop: 250%, within: 1m, freezeScaleIn: 1m}}", "250% is not from 1%"),
+        (
+            "guards: {collapse: {drop: 250%, within: 1m, freezeScaleIn: 1m}}",
+            "250% is not between 1%"
+        ),
         ("guards: {missingMetrics: {then: zero}}", "holdIn"),
         ("guards: {failedAction: {backoff: 15m..1m}}", "two times with .. between"),
         ("guards: {badRelease: {then: ignore}}", "rollback, the only reaction to a bad release"),
         ("guards: {badRelease: {watch: 0s}}", "1"),
-        ("guards: {badRelease: {errors: 0%}}", "0% is not from 1%"),
-        ("guards: {flap: {budget: 0, per: 1h}}", "0 is not from 1 to 1000"),
+        ("guards: {badRelease: {errors: 0%}}", "0% is not between 1%"),
+        ("guards: {flap: {budget: 0, per: 1h}}", "0 is not between 1 and 1000"),
         ("guards: {flap: {budget: 6, per: 1h, then: panic}}", "known here: widen, freeze"),
         ("cost: {spotPrice: 1}", "'pricePerInstanceHour' is missing"),
-        ("cost: {pricePerInstanceHour: -1}", "is not from 0.0"),
+        ("cost: {pricePerInstanceHour: -1}", "is not between 0.0"),
         ("mode: dryrun", "did you mean dry-run?"), ("provisioner: {type: magic}", "unknown word"),
     ])
     func `bad guards, costs and modes are refused`(more: String, reason: String) throws {
@@ -132,7 +135,7 @@ import YAML
         ),
         ("[{id: a, use: c}]", "leads back to itself"),
         ("[{id: a, use: nobody}]", "no policy 'nobody'"),
-        ("[{id: a, use: {fixed: 21}}]", "21 is not from 2 to 20"),
+        ("[{id: a, use: {fixed: 21}}]", "21 is not between 2 and 20"),
         (
             "[{id: a, use: {fixed: 3}, schedule: {between: [2027-01-02T00:00Z, 2027-01-01T00:00Z]}}, {id: b, use: {fixed: 2}}]",
             "ends before"

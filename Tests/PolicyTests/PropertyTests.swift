@@ -119,7 +119,7 @@ import Testing
         // The explanation: the largest proposal, cut by each limit in turn, is the result.
         let outcome = decision.outcome
         let damping: Set<Limitation.Step> = [.hold, .cooldown]
-        #expect(outcome.proposals.map(\.wish).max() == max(outcome.wanted, outcome.urgent), hint)
+        #expect(outcome.proposals.map(\.desired).max() == max(outcome.wanted, outcome.urgent), hint)
         var value = outcome.wanted
         for limitation in outcome.limits where damping.contains(limitation.step) {
             #expect(limitation.from == value, hint)

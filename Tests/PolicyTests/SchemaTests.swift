@@ -43,7 +43,7 @@ import Testing
             "Sources/hokmd/Scaler/Provisioners/ProvisionerPlan.swift",
         ]
         return try sources.flatMap { source in
-            try text(of: source).matches(of: /knowing: \[([^\]]*)\]/).map { match in
+            try text(of: source).matches(of: /allowedKeys: \[([^\]]*)\]/).map { match in
                 Set(match.1.matches(of: /"(\w+)"/).map { String($0.1) })
             }
         }

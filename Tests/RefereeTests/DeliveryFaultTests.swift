@@ -7,29 +7,29 @@ import Testing
 /// A server that follows the rules but sends wrong messages to one viewer.
 @Suite struct DeliveryFaultTests {
     struct Case: CustomTestStringConvertible, Sendable {
-        let law: Fault.Requirement
+        let requirement: Fault.Requirement
         let name: String
         let change: @Sendable ([Step]) -> [Step]
 
-        var testDescription: String { "\(law): \(name)" }
+        var testDescription: String { "\(requirement): \(name)" }
     }
 
     @Test(arguments: [
-        Case(law: .missedFrame, name: "a frame is lost") {
+        Case(requirement: .missedFrame, name: "a frame is lost") {
             $0.changing("events", 9, of: 1) { $0 = nil }
         },
-        Case(law: .missedFrame, name: "the last frame is lost") { steps in
+        Case(requirement: .missedFrame, name: "the last frame is lost") { steps in
             let count = steps.filter {
                 if case .received(1, let m) = $0 { m["type"] == "events" } else { false }
             }.count
             return steps.changing("events", count, of: 1) { $0 = nil }
         },
-        Case(law: .missedFrame, name: "a resume forgets a frame") { steps in
+        Case(requirement: .missedFrame, name: "a resume forgets a frame") { steps in
             guard let start = steps.firstIndex(of: .connected(2)) else { return steps }
             return Array(steps[..<start])
                 + Array(steps[start...]).changing("events", 2, of: 2) { $0 = nil }
         },
-        Case(law: .versionOrder, name: "a frame comes twice") { steps in
+        Case(requirement: .versionOrder, name: "a frame comes twice") { steps in
             guard let index = steps.firstIndex(where: { $0.received?.has("trick") == true }) else {
                 return steps
             }
@@ -37,10 +37,10 @@ import Testing
             steps.insert(steps[index], at: index)
             return steps
         },
-        Case(law: .versionOrder, name: "a version falls") {
+        Case(requirement: .versionOrder, name: "a version falls") {
             $0.changing("events", 9, of: 1) { $0["version"] = 2 }
         },
-        Case(law: .extraFrame, name: "a frame for one alone") { steps in
+        Case(requirement: .extraFrame, name: "a frame for one alone") { steps in
             // Uses a version that was skipped, after the others have got a later one.
             let indices = steps.indices.filter {
                 if case .received(3, let frame) = steps[$0] {
@@ -63,28 +63,28 @@ import Testing
             steps.insert(.received(3, frame), at: indices[gap])
             return steps
         },
-        Case(law: .differingEvents, name: "another score") {
+        Case(requirement: .differingEvents, name: "another score") {
             $0.changing("events", of: 3, where: { $0.has("hand") }) {
                 $0.change("hand") { $0["score"] = [6, 6] }
             }
         },
-        Case(law: .privateCards, name: "a spectator sees cards") {
+        Case(requirement: .privateCards, name: "a spectator sees cards") {
             $0.changing("events", 20, of: 4, where: { $0.has("trump") }) { _ in }
                 .changing("events", of: 4, where: { $0.has("trump") }) { frame in
                     let cards: JSONValue = ["type": "cards", "cards": ["AS"]]
                     frame["events"] = .array(frame["events"]!.array! + [cards])
                 }
         },
-        Case(law: .privateCards, name: "a spectator's state has cards") {
+        Case(requirement: .privateCards, name: "a spectator's state has cards") {
             $0.changing("joined", of: 4) { $0["state"]?["cards"] = ["AS"] }
         },
-        Case(law: .dealing, name: "cards in the middle of a hand") {
+        Case(requirement: .dealing, name: "cards in the middle of a hand") {
             $0.changing("events", of: 3, where: { $0.has("trick") }) { frame in
                 let cards: JSONValue = ["type": "cards", "cards": ["AS"]]
                 frame["events"] = .array(frame["events"]!.array! + [cards])
             }
         },
-        Case(law: .dealing, name: "others get cards before the trump") { steps in
+        Case(requirement: .dealing, name: "others get cards before the trump") { steps in
             guard
                 let index = steps.firstIndex(where: {
                     if case .received(_, let frame) = $0 {
@@ -100,42 +100,46 @@ import Testing
             steps[index] = .received(viewer, frame)
             return steps
         },
-        Case(law: .stateDiffers, name: "a state with another score") {
+        Case(requirement: .stateDiffers, name: "a state with another score") {
             $0.changing("joined", of: 4) { $0["state"]?["score"] = [4, 4] }
         },
-        Case(law: .stateDiffers, name: "a state with another trick") {
+        Case(requirement: .stateDiffers, name: "a state with another trick") {
             $0.changing("joined", of: 4) { $0["state"]?["trick"] = [["seat": 0, "card": "2S"]] }
         },
-        Case(law: .stateDiffers, name: "a state with another player") {
+        Case(requirement: .stateDiffers, name: "a state with another player") {
             $0.changing("joined", of: 3) { joined in
                 joined["state"]?["seats"] = [nil, nil, nil, nil]
             }
         },
-        Case(law: .stateDiffers, name: "a state with another commitment") {
+        Case(requirement: .stateDiffers, name: "a state with another commitment") {
             $0.changing("joined", of: 4) { $0["state"]?["commitment"] = "00" }
         },
-        Case(law: .joining, name: "a spectator gets a token") {
+        Case(requirement: .joining, name: "a spectator gets a token") {
             $0.changing("joined", of: 4) { $0["token"] = "t" }
         },
-        Case(law: .joining, name: "a player gets no token") {
+        Case(requirement: .joining, name: "a player gets no token") {
             $0.changing("joined", of: 1) { $0["token"] = nil as JSONValue? }
         },
-        Case(law: .joining, name: "another seat than asked for") {
+        Case(requirement: .joining, name: "another seat than asked for") {
             $0.changing("joined", of: 1) { $0["seat"] = 3 }
         },
-        Case(law: .joining, name: "another room") {
+        Case(requirement: .joining, name: "another room") {
             $0.changing("joined", of: 1) { $0["room"] = "XYZ" }
         },
-        Case(law: .joining, name: "the old token after a resume") {
+        Case(requirement: .joining, name: "the old token after a resume") {
             $0.changing("joined", 2, of: 2) { $0["token"] = "token2" }
         },
-        Case(law: .joining, name: "a resume from another version") {
+        Case(requirement: .joining, name: "a resume from another version") {
             $0.changing("joined", 2, of: 2) { $0["version"] = 3 }
         },
-        Case(law: .joining, name: "no joined at all") { $0.changing("joined", of: 1) { $0 = nil } },
-        Case(law: .reply, name: "no reply") { $0.changing("ok", 3, of: 1) { $0 = nil } },
-        Case(law: .reply, name: "a reply to nothing") { $0.changing("ok", 3) { $0["re"] = 9_999 } },
-        Case(law: .reply, name: "two replies") { steps in
+        Case(requirement: .joining, name: "no joined at all") {
+            $0.changing("joined", of: 1) { $0 = nil }
+        },
+        Case(requirement: .reply, name: "no reply") { $0.changing("ok", 3, of: 1) { $0 = nil } },
+        Case(requirement: .reply, name: "a reply to nothing") {
+            $0.changing("ok", 3) { $0["re"] = 9_999 }
+        },
+        Case(requirement: .reply, name: "two replies") { steps in
             guard let index = steps.firstIndex(where: { $0.received?["type"] == "ok" }) else {
                 return steps
             }
@@ -143,7 +147,7 @@ import Testing
             steps.insert(steps[index], at: index)
             return steps
         },
-        Case(law: .okBeforeFrame, name: "the reply comes first") { steps in
+        Case(requirement: .okBeforeFrame, name: "the reply comes first") { steps in
             guard let index = steps.firstIndex(where: { $0.received?["type"] == "ok" }),
                 case .received(let viewer, _) = steps[index],
                 let frame = steps[..<index].lastIndex(where: {
@@ -154,7 +158,7 @@ import Testing
             steps.swapAt(index, frame)
             return steps
         },
-        Case(law: .okWithoutMove, name: "the ok is for another card") { steps in
+        Case(requirement: .okWithoutMove, name: "the ok is for another card") { steps in
             var steps = steps
             guard
                 let index = steps.firstIndex(where: {
@@ -165,7 +169,7 @@ import Testing
             steps[index] = .sent(viewer, message)
             return steps
         },
-        Case(law: .wrongRefusal, name: "a legal card is refused") { steps in
+        Case(requirement: .wrongRefusal, name: "a legal card is refused") { steps in
             guard
                 let index = steps.firstIndex(where: {
                     if case .sent(_, let message) = $0 { message["type"] == "play" } else { false }
@@ -178,11 +182,13 @@ import Testing
             steps.insert(.received(viewer, error), at: index + 1)
             return steps
         },
-        Case(law: .malformed, name: "an error without a code") {
+        Case(requirement: .malformed, name: "an error without a code") {
             $0 + [.received(0, ["type": "error", "message": "no"])]
         },
-        Case(law: .malformed, name: "a message without a type") { $0 + [.received(0, ["re": 1])] },
-        Case(law: .malformed, name: "a frame without events") {
+        Case(requirement: .malformed, name: "a message without a type") {
+            $0 + [.received(0, ["re": 1])]
+        },
+        Case(requirement: .malformed, name: "a frame without events") {
             $0.changing("events", 5) { $0["events"] = [] }
         },
     ])
@@ -191,7 +197,7 @@ import Testing
         let changed = example.change(steps)
         #expect(changed != steps)
         let found = faults(in: changed)
-        #expect(found.contains { $0.law == example.law }, "\(found)")
+        #expect(found.contains { $0.requirement == example.requirement }, "\(found)")
     }
 
     @Test func `every requirement has a test that breaks it`() {
@@ -213,7 +219,7 @@ import Testing
         var referee = MatchReferee()
         let viewer = referee.addViewer()
         referee.received(Array("{".utf8), by: viewer)
-        #expect(referee.faults.map(\.law) == [.malformed])
+        #expect(referee.faults.map(\.requirement) == [.malformed])
     }
 
     @Test func `one mistake causes only a few faults`() {

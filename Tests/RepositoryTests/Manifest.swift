@@ -21,12 +21,12 @@ struct Manifest {
             }
             guard var target = current else { continue }
             // Excluded folders may be named like targets.
-let listed = line.split(separator: "exclude:").first ?? ""
-let parts = listed.split(separator: "\"", omittingEmptySubsequences: false)
-for (place, part) in parts.enumerated() where place % 2 == 1 {
-target.names.append(String(part))
-}
-target.depth += line.count { $0 == "(" } - line.count { $0 == ")" }
+            let listed = line.split(separator: "exclude:").first ?? ""
+            let parts = listed.split(separator: "\"", omittingEmptySubsequences: false)
+            for (place, part) in parts.enumerated() where place % 2 == 1 {
+                target.names.append(String(part))
+            }
+            target.depth += line.count { $0 == "(" } - line.count { $0 == ")" }
             current = target
             if target.depth == 0 {
                 targets.append(

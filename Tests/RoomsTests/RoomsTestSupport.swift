@@ -1,5 +1,5 @@
-import FaultInjection
 import Core
+import FaultInjection
 import Game
 import Glibc
 import JSON

@@ -14,7 +14,7 @@ import Testing
     }
 
     private func record(_ minute: Int64, players: Double = 100) -> MinuteRecord {
-        MinuteRecord(minute: minute, figures: metrics(players: players))
+        MinuteRecord(minute: minute, metrics: metrics(players: players))
     }
 
     @Test func `a minute is the mean of those of its seconds that have reports`() {
@@ -142,7 +142,7 @@ import Testing
     private func record(_ minute: Int64, players: Double = 100) -> MinuteRecord {
         var metrics = ClusterMetrics(ready: 2)
         metrics[.players] = MetricSummary([players], expected: 1)
-        return MinuteRecord(minute: minute, figures: metrics)
+        return MinuteRecord(minute: minute, metrics: metrics)
     }
 
     @Test func `a restart finds all minutes, over the days`() throws {

@@ -28,11 +28,11 @@ import Testing
         world.run(for: .milliseconds(50))
         #expect(world.nodes[1].swim.table[leaver]?.member.status == .left)
         world.crash(1)
-        world.network.mend(cut)
+        world.network.heal(cut)
         for other in [0, 1, 4] { _ = world.network.cut(.between(other, 3)) }
         world.start(1)
         world.run(for: .seconds(2))
-        #expect(world.nodes[3].course == .departed)
+        #expect(world.nodes[3].lifecycle == .departed)
         let status = world.nodes[1].swim.table[leaver]?.member.status
         world.run(for: .seconds(4))
         #expect(world.violation == nil)

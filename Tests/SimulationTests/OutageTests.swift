@@ -17,7 +17,7 @@ import Testing
 
     /// Whether the remaining nodes agree on a view in the end.
     private func recovers(_ world: inout World) -> Bool {
-        let time = world.run(atMost: SeedRun.calmMax, step: .milliseconds(250)) {
+        let time = world.run(atMost: SeedRun.recoveryMax, step: .milliseconds(250)) {
             $0.disagreement == nil
         }
         #expect(world.violation == nil)

@@ -42,22 +42,23 @@ import Testing
     }
 
     @Test func `the agenda is in the order of time, and of two at one time of arrival`() {
-        var agenda = EventQueue<Int>()
+        var eventQueue = EventQueue<Int>()
         for (value, at) in [(1, 30), (2, 10), (3, 30), (4, 20), (5, 10)] as [(Int, Int64)] {
-            agenda.add(value, at: Instant(nanoseconds: at))
+            eventQueue.add(value, at: Instant(nanoseconds: at))
         }
         var order: [Int] = []
-        while let value = agenda.popFirst() { order.append(value) }
+        while let value = eventQueue.popFirst() { order.append(value) }
         #expect(order == [2, 5, 4, 1, 3])
         var random = Randomness(seed: 1)
         var times: [Int] = []
         for step in 0..<2_000 {
-            if step % 3 == 2, let value = agenda.popFirst() {
+            if step % 3 == 2, let value = eventQueue.popFirst() {
                 #expect(value == times.indices.min { times[$0] < times[$1] })
                 times[value] = .max
             } else {
                 times.append(random.pick(0...400))
-                agenda.add(times.count - 1, at: Instant(nanoseconds: Int64(times[times.count - 1])))
+                eventQueue.add(
+                    times.count - 1, at: Instant(nanoseconds: Int64(times[times.count - 1])))
             }
         }
     }
@@ -91,8 +92,8 @@ import Testing
         #expect(Partition.split(marked).blocks(0, 2) && Partition.split(marked).blocks(2, 0))
         #expect(!Partition.split(marked).blocks(0, 1) && !Partition.split(marked).blocks(2, 5))
         #expect(Partition.oneWay(marked).blocks(0, 2) && !Partition.oneWay(marked).blocks(2, 0))
-        #expect(Partition.deaf(1).blocks(0, 1) && !Partition.deaf(1).blocks(1, 0))
-        #expect(Partition.dumb(1).blocks(1, 0) && !Partition.dumb(1).blocks(0, 1))
+        #expect(Partition.cannotReceive(1).blocks(0, 1) && !Partition.cannotReceive(1).blocks(1, 0))
+        #expect(Partition.cannotSend(1).blocks(1, 0) && !Partition.cannotSend(1).blocks(0, 1))
         #expect(Partition.between(1, 2).blocks(2, 1) && !Partition.between(1, 2).blocks(0, 1))
         #expect(Partition.isolated(1).blocks(1, 0) && Partition.isolated(1).blocks(0, 1))
     }

@@ -40,8 +40,8 @@ import YAML
     }
 
     @Test(arguments: [
-        ("a: 1\nb: 2\na: 3", "f:3:1: key 'a' a second time; it stands in line 1"),
-        ("{a: 1, 'a': 2}", "f:1:8: key 'a' a second time; it stands in line 1"),
+        ("a: 1\nb: 2\na: 3", "f:3:1: key 'a' is already set in line 1"),
+        ("{a: 1, 'a': 2}", "f:1:8: key 'a' is already set in line 1"),
         ("x:\n  <<: {a: 1}", "f:2:3: merge keys (<<) are not supported"),
         ("? [a]\n: b", "f:1:3: a key must be plain text"),
         ("'': b", "f:1:1: a key is empty"),

@@ -35,10 +35,10 @@ import YAML
         let node = try value("70000")
         #expect(
             problem { () throws(YAMLError) in try node.int(in: 0...65_535) }
-                == "f:1:4: 70000 is not from 0 to 65535")
+                == "f:1:4: 70000 is not between 0 and 65535")
         #expect(
             problem { () throws(YAMLError) in try node.double(in: 0...1) }
-                == "f:1:4: 70000.0 is not from 0.0 to 1.0")
+                == "f:1:4: 70000.0 is not between 0.0 and 1.0")
     }
 
     @Test func `truth values are read in the words and cases that people use`() throws {
@@ -52,7 +52,7 @@ import YAML
             let node = try value(text)
             #expect(problem { () throws(YAMLError) in try node.bool() } != nil, "\(text)")
         }
-        #expect(try value("no").string() == "no", "it stays text where text belongs")
+        #expect(try value("no").string() == "no", "it stays text where text is expected")
     }
 
     @Test(arguments: [
@@ -84,8 +84,8 @@ import YAML
 
     @Test func `an error names the actual and the expected value`() throws {
         let wanted: [(String, String)] = [
-            ("", "nothing where text belongs"), ("[1]", "a list where text belongs"),
-            ("{a: 1}", "keys with values where text belongs"),
+            ("", "nothing where text is expected"), ("[1]", "a list where text belongs"),
+            ("{a: 1}", "keys with values where text is expected"),
         ]
         for (text, reason) in wanted {
             let node = try value(text)
@@ -95,20 +95,21 @@ import YAML
         let text = try value("'12'")
         #expect(
             problem { () throws(YAMLError) in try text.int() }
-                == "f:1:4: the text '12' where a whole number belongs")
+                == "f:1:4: the text '12' where a whole number is expected")
         #expect(
             problem { () throws(YAMLError) in try text.sequence() }
-                == "f:1:4: the text '12' where a list belongs")
+                == "f:1:4: the text '12' where a list is expected")
     }
 
     @Test func `an unknown key is refused where it stands, with the one that was meant`() throws {
         let root = try #require(try YAMLNode.parse("mode: all\nplayrs: x", file: "f"))
         #expect(
-            problem { () throws(YAMLError) in try root.mapping(knowing: ["mode", "players"]) }
+            problem { () throws(YAMLError) in try root.mapping(allowedKeys: ["mode", "players"]) }
                 == "f:2:1: unknown key 'playrs'; did you mean players?")
         #expect(
-            problem { () throws(YAMLError) in try root.mapping(knowing: ["mode", "zone"]) }
+            problem { () throws(YAMLError) in try root.mapping(allowedKeys: ["mode", "zone"]) }
                 == "f:2:1: unknown key 'playrs'; known here: mode, zone")
-        #expect(try root.mapping(knowing: ["playrs", "mode"]).map(\.key) == ["mode", "playrs"])
+        #expect(
+            try root.mapping(allowedKeys: ["playrs", "mode"]).map(\.key) == ["mode", "playrs"])
     }
 }

@@ -28,7 +28,7 @@ import Testing
 
     /// A crowd had them all, and a voter could not open the file of its promises.
     @Test func `players never have all the descriptors that a node may open`() {
-        let wanted = DescriptorLimit.wanted(connections: 20_000)
+        let wanted = DescriptorLimit.expected(connections: 20_000)
         #expect(DescriptorLimit.connections(20_000, allowed: wanted) == 20_000)
         #expect(DescriptorLimit.connections(20_000, allowed: 20_000) == 17_952)
         #expect(DescriptorLimit.connections(20_000, allowed: 1_024) == 512)

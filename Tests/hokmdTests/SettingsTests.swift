@@ -104,17 +104,20 @@ import YAML
             (["--players"], "--players needs a value: --players HOST:PORT"),
             (["--players", "--echo"], "--players needs a value: --players HOST:PORT"),
             (["--loops", "1", "--loops", "2"], "--loops is given twice"),
-            (["--loops", "many"], "--loops: 'many' where a whole number belongs"),
-            (["--loops", "257"], "--loops: 257 is not from 0 to 256"),
+            (["--loops", "many"], "--loops: 'many' where a whole number is expected"),
+            (["--loops", "257"], "--loops: 257 is not between 0 and 256"),
             (
                 ["--loops", "99999999999999999999"],
-                "--loops: '99999999999999999999' where a whole number belongs"
+                "--loops: '99999999999999999999' where a whole number is expected"
             ),
-            (["--echo=maybe"], "--echo: 'maybe' where true or false belongs"),
-            (["--bots", "godlike"], "--bots: 'godlike' where one of easy|normal|strong belongs"),
+            (["--echo=maybe"], "--echo: 'maybe' where true or false is expected"),
+            (
+                ["--bots", "godlike"],
+                "--bots: 'godlike' where one of easy|normal|strong is expected"
+            ),
             (
                 ["--mode", "none"],
-                "--mode: 'none' where one of server|balancer|scaler|all belongs"
+                "--mode: 'none' where one of server|balancer|scaler|all is expected"
             ),
             (["start"], "'start' is neither a command nor a flag"),
             (
@@ -125,29 +128,29 @@ import YAML
                 ["-loops=1"],
                 "'-loops=1' is neither a command nor a flag; write it with two hyphens: --loops"
             ),
-            (["--join", ""], "--join: '' where HOST:PORT belongs"),
+            (["--join", ""], "--join: '' where HOST:PORT is expected"),
             (
                 ["--join", "http://s1.example:7946/"],
-                "--join: 'http://s1.example:7946/' is a URL where HOST:PORT belongs, as in 's1.example:7946'"
+                "--join: 'http://s1.example:7946/' is a URL where HOST:PORT is expected, as in 's1.example:7946'"
             ),
             (
                 ["--players", "https://play.example"],
-                "--players: 'https://play.example' is a URL where HOST:PORT belongs, as in 'play.example:PORT'"
+                "--players: 'https://play.example' is a URL where HOST:PORT is expected, as in 'play.example:PORT'"
             ),
             (
                 ["--name", ""],
-                "--name: '' where a name of letters, digits, '.', '_' and '-' belongs"
+                "--name: '' where a name of letters, digits, '.', '_' and '-' is expected"
             ),
             (
                 ["--name", "a\u{1B}[2J"],
-                "--name: 'a\\u{1b}[2J' where a name of letters, digits, '.', '_' and '-' belongs"
+                "--name: 'a\\u{1b}[2J' where a name of letters, digits, '.', '_' and '-' is expected"
             ),
             (["--bot-think", "2s..1s"], "--bot-think: '2s..1s' has the longer time first"),
-            (["--hold", "0"], "--hold: 0 is not from 1s to 10m"),
-            (["--drain-spread", "1"], "--drain-spread: '1' where a time, as in 30s, belongs"),
+            (["--hold", "0"], "--hold: 0 is not between 1s and 10m"),
+            (["--drain-spread", "1"], "--drain-spread: '1' where a time, as in 30s, is expected"),
             (
                 ["--proxy-protocol-from", "10.0.0.1/8"],
-                "--proxy-protocol-from: '10.0.0.1/8' where a network, as in 10.0.0.0/8 or 2001:db8::/32, belongs"
+                "--proxy-protocol-from: '10.0.0.1/8' where a network, as in 10.0.0.0/8 or 2001:db8::/32, is expected"
             ),
         ] as [([String], String)])
     func `a bad flag is refused in one line`(flags: [String], expected: String) {
@@ -156,23 +159,23 @@ import YAML
 
     @Test(arguments: [
         ("plyers: x", "f:1:1: unknown key 'plyers'; did you mean players?"),
-        ("# c\nloops: -1", "f:2:8: loops: -1 is not from 0 to 256"),
-        ("players: 8080", "f:1:10: players: '8080' where HOST:PORT belongs"),
+        ("# c\nloops: -1", "f:2:8: loops: -1 is not between 0 and 256"),
+        ("players: 8080", "f:1:10: players: '8080' where HOST:PORT is expected"),
         (
             "allow-origin: [https://a.b,\n  https://a/b]",
-            "f:2:3: allow-origin: 'https://a/b' where an origin such as https://play.example.org belongs"
+            "f:2:3: allow-origin: 'https://a/b' where an origin such as https://play.example.org is expected"
         ),
-        ("allow-origin:", "f:1:14: nothing where a list belongs"),
-        ("allow-origin: {a: b}", "f:1:15: keys with values where a list belongs"),
-        ("name:", "f:1:6: nothing where text belongs"),
-        ("name: [a]", "f:1:7: a list where text belongs"),
-        ("echo: y", "f:1:7: echo: 'y' where true or false belongs"),
-        ("loops: 1\nloops: 2", "f:2:1: key 'loops' a second time; it stands in line 1"),
+        ("allow-origin:", "f:1:14: nothing where a list is expected"),
+        ("allow-origin: {a: b}", "f:1:15: keys with values where a list is expected"),
+        ("name:", "f:1:6: nothing where text is expected"),
+        ("name: [a]", "f:1:7: a list where text is expected"),
+        ("echo: y", "f:1:7: echo: 'y' where true or false is expected"),
+        ("loops: 1\nloops: 2", "f:2:1: key 'loops' is already set in line 1"),
         (
             "config: x",
             "f:1:1: unknown key 'config'; known here: mode, name, cluster, join, gossip, link, advertise, zone, key-file, state-dir, bootstrap-expect, players, admin, admin-token-file, audit-log, audit-files, policy, dry-run, tls-cert, tls-key, loops, capacity, replicas, weight, connections-max, connections-per-address-max, allow-origin, proxy-protocol-from, proxy-protocol, hold, drain-spread, bots, bot-think, echo, log-level, log-format"
         ),
-        ("- loops", "f:1:1: a list where keys with values belongs"),
+        ("- loops", "f:1:1: a list where keys with values is expected"),
         (
             "loops: 1\n\tbots: easy",
             "f:2:1: found a tab character that violates indentation, while scanning a plain scalar from line 1"
@@ -185,7 +188,7 @@ import YAML
     @Test func `a bad variable is refused by its name, an empty one is not there`() {
         #expect(
             refusal(variables: ["HOKMD_LOG_LEVEL": "loud"])
-                == "HOKMD_LOG_LEVEL: 'loud' where one of trace|debug|info|notice|warning|error|critical belongs"
+                == "HOKMD_LOG_LEVEL: 'loud' where one of trace|debug|info|notice|warning|error|critical is expected"
         )
         #expect(refusal(variables: ["HOKMD_LOG_LEVEL": ""]) == nil)
     }

@@ -12,10 +12,10 @@ import Testing
     }
 
     private let opening = Condition(
-        isRunning: false, detachment: "not in a cluster yet", summary: "s1 is ready")
+        isRunning: false, detachedReason: "not in a cluster yet", summary: "s1 is ready")
     private let waiting = Condition(
-        isRunning: true, detachment: "not in a cluster yet", summary: "s1 is ready")
-    private let ready = Condition(isRunning: true, detachment: nil, summary: "s1 is ready")
+        isRunning: true, detachedReason: "not in a cluster yet", summary: "s1 is ready")
+    private let ready = Condition(isRunning: true, detachedReason: nil, summary: "s1 is ready")
 
     @Test func `a start is over when the node serves, and not before`() {
         var machine = Supervision(watchdog: nil, now: at(0))
@@ -76,7 +76,7 @@ import Testing
 
     @Test func `a status is one line`() {
         var machine = Supervision(watchdog: nil, now: at(0))
-        let forged = Condition(isRunning: true, detachment: nil, summary: "a\nSTOPPING=1")
+        let forged = Condition(isRunning: true, detachedReason: nil, summary: "a\nSTOPPING=1")
         #expect(machine.tick(forged, now: at(0)) == [.notify("READY=1\nSTATUS=a STOPPING=1")])
     }
 }

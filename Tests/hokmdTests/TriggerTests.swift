@@ -41,7 +41,7 @@ import Testing
         #expect(try self.plan(isOurs: true)["errors"] == .faults)
         #expect(
             try self.plan(most: 20)["queue"]
-                == .other("not even 20 who wait are enough; --most allows more"))
+                == .other("not even 20 waiting players are enough; --most allows more"))
         #expect(try self.plan(servers: 3)["crowded"] == .players(304))
         #expect(try self.plan(playersAtATable: 1)["crowded"] == .players(201))
         #expect(

@@ -30,7 +30,7 @@ import Testing
 
     @Test func `a mistake in a list of one text is reported at the text`() {
         let error = #expect(throws: SettingsError.self) { try settings(file: "join: a:1, b") }
-        #expect(error?.description == "f:1:7: join: 'b' where HOST:PORT belongs")
+        #expect(error?.description == "f:1:7: join: 'b' where HOST:PORT is expected")
     }
 
     @Test func `IPv6 addresses need no quotation marks in the file`() throws {

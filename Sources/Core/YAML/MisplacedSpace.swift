@@ -12,7 +12,7 @@ struct MisplacedSpace: Equatable {
     let column: Int
     let character: InvisibleCharacter
 
-    var reason: String { "\(character) stands where a plain space or nothing belongs" }
+    var reason: String { "\(character) stands where a plain space or nothing is expected" }
 
     /// Returns the last misplaced space within the first `lineMax` lines, except in comments.
     static func last(

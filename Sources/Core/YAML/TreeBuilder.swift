@@ -75,7 +75,7 @@ struct TreeBuilder: ~Copyable {
             let key = try key(event, depth: depth)
             if let line = lines.updateValue(event.mark.line, forKey: key) {
                 throw YAMLError(
-                    at: event.mark, "key \(quoted(key)) a second time; it stands in line \(line)")
+                    at: event.mark, "key \(quoted(key)) is already set in line \(line)")
             }
             let value = try node(reader.next(), depth: depth + 1)
             entries.append(YAMLNode.Entry(key: key, keyMark: event.mark, value: value))

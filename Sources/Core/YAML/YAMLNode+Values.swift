@@ -7,7 +7,7 @@ extension YAMLNode {
 
     /// Returns the text as written in the file: a plain `07` is the text `07`.
     package func string() throws(YAMLError) -> String {
-        guard case .scalar(let text, _) = content, !isNull else { throw wanted("text") }
+        guard case .scalar(let text, _) = content, !isNull else { throw expected("text") }
         return text
     }
 
@@ -15,10 +15,10 @@ extension YAMLNode {
     /// as octal and people do not.
     package func int(in range: ClosedRange<Int> = .min ... .max) throws(YAMLError) -> Int {
         guard case .scalar(let text, .plain) = content, isDecimal(text), let value = Int(text)
-        else { throw wanted("a whole number") }
+        else { throw expected("a whole number") }
         guard range.contains(value) else {
             throw YAMLError(
-                at: mark, "\(value) is not from \(range.lowerBound) to \(range.upperBound)")
+                at: mark, "\(value) is not between \(range.lowerBound) and \(range.upperBound)")
         }
         return value
     }
@@ -28,10 +28,10 @@ extension YAMLNode {
         guard case .scalar(let text, .plain) = content,
             text.utf8.allSatisfy({ "0123456789.eE+-".utf8.contains($0) }),
             let value = Double(text), value.isFinite
-        else { throw wanted("a number") }
+        else { throw expected("a number") }
         if let range, !range.contains(value) {
             throw YAMLError(
-                at: mark, "\(value) is not from \(range.lowerBound) to \(range.upperBound)")
+                at: mark, "\(value) is not between \(range.lowerBound) and \(range.upperBound)")
         }
         return value
     }
@@ -39,7 +39,7 @@ extension YAMLNode {
     /// Returns a Boolean value, as parsed by `Bool.init(word:)`.
     package func bool() throws(YAMLError) -> Bool {
         guard case .scalar(let text, .plain) = content, let value = Bool(word: text) else {
-            throw wanted("true or false")
+            throw expected("true or false")
         }
         return value
     }
@@ -47,23 +47,23 @@ extension YAMLNode {
     /// Returns a time with its unit, such as `500ms` or `1.5h`; see `Duration.init(text:)`.
     package func duration() throws(YAMLError) -> Duration {
         guard case .scalar(let text, _) = content, let value = Duration(text: text) else {
-            throw wanted("a time with its unit, such as 500ms, 20s, 5m, 2h or 7d")
+            throw expected("a time with its unit, such as 500ms, 20s, 5m, 2h or 7d")
         }
         return value
     }
 
     package func sequence() throws(YAMLError) -> [YAMLNode] {
-        guard case .sequence(let elements) = content else { throw wanted("a list") }
+        guard case .sequence(let elements) = content else { throw expected("a list") }
         return elements
     }
 
     package func mapping() throws(YAMLError) -> [Entry] {
-        guard case .mapping(let entries) = content else { throw wanted("keys with values") }
+        guard case .mapping(let entries) = content else { throw expected("keys with values") }
         return entries
     }
 
     /// Returns the entries, or throws an error if a key is not one of `known`.
-    package func mapping(knowing known: [String]) throws(YAMLError) -> [Entry] {
+    package func mapping(allowedKeys known: [String]) throws(YAMLError) -> [Entry] {
         let entries = try mapping()
         for entry in entries where !known.contains(entry.key) {
             let hint =
@@ -81,7 +81,7 @@ extension YAMLNode {
     }
 
     /// Returns the error for a value of the wrong kind. It names the expected and the actual value.
-    package func wanted(_ what: String) -> YAMLError {
+    package func expected(_ what: String) -> YAMLError {
         let found =
             switch content {
             case .scalar where isNull: "nothing"
@@ -90,7 +90,7 @@ extension YAMLNode {
             case .sequence: "a list"
             case .mapping: "keys with values"
             }
-        return YAMLError(at: mark, "\(found) where \(what) belongs")
+        return YAMLError(at: mark, "\(found) where \(what) is expected")
     }
 
     private func isDecimal(_ text: String) -> Bool {

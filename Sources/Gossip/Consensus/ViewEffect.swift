@@ -20,11 +20,11 @@ public enum ViewEffect: Equatable, Sendable {
     /// A voter disagreed with this node's proposal for this number.
     case opposed(number: UInt64, by: NodeID)
     /// The view lists a later instance of this node than the current one, for example because the
-    /// clock was set back. The node MUST continue as a later instance than this (`SWIM.outlive`).
-    case outlive(UInt64)
+    /// clock was set back. The node MUST continue as a later instance than this (`SWIM.adoptNewerInstance`).
+    case adoptNewerInstance(UInt64)
     /// The node's metadata MUST contain this disk id from now on. 0 means that the node does not
     /// offer its vote.
     case offer(disk: UInt64)
     /// The disk failed, so this node does not vote any more.
-    case muted
+    case votingDisabled
 }

@@ -11,7 +11,7 @@ public enum ViewEvent: Equatable, Sendable {
     case member(Member, heard: Instant?)
     /// This node received something from the member by another way than gossip, for example a frame
     /// over a link.
-    case heard(NodeID)
+    case confirmAlive(NodeID)
     /// The member's machine refused this node's connection to the gossip port, so the process of
     /// the member's current instance has ended.
     case refused(NodeID)

@@ -26,7 +26,7 @@ extension ViewMachine {
         if let own = evidence.member(configuration.id), let server = view.server(own.id),
             server.instance > own.incarnation.instance
         {
-            effects.append(.outlive(server.instance))
+            effects.append(.adoptNewerInstance(server.instance))
         }
         plan.deadline = planning.deadline(for: view)
         plan.view = isVoter && !isVotingDisabled ? planning.next(after: view) : nil

@@ -9,7 +9,7 @@ public import Core
 /// out. The shell must send a `tick` at `nextDeadline`.
 public struct ViewMachine: Sendable {
     /// The settings of a node's view machine.
-    public struct SWIMConfiguration: Sendable {
+    public struct Configuration: Sendable {
         public var id: NodeID
         /// How many nodes found the cluster together: 1 if this node starts a cluster alone, 0 if
         /// it joins one. It must be more than half of all nodes that are started together.
@@ -36,7 +36,7 @@ public struct ViewMachine: Sendable {
         var deadline = Instant.never
     }
 
-    let configuration: SWIMConfiguration
+    let configuration: Configuration
     let disk: UInt64
     var evidence: Evidence
     var effects: [ViewEffect] = []
@@ -66,7 +66,7 @@ public struct ViewMachine: Sendable {
 
     /// - Parameter stored: the record from the state directory. If there was no readable record, a
     ///   new one with a random disk id.
-    public init(_ configuration: SWIMConfiguration, stored: Promises, now: Instant) {
+    public init(_ configuration: Configuration, stored: Promises, now: Instant) {
         self.configuration = configuration
         disk = stored.disk
         let singleNode =
@@ -122,8 +122,8 @@ public struct ViewMachine: Sendable {
         case .member(let member, let heard):
             evidence.update(member, heard: heard, now: now)
             plan.isStale = true
-        case .heard(let id):
-            evidence.heard(id, now: now)
+        case .confirmAlive(let id):
+            evidence.confirmAlive(id, now: now)
             if evidence.isPresent(id) { return [] }
             plan.isStale = true
         case .refused(let id):
@@ -275,7 +275,7 @@ public struct ViewMachine: Sendable {
     /// server.
     private mutating func disableVoting() {
         proposer = nil
-        if !isVotingDisabled { effects.append(.muted) }
+        if !isVotingDisabled { effects.append(.votingDisabled) }
         for entry in writes.fail() { write(then: entry.action) }
     }
 }

@@ -43,7 +43,9 @@ enum ViewRules {
 
     /// Each quorum of a view has a voter in common with each quorum of its successor, so two groups
     /// of nodes can't choose different views.
-    static func mayFollow(_ next: Voters, after voters: Voters) -> Bool { voters.meets(next) }
+    static func mayFollow(_ next: Voters, after voters: Voters) -> Bool {
+        voters.quorumsIntersect(next)
+    }
 
     /// A server that has served owns rooms, so it must not return to warming.
     private static func returnsToWarming(_ server: View.Server, in next: View) -> Bool {

@@ -58,7 +58,7 @@ public struct Voters: Equatable, Sendable {
     /// The method searches for two quorums without a common voter. It gives each side all voters
     /// that only that side has, and splits the shared voters between the sides in every possible
     /// way.
-    public func meets(_ other: Voters) -> Bool {
+    public func quorumsIntersect(_ other: Voters) -> Bool {
         let (total, otherTotal) = (self.total, other.total)
         var (onlyHere, onlyThere) = (total, otherTotal)
         // The votes of each shared voter in this set and in the other one.

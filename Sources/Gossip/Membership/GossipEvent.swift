@@ -19,7 +19,7 @@ public enum GossipEvent: Equatable, Sendable {
     /// A direct message. The sender is authenticated, but the message may arrive more than once.
     case message([UInt8], from: NodeID)
     /// It is time to contact the seeds. The owner must resolve their names again and call `meet`.
-    case seedsWanted
+    case seedsDue
     /// Every present member has acknowledged that this node leaves, or the time for that is over.
     /// `missing` are the members that have not.
     case leaveDone(missing: [NodeID])

@@ -11,10 +11,10 @@ public import Core
 /// a member has ended.
 ///
 /// `SWIM` passes each input to the part of the protocol that handles it. Each part has its own
-/// state, and all of them work on one `LocalNode`.
+/// state, and all of them work on one `MembershipState`.
 public struct SWIM: Sendable {
     /// The simulator's checks read this after every step, since a getter may copy the machine.
-    package internal(set) var node: LocalNode
+    package internal(set) var node: MembershipState
     var opener: PacketOpener
     var packetWriter: PacketWriter
     var detector: FailureDetector
@@ -32,7 +32,7 @@ public struct SWIM: Sendable {
         _ configuration: SWIMConfiguration, generator: Randomness, now: Instant,
         sum: PacketSum? = nil
     ) {
-        node = LocalNode(configuration, generator: generator, now: now)
+        node = MembershipState(configuration, generator: generator, now: now)
         opener = PacketOpener(
             seal: Seal(cluster: configuration.cluster, sum: sum), using: &node.generator)
         packetWriter = PacketWriter(seal: Seal(cluster: configuration.cluster, sum: sum))
@@ -56,7 +56,7 @@ public struct SWIM: Sendable {
 
     /// When this node last received a packet from the member directly; nil if it never did in the
     /// member's current instance.
-    public func lastHeard(_ id: NodeID) -> Instant? { node.peers[id]?.lastHeard }
+    public func lastReceived(_ id: NodeID) -> Instant? { node.peers[id]?.lastReceived }
 
     /// The number of stream requests that wait for an answer.
     public var pendingRequestCount: Int { node.outgoing.requests.count }
@@ -133,7 +133,7 @@ public struct SWIM: Sendable {
 
     /// Changes to a later instance than the given one. This is needed if another node remembers
     /// that instance as this node's, because the clock was set back.
-    public mutating func outlive(_ instance: UInt64, now: Instant) {
+    public mutating func adoptNewerInstance(_ instance: UInt64, now: Instant) {
         begin(now)
         defer { end() }
         guard instance > node.table.ownIncarnation.instance, !node.isLeaving else { return }
@@ -254,7 +254,7 @@ public struct SWIM: Sendable {
     public var nextKeyGeneration: UInt32 { node.keyring.generation + 1 }
 
     /// Sets the time of day, which decides when removed keys are forgotten.
-    public mutating func note(wallClock: UInt64) {
+    public mutating func setTime(wallClock: UInt64) {
         self.keyManager.wallClock = wallClock
         keyManager.changeRetired(node: &node) { $0.dropExpired(wallClock: $1) }
     }

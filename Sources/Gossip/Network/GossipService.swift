@@ -18,7 +18,7 @@ public final class GossipService: Sendable {
     /// The speed of this node's clock.
     public let timeScale: TimeScale
     /// Whether this node ran before and never met another node.
-    public let wasAlone: Bool
+    public let wasSingleNode: Bool
 
     private let group: MultiThreadedEventLoopGroup
     private let pool: NIOThreadPool
@@ -54,7 +54,7 @@ public final class GossipService: Sendable {
                 group: group, pool: pool, driver: driver, cell: cell, start: start,
                 failures: failures,
                 failing: failing)
-            try await service.open(foundsAlone: start.options.foundersCount == 1)
+            try await service.open(isOnlyFounder: start.options.foundersCount == 1)
             return service
         } catch {
             try? await pool.shutdownGracefully()
@@ -74,14 +74,14 @@ public final class GossipService: Sendable {
         self.driver = driver
         self.cell = cell
         timeScale = start.options.timeScale
-        wasAlone = start.promises.view != nil && start.peers.isEmpty
+        wasSingleNode = start.promises.view != nil && start.peers.isEmpty
         self.failures = failures
         self.failing = failing
         eventLoop = driver.eventLoop
         boundAddress = start.sockets.address
     }
 
-    private func open(foundsAlone: Bool) async throws {
+    private func open(isOnlyFounder: Bool) async throws {
         let founded = eventLoop.makePromise(of: Void.self)
         try await eventLoop.flatSubmit { [driver, eventLoop] in
             let driver = driver.value
@@ -93,7 +93,7 @@ public final class GossipService: Sendable {
                 eventLoop.scheduleTask(in: Self.foundingMax) { founded.succeed() }
             }
         }.get()
-        if foundsAlone { try await founded.futureResult.get() }
+        if isOnlyFounder { try await founded.futureResult.get() }
     }
 
     // MARK: State
@@ -116,7 +116,7 @@ public final class GossipService: Sendable {
 
     /// Waits until this node has a view, and so knows its final instance number, but not longer
     /// than `time`.
-    public func settled(within time: Duration) async {
+    public func waitForView(within time: Duration) async {
         let promise = eventLoop.makePromise(of: Void.self)
         let subscription = subscribe { if $0.snapshot.view != nil { promise.succeed() } }
         let limit = eventLoop.scheduleTask(in: TimeAmount(time)) { promise.succeed() }
@@ -151,8 +151,8 @@ public final class GossipService: Sendable {
     }
 
     /// Reports that something was received from the node over a link.
-    public func heard(_ id: NodeID) {
-        run { driver in driver.input { _ in driver.viewInputs.append(.heard(id)) } }
+    public func confirmAlive(_ id: NodeID) {
+        run { driver in driver.input { _ in driver.viewInputs.append(.confirmAlive(id)) } }
     }
 
     /// Reports that the node has a view of this number, or can be expected to have it.
@@ -186,7 +186,7 @@ public final class GossipService: Sendable {
     }
 
     /// Reports servers that a provisioner launched and does not list any more, so they have ended.
-    public func noteEnded(_ ids: Set<NodeID>) {
+    public func reportEnded(_ ids: Set<NodeID>) {
         run { driver in driver.input { _ in driver.viewInputs.append(.ended(ids)) } }
     }
 

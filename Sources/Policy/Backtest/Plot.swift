@@ -50,15 +50,15 @@ package struct Plot: Sendable {
             max($0, $1.load?.upperBound ?? 0, $1.capacity?.upperBound ?? 0)
         }
         let height = Self.height + Self.top + 50
-        var picture = Picture(
+        var document = SVGDocument(
             width: Self.width + Self.left + 20, height: height, title: title, labelsAt: Self.left)
         for part in 0...4 {
             let value = largest * Double(part) / 4
-            picture.rule(
+            document.rule(
                 from: Self.left, width: Self.width, at: Self.y(value, of: largest),
                 name: "\(Int(value))")
             let at = start + .milliseconds(Int64(span * 250 * Double(part)))
-            picture.label(
+            document.label(
                 String(at.text.prefix(16)), x: Self.left + Self.width * part / 4, y: height - 10,
                 anchor: part == 0 ? .start : part == 4 ? .end : .middle)
         }
@@ -68,21 +68,21 @@ package struct Plot: Sendable {
             (columns.map(\.capacity), "#d0021b", "room"),
             (optimum, "#7ed321", "clairvoyant optimum"),
         ] {
-            picture.line(Self.area(ranges, of: largest), color: color, name: name)
+            document.line(Self.area(ranges, of: largest), color: color, name: name)
         }
         for (index, column) in columns.enumerated() {
             let x = Self.left + index
-            if column.outs > 0 { picture.line("M\(x) \(height - 44)v-8", color: "#d0021b") }
-            if column.ins > 0 { picture.line("M\(x) \(height - 34)v-8", color: "#417505") }
+            if column.outs > 0 { document.line("M\(x) \(height - 44)v-8", color: "#d0021b") }
+            if column.ins > 0 { document.line("M\(x) \(height - 34)v-8", color: "#417505") }
         }
         for (index, (color, name)) in [
             ("#4a90d9", "players"), ("#d0021b", "room, scaling out"),
             ("#7ed321", "clairvoyant optimum"), ("#417505", "scaling in"),
         ].enumerated() {
-            picture.label(
+            document.label(
                 name, x: Self.left + Self.width - 180 * (4 - index), y: 24, color: color)
         }
-        return picture.svg
+        return document.svg
     }
 
     /// Returns a path that covers the range of values in each column.

@@ -45,7 +45,7 @@ extension Decision {
 extension Proposal {
     fileprivate var json: JSONValue {
         .fields([
-            ("wish", .whole(wish)), ("value", value.map(JSONValue.double)),
+            ("wish", .whole(desired)), ("value", value.map(JSONValue.double)),
             ("bound", bound.map(JSONValue.double)), ("why", .string(text ?? load ?? "no change")),
         ])
     }

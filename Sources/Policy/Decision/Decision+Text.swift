@@ -30,8 +30,8 @@ struct DecisionText {
         self.decision = decision
         // The largest proposal wins. Among equal ones, the first that changes something gives the
         // reason.
-        let largest = decision.outcome.proposals.map(\.wish).max()
-        let winners = decision.outcome.proposals.filter { $0.wish == largest }
+        let largest = decision.outcome.proposals.map(\.desired).max()
+        let winners = decision.outcome.proposals.filter { $0.desired == largest }
         winner = winners.first { $0.source != .stay } ?? winners.first
     }
 
@@ -60,14 +60,14 @@ struct DecisionText {
         guard let winner else { return nothing }
         let least = outcome.range.lowerBound
         let isOff = outcome.limits.last?.step == .mode
-        if !isOff, target == least, least > 0, winner.wish < least || winner.source == .stay {
+        if !isOff, target == least, least > 0, winner.desired < least || winner.source == .stay {
             let minimum =
                 external.withinLimits > 0
                 ? "with \(others(external.withinLimits)) that is the policy's minimum"
                 : "that is the policy's minimum"
-            return winner.wish < least ? "\(minimum), though \(request(of: winner))" : minimum
+            return winner.desired < least ? "\(minimum), though \(request(of: winner))" : minimum
         }
-        if let limit = outcome.limits.last, target != winner.wish {
+        if let limit = outcome.limits.last, target != winner.desired {
             return text(of: limit, winner)
         }
         return winner.load == nil ? request(of: winner) : following(winner)
@@ -86,9 +86,9 @@ struct DecisionText {
     /// Describes what a proposal asks for if the decision differs from it.
     private func request(of proposal: Proposal) -> String {
         guard let load = proposal.load else { return proposal.text ?? nothing }
-        if proposal.wish > target { return "\(load) need \(proposal.wish)\(beside)" }
-        return proposal.wish > 0
-            ? "\(proposal.wish)\(beside) would be enough for \(load)"
+        if proposal.desired > target { return "\(load) need \(proposal.desired)\(beside)" }
+        return proposal.desired > 0
+            ? "\(proposal.desired)\(beside) would be enough for \(load)"
             : "\(external.count > 0 ? others(external.count) : "none") would be enough for \(load)"
     }
 

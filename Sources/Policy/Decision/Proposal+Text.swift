@@ -24,10 +24,10 @@ extension Proposal {
         let value = quantity(self.value)
         switch source {
         case .rule(let name, let condition):
-            return "rule \(name) (\(condition), now \(value)) asks for \(wish)"
+            return "rule \(name) (\(condition), now \(value)) asks for \(desired)"
         case .target(let metric):
             return
-                "\(metric) is \(value) with a target of \(quantity(bound)), which asks for \(wish)"
+                "\(metric) is \(value) with a target of \(quantity(bound)), which asks for \(desired)"
         case .fixed: return "the policy fixes the number of all servers at \(quantity(bound))"
         // `hokmd load triggers` looks for the text "rule NAME (", which must appear only for a rule
         // that has held for its time.

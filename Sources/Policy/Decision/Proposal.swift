@@ -1,7 +1,7 @@
 /// A desired number of instances with its reason.
 package struct Proposal: Equatable, Sendable {
     package var source: Source
-    package var wish: Int
+    package var desired: Int
     /// The measured value, and the threshold that it was compared with.
     package var value: Double?
     package var bound: Double?

@@ -20,7 +20,7 @@ extension PolicyEvaluator {
         of metric: Expression? = nil
     ) -> Int {
         outcome.proposals.append(
-            Proposal(source: source, wish: desired, value: value, bound: bound, metric: metric))
+            Proposal(source: source, desired: desired, value: value, bound: bound, metric: metric))
         return desired
     }
 

@@ -24,7 +24,7 @@ struct ExpressionParser {
         let place = parser.token.offset
         guard case .symbol(let symbol) = parser.token.kind,
             let comparison = Condition.Comparison(rawValue: symbol)
-        else { throw parser.wanted("a comparison (>, <, >=, <=)") }
+        else { throw parser.expected("a comparison (>, <, >=, <=)") }
         try parser.advance()
         let rightPlace = parser.token.offset
         let right = try parser.sum()
@@ -79,7 +79,7 @@ struct ExpressionParser {
             try advance()
             if token.kind == .symbol("(") { return try call(name, at: place) }
             return try bare(name, at: place)
-        default: throw wanted("a metric or a number")
+        default: throw expected("a metric or a number")
         }
     }
 
@@ -136,7 +136,7 @@ struct ExpressionParser {
             (lexer, token) = before
         }
         guard aggregate == .largest || aggregate == .smallest else {
-            throw wanted("one metric, as in \(name)(players)")
+            throw expected("one metric, as in \(name)(players)")
         }
         var operands = [try sum()]
         while token.kind == .symbol(",") {
@@ -185,15 +185,15 @@ struct ExpressionParser {
     }
 
     private mutating func expect(_ symbol: String) throws(ExpressionError) {
-        guard token.kind == .symbol(symbol) else { throw wanted("'\(symbol)'") }
+        guard token.kind == .symbol(symbol) else { throw expected("'\(symbol)'") }
         try advance()
     }
 
     private func expectEnd() throws(ExpressionError) {
-        guard token.kind == .end else { throw wanted("nothing more") }
+        guard token.kind == .end else { throw expected("nothing more") }
     }
 
-    private func wanted(_ what: String) -> ExpressionError {
+    private func expected(_ what: String) -> ExpressionError {
         let found =
             switch token.kind {
             case .number: "a number"
@@ -201,6 +201,6 @@ struct ExpressionParser {
             case .symbol(let symbol): "'\(symbol)'"
             case .end: "the end"
             }
-        return ExpressionError(offset: token.offset, reason: "\(found) where \(what) belongs")
+        return ExpressionError(offset: token.offset, reason: "\(found) where \(what) is expected")
     }
 }

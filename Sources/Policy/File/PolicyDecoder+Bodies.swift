@@ -25,9 +25,9 @@ extension PolicyDecoder {
     private mutating func wrapped(
         _ node: YAMLNode, path: String, _ limits: InstanceLimits
     ) throws(YAMLError) -> PolicyBody {
-        let entries = try node.mapping(knowing: Self.kinds)
+        let entries = try node.mapping(allowedKeys: Self.kinds)
         guard entries.count == 1, let entry = entries.first else {
-            throw node.wanted("one of \(Self.kinds.joined(separator: ", "))")
+            throw node.expected("one of \(Self.kinds.joined(separator: ", "))")
         }
         return try body(entry.key, entry.value, path: path, limits)
     }
@@ -48,8 +48,8 @@ extension PolicyDecoder {
     private mutating func thresholds(
         _ node: YAMLNode, path: String
     ) throws(YAMLError) -> Thresholds {
-        _ = try node.mapping(knowing: ["cooldown", "rules"])
-        _ = try node["cooldown"]?.mapping(knowing: ["up", "down"])
+        _ = try node.mapping(allowedKeys: ["cooldown", "rules"])
+        _ = try node["cooldown"]?.mapping(allowedKeys: ["up", "down"])
         let rulesNode = try node.required("rules")
         let nodes = try rulesNode.sequence()
         guard (1...PolicyLimits.rulesMax).contains(nodes.count) else {
@@ -65,7 +65,7 @@ extension PolicyDecoder {
     private mutating func rule(
         _ node: YAMLNode, path: String
     ) throws(YAMLError) -> Rule {
-        _ = try node.mapping(knowing: ["name", "when", "for", "do", "ignoreCooldown"])
+        _ = try node.mapping(allowedKeys: ["name", "when", "for", "do", "ignoreCooldown"])
         let name = try node.required("name").identifier()
         let id = "\(path)/\(name)"
         guard ruleIDs.insert(id).inserted else {
@@ -76,7 +76,7 @@ extension PolicyDecoder {
         guard words.count == 2, words[0] == "up" || words[0] == "down", let count = Int(words[1]),
             (1...PolicyLimits.instancesMax).contains(count)
         else {
-            throw action.wanted(
+            throw action.expected(
                 "'up' or 'down' and a number from 1 to \(PolicyLimits.instancesMax)")
         }
         let emergency = try node["ignoreCooldown"]?.bool() ?? false
@@ -92,8 +92,8 @@ extension PolicyDecoder {
     }
 
     private func target(_ node: YAMLNode) throws(YAMLError) -> TargetTracking {
-        _ = try node.mapping(knowing: ["targets", "tolerance", "stabilise"])
-        _ = try node["stabilise"]?.mapping(knowing: ["up", "down"])
+        _ = try node.mapping(allowedKeys: ["targets", "tolerance", "stabilise"])
+        _ = try node["stabilise"]?.mapping(allowedKeys: ["up", "down"])
         let list = try node.required("targets")
         let nodes = try list.sequence()
         guard (1...PolicyLimits.rulesMax).contains(nodes.count) else {
@@ -101,14 +101,14 @@ extension PolicyDecoder {
         }
         var targets: [TargetTracking.Target] = []
         for node in nodes {
-            _ = try node.mapping(knowing: ["metric", "value"])
+            _ = try node.mapping(allowedKeys: ["metric", "value"])
             let metric = try node.required("metric")
             let value = try node.required("value")
             let expression = try metric.expression(
                 [.number, .share, .time, .speed], or: "a metric")
             let bound = try value.expression([.number, .share, .time, .speed], or: "a number")
             guard let number = bound.constant, number > 0 else {
-                throw value.wanted("a number above zero")
+                throw value.expected("a number above zero")
             }
             // This applies the same check as in a rule, for example that a percentage is compared
             // with a percentage.
@@ -125,7 +125,7 @@ extension PolicyDecoder {
     }
 
     private func buffer(_ node: YAMLNode) throws(YAMLError) -> Buffer {
-        _ = try node.mapping(knowing: ["of", "free", "hold"])
+        _ = try node.mapping(allowedKeys: ["of", "free", "hold"])
         let (of, free) = (try node.required("of"), try node.required("free"))
         return Buffer(
             of: try of.expression([.number], or: "a number of players"),
@@ -143,7 +143,7 @@ extension PolicyDecoder {
         }
         var links: [ChainLink] = []
         for node in nodes {
-            _ = try node.mapping(knowing: ["id", "schedule", "use"])
+            _ = try node.mapping(allowedKeys: ["id", "schedule", "use"])
             let id = try node.required("id").identifier()
             guard !links.contains(where: { $0.id == id }) else {
                 throw YAMLError(at: node.mark, "a second link \(quoted(id))")
@@ -164,15 +164,15 @@ extension PolicyDecoder {
     mutating func predictive(
         _ node: YAMLNode, path: String, _ limits: InstanceLimits
     ) throws(YAMLError) -> Predictive {
-        _ = try node.mapping(knowing: [
+        _ = try node.mapping(allowedKeys: [
             "forecast", "lead", "cushion", "band", "hold", "settle", "floor", "fallback",
         ])
         let forecast = try node.required("forecast")
-        _ = try forecast.mapping(knowing: [
+        _ = try forecast.mapping(allowedKeys: [
             "metric", "models", "history", "quantile", "quantileIn", "speaksAfter", "errorMax",
         ])
         let lead = try node.required("lead")
-        _ = try lead.mapping(knowing: ["out", "in"])
+        _ = try lead.mapping(allowedKeys: ["out", "in"])
         let metric = try forecast.required("metric")
         let floor = try node["floor"].map { node throws(YAMLError) in
             try use(node, path: "\(path).floor", limits)
@@ -211,7 +211,7 @@ extension PolicyDecoder {
             }
             models.append(model)
         }
-        guard !models.isEmpty else { throw node.wanted("a model or more") }
+        guard !models.isEmpty else { throw node.expected("a model or more") }
         return models
     }
 

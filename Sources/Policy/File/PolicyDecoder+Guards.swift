@@ -2,7 +2,7 @@ import YAML
 
 extension PolicyDecoder {
     func guards(_ node: YAMLNode?) throws(YAMLError) -> Guards {
-        _ = try node?.mapping(knowing: [
+        _ = try node?.mapping(allowedKeys: [
             "collapse", "flap", "missingMetrics", "failedAction", "badRelease",
         ])
         var guards = Guards(
@@ -20,9 +20,9 @@ extension PolicyDecoder {
     }
 
     private func release(_ node: YAMLNode) throws(YAMLError) -> Guards.Release {
-        _ = try node.mapping(knowing: ["watch", "errors", "then"])
+        _ = try node.mapping(allowedKeys: ["watch", "errors", "then"])
         if let then = node["then"], try then.string() != "rollback" {
-            throw then.wanted("rollback, the only reaction to a bad release,")
+            throw then.expected("rollback, the only reaction to a bad release,")
         }
         return Guards.Release(
             watch: try node["watch"]?.span(min: .seconds(1)) ?? .seconds(600),
@@ -30,7 +30,7 @@ extension PolicyDecoder {
     }
 
     private func collapse(_ node: YAMLNode) throws(YAMLError) -> Guards.Collapse {
-        _ = try node.mapping(knowing: ["drop", "within", "freezeScaleIn"])
+        _ = try node.mapping(allowedKeys: ["drop", "within", "freezeScaleIn"])
         let collapse = Guards.Collapse(
             drop: try node.required("drop").share(in: 0.01...1),
             within: try node.required("within").span(min: .seconds(1)),
@@ -42,7 +42,7 @@ extension PolicyDecoder {
     }
 
     private func flap(_ node: YAMLNode) throws(YAMLError) -> Guards.Flap {
-        _ = try node.mapping(knowing: ["budget", "per", "then"])
+        _ = try node.mapping(allowedKeys: ["budget", "per", "then"])
         return Guards.Flap(
             budget: try node.required("budget").int(in: 1...1000),
             per: try node.required("per").span(min: .seconds(1)),
@@ -50,9 +50,9 @@ extension PolicyDecoder {
     }
 
     private func missing(_ node: YAMLNode) throws(YAMLError) -> Guards.Missing {
-        _ = try node.mapping(knowing: ["staleAfter", "quorum", "then"])
+        _ = try node.mapping(allowedKeys: ["staleAfter", "quorum", "then"])
         if let then = node["then"], try then.string() != "holdIn" {
-            throw then.wanted("holdIn, the only reaction to missing metrics,")
+            throw then.expected("holdIn, the only reaction to missing metrics,")
         }
         return Guards.Missing(
             staleAfter: try node["staleAfter"]?.span(min: .seconds(1)) ?? .seconds(30),
@@ -60,9 +60,9 @@ extension PolicyDecoder {
     }
 
     private func failed(_ node: YAMLNode) throws(YAMLError) -> Guards.Failed {
-        _ = try node.mapping(knowing: ["readyWithin", "then", "backoff"])
+        _ = try node.mapping(allowedKeys: ["readyWithin", "then", "backoff"])
         if let then = node["then"], try then.string() != "rollback" {
-            throw then.wanted("rollback, the only reaction to a failed launch,")
+            throw then.expected("rollback, the only reaction to a failed launch,")
         }
         var failed = Guards.Failed(
             readyWithin: try node["readyWithin"]?.span(min: .seconds(1)) ?? .seconds(60),
@@ -72,7 +72,7 @@ extension PolicyDecoder {
             guard ends.count == 3, ends[1].isEmpty,
                 let first = Duration(text: ends[0]), let last = Duration(text: ends[2]),
                 first > .zero, first <= last, last <= PolicyLimits.durationMax
-            else { throw backoff.wanted("two times with .. between, such as 1m..15m,") }
+            else { throw backoff.expected("two times with .. between, such as 1m..15m,") }
             (failed.backoffFirst, failed.backoffMax) = (first, last)
         }
         return failed

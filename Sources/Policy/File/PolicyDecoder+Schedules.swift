@@ -2,7 +2,7 @@ import YAML
 
 extension PolicyDecoder {
     func schedule(_ node: YAMLNode) throws(YAMLError) -> Schedule {
-        let entries = try node.mapping(knowing: ["between", "cron", "duration", "timezone"])
+        let entries = try node.mapping(allowedKeys: ["between", "cron", "duration", "timezone"])
         if let between = node["between"] {
             guard entries.count == 1 else {
                 throw YAMLError(at: node.mark, "between allows no other key; its times are in UTC")
@@ -26,11 +26,11 @@ extension PolicyDecoder {
 
     private func between(_ node: YAMLNode) throws(YAMLError) -> Schedule {
         let ends = try node.sequence()
-        guard ends.count == 2 else { throw node.wanted("two times") }
+        guard ends.count == 2 else { throw node.expected("two times") }
         var moments: [Moment] = []
         for end in ends {
             guard let moment = Moment(text: try end.string()), moment.seconds % 60 == 0 else {
-                throw end.wanted("a whole minute in UTC such as 2027-07-18T18:00Z")
+                throw end.expected("a whole minute in UTC such as 2027-07-18T18:00Z")
             }
             moments.append(moment)
         }

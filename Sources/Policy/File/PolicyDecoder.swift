@@ -13,7 +13,7 @@ extension ScalingPolicy {
         _ bytes: Span<UInt8>, file: String, hasZones: Bool = true, zone: (String) -> [UInt8]?
     ) throws(YAMLError) {
         guard let root = try YAMLNode.parse(bytes, file: file)?.rejoiningCalls() else {
-            throw YAMLError(at: Mark(file: file, line: 1, column: 1), "there is nothing in it")
+            throw YAMLError(at: Mark(file: file, line: 1, column: 1), "the file is empty")
         }
         var decoder = PolicyDecoder(root: root)
         try decoder.findZones(hasZones: hasZones, zone: zone)
@@ -47,10 +47,10 @@ struct PolicyDecoder {
             "apiVersion", "kind", "policy", "mode", "limits", "capacity", "cost", "guards",
             "policies", "provisioner",
         ]
-        _ = try root.mapping(knowing: known)
+        _ = try root.mapping(allowedKeys: known)
         for (key, word) in [("apiVersion", "hokmd/v1"), ("kind", "ScalingPolicy")] {
             let node = try root.required(key)
-            guard try node.string() == word else { throw node.wanted(word) }
+            guard try node.string() == word else { throw node.expected(word) }
         }
         let entries = try root.required("policies").mapping()
         guard entries.count <= PolicyLimits.rulesMax else {
@@ -89,7 +89,7 @@ struct PolicyDecoder {
     private func instanceLimits(_ node: YAMLNode?) throws(YAMLError) -> InstanceLimits {
         var limits = InstanceLimits(min: 2, max: 20, maxUp: 3, maxDown: 2)
         guard let node else { return limits }
-        _ = try node.mapping(knowing: ["min", "max", "maxUp", "maxDown"])
+        _ = try node.mapping(allowedKeys: ["min", "max", "maxUp", "maxDown"])
         let range = 1...PolicyLimits.instancesMax
         if let value = node["min"] { limits.min = try value.int(in: range) }
         if let value = node["max"] { limits.max = try value.int(in: range) }
@@ -103,7 +103,7 @@ struct PolicyDecoder {
     }
 
     private func capacity(_ node: YAMLNode) throws(YAMLError) -> Capacity {
-        _ = try node.mapping(knowing: ["playersPerInstance", "startTime"])
+        _ = try node.mapping(allowedKeys: ["playersPerInstance", "startTime"])
         var startTime: Duration?
         if let value = node["startTime"], try value.string() != "auto" {
             startTime = try value.span(min: .milliseconds(1))
@@ -114,7 +114,7 @@ struct PolicyDecoder {
     }
 
     private func cost(_ node: YAMLNode) throws(YAMLError) -> Cost {
-        _ = try node.mapping(knowing: [
+        _ = try node.mapping(allowedKeys: [
             "pricePerInstanceHour", "spotPrice", "spotShare", "budgetPerDay", "onBudget",
         ])
         let range = 0...1_000_000.0

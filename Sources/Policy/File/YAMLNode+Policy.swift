@@ -8,7 +8,7 @@ extension YAMLNode {
         guard value >= min, value <= PolicyLimits.durationMax else {
             throw YAMLError(
                 at: mark,
-                "\(value.text) is not from \(min.text) to \(PolicyLimits.durationMax.text)")
+                "\(value.text) is not between \(min.text) and \(PolicyLimits.durationMax.text)")
         }
         return value
     }
@@ -20,12 +20,13 @@ extension YAMLNode {
         let digits = isPercent ? text.dropLast() : text[...]
         guard digits.utf8.allSatisfy({ "0123456789.".utf8.contains($0) }),
             let number = Double(digits), number.isFinite
-        else { throw wanted("a share such as 25%") }
+        else { throw expected("a share such as 25%") }
         let value = isPercent ? number / 100 : number
         guard range.contains(value) else {
             throw YAMLError(
                 at: mark,
-                "\(text) is not from \(percent(range.lowerBound)) to \(percent(range.upperBound))")
+                "\(text) is not between \(percent(range.lowerBound)) and \(percent(range.upperBound))"
+            )
         }
         return value
     }
@@ -53,7 +54,7 @@ extension YAMLNode {
             let (expression, dimension) = try ExpressionParser.expression(text)
             guard wanted.contains(dimension) else {
                 throw ExpressionError(
-                    offset: 0, reason: "\(dimension.name) where \(advice) belongs")
+                    offset: 0, reason: "\(dimension.name) where \(advice) is expected")
             }
             return expression
         } catch { throw YAMLError(at: place(error.offset), error.reason) }
@@ -86,7 +87,7 @@ extension YAMLNode {
         let text = try string()
         let isGood = (1...64).contains(text.utf8.count) && text.utf8.allSatisfy(isNameByte)
         guard isGood else {
-            throw wanted("a name of letters, digits, '-', '_' and '.', at most 64 of them")
+            throw expected("a name of letters, digits, '-', '_' and '.', at most 64 of them")
         }
         return text
     }

@@ -53,7 +53,7 @@ struct Daemon: Sendable {
         if !isHidden { log.warning("core dumps", metadata: ["reason": "the kernel allows them"]) }
         let connectionsMax = raiseDescriptors(log)
         let keyring = try KeyFile.keyring(of: settings)
-        let policy = settings.mode.hasScaler ? try ScalerRuntime.FirstPolicy(settings) : nil
+        let policy = settings.mode.hasScaler ? try ScalerRuntime.InitialPolicy(settings) : nil
         try FilesCheck(settings: settings).requireUsable()
         let gossip = try await startGossip(keyring, log: log)
         let node = LocalNode(name: settings.nodeName)
@@ -116,7 +116,7 @@ struct Daemon: Sendable {
     /// accept.
     private func raiseDescriptors(_ log: Logger) -> Int {
         let wanted = settings.connectionsMax
-        let allowed = DescriptorLimit.raise(to: DescriptorLimit.wanted(connections: wanted))
+        let allowed = DescriptorLimit.raise(to: DescriptorLimit.expected(connections: wanted))
         let connections = DescriptorLimit.connections(wanted, allowed: allowed)
         if connections < wanted {
             log.warning(

@@ -20,12 +20,12 @@ public struct RoomPlacement: Sendable {
     public func owner(of key: PlacementKey) -> NodeID? { rendezvous?.owner(of: key) }
 
     /// Stores the latest load report of a server.
-    public mutating func note(_ load: NodeReport.Load, of node: NodeID) {
+    public mutating func update(_ load: NodeReport.Load, of node: NodeID) {
         loads[node] = load
     }
 
     /// Treats the server as full until its next load report, because it had no free seat.
-    public mutating func noteFull(_ node: NodeID) {
+    public mutating func markFull(_ node: NodeID) {
         let load = loads[node] ?? NodeReport.Load(players: 0, capacity: 0)
         loads[node] = load
         loads[node]?.players = max(load.players, load.capacity)

@@ -62,7 +62,7 @@ public struct Fault: Equatable, Sendable, CustomStringConvertible {
         case wrongRefusal
     }
 
-    public let law: Requirement
+    public let requirement: Requirement
     /// The number of the viewer who received the message.
     public let viewer: Int
     /// The version of the frame. For a message without one, the version of the viewer's last frame.
@@ -70,6 +70,6 @@ public struct Fault: Equatable, Sendable, CustomStringConvertible {
     public let detail: String
 
     public var description: String {
-        "viewer \(viewer) at version \(version): \(law.rawValue): \(detail)"
+        "viewer \(viewer) at version \(version): \(requirement.rawValue): \(detail)"
     }
 }

@@ -1,10 +1,10 @@
 /// A broken requirement, before the referee adds the viewer and the version to make it a `Fault`.
 struct Finding: Equatable {
-    let law: Fault.Requirement
+    let requirement: Fault.Requirement
     let detail: String
 
-    init(_ law: Fault.Requirement, _ detail: String) {
-        self.law = law
+    init(_ requirement: Fault.Requirement, _ detail: String) {
+        self.requirement = requirement
         self.detail = detail
     }
 }

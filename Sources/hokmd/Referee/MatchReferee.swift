@@ -102,16 +102,17 @@ public struct MatchReferee: Sendable {
     }
 
     mutating func report(
-        _ law: Fault.Requirement, _ detail: String, _ viewer: Int, version: Int? = nil
+        _ requirement: Fault.Requirement, _ detail: String, _ viewer: Int, version: Int? = nil
     ) {
         guard faults.count < Self.faultsMax else { return }
         let version = version ?? viewers[viewer].version
-        faults.append(Fault(law: law, viewer: viewer, version: version, detail: detail))
+        faults.append(
+            Fault(requirement: requirement, viewer: viewer, version: version, detail: detail))
     }
 
     mutating func report(_ findings: [Finding], _ viewer: Int, version: Int? = nil) {
         for finding in findings {
-            report(finding.law, finding.detail, viewer, version: version)
+            report(finding.requirement, finding.detail, viewer, version: version)
         }
     }
 }

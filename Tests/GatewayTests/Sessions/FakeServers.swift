@@ -102,7 +102,7 @@ struct FakeServers {
     /// Ends a link. Some of the frames in flight still arrive, the others are lost.
     ///
     /// - Returns: the frames that the gateway receives before the link ends.
-    mutating func closeMisbehavingLink(of node: NodeID) -> [RoomFrame] {
+    mutating func breakLink(of node: NodeID) -> [RoomFrame] {
         guard var server = servers[node], server.isLinked else { return [] }
         let arriving = server.toServer.prefix(
             .random(in: 0...server.toServer.count, using: &generator))

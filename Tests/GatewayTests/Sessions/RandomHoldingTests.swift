@@ -1,5 +1,5 @@
-import FaultInjection
 import Core
+import FaultInjection
 import Game
 import Gossip
 import Link
@@ -68,22 +68,22 @@ private struct FailoverRun: FaultRun {
             players.append(Player(id: id))
             table.open(id, now: now)
         }
-        settle()
+        runUntilIdle()
     }
 
     var finding: String? { findings.first }
 
-mutating func injectFaults() {
+    mutating func injectFaults() {
         for _ in 0..<1_200 {
             step(faulty: true)
             act()
         }
-}
+    }
 
-mutating func recover() {
-heal()
+    mutating func recover() {
+        heal()
         for _ in 0..<400 { step(faulty: false) }
-        judge()
+        check()
     }
 
     // MARK: Time and faults
@@ -92,14 +92,14 @@ heal()
         now = now.advanced(by: Self.tick)
         if faulty { disturb() }
         for node in Self.nodes {
-            hear(servers.step(node, all: !faulty && chance(2)), from: node)
+            receive(servers.step(node, all: !faulty && chance(2)), from: node)
         }
         for (id, time) in wakes.sorted(by: { $0.key.rawValue < $1.key.rawValue })
         where time <= now {
             wakes[id] = nil
             table.tick(id, now: now)
         }
-        settle()
+        runUntilIdle()
     }
 
     private mutating func chance(_ one: Int) -> Bool {
@@ -108,10 +108,10 @@ heal()
 
     private mutating func disturb() {
         for node in Self.nodes {
-            if chance(120) { closeMisbehavingLink(node) }
+            if chance(120) { breakLink(node) }
             if chance(300), servers.servers[node]!.isUp {
                 faults += 1
-                closeMisbehavingLink(node)
+                breakLink(node)
                 servers.servers[node]!.isUp = false
             }
             if !servers.servers[node]!.isUp, chance(40) { servers.servers[node]!.isUp = true }
@@ -124,20 +124,20 @@ heal()
         if chance(20) { table.install(newest, now: now) }
     }
 
-    private mutating func closeMisbehavingLink(_ node: NodeID) {
+    private mutating func breakLink(_ node: NodeID) {
         guard servers.servers[node]!.isLinked else { return }
         faults += 1
         // The link is down already, so the table's answers to these last frames are lost.
-        let last = servers.closeMisbehavingLink(of: node)
+        let last = servers.breakLink(of: node)
         table.receive(last, from: node, now: now, using: &generator)
         table.linkDown(node, now: now)
-        settle()
+        runUntilIdle()
     }
 
     private mutating func link(_ node: NodeID) {
         servers.servers[node]!.isLinked = true
         table.linkUp(node, now: now)
-        settle()
+        runUntilIdle()
     }
 
     /// Decides the next view: with one of the running servers or with all of them, in new
@@ -162,7 +162,7 @@ heal()
         newest = view(viewNumber, Self.nodes)
         for node in Self.nodes { servers.install(newest, on: node) }
         table.install(newest, now: now)
-        settle()
+        runUntilIdle()
     }
 
     // MARK: Players
@@ -197,18 +197,18 @@ heal()
         let text = Array(#"{"id":\#(id),\#(fields)}"#.utf8)
         table.received(
             text.span.bytes, from: players[index].id, now: now, wallClock: 0, using: &generator)
-        settle()
+        runUntilIdle()
     }
 
     // MARK: Results
 
-    private mutating func hear(_ frames: [RoomFrame], from node: NodeID) {
+    private mutating func receive(_ frames: [RoomFrame], from node: NodeID) {
         guard !frames.isEmpty else { return }
         table.receive(frames, from: node, now: now, using: &generator)
-        settle()
+        runUntilIdle()
     }
 
-    private mutating func settle() {
+    private mutating func runUntilIdle() {
         for effect in table.effects {
             switch effect {
             case .wake(let id, let time): wakes[id] = min(time, wakes[id] ?? .never)
@@ -268,7 +268,7 @@ heal()
         servers.rooms.first { $0.value.members[id] != nil }?.key
     }
 
-    private mutating func judge() {
+    private mutating func check() {
         for (index, player) in players.enumerated() {
             guard let room = room(of: player.id).flatMap({ servers.rooms[$0] }) else {
                 findings.append("player \(index) is in no room")

@@ -67,7 +67,8 @@ import Testing
     @Test func `a server without a load report counts as empty`() {
         let shares = shares(
             router(
-                view(1, [anna, berta]), loads: [anna: NodeReport.Load(players: 1, capacity: 5_000)]))
+                view(1, [anna, berta]), loads: [anna: NodeReport.Load(players: 1, capacity: 5_000)])
+        )
         #expect(shares == [berta: 1_000])
     }
 

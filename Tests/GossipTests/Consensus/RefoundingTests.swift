@@ -19,7 +19,7 @@ import Testing
         let servers = ([own] + launched).map { View.Server(id: $0, instance: 5) }
         let view = View(number: 9, lineage: Self.lineage, servers: servers, voters: voters)
         var machine = ViewMachine(
-            ViewMachine.SWIMConfiguration(id: own, founders: founders),
+            ViewMachine.Configuration(id: own, founders: founders),
             stored: Promises(disk: 7, view: view), now: .origin)
         var random = Randomness(seed: 1)
         var events: [ViewEvent] = [.start]

@@ -65,7 +65,7 @@ struct ViewCluster {
         _ index: Int, _ founders: Int, _ stored: Promises, _ now: Instant
     ) -> ViewMachine {
         ViewMachine(
-            ViewMachine.SWIMConfiguration(id: id(index), founders: founders), stored: stored,
+            ViewMachine.Configuration(id: id(index), founders: founders), stored: stored,
             now: now)
     }
 
@@ -173,7 +173,9 @@ struct ViewCluster {
                         .message(message, from: Self.id(index)), to: other, targetInstance: nil)
                 }
             case .install(let view): check(view, at: index)
-            case .majority, .foreign, .opposed, .outlive, .muted, .offer, .refounded: break
+            case .majority, .foreign, .opposed, .adoptNewerInstance, .votingDisabled, .offer,
+                .refounded:
+                break
             }
         }
     }

@@ -108,13 +108,13 @@ import Testing
         for size in 1...5 {
             for casting in [nil] + pool[..<size].map({ Optional($0.node) }) {
                 let voters = Voters(Array(pool[..<size]), casting: casting)
-                #expect(voters.meets(voters))
+                #expect(voters.quorumsIntersect(voters))
             }
         }
         // Of two disjoint halves of the voters, only one can be a quorum.
         let pair = Voters(Array(pool[..<2]), casting: pool[0].node)
         #expect(pair.isQuorum { $0 == pool[0] } && !pair.isQuorum { $0 == pool[1] })
-        #expect(!Voters([pool[0]]).meets(Voters([pool[1]])))
+        #expect(!Voters([pool[0]]).quorumsIntersect(Voters([pool[1]])))
     }
 
     @Test func `the intersection check agrees with trying every split of the voters`() {
@@ -125,13 +125,13 @@ import Testing
         }
         for one in sets {
             for other in sets {
-                let isApart = (0..<1 << pool.count).contains { part in
+                let isOfOtherCluster = (0..<1 << pool.count).contains { part in
                     func isIn(_ voter: VoterID) -> Bool {
                         part >> (pool.firstIndex(of: voter) ?? 0) & 1 == 1
                     }
                     return one.isQuorum(isIn) && other.isQuorum { !isIn($0) }
                 }
-                #expect(one.meets(other) != isApart, "\(one) and \(other)")
+                #expect(one.quorumsIntersect(other) != isOfOtherCluster, "\(one) and \(other)")
             }
         }
     }
@@ -147,7 +147,7 @@ import Testing
             View(number: number, lineage: 1 << 40, servers: [], voters: voters)
         }
         var machine = ViewMachine(
-            ViewMachine.SWIMConfiguration(id: ViewCluster.id(0), founders: 1),
+            ViewMachine.Configuration(id: ViewCluster.id(0), founders: 1),
             stored: Promises(disk: 7, view: view(4)), now: .origin)
         var random = Randomness(seed: 1)
         var now = Instant.origin
@@ -162,7 +162,7 @@ import Testing
         let waiting = receive(.chosen(view(5)))
         #expect(!waiting.contains(.install(view(5))))
         let failed = handle(.persistFailed)
-        #expect(failed.contains(.muted) && failed.contains(.install(view(5))))
+        #expect(failed.contains(.votingDisabled) && failed.contains(.install(view(5))))
         #expect(receive(.chosen(view(6))).contains(.install(view(6))))
         // Other nodes take the message "I have this view" for a copy on disk, so this node must not
         // send it.
@@ -177,7 +177,7 @@ import Testing
     ) {
         let voters = Voters([VoterID(node: ViewCluster.id(0), disk: 7)])
         let own = View(number: 4, lineage: 1 << 40, servers: [], voters: voters)
-        var configuration = ViewMachine.SWIMConfiguration(id: ViewCluster.id(0), founders: 0)
+        var configuration = ViewMachine.Configuration(id: ViewCluster.id(0), founders: 0)
         configuration.hasSeeds = true
         var machine = ViewMachine(
             configuration, stored: Promises(disk: 7, view: own), now: .origin)
@@ -199,7 +199,7 @@ import Testing
     @Test func `a former single node starts its search once its seeds are resolved`() {
         let voters = Voters([VoterID(node: ViewCluster.id(0), disk: 7)])
         let own = View(number: 4, lineage: 1 << 40, servers: [], voters: voters)
-        var configuration = ViewMachine.SWIMConfiguration(id: ViewCluster.id(0), founders: 0)
+        var configuration = ViewMachine.Configuration(id: ViewCluster.id(0), founders: 0)
         configuration.hasSeeds = true
         var machine = ViewMachine(
             configuration, stored: Promises(disk: 7, view: own), now: .origin)
@@ -222,7 +222,7 @@ import Testing
     @Test func `a new node adopts only the views of its seeds' cluster`() {
         let voters = Voters([VoterID(node: ViewCluster.id(1), disk: 7)])
         var machine = ViewMachine(
-            ViewMachine.SWIMConfiguration(id: ViewCluster.id(0), founders: 0),
+            ViewMachine.Configuration(id: ViewCluster.id(0), founders: 0),
             stored: Promises(disk: 8),
             now: .origin)
         var random = Randomness(seed: 1)

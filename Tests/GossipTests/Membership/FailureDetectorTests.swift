@@ -4,7 +4,7 @@ import Testing
 @testable import Gossip
 
 @Suite struct FailureDetectorTests {
-    private var node: LocalNode
+    private var node: MembershipState
     private var detector: FailureDetector
     private let other = NodeID(name: "n1")
 
@@ -12,7 +12,7 @@ import Testing
         let configuration = SWIMConfiguration(
             name: "n0", cluster: "test", address: Network.address(0), instance: 1,
             keyring: Keyring(primary: try #require(Key.generate())))
-        node = LocalNode(configuration, generator: Randomness(seed: 1), now: .origin)
+        node = MembershipState(configuration, generator: Randomness(seed: 1), now: .origin)
         node.table.insert(
             Member(name: "n1", address: Network.address(1), incarnation: Incarnation(instance: 1)),
             now: .origin)

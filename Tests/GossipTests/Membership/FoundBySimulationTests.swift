@@ -94,7 +94,7 @@ import Testing
                 name: "n0", cluster: "c", address: Network.address(0), instance: 5,
                 keyring: Keyring(primary: Network.key))
             var machine = SWIM(configuration, generator: Randomness(seed: seed), now: start)
-            machine.outlive(1_000, now: start)
+            machine.adoptNewerInstance(1_000, now: start)
             #expect(machine.own.incarnation.instance > 1_000)
             instances.insert(machine.own.incarnation.instance)
         }
@@ -103,11 +103,11 @@ import Testing
 
     @Test func `a newer instance is adopted once, and not by a leaving node`() throws {
         var machine = try machine(now: start)
-        machine.outlive(4, now: start)
+        machine.adoptNewerInstance(4, now: start)
         #expect(machine.own.incarnation.instance == 5)
         machine.leave(now: start)
         let own = machine.own
-        machine.outlive(9, now: start)
+        machine.adoptNewerInstance(9, now: start)
         #expect(machine.own == own)
     }
 
@@ -168,7 +168,7 @@ import Testing
     private func machine(with view: View?, founders: Int = 1) -> (ViewMachine, Randomness) {
         let stored = Promises(disk: 7, view: view)
         let machine = ViewMachine(
-            ViewMachine.SWIMConfiguration(id: NodeID(name: "n0"), founders: founders),
+            ViewMachine.Configuration(id: NodeID(name: "n0"), founders: founders),
             stored: stored,
             now: start)
         return (machine, Randomness(seed: 2))
@@ -191,10 +191,10 @@ import Testing
         _ = machine.handle(.start, now: start, using: &random)
         let effects = machine.handle(
             .member(own(instance: 40), heard: start), now: start, using: &random)
-        #expect(effects.contains(.outlive(50)))
+        #expect(effects.contains(.adoptNewerInstance(50)))
         let later = machine.handle(
             .member(own(instance: 51), heard: start), now: start, using: &random)
-        #expect(!later.contains { if case .outlive = $0 { true } else { false } })
+        #expect(!later.contains { if case .adoptNewerInstance = $0 { true } else { false } })
     }
 
     /// With two of five voters dead, the other three must all agree. Each had proposed a view that
@@ -214,7 +214,7 @@ import Testing
             voters: Voters(
                 members.map { VoterID(node: $0.id, disk: $0.metadata.disk) }))
         var machine = ViewMachine(
-            ViewMachine.SWIMConfiguration(id: members[0].id, founders: 1),
+            ViewMachine.Configuration(id: members[0].id, founders: 1),
             stored: Promises(disk: 1, view: view), now: start)
         var random = Randomness(seed: 3)
         var now = start
@@ -389,7 +389,7 @@ import Testing
             _ = machine.handle(.tick, now: now, using: &random)
         }
         #expect(machine.proposer != nil)
-        #expect(machine.handle(.persistFailed, now: now, using: &random).contains(.muted))
+        #expect(machine.handle(.persistFailed, now: now, using: &random).contains(.votingDisabled))
         for _ in 0..<5 {
             now = max(now, machine.nextDeadline)
             _ = machine.handle(.tick, now: now, using: &random)

@@ -107,7 +107,7 @@ struct Network {
             }
             while let event = nodes[index].machine.pollEvent() {
                 nodes[index].events.append(event)
-                if event == .seedsWanted, index > 0 {
+                if event == .seedsDue, index > 0 {
                     nodes[index].machine.meet([Self.address(0)], now: now)
                 }
             }

@@ -212,7 +212,7 @@ import Testing
         evidence.refused(id, now: now.advanced(by: .milliseconds(50)))
         #expect(evidence.gone(id, instance: 1) == now.advanced(by: .milliseconds(200)))
         // The member sent a packet after that, so the refusal was misleading.
-        evidence.heard(id, now: now.advanced(by: .milliseconds(60)))
+        evidence.confirmAlive(id, now: now.advanced(by: .milliseconds(60)))
         #expect(
             evidence.gone(id, instance: 1)
                 == now.advanced(by: .milliseconds(60)).advanced(by: .seconds(1)))

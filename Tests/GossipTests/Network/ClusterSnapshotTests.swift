@@ -37,7 +37,7 @@ import Testing
         #expect(snapshot([own, first, second], serving: []).notReadyReason != nil)
         // Without a quorum, failed servers stay in the view.
         #expect(snapshot([own] + dead, serving: dead).notReadyReason != nil)
-        #expect(snapshot([own] + dead, serving: dead).detachment == nil)
+        #expect(snapshot([own] + dead, serving: dead).detachedReason == nil)
     }
 
     @Test func `without a majority a node is ready only while two servers are present`() {
@@ -68,12 +68,13 @@ import Testing
 
     @Test func `a draining server waits only for a server that will take rooms`() {
         let (own, other) = (member("s1", .server), member("s2", .server))
-        #expect(snapshot([own, other], serving: [own]).hasHeir)
-        #expect(!snapshot([own, member("b", .balancer)], serving: [own]).hasHeir)
-        #expect(!snapshot([own, member("s2", .server, .failed)], serving: [own, other]).hasHeir)
+        #expect(snapshot([own, other], serving: [own]).hasOtherServer)
+        #expect(!snapshot([own, member("b", .balancer)], serving: [own]).hasOtherServer)
+        #expect(
+            !snapshot([own, member("s2", .server, .failed)], serving: [own, other]).hasOtherServer)
         var leaving = other
         leaving.metadata.state = .draining
-        #expect(!snapshot([own, leaving], serving: [own, other]).hasHeir)
+        #expect(!snapshot([own, leaving], serving: [own, other]).hasOtherServer)
     }
 
     @Test func `a scaler is ready without servers, since it makes them`() {
@@ -84,11 +85,12 @@ import Testing
     /// without reporting why.
     @Test func `a node without a cluster reports what it waits for`() {
         var snapshot = snapshot([member("a", .all), member("b", .all)], serving: [])
-        #expect(snapshot.lack(founders: 3) == nil)
+        #expect(snapshot.noClusterReason(founders: 3) == nil)
         snapshot.view = nil
-        #expect(snapshot.lack(founders: 0)?.hasPrefix("no seed answers") == true)
+        #expect(snapshot.noClusterReason(founders: 0)?.hasPrefix("no seed answers") == true)
         snapshot.hasJoined = true
-        #expect(snapshot.lack(founders: 0)?.contains("bootstrap-expect") == true)
-        #expect(snapshot.lack(founders: 3)?.hasPrefix("2 of the 3 founding nodes") == true)
+        #expect(snapshot.noClusterReason(founders: 0)?.contains("bootstrap-expect") == true)
+        #expect(
+            snapshot.noClusterReason(founders: 3)?.hasPrefix("2 of the 3 founding nodes") == true)
     }
 }

@@ -66,7 +66,7 @@ import Testing
             // Until then, the file has the key that all nodes seal with.
             #expect(!second.snapshot.isKeyFileStale)
             let used = try await first.change(.use(other.id))
-            #expect(used.isComplete && used.unfiled == [NodeID(name: "n1")])
+            #expect(used.isComplete && used.keyFileStale == [NodeID(name: "n1")])
             try await second.wait(for: "its alarm") { $0.isKeyFileStale }
             second.setKeyring(Keyring(primary: TestCluster.key))
             let after = try await second.change(.list)
@@ -76,7 +76,7 @@ import Testing
             second.setKeyring(Keyring(primary: other))
             let last = try await second.change(.list)
             #expect(last.answers[NodeID(name: "n1")]?.keyIDs == [other.id])
-            #expect(last.unfiled == [] && !second.snapshot.isKeyFileStale)
+            #expect(last.keyFileStale == [] && !second.snapshot.isKeyFileStale)
         }
     }
 

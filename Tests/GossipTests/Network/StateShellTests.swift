@@ -88,7 +88,7 @@ import Testing
             await cluster.kill("n1")
             try await cluster.start("n1", join: [first.seed]) { $0.stateDirectory = folder.path }
             let sight = try await first.wait(for: "the other's cluster") { snapshot in
-                snapshot.member(named: "n1").map(snapshot.isApart) ?? false
+                snapshot.member(named: "n1").map(snapshot.isOfOtherCluster) ?? false
             }
             #expect(sight.member(named: "n1")?.metadata.lineage == apart.view?.lineage)
             // This view was decided after n1 had appeared.

@@ -40,9 +40,9 @@ import Testing
             print(measure(["\(certificates.path("ec.pem"))", "\(certificates.path("ec.key"))"]))
             """
         let result = try await Tool.run(["python3", "-c", script])
-        let figures = result.output.split(separator: "\n").compactMap { Int($0) }
-        try #require(figures.count == 2, "\(result.output)")
-        let (plain, tls) = (figures[0], figures[1])
+        let nodeReport = result.output.split(separator: "\n").compactMap { Int($0) }
+        try #require(nodeReport.count == 2, "\(result.output)")
+        let (plain, tls) = (nodeReport[0], nodeReport[1])
         #expect(plain > 1_000, "nothing was measured: \(plain)")
         #expect(tls - plain <= 16 << 10, "plain \(plain) bytes, TLS \(tls)")
     }

@@ -1,5 +1,5 @@
-import FaultInjection
 import Core
+import FaultInjection
 import Game
 import Gossip
 import Link
@@ -15,8 +15,8 @@ import Testing
     @Test(arguments: 0..<60)
     func `no acknowledged input is lost or applied twice, whatever faults happen`(run: Int) {
         var storm = Storm(seed: testSeed &+ UInt64(run) &* 7_919)
-let finding = storm.execute()
-#expect(finding == nil)
+        let finding = storm.execute()
+        #expect(finding == nil)
         Self.faults.withLock { $0 += storm.faults }
         #expect(Self.faults.withLock { $0 } > 0, "runs without faults show nothing")
     }
@@ -26,11 +26,11 @@ let finding = storm.execute()
     /// Most bugs are found within a few runs. The rarest sometimes takes more than a thousand.
     @Test(arguments: InjectedBug.allCases)
     func `each injected bug is found`(bug: InjectedBug) {
-let found = BugSearch.first(in: TestSeed.series(count: 6_000, step: 104_729)) {
-Storm(seed: $0, bug: $1 ? bug : nil)
-}
-#expect(found != nil)
-}
+        let found = BugSearch.first(in: TestSeed.series(count: 6_000, step: 104_729)) {
+            Storm(seed: $0, bug: $1 ? bug : nil)
+        }
+        #expect(found != nil)
+    }
 }
 
 struct Storm: FaultRun {
@@ -61,11 +61,11 @@ struct Storm: FaultRun {
         stage.runUntilIdle(100)
     }
 
-var finding: String? { stage.oracle.faults.first }
+    var finding: String? { stage.oracle.faults.first }
 
-mutating func injectFaults() {
-for _ in 0..<2_500 {
-switch mix.draw(using: &generator) ?? .delivery {
+    mutating func injectFaults() {
+        for _ in 0..<2_500 {
+            switch mix.draw(using: &generator) ?? .delivery {
             case .delivery: deliver()
             case .talk: speak()
             case .time: stage.tick(.random(in: 1...80, using: &generator))
@@ -93,12 +93,12 @@ switch mix.draw(using: &generator) ?? .delivery {
             (.death, 3), (.arrival, 7),
         ]
         let plain: [(Event, Int)] = [(.delivery, 760), (.talk, 100), (.time, 70)]
-var mix = FaultMix<Event>()
-for (event, weight) in plain { mix.add(event, weight: weight) }
-for (event, weight) in faults {
-mix.add(event, weight: weight, timesOneOf: [0, 1, 1, 2, 5], using: &generator)
-}
-return mix
+        var mix = FaultMix<Event>()
+        for (event, weight) in plain { mix.add(event, weight: weight) }
+        for (event, weight) in faults {
+            mix.add(event, weight: weight, timesOneOf: [0, 1, 1, 2, 5], using: &generator)
+        }
+        return mix
     }
 
     private mutating func deliver() {
@@ -188,7 +188,7 @@ return mix
         for instance in stage.instances { stage.install(at: instance) }
         stage.installAtGateway()
         stage.runUntilIdle(3_000)
-check()
+        check()
     }
 
     private func check() {

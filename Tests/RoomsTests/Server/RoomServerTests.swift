@@ -57,7 +57,7 @@ import Testing
         let view = install([own, peer])
         server.linkUp(link(1, .accepted), now: 0)
         popEffects()
-        let request = FrameBatch<PeerFrame>(view: 2, frames: [.viewsWanted(from: 1, through: 1)])
+        let request = FrameBatch<PeerFrame>(view: 2, frames: [.viewsRequested(from: 1, through: 1)])
         server.receive(.peers(request), on: LinkID(1), from: peer.id, now: 0)
         #expect(popEffects() == [.fetchView(2, from: peer.id)])
         server.linkUp(link(2, .dialled), now: 0)

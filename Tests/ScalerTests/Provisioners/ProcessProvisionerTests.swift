@@ -9,13 +9,14 @@ import Testing
     private let folder = Result { try ScriptFolder() }
 
     private func provisioner(
-        _ lines: String, endWithUs: Bool = false, scope: String? = nil,
+        _ lines: String, endWithScaler: Bool = false, scope: String? = nil,
         stopTimeMax: Duration = .seconds(60)
     ) throws -> ProcessProvisioner {
         let folder = try folder.get()
         var template = ProcessProvisioner.Template(
             program: try folder.script("server", lines), flags: ["--mode", "server"],
-            scope: scope ?? folder.path, logFolder: "\(folder.path)/logs", endWithUs: endWithUs)
+            scope: scope ?? folder.path, logFolder: "\(folder.path)/logs",
+            endWithScaler: endWithScaler)
         template.stopTimeMax = stopTimeMax
         return ProcessProvisioner(
             template, thread: blockingThreads, loop: NIOSingletons.posixEventLoopGroup.next())
@@ -97,7 +98,7 @@ import Testing
         let watcher = try self.provisioner("exit 1")
         var provisioner: ProcessProvisioner? = try provisioner(
             "test \"$HOKMD_INSTANCE_LIFELINE\" = 1 || exit 1; read -r line; exit 0",
-            endWithUs: true)
+            endWithScaler: true)
         _ = try await provisioner?.launch(LaunchRequest(InstanceID("auto-1")))
         // During its exec, a process has no name that others can read.
         while try await watcher.list().count != 1 { await Task.yield() }
@@ -111,7 +112,7 @@ import Testing
         let provisioner = ProcessProvisioner(
             ProcessProvisioner.Template(
                 program: "\(folder.path)/nothing", flags: [], scope: folder.path,
-                logFolder: "\(folder.path)/logs", endWithUs: false),
+                logFolder: "\(folder.path)/logs", endWithScaler: false),
             thread: blockingThreads, loop: NIOSingletons.posixEventLoopGroup.next())
         await #expect(throws: ProvisionerError.failed("processes: no such file or directory")) {
             _ = try await provisioner.launch(LaunchRequest(InstanceID("auto-1")))

@@ -43,8 +43,8 @@ import YAML
             "{type: process, comand: x}",
             "unknown key 'comand'; known here: type, program, flags, stopTime"
         ),
-        ("{type: command, command: x, timeout: 0s}", "0 is not from 1s to 10m"),
-        ("{type: systemd, unit: ../x}", "'../x' where a template unit's name belongs"),
+        ("{type: command, command: x, timeout: 0s}", "0 is not between 1s and 10m"),
+        ("{type: systemd, unit: ../x}", "'../x' where a template unit's name is expected"),
     ])
     func `invalid settings are refused with their position`(text: String, reason: String) throws {
         let error = #expect(throws: YAMLError.self) { try plan(text) }

@@ -50,9 +50,9 @@ struct Oracle {
                 node.machine.report.instances.filter {
                     $0.state == .draining || $0.state == .stopping
                 }.map(\.id.name))
-            let settled = stage.plant.servers.values.count {
+            let settled = stage.fakeCluster.servers.values.count {
                 $0.isManaged && $0.phase == .ready && $0.cutSince == nil
-                    && !stage.plant.failing.contains($0.version) && !leaving.contains($0.name)
+                    && !stage.fakeCluster.failing.contains($0.version) && !leaving.contains($0.name)
                     && now - ($0.readySince ?? now) >= .seconds(15)
             }
             expect(
@@ -70,7 +70,7 @@ struct Oracle {
         // Servers that the scaler had given up were no part of the count before.
         let isGivenUp = ["taken back", "out of reach"].contains { action.reason.hasPrefix($0) }
         guard action.id.kind == .drain, !isGivenUp else { return }
-        let members = stage.plant.cluster(at: stage.now)
+        let members = stage.fakeCluster.cluster(at: stage.now)
         let ready = members.filter { $0.name != "all" && $0.state == .ready }.map(\.name)
         guard ready.contains(action.id.subject) else { return }
         expect(
@@ -102,7 +102,7 @@ struct Oracle {
     ) {
         guard outcome == .done else { return }
         counts["\(action.id.kind.rawValue) done", default: 0] += 1
-        let server = stage.plant.servers[action.id.subject]
+        let server = stage.fakeCluster.servers[action.id.subject]
         let isSo =
             switch action.id.kind {
             case .launch: server != nil
@@ -113,7 +113,8 @@ struct Oracle {
         expect(isSo, "\(action.id) is reported as done, and is not", stage.now)
     }
 
-    mutating func noteEnd(by action: ScalerAction, of server: Plant.Server?, at stage: Stage) {
+    mutating func noteEnd(by action: ScalerAction, of server: FakeCluster.Server?, at stage: Stage)
+    {
         guard let server else { return }
         counts["ended", default: 0] += 1
         // The provisioner can't know that a server became ready again while the call was on its
@@ -138,7 +139,7 @@ struct Oracle {
     }
 
     mutating func look(at stage: Stage) {
-        let running = stage.plant.servers.values.count { $0.isManaged && $0.isListed }
+        let running = stage.fakeCluster.servers.values.count { $0.isManaged && $0.isListed }
         expect(running <= 2 * policy.limits.max + 6, "\(running) instances run", stage.now)
         let ready = stage.nodes.flatMap { $0.machine.state.instances }.filter { $0.phase == .ready }
         lastReady = ready.map(\.since).max().map { max($0, lastReady ?? $0) } ?? lastReady
@@ -152,7 +153,7 @@ struct Oracle {
         guard let node = stage.nodes.first(where: \.machine.isActing) else { return }
         let target = node.machine.engine.state.target
         expect(target == 3, "the target is \(target ?? -1)", now)
-        let managed = stage.plant.servers.values.filter { $0.isManaged && $0.isListed }
+        let managed = stage.fakeCluster.servers.values.filter { $0.isManaged && $0.isListed }
         let serving = managed.filter { $0.phase == .ready }
         expect(serving.count == 3, "\(serving.map(\.name).sorted()) serve", now)
         expect(

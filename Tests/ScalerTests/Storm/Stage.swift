@@ -46,7 +46,7 @@ final class Stage {
     let bug: InjectedBug?
     private let settings: ScalerSettings
     var generator: SplitMix64
-    var plant = Plant()
+    var fakeCluster = FakeCluster()
     var nodes: [Node] = []
     private var messages: [Message] = []
     var now = monday
@@ -69,9 +69,9 @@ final class Stage {
         self.settings = settings
         oracle = Oracle(policy: policy)
         // A node of mode `all`, which no provisioner launched.
-        var own = Plant.Server(name: "all", version: "1.0", bornAt: now)
+        var own = FakeCluster.Server(name: "all", version: "1.0", bornAt: now)
         (own.phase, own.isManaged, own.isListed, own.readySince) = (.ready, false, false, now)
-        plant.servers["all"] = own
+        fakeCluster.servers["all"] = own
         for number in 0..<scalers { nodes.append(newNode(UInt64(number) + 1)) }
     }
 
@@ -85,7 +85,7 @@ final class Stage {
 
     func turn() {
         now = now + .seconds(1)
-        plant.progress(to: now, using: &generator)
+        fakeCluster.progress(to: now, using: &generator)
         deliver()
         for index in nodes.indices.shuffled(using: &generator) where nodes[index].isUp {
             if let until = nodes[index].asleepUntil {
@@ -100,11 +100,11 @@ final class Stage {
     private func turn(of index: Int) {
         let cluster = cluster(for: nodes[index])
         nodes[index].machine.update(bug?.changed(cluster, at: self) ?? cluster)
-        let serving = plant.sorted.filter { $0.phase == .ready && $0.cutSince == nil }
+        let serving = fakeCluster.sorted.filter { $0.phase == .ready && $0.cutSince == nil }
         for server in serving where !nodes[index].isCut {
             nodes[index].machine.receive(
                 [
-                    .players: Double(plant.players) / Double(serving.count), .cpu: 0.5,
+                    .players: Double(fakeCluster.players) / Double(serving.count), .cpu: 0.5,
                     .requests: server.requests, .errors: server.errors,
                 ], from: server.name, at: now + nodes[index].skew)
         }
@@ -115,20 +115,21 @@ final class Stage {
 
     private func cluster(for node: Node) -> ClusterState {
         let own = scaler(node.number)
-        let isAlone = node.isCut && node.goneSince.map { now - $0 >= Plant.noticed } ?? false
+        let isAlone = node.isCut && node.goneSince.map { now - $0 >= FakeCluster.noticed } ?? false
         guard !isAlone else {
-            var servers = plant.cluster(at: now).filter { $0.name != "all" }
+            var servers = fakeCluster.cluster(at: now).filter { $0.name != "all" }
             for index in servers.indices {
                 (servers[index].state, servers[index].isInView) = (.failed, false)
             }
             return ClusterState(own: own, seesMajority: false, scalers: [own], servers: servers)
         }
         let scalers = nodes.filter { other in
-            other.number == node.number || other.goneSince.map { now - $0 < Plant.noticed } ?? true
+            other.number == node.number
+                || other.goneSince.map { now - $0 < FakeCluster.noticed } ?? true
         }
         return ClusterState(
             own: own, seesMajority: true, scalers: scalers.map { scaler($0.number) },
-            servers: plant.cluster(at: now))
+            servers: fakeCluster.cluster(at: now))
     }
 
     // MARK: Effects
@@ -164,7 +165,7 @@ final class Stage {
         if action.id.kind == .drain {
             // The request is sent by gossip. If it gets lost, no node notices.
             if !nodes[index].isCut, !chance(callFaults / 2) {
-                plant.drain(action.id.subject, at: now)
+                fakeCluster.drain(action.id.subject, at: now)
             }
             send(.answer(action, .accepted()), to: index, within: 1)
             return
@@ -197,10 +198,10 @@ final class Stage {
     private func execute(_ action: ScalerAction, _ call: Call, of message: Message) {
         if call != .fails, call != .lies, call != .hangs {
             if action.id.kind == .terminate {
-                oracle.noteEnd(by: action, of: plant.servers[action.id.subject], at: self)
-                plant.terminate(action.id.subject, at: now)
+                oracle.noteEnd(by: action, of: fakeCluster.servers[action.id.subject], at: self)
+                fakeCluster.terminate(action.id.subject, at: now)
             } else {
-                plant.launch(
+                fakeCluster.launch(
                     action.id.subject, version: action.version, at: now, using: &generator)
             }
         }
@@ -225,7 +226,7 @@ final class Stage {
                 nodes[index].machine.handleListFailure("no luck", request: request)
                 return
             }
-            var listed = plant.sorted.filter(\.isListed).map {
+            var listed = fakeCluster.sorted.filter(\.isListed).map {
                 ListedInstance(
                     id: InstanceID($0.name), launchedAt: $0.bornAt + nodes[index].skew,
                     version: $0.version)

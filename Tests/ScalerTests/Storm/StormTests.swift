@@ -1,5 +1,5 @@
-import FaultInjection
 import Core
+import FaultInjection
 import Policy
 import Synchronization
 import Testing
@@ -34,16 +34,16 @@ import Testing
 
     @Test(arguments: InjectedBug.allCases)
     func `each injected bug is found`(bug: InjectedBug) throws {
-let found = try BugSearch.first(in: TestSeed.series(count: 40, step: 104_729)) {
-try Storm(seed: $0, seconds: 600, bug: $1 ? bug : nil)
-}
-#expect(found != nil)
+        let found = try BugSearch.first(in: TestSeed.series(count: 40, step: 104_729)) {
+            try Storm(seed: $0, seconds: 600, bug: $1 ? bug : nil)
+        }
+        #expect(found != nil)
     }
 
     @Test func `one seed is one run`() throws {
         func actions() throws -> [String] {
             var storm = try Storm(seed: testSeed, seconds: 300)
-storm.injectFaults()
+            storm.injectFaults()
             return storm.stage.nodes.map { "\($0.machine.state)" }
         }
         #expect(try actions() == actions())
@@ -54,8 +54,8 @@ struct Storm: FaultRun {
     let stage: Stage
     private var generator: SplitMix64
     private var mix = FaultMix<Kind>()
-/// How long faults occur.
-private let seconds: Int
+    /// How long faults occur.
+    private let seconds: Int
 
     private enum Kind: CaseIterable {
         case kill, zombie, cut, restart, killScaler, cutScaler, audit, calls, hangs, release
@@ -82,11 +82,11 @@ private let seconds: Int
 
     var finding: String? { stage.oracle.faults.first }
 
-mutating func injectFaults() {
+    mutating func injectFaults() {
         for _ in 0..<seconds {
             if chance(4) { change() }
-            if !mix.isEmpty, chance(6), let kind = mix.draw(using: &generator) { strike(kind) }
-            mend()
+            if !mix.isEmpty, chance(6), let kind = mix.draw(using: &generator) { inject(kind) }
+            heal()
             stage.turn()
         }
     }
@@ -97,30 +97,31 @@ mutating func injectFaults() {
 
     private mutating func change() {
         let step = Int.random(in: -80...80, using: &generator)
-        stage.plant.players = chance(10) ? 0 : min(max(stage.plant.players + step, 0), 330)
+        stage.fakeCluster.players =
+            chance(10) ? 0 : min(max(stage.fakeCluster.players + step, 0), 330)
     }
 
-    private mutating func strike(_ kind: Kind) {
-        let managed = stage.plant.sorted.filter { $0.isManaged && $0.deadSince == nil }
+    private mutating func inject(_ kind: Kind) {
+        let managed = stage.fakeCluster.sorted.filter { $0.isManaged && $0.deadSince == nil }
         let victim = managed.randomElement(using: &generator)
         let scaler = stage.nodes.indices.randomElement(using: &generator)!
         switch kind {
-        case .kill: if let victim { stage.plant.kill(victim.name, at: stage.now) }
+        case .kill: if let victim { stage.fakeCluster.kill(victim.name, at: stage.now) }
         case .zombie:
-            if let victim { stage.plant.kill(victim.name, at: stage.now, keepsListed: true) }
+            if let victim { stage.fakeCluster.kill(victim.name, at: stage.now, keepsListed: true) }
         case .cut:
             // Only servers above this age: a scaler that lost its disk takes a younger one that it
             // can't reach for a launch that never joined.
             if let victim, victim.phase == .ready || victim.phase == .draining,
                 victim.cutSince == nil, stage.now - victim.bornAt > .seconds(25)
             {
-                stage.plant.servers[victim.name]?.cutSince = stage.now
+                stage.fakeCluster.servers[victim.name]?.cutSince = stage.now
             }
         case .restart:
             guard let victim, victim.phase == .ready, victim.cutSince == nil else { return }
-            stage.plant.servers[victim.name]?.phase = .joining
-            stage.plant.servers[victim.name]?.rooms = 0
-            stage.plant.servers[victim.name]?.until = stage.now + .seconds(2)
+            stage.fakeCluster.servers[victim.name]?.phase = .joining
+            stage.fakeCluster.servers[victim.name]?.rooms = 0
+            stage.fakeCluster.servers[victim.name]?.until = stage.now + .seconds(2)
         case .killScaler: if stage.nodes[scaler].isUp { stage.stop(scaler) }
         case .cutScaler:
             if stage.nodes[scaler].isUp, !stage.nodes[scaler].isCut,
@@ -130,7 +131,7 @@ mutating func injectFaults() {
             }
         case .audit: stage.nodes[scaler].auditWorks.toggle()
         case .calls: stage.callFaults = [0, 5, 20, 60].randomElement(using: &generator)!
-        case .hangs: stage.plant.hangs = [0, 0.1, 0.5, 1].randomElement(using: &generator)!
+        case .hangs: stage.fakeCluster.hangs = [0, 0.1, 0.5, 1].randomElement(using: &generator)!
         case .clock:
             let span = Duration.seconds(Int.random(in: -200...200, using: &generator))
             stage.nodes[scaler].skew += span
@@ -138,14 +139,14 @@ mutating func injectFaults() {
             guard stage.nodes[scaler].isUp, !stage.nodes[scaler].isCut else { return }
             stage.sleep(scaler, for: .seconds(Int.random(in: 1...90, using: &generator)))
         case .release:
-            stage.plant.version = stage.plant.version == "1.0" ? "2.0" : "1.0"
-            stage.plant.failing = ["2.0"]
+            stage.fakeCluster.version = stage.fakeCluster.version == "1.0" ? "2.0" : "1.0"
+            stage.fakeCluster.failing = ["2.0"]
         }
     }
 
     /// Gradually brings back servers and scalers that are cut off or down.
-    private mutating func mend() {
-        for server in stage.plant.sorted where server.cutSince != nil && chance(2) {
+    private mutating func heal() {
+        for server in stage.fakeCluster.sorted where server.cutSince != nil && chance(2) {
             rejoin(server.name)
         }
         for index in stage.nodes.indices {
@@ -155,18 +156,18 @@ mutating func injectFaults() {
     }
 
     private func rejoin(_ name: String) {
-        stage.plant.servers[name]?.cutSince = nil
-        if stage.plant.servers[name]?.phase == .ready {
-            stage.plant.servers[name]?.readySince = stage.now
+        stage.fakeCluster.servers[name]?.cutSince = nil
+        if stage.fakeCluster.servers[name]?.phase == .ready {
+            stage.fakeCluster.servers[name]?.readySince = stage.now
         }
     }
 
     mutating func recover() {
-        (stage.callFaults, stage.plant.hangs, stage.plant.players) = (0, 0, 150)
+        (stage.callFaults, stage.fakeCluster.hangs, stage.fakeCluster.players) = (0, 0, 150)
         // A version that was found to be bad stays so, and new servers need another one.
         let isBad = stage.nodes.contains { $0.machine.isBad("1.0") }
-        stage.plant.version = isBad ? "3.0" : "1.0"
-        for server in stage.plant.sorted where server.cutSince != nil { rejoin(server.name) }
+        stage.fakeCluster.version = isBad ? "3.0" : "1.0"
+        for server in stage.fakeCluster.sorted where server.cutSince != nil { rejoin(server.name) }
         for index in stage.nodes.indices {
             if !stage.nodes[index].isUp { stage.start(index, keepsDisk: true) }
             stage.cut(index, false)

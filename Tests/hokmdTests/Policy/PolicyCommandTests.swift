@@ -61,7 +61,7 @@ import Testing
             fclose(file)
             let failure = #expect(throws: Failure.self) { try run("check", path) }
             #expect(failure?.reason.contains("bad.yaml:1:1: 104857600 bytes, above") == true)
-            guard case .refused(let reason) = PolicyFile.finding(path) else {
+            guard case .refused(let reason) = PolicyFile.reload(path) else {
                 Issue.record("a running scaler took it")
                 return
             }
@@ -94,10 +94,10 @@ import Testing
             let store = HistoryStore(directory: "\(folder)/history")
             let now = Moment.now
             for minute in 0..<3 {
-                var figures = ClusterMetrics(ready: 2)
-                figures[.players] = .even(50, servers: 2)
+                var metrics = ClusterMetrics(ready: 2)
+                metrics[.players] = .even(50, servers: 2)
                 try store.append(
-                    MinuteRecord(minute: now.seconds / 60 - 3 + Int64(minute), figures: figures))
+                    MinuteRecord(minute: now.seconds / 60 - 3 + Int64(minute), metrics: metrics))
             }
             try run("record", "--state-dir", folder, "--out", "\(folder)/trace.csv")
             let bytes = try TextFile.read("\(folder)/trace.csv")

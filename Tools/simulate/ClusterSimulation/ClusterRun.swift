@@ -1,5 +1,5 @@
-internal import FaultInjection
 internal import Core
+internal import FaultInjection
 internal import Gossip
 package import Simulation
 
@@ -12,10 +12,10 @@ package struct ClusterRun: FaultRun {
         package let players: PlayerStatistics
         /// The number of single faults, such as a crash. Lasting conditions of the network are not
         /// counted.
-        package let strikes: Int
+        package let singleFaults: Int
         /// How long faults were injected. The rest of the run is calm, and waits for rooms that may
         /// be lost.
-        package let chaos: Duration
+        package let faultDuration: Duration
         /// The number of frames to players that were checked for cards that the player may not see.
         package let framesChecked: Int
         package let scaling: ScalingStatistics?
@@ -27,8 +27,8 @@ package struct ClusterRun: FaultRun {
     private var run: SeedRun
     package let clients: SimulatedPlayers
     private let cloud: Cloud?
-/// The outcome before the extra time that scalers get to recover.
-private var recovered: SeedRun.Outcome?
+    /// The outcome before the extra time that scalers get to recover.
+    private var recovered: SeedRun.Outcome?
 
     /// The most nodes that a simulated cluster starts with.
     package static let nodesMax = 5
@@ -60,45 +60,50 @@ private var recovered: SeedRun.Outcome?
                 guard let cloud else { return [node] }
                 return [node, ScalingActor(index: index, node: node, cloud: cloud)]
             }
-            world.actorsSayReady = true
-            world.linkPatience = .milliseconds(600)
+            world.actorsReportReady = true
+            world.linkTimeout = .milliseconds(600)
             world.linksArePinged = true
             world.actorsRequestProbes = true
             world.outside = clients
             world.sum = hasCipher ? nil : Checksum.sum
             world.act(clients.wake(now: world.now))
-            if let cloud { world.attend { cloud.attend(&$0, isCalm: clients.calmSince != nil) } }
+            if let cloud {
+                world.control { cloud.control(&$0, haveFaultsEnded: clients.faultsEndedAt != nil) }
+            }
         }
     }
 
-/// Returns the first of these seeds that reveals an injected bug.
-package static func search(for bug: InjectedClusterBug, in seeds: some Sequence<UInt64>, minutes: Double = 1) -> (seed: UInt64, finding: Violation)? {
-BugSearch.first(in: seeds) { seed, hasBug in
-ClusterRun(seed: seed, minutes: minutes, scales: bug.isOfScalers, bug: hasBug ? bug : .none)
-}
-}
+    /// Returns the first of these seeds that reveals an injected bug.
+    package static func search(
+        for bug: InjectedClusterBug, in seeds: some Sequence<UInt64>, minutes: Double = 1
+    ) -> (seed: UInt64, finding: Violation)? {
+        BugSearch.first(in: seeds) { seed, hasBug in
+            ClusterRun(
+                seed: seed, minutes: minutes, scales: bug.isOfScalers, bug: hasBug ? bug : .none)
+        }
+    }
 
-package var finding: Violation? { run.finding }
+    package var finding: Violation? { run.finding }
 
-package mutating func injectFaults() { run.injectFaults() }
+    package mutating func injectFaults() { run.injectFaults() }
 
-package mutating func recover() {
-run.recover()
-recovered = run.outcome
-guard let cloud, finding == nil, recovered?.isSurvivable == true else { return }
-cloud.calm()
-run.goOn(for: Cloud.calmTime)
-run.judge { cloud.conclude(in: &$0) }
-}
+    package mutating func recover() {
+        run.recover()
+        recovered = run.outcome
+        guard let cloud, finding == nil, recovered?.isSurvivable == true else { return }
+        cloud.endFaults()
+        run.advance(for: Cloud.recoveryTime)
+        run.check { cloud.conclude(in: &$0) }
+    }
 
-package mutating func go() -> Outcome {
-execute()
-let outcome = recovered ?? run.outcome
-let strikes = outcome.injected.filter { !$0.key.isCondition }.values.reduce(0, +)
+    package mutating func simulate() -> Outcome {
+        execute()
+        let outcome = recovered ?? run.outcome
+        let singleFaults = outcome.injected.filter { !$0.key.isCondition }.values.reduce(0, +)
         return Outcome(
-            run: outcome, players: clients.statistics, strikes: strikes,
-            chaos: min(run.plan.chaos, outcome.simulated),
-            framesChecked: clients.oracle.deck.checked, scaling: cloud?.figures,
+            run: outcome, players: clients.statistics, singleFaults: singleFaults,
+            faultDuration: min(run.plan.faultDuration, outcome.simulated),
+            framesChecked: clients.oracle.deck.checked, scaling: cloud?.statistics,
             violation: run.world.violation)
     }
 }

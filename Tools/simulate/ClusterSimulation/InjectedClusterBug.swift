@@ -39,7 +39,7 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
     /// Events for one seat are sent to all members.
     case cardsToAll
     /// A field that no client reads contains a card of another player's hand.
-    case strangersCardInField
+    case foreignCardInField
 
     // Bugs of scalers, which the files in `Scaling` inject.
 

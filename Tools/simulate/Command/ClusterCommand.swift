@@ -22,8 +22,8 @@ struct ClusterCommand {
     func run(findsBugs: Bool) throws {
         if findsBugs { return try findBugs() }
         let start = Cores.seconds
-        var (runs, failed, strikes) = (0, 0, 0)
-        var (hours, chaos, hash) = (0.0, 0.0, UInt64(0))
+        var (runs, failed, singleFaults) = (0, 0, 0)
+        var (hours, faultDuration, hash) = (0.0, 0.0, UInt64(0))
         let count = seeds ?? (isTraced ? 1 : seconds == nil ? 100 : .max - first)
         for seed in first..<first + count {
             if let seconds, Cores.seconds - start > Double(seconds) { break }
@@ -31,11 +31,11 @@ struct ClusterCommand {
             var run = ClusterRun(
                 seed: seed, minutes: minutes, interval: interval, scales: scales,
                 hasCipher: hasCipher, bug: bug, reader: reader)
-            let outcome = run.go()
+            let outcome = run.simulate()
             runs += 1
             hours += outcome.hours
-            strikes += outcome.strikes
-            chaos += outcome.chaos / .seconds(1)
+            singleFaults += outcome.singleFaults
+            faultDuration += outcome.faultDuration / .seconds(1)
             hash = hash &* 31 &+ outcome.run.traceHash
             if count == 1 { print(outcome.line) }
             guard let violation = outcome.violation else { continue }
@@ -50,8 +50,8 @@ struct ClusterCommand {
             seeds=\(runs) first=\(first) failed=\(failed) cluster_hours=\(Self.text(hours)) \
             core_seconds=\(Self.text(took)) \
             cluster_hours_per_core_minute=\(Self.text(hours * 60 / took)) \
-            faults_per_simulated_second=\(Self.text(Double(strikes) / (hours * 3_600))) \
-            before_calm=\(Self.text(Double(strikes) / chaos)) \
+            faults_per_simulated_second=\(Self.text(Double(singleFaults) / (hours * 3_600))) \
+            before_calm=\(Self.text(Double(singleFaults) / faultDuration)) \
             hash=\(String(hash, radix: 16))
             """)
         if failed > 0 { throw ExitCode.failure }
@@ -62,8 +62,10 @@ struct ClusterCommand {
         for each in InjectedClusterBug.allCases where each != .none {
             if bug != .none, bug != each { continue }
             let start = Cores.seconds
-let seeds = sequence(first: first) { Cores.seconds - start < Self.searchSecondsMax ? $0 + 1 : nil }
-let found = ClusterRun.search(for: each, in: seeds, minutes: minutes)
+            let seeds = sequence(first: first) {
+                Cores.seconds - start < Self.searchSecondsMax ? $0 + 1 : nil
+            }
+            let found = ClusterRun.search(for: each, in: seeds, minutes: minutes)
             let took = Self.text(Cores.seconds - start)
             if found == nil { missed += 1 }
             print(
@@ -85,16 +87,16 @@ let found = ClusterRun.search(for: each, in: seeds, minutes: minutes)
 
 extension ClusterRun.Outcome {
     var line: String {
-        let figures = players
+        let statistics = players
         let scaled =
             scaling.map {
                 " launches=\($0.launches) drains=\($0.drains) ended=\($0.terminations)"
                     + " spared=\($0.spared) instances=\($0.instances)"
             } ?? ""
         return """
-            \(run.line)\(scaled) messages=\(figures.messages) acknowledged=\(figures.acknowledged) \
-            matches=\(figures.matches) resumed=\(figures.resumed) dropped=\(figures.dropped) \
-            held=\(figures.held) lost=\(figures.lost)
+            \(run.line)\(scaled) messages=\(statistics.messages) acknowledged=\(statistics.acknowledged) \
+            matches=\(statistics.matches) resumed=\(statistics.resumed) dropped=\(statistics.dropped) \
+            held=\(statistics.held) lost=\(statistics.lost)
             """
     }
 }

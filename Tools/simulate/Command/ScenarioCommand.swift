@@ -35,8 +35,8 @@ struct ScenarioCommand {
         }
     }
 
-    private func report(_ what: String, _ figures: String, _ violation: Violation?) {
-        print("scenario=\(name) \(what) \(figures)")
+    private func report(_ what: String, _ statistics: String, _ violation: Violation?) {
+        print("scenario=\(name) \(what) \(statistics)")
         if let violation { print("VIOLATION \(violation)") }
         // A program that reads through a pipe gets each line at once.
         fflush(nil)
@@ -64,12 +64,12 @@ struct ScenarioCommand {
                 total.violation)
         case .start:
             for loss in [0, 0.3] {
-                var figures = Measurements()
+                var statistics = Measurements()
                 for seed in range {
-                    figures.add(
+                    statistics.add(
                         MassJoin.start(nodes: count, loss: loss, seed: seed) ?? .seconds(120))
                 }
-                report("nodes=\(count) loss=\(loss)", figures.line, nil)
+                report("nodes=\(count) loss=\(loss)", statistics.line, nil)
             }
         case .leave:
             for loss in [0, 0.2] {

@@ -1,5 +1,5 @@
-import ClusterSimulation
 import ArgumentParser
+import ClusterSimulation
 import Glibc
 import Gossip
 import Simulation
@@ -47,7 +47,9 @@ struct Simulate: ParsableCommand {
     @Flag(help: "With --cluster: gossip is sealed as in the product, at a seventh more time.")
     var cipher = false
 
-    @Flag(name: [.long, .customLong("mistakes")], help: "Inject each bug of clusters with rooms, and run seeds until one finds it.")
+    @Flag(
+        name: [.long, .customLong("mistakes")],
+        help: "Inject each bug of clusters with rooms, and run seeds until one finds it.")
     var findBugs = false
 
     @Option(help: "Seconds between two faults in clusters with rooms, on average; 0: as drawn.")
@@ -76,15 +78,15 @@ struct Simulate: ParsableCommand {
         let start = clock.now
         var total = Totals()
         let count = seeds ?? (trace ? 1 : 100)
-        var told = start
-        if count > 1 { say("seeds from \(first); --seed N --trace replays one") }
+        var lastPrinted = start
+        if count > 1 { printLine("seeds from \(first); --seed N --trace replays one") }
         for number in first..<first + count {
             let at = clock.now
             if let seconds, start.duration(to: at) > .seconds(seconds) { break }
             // If a seed traps, the last one that was printed is close to it.
-            if count > 1, told.duration(to: at) > .seconds(10) {
-                told = at
-                say("at seed \(number), \(total.runs) run, \(total.failed) failed")
+            if count > 1, lastPrinted.duration(to: at) > .seconds(10) {
+                lastPrinted = at
+                printLine("at seed \(number), \(total.runs) run, \(total.failed) failed")
             }
             let isTraced = trace
             var run = SeedRun(
@@ -93,11 +95,13 @@ struct Simulate: ParsableCommand {
             let outcome = run.run()
             total.add(outcome)
             if count == 1 { print(outcome.line) }
-            if !outcome.isSurvivable { say("seed=\(number) lost a quorum of its voters for good") }
+            if !outcome.isSurvivable {
+                printLine("seed=\(number) lost a quorum of its voters for good")
+            }
             if let violation = outcome.violation {
                 print("seed=\(number) FAILED \(violation)")
                 print(outcome.line)
-                say("replay: \(replay(number))")
+                printLine("replay: \(replay(number))")
                 total.failed += 1
             }
         }
@@ -107,17 +111,18 @@ struct Simulate: ParsableCommand {
 }
 
 extension Simulate {
-private func chosenBug<Bug: RawRepresentable<String> & CaseIterable>(or none: Bug) throws -> Bug {
-guard let bug else { return none }
-guard let chosen = Bug(rawValue: bug) else {
-let names = Bug.allCases.map(\.rawValue).joined(separator: ", ")
-throw ValidationError("unknown bug '\(bug)'; expected one of \(names)")
-}
-return chosen
-}
+    private func chosenBug<Bug: RawRepresentable<String> & CaseIterable>(or none: Bug) throws -> Bug
+    {
+        guard let bug else { return none }
+        guard let chosen = Bug(rawValue: bug) else {
+            let names = Bug.allCases.map(\.rawValue).joined(separator: ", ")
+            throw ValidationError("unknown bug '\(bug)'; expected one of \(names)")
+        }
+        return chosen
+    }
 
     /// Prints a line. A program that reads through a pipe gets it at once.
-    private func say(_ line: String) {
+    private func printLine(_ line: String) {
         print(line)
         fflush(nil)
     }

@@ -16,7 +16,7 @@ package struct AllocationMeter {
 
     var now: Int { count() }
 
-    mutating func note(_ call: Call, since before: Int) {
+    mutating func record(_ call: Call, since before: Int) {
         let taken = count() - before
         calls[call.rawValue] += 1
         allocations[call.rawValue] += taken

@@ -14,7 +14,7 @@ package enum InjectedBug: String, CaseIterable, Sendable {
     case rollBack
     /// A leaving node stops without informing other members, and claims that all of them
     /// acknowledged it.
-    case leaveUnsaid
+    case leaveNotAnnounced
     /// The simulator sends a node's waiting packets only occasionally.
     case neverDrain
     /// A packet is sent to an address that no node knows.

@@ -28,7 +28,7 @@ package struct SeedRun: FaultRun {
     }
 
     /// All nodes must agree within this time after the last fault.
-    package static let calmMax: Duration = .seconds(30)
+    package static let recoveryMax: Duration = .seconds(30)
     /// All nodes must then continue to agree for this time.
     package static let restAfter: Duration = .seconds(4)
 
@@ -86,7 +86,7 @@ package struct SeedRun: FaultRun {
     package var finding: Violation? { world.violation }
 
     package mutating func injectFaults() {
-        let end = start.advanced(by: plan.chaos)
+        let end = start.advanced(by: plan.faultDuration)
         while world.now < end, world.violation == nil {
             world.run(until: bug == .idle ? end : min(end, injector.nextDeadline))
             if bug != .idle { injector.act(on: &world) }
@@ -107,35 +107,35 @@ package struct SeedRun: FaultRun {
             agreedAfter: agreedAfter, isSurvivable: world.isSurvivable)
     }
 
-    /// Continues after the end, for an attendant of the world that still has work to do.
-    package mutating func goOn(for duration: Duration) { world.run(for: duration) }
+    /// Continues after the end, for a controller of the world that still has work to do.
+    package mutating func advance(for duration: Duration) { world.run(for: duration) }
 
     /// Runs a final check of the caller.
-    package mutating func judge(_ body: (inout World) -> Void) { body(&world) }
+    package mutating func check(_ body: (inout World) -> Void) { body(&world) }
 
     private mutating func waitForRecovery() -> Duration? {
-        injector.calm(&world)
+        injector.endFaults(&world)
         // Pauses and packets from before may still have effects for a while.
         world.run(for: .seconds(13))
-        world.act(world.outside?.calmBegan(now: world.now) ?? [])
+        world.act(world.outside?.faultsEnded(now: world.now) ?? [])
         guard let first = agree() else { return nil }
-        injector.bury(in: &world)
+        injector.killSomeForGood(in: &world)
         guard let second = agree() else { return nil }
         world.run(for: SeedRun.restAfter)
-        if let text = world.unsettled { world.fail((.agreement, "no longer: \(text)")) }
-        if let doubt = world.outside?.doubt {
-            world.run(for: doubt)
-            if let text = world.unsettled { world.fail((.agreement, "in the end: \(text)")) }
+        if let text = world.remainingProblem { world.fail((.agreement, "no longer: \(text)")) }
+        if let lossDetectionTime = world.outside?.lossDetectionTime {
+            world.run(for: lossDetectionTime)
+            if let text = world.remainingProblem { world.fail((.agreement, "in the end: \(text)")) }
         }
         return max(first, second)
     }
 
     private mutating func agree() -> Duration? {
-        let agreed = world.run(atMost: SeedRun.calmMax, step: .milliseconds(250)) {
-            $0.unsettled == nil
+        let agreed = world.run(atMost: SeedRun.recoveryMax, step: .milliseconds(250)) {
+            $0.remainingProblem == nil
         }
         if agreed == nil, world.isSurvivable {
-            world.fail((.agreement, world.unsettled ?? "it took too long"))
+            world.fail((.agreement, world.remainingProblem ?? "it took too long"))
         }
         return agreed
     }

@@ -46,9 +46,9 @@ package enum ActorInput: Equatable, Sendable {
     case member(Member)
     case keyring(Keyring)
     /// Whether the node sees a majority of the voters, and whether it considers itself isolated.
-    /// Only sent if the world has an attendant.
-    case sight(seesMajority: Bool, isIsolated: Bool)
-    case opened(WorldLinkID, with: NodeID, isOurs: Bool)
+    /// Only sent if the world has a controller.
+    case reachability(seesMajority: Bool, isIsolated: Bool)
+    case opened(WorldLinkID, with: NodeID, isDialled: Bool)
     case openFailed(NodeID, isRefused: Bool)
     case frame(WorldLinkID, [UInt8])
     case closed(WorldLinkID)
@@ -63,10 +63,10 @@ package enum ActorEffect: Equatable, Sendable {
     case send(WorldLinkID, [UInt8])
     /// Closes the link. This side receives no `closed`, the other side does.
     case close(WorldLinkID)
-    /// The node is ready to get rooms (`World.actorsSayReady`).
+    /// The node is ready to get rooms (`World.actorsReportReady`).
     case ready
     /// Something was received from the node over a link.
-    case heard(NodeID)
+    case confirmAlive(NodeID)
     /// Gossip must probe the node now (`World.actorsRequestProbes`).
     case probe(NodeID)
     /// The node `at` has a newer view.
@@ -74,7 +74,7 @@ package enum ActorEffect: Equatable, Sendable {
     /// Broadcasts the order that this instance of a node must give away its rooms and leave.
     case orderDrain(NodeID, instance: UInt64)
     /// These servers were launched by a scaler and have ended.
-    case noteEnded(Set<NodeID>)
+    case reportEnded(Set<NodeID>)
     case sendOutside(SocketID, [UInt8])
     case closeOutside(SocketID, code: UInt16)
 }

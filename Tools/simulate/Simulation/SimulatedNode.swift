@@ -16,7 +16,7 @@ package final class SimulatedNode {
     }
 
     /// The stages of leaving the cluster.
-    package enum Course: Equatable, Sendable {
+    package enum Lifecycle: Equatable, Sendable {
         case staying
         case draining
         case leaving
@@ -30,9 +30,9 @@ package final class SimulatedNode {
     package let zone: String
     package internal(set) var address: Address
     /// Counts the node's starts. Events for an earlier start are dropped.
-    package internal(set) var life = 0
+    package internal(set) var startNumber = 0
     package internal(set) var state = State.down(isHostUp: true)
-    package internal(set) var course = Course.staying
+    package internal(set) var lifecycle = Lifecycle.staying
     /// Whether the node ended for good at a moment when the cluster must not depend on it.
     package internal(set) var isAbandoned = false
     package internal(set) var swim: SWIM
@@ -60,7 +60,7 @@ package final class SimulatedNode {
     var nextWake: (at: Instant, deadline: Instant)?
     /// The node's own record that its view machine received last. Every change of the record raises
     /// the incarnation.
-    var toldOwn: (incarnation: Incarnation, status: MemberStatus)?
+    var sentOwnRecord: (incarnation: Incarnation, status: MemberStatus)?
     /// The events that wait in the sockets of a paused node, and their total size in bytes.
     var inbox: [WorldEvent] = []
     var inboxBytes = 0
@@ -104,7 +104,7 @@ package final class SimulatedNode {
 
     /// Whether the node has left and will not return. A node that crashed while it was draining
     /// will return.
-    package var hasGone: Bool { course == .leaving || course == .departed }
+    package var hasGone: Bool { lifecycle == .leaving || lifecycle == .departed }
 
     /// When the node must run next, in the time of its own clock.
     func nextDeadline() -> Instant {
@@ -120,11 +120,11 @@ package final class SimulatedNode {
 
     /// Whether the node's own record has changed since the last call. The caller must then pass it
     /// to the view machine.
-    func hasWordOfItself() -> Bool {
+    func hasOwnRecordChanged() -> Bool {
         let incarnation = swim.node.table.entries[0].member.incarnation
         let status = swim.node.table.entries[0].member.status
-        let isNews = toldOwn?.incarnation != incarnation || toldOwn?.status != status
-        if isNews { toldOwn = (incarnation, status) }
+        let isNews = sentOwnRecord?.incarnation != incarnation || sentOwnRecord?.status != status
+        if isNews { sentOwnRecord = (incarnation, status) }
         return isNews
     }
 
@@ -135,7 +135,8 @@ package final class SimulatedNode {
     func endlessSuspect() -> NodeID? {
         for id in swim.node.table.suspects {
             let position = swim.node.table.position(of: id)
-            let deadline = position.flatMap { swim.node.table.entries[$0].suspicion?.deadline } ?? .never
+            let deadline =
+                position.flatMap { swim.node.table.entries[$0].suspicion?.deadline } ?? .never
             if swim.node.now.duration(to: deadline) > .seconds(60) { return id }
         }
         return nil

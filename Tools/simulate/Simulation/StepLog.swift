@@ -11,14 +11,14 @@ package struct StepLog {
 
     package init() {}
 
-    mutating func note(_ at: Instant, _ kind: UInt8, _ node: Int, _ detail: UInt64) {
+    mutating func record(_ at: Instant, _ kind: UInt8, _ node: Int, _ detail: UInt64) {
         steps += 1
         mix(UInt64(bitPattern: at.nanoseconds))
         mix(UInt64(kind) << 32 | UInt64(UInt32(truncatingIfNeeded: node)))
         mix(detail)
     }
 
-    func say(_ at: Instant, _ text: @autoclosure () -> String) {
+    func log(_ at: Instant, _ text: @autoclosure () -> String) {
         guard let reader else { return }
         let milliseconds = at.nanoseconds / 1_000_000
         let digits = String(at.nanoseconds / 1_000 % 1_000)

@@ -23,28 +23,28 @@ extension World {
                 Adversary.Packet(bytes: bytes, from: source, to: target), using: &random)
             if random.chance(network.conditions.replay) {
                 let wait = random.duration(in: .zero...(.seconds(5)))
-                agenda.add(.strike, at: now.advanced(by: wait))
+                eventQueue.add(.inject, at: now.advanced(by: wait))
             }
         }
         guard let receiver else { return }
         let flights = network.flights(from: index, to: receiver)
-        if let delay = flights.0 { fly(bytes, from: source, to: target, for: delay) }
-        if let delay = flights.1 { fly(bytes, from: source, to: target, for: delay) }
+        if let delay = flights.0 { transmit(bytes, from: source, to: target, for: delay) }
+        if let delay = flights.1 { transmit(bytes, from: source, to: target, for: delay) }
     }
 
-    private mutating func fly(
+    private mutating func transmit(
         _ bytes: [UInt8], from source: Address, to target: Address, for delay: Duration
     ) {
         var bytes = bytes
         network.damage(&bytes)
-        agenda.add(.datagram(bytes, from: source, to: target), at: now.advanced(by: delay))
+        eventQueue.add(.datagram(bytes, from: source, to: target), at: now.advanced(by: delay))
     }
 
     mutating func arrive(_ bytes: [UInt8], from source: Address, to target: Address) {
         guard let index = node(at: target) else { return }
-        let life = nodes[index].life
+        let startNumber = nodes[index].startNumber
         receive(
-            .datagram(bytes, from: source, to: target), at: index, life: life,
+            .datagram(bytes, from: source, to: target), at: index, startNumber: startNumber,
             byteCount: bytes.count
         ) { world, now in
             if world.node(at: source) == nil {
@@ -52,14 +52,14 @@ extension World {
             }
             let before = world.meter?.now ?? 0
             world.nodes[index].swim.receive(bytes.span.bytes, from: source, now: now)
-            world.meter?.note(.receive, since: before)
+            world.meter?.record(.receive, since: before)
         }
     }
 
-    mutating func strike() {
+    mutating func inject() {
         let addresses = nodes.indices.filter { nodes[$0].isAlive }.map { nodes[$0].address }
-        guard let packet = adversary.strike(at: addresses, using: &random) else { return }
-        trace.say(now, "attack \(packet.bytes.count) B \(packet.from) → \(packet.to)")
+        guard let packet = adversary.inject(at: addresses, using: &random) else { return }
+        trace.log(now, "attack \(packet.bytes.count) B \(packet.from) → \(packet.to)")
         arrive(packet.bytes, from: packet.from, to: packet.to)
     }
 
@@ -72,10 +72,10 @@ extension World {
             trafficCheck.sent(
                 bytes.count, by: index, to: target, isNode: node(at: target) != nil, isStream: true)
         )
-        let life = nodes[index].life
+        let startNumber = nodes[index].startNumber
         // Any earlier result ends the request. This event is then ignored.
-        agenda.add(
-            .requestFailed(id: id, isRefused: false, index, life: life),
+        eventQueue.add(
+            .requestFailed(id: id, isRefused: false, index, startNumber: startNumber),
             at: now.advanced(by: timeout))
         guard !nodes[index].cannotSend, let receiver = node(at: target),
             !network.isBlocked(index, receiver), !network.isBlocked(receiver, index)
@@ -83,14 +83,14 @@ extension World {
         let connected = network.connecting()
         if case .down(let isHostUp) = nodes[receiver].state {
             guard isHostUp else { return }
-            agenda.add(
-                .requestFailed(id: id, isRefused: true, index, life: life),
+            eventQueue.add(
+                .requestFailed(id: id, isRefused: true, index, startNumber: startNumber),
                 at: now.advanced(by: connected))
             return
         }
         if network.resetsStream() {
-            agenda.add(
-                .requestFailed(id: id, isRefused: false, index, life: life),
+            eventQueue.add(
+                .requestFailed(id: id, isRefused: false, index, startNumber: startNumber),
                 at: now.advanced(by: connected))
             return
         }
@@ -98,19 +98,19 @@ extension World {
         // The sender stops waiting for the connection at its timeout, and the receiver stops
         // waiting for the request.
         guard connected <= timeout, flight <= GossipLimits.answerTimeMax else { return }
-        agenda.add(
-            .request(bytes, id: id, from: index, life: life, to: target),
+        eventQueue.add(
+            .request(bytes, id: id, from: index, startNumber: startNumber, to: target),
             at: now.advanced(by: connected + flight))
     }
 
     mutating func arriveRequest(
-        _ bytes: [UInt8], id: UInt32, from index: Int, life: Int, to target: Address
+        _ bytes: [UInt8], id: UInt32, from index: Int, startNumber: Int, to target: Address
     ) {
         guard let receiver = node(at: target) else { return }
         guard nodes[receiver].isAlive else {
             // The node stopped after the connection was established.
-            agenda.add(
-                .requestFailed(id: id, isRefused: false, index, life: life),
+            eventQueue.add(
+                .requestFailed(id: id, isRefused: false, index, startNumber: startNumber),
                 at: now.advanced(by: .milliseconds(1)))
             return
         }
@@ -119,31 +119,33 @@ extension World {
         }
         let source = nodes[index].address
         receive(
-            .request(bytes, id: id, from: index, life: life, to: target), at: receiver,
-            life: nodes[receiver].life, byteCount: 0
+            .request(bytes, id: id, from: index, startNumber: startNumber, to: target),
+            at: receiver,
+            startNumber: nodes[receiver].startNumber, byteCount: 0
         ) { world, now in
             var reply: [UInt8] = []
             let isAnswered = world.nodes[receiver].swim.receive(
                 request: bytes.span.bytes, from: source, now: now, into: &reply)
             world.answer(
-                isAnswered ? reply : nil, id: id, from: receiver, to: index, life: life)
+                isAnswered ? reply : nil, id: id, from: receiver, to: index,
+                startNumber: startNumber)
         }
     }
 
     private mutating func answer(
-        _ reply: [UInt8]?, id: UInt32, from receiver: Int, to index: Int, life: Int
+        _ reply: [UInt8]?, id: UInt32, from receiver: Int, to index: Int, startNumber: Int
     ) {
         guard let reply, !network.resetsStream() else {
-            agenda.add(
-                .requestFailed(id: id, isRefused: false, index, life: life),
+            eventQueue.add(
+                .requestFailed(id: id, isRefused: false, index, startNumber: startNumber),
                 at: now.advanced(by: network.streaming(0)))
             return
         }
         fail(
             reply.count <= GossipLimits.frameBytesMax
                 ? nil : (.bounds, "node \(receiver) answers \(reply.count) bytes"))
-        agenda.add(
-            .reply(reply, id: id, to: index, life: life),
+        eventQueue.add(
+            .reply(reply, id: id, to: index, startNumber: startNumber),
             at: now.advanced(by: network.streaming(reply.count)))
     }
 }

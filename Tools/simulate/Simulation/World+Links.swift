@@ -3,45 +3,45 @@ internal import Gossip
 
 // Runs the actors, and the links between actors of different nodes.
 extension World {
-    mutating func tellActors(_ index: Int, _ input: ActorInput) {
-        for actor in nodes[index].actors.indices { tellActor(index, actor, input) }
+    mutating func sendToActors(_ index: Int, _ input: ActorInput) {
+        for actor in nodes[index].actors.indices { sendToActor(index, actor, input) }
     }
 
-    mutating func tellActor(_ index: Int, _ actor: Int, _ input: ActorInput) {
-        let end = LinkEnd(node: index, life: nodes[index].life, actor: actor)
+    mutating func sendToActor(_ index: Int, _ actor: Int, _ input: ActorInput) {
+        let end = LinkEnd(node: index, startNumber: nodes[index].startNumber, actor: actor)
         for effect in nodes[index].handle(input, actor: actor, now: local(index)) {
             switch effect {
             case .open(let target): open(end, to: target)
             case .send(let link, let bytes): send(bytes, over: link, from: end)
             case .close(let link): close(link, from: end)
             case .ready:
-                isStirred = true
+                hasActorChanges = true
                 becomeReady(index)
-            case .heard(let id):
-                isStirred = true
-                tell(index, .heard(id))
+            case .confirmAlive(let id):
+                hasActorChanges = true
+                sendToViews(index, .confirmAlive(id))
             case .probe(let id):
-                isStirred = true
+                hasActorChanges = true
                 nodes[index].swim.hint(id, now: local(index))
             case .newerView(let number, let id):
-                isStirred = true
-                tell(index, .newer(number, at: id))
+                hasActorChanges = true
+                sendToViews(index, .newer(number, at: id))
             case .orderDrain(let id, let instance):
-                isStirred = true
+                hasActorChanges = true
                 announceDrain(of: id, instance: instance, at: index)
-            case .noteEnded(let ids):
-                isStirred = true
-                tell(index, .ended(ids))
+            case .reportEnded(let ids):
+                hasActorChanges = true
+                sendToViews(index, .ended(ids))
             case .sendOutside(let socket, let bytes): sendOutside(bytes, on: socket)
             case .closeOutside(let socket, let code): closeOutside(socket, code: code)
             }
         }
-        judge()
+        checkClients()
     }
 
     private mutating func becomeReady(_ index: Int) {
         var metadata = nodes[index].swim.own.metadata
-        guard nodes[index].course == .staying, metadata.state == .joining else { return }
+        guard nodes[index].lifecycle == .staying, metadata.state == .joining else { return }
         metadata.state = .ready
         nodes[index].swim.update(metadata, now: local(index))
     }
@@ -56,7 +56,7 @@ extension World {
 
     mutating func lookForSilence() {
         guard linksArePinged else { return }
-        agenda.add(.silence, at: now.advanced(by: linkPatience))
+        eventQueue.add(.silence, at: now.advanced(by: linkTimeout))
     }
 
     /// Closes the links between nodes that can't reach each other, and the links of paused nodes.
@@ -70,15 +70,15 @@ extension World {
             }
             for side in 0...1 {
                 let wait = network.streaming(0)
-                agenda.add(.link(.closed(id, side: side)), at: now.advanced(by: wait))
+                eventQueue.add(.link(.closed(id, side: side)), at: now.advanced(by: wait))
             }
         }
     }
 
     /// Breaks a random link. Frames in transit are lost. Returns false if there is no link.
-    package mutating func closeMisbehavingLink() -> Bool {
+    package mutating func breakRandomLink() -> Bool {
         guard let id = links.ids.randomElement(using: &random) else { return false }
-        for side in 0...1 { agenda.add(.link(.closed(id, side: side)), at: now) }
+        for side in 0...1 { eventQueue.add(.link(.closed(id, side: side)), at: now) }
         return true
     }
 
@@ -88,9 +88,9 @@ extension World {
             links.close(id, side: side)
             let other = link.ends[1 - side].node
             // A machine that is down sends nothing, so the other nodes notice only after a timeout.
-            let isTold = isHostUp && !network.isBlocked(index, other)
-            let wait = isTold ? network.streaming(0) : linkPatience
-            agenda.add(
+            let isNotified = isHostUp && !network.isBlocked(index, other)
+            let wait = isNotified ? network.streaming(0) : linkTimeout
+            eventQueue.add(
                 .link(.closed(id, side: 1 - side)),
                 at: max(link.lastArrival[1 - side], now.advanced(by: wait)))
         }
@@ -107,110 +107,112 @@ extension World {
             isCut || isRefused
             ? .openFailed(end, target: target, isRefused: isRefused && !isCut)
             : .arrive(opener: end, target: target)
-        agenda.add(.link(step), at: now.advanced(by: delay))
+        eventQueue.add(.link(step), at: now.advanced(by: delay))
     }
 
     private mutating func send(_ bytes: [UInt8], over id: WorldLinkID, from end: LinkEnd) {
         guard let (link, side) = links.open(id, for: end) else { return }
         let isFirst = link.stalled[side].isEmpty
         guard !isFirst || network.isBlocked(end.node, link.ends[1 - side].node) else {
-            fly(bytes, over: id, from: side)
+            transmit(bytes, over: id, from: side)
             return
         }
         link.stalled[side].append(bytes)
         if isFirst {
             link.stalledSince[side] = now
-            agenda.add(.link(.retry(id, side: side)), at: now.advanced(by: Links.retry))
+            eventQueue.add(.link(.retry(id, side: side)), at: now.advanced(by: Links.retry))
         }
     }
 
-    private mutating func fly(_ bytes: [UInt8], over id: WorldLinkID, from side: Int) {
+    private mutating func transmit(_ bytes: [UInt8], over id: WorldLinkID, from side: Int) {
         guard let link = links[id] else { return }
         let at = max(
             link.lastArrival[1 - side], now.advanced(by: network.streaming(bytes.count)))
         link.lastArrival[1 - side] = at
-        guard !linksArePinged || now.duration(to: at) <= linkPatience else {
+        guard !linksArePinged || now.duration(to: at) <= linkTimeout else {
             // The link's pings wait behind bytes that are lost repeatedly, so both sides time out.
-            let silent = now.advanced(by: linkPatience)
-            for end in 0...1 { agenda.add(.link(.closed(id, side: end)), at: silent) }
+            let silent = now.advanced(by: linkTimeout)
+            for end in 0...1 { eventQueue.add(.link(.closed(id, side: end)), at: silent) }
             return
         }
-        agenda.add(.link(.frame(id, side: 1 - side, bytes)), at: at)
+        eventQueue.add(.link(.frame(id, side: 1 - side, bytes)), at: at)
     }
 
     private mutating func close(_ id: WorldLinkID, from end: LinkEnd) {
         guard let (link, side) = links.open(id, for: end) else { return }
         links.close(id, side: side)
         let wait = network.streaming(0)
-        agenda.add(
+        eventQueue.add(
             .link(.closed(id, side: 1 - side)),
             at: max(link.lastArrival[1 - side], now.advanced(by: wait)))
     }
 
-    mutating func take(_ step: LinkStep) {
+    mutating func handle(_ step: LinkStep) {
         switch step {
         case .arrive(let opener, let target): arrive(step, opener, target)
         case .openFailed(let opener, let target, let isRefused):
             let id = nodes[target].id
-            hear(step, at: opener) { world in
+            deliver(step, at: opener) { world in
                 if isRefused, !world.actorsRequestProbes {
                     world.nodes[opener.node].swim.hint(id, now: world.local(opener.node))
                 }
-                world.tellActor(
+                world.sendToActor(
                     opener.node, opener.actor, .openFailed(id, isRefused: isRefused))
             }
         case .established(let id):
             guard let link = links[id], link.isOpen[0] else { return }
             let other = nodes[link.ends[1].node].id
-            hear(step, at: link.ends[0]) { world in
-                world.tellActor(
-                    link.ends[0].node, link.ends[0].actor, .opened(id, with: other, isOurs: true))
+            deliver(step, at: link.ends[0]) { world in
+                world.sendToActor(
+                    link.ends[0].node, link.ends[0].actor, .opened(id, with: other, isDialled: true)
+                )
             }
         case .frame(let id, let side, let bytes):
             guard let link = links[id], link.isOpen[side] else { return }
-            hear(step, at: link.ends[side], isActors: true) { world in
-                world.tellActor(link.ends[side].node, link.ends[side].actor, .frame(id, bytes))
+            deliver(step, at: link.ends[side], isActors: true) { world in
+                world.sendToActor(link.ends[side].node, link.ends[side].actor, .frame(id, bytes))
             }
         case .closed(let id, let side):
             guard let link = links[id], link.isOpen[side] else { return }
             let other = nodes[link.ends[1 - side].node].id
-            hear(step, at: link.ends[side]) { world in
+            deliver(step, at: link.ends[side]) { world in
                 let node = link.ends[side].node
                 world.links.close(id, side: side)
                 if !world.actorsRequestProbes {
                     world.nodes[node].swim.hint(other, now: world.local(node))
                 }
-                world.tellActor(node, link.ends[side].actor, .closed(id))
+                world.sendToActor(node, link.ends[side].actor, .closed(id))
             }
         case .retry(let id, let side): retry(id, side: side)
         }
     }
 
     private mutating func arrive(_ step: LinkStep, _ opener: LinkEnd, _ target: Int) {
-        guard nodes[opener.node].life == opener.life else { return }
+        guard nodes[opener.node].startNumber == opener.startNumber else { return }
         guard nodes[target].isAlive, opener.actor < nodes[target].actors.count else {
-            agenda.add(.link(.openFailed(opener, target: target, isRefused: true)), at: now)
+            eventQueue.add(.link(.openFailed(opener, target: target, isRefused: true)), at: now)
             return
         }
-        let end = LinkEnd(node: target, life: nodes[target].life, actor: opener.actor)
-        hear(step, at: end) { world in
+        let end = LinkEnd(node: target, startNumber: nodes[target].startNumber, actor: opener.actor)
+        deliver(step, at: end) { world in
             let id = world.links.open(from: opener, to: end)
             let established = world.now.advanced(by: world.network.streaming(0))
             world.links[id]?.lastArrival[0] = established
-            world.agenda.add(.link(.established(id)), at: established)
-            world.tellActor(
+            world.eventQueue.add(.link(.established(id)), at: established)
+            world.sendToActor(
                 target, end.actor,
-                .opened(id, with: world.nodes[opener.node].id, isOurs: false))
+                .opened(id, with: world.nodes[opener.node].id, isDialled: false))
         }
     }
 
     /// Passes an event to one end of a link if that start of the node is still running. A paused
     /// node receives it later.
-    private mutating func hear(
+    private mutating func deliver(
         _ step: LinkStep, at end: LinkEnd, isActors: Bool = false, _ body: (inout World) -> Void
     ) {
         receive(
-            .link(step), at: end.node, life: end.life, byteCount: 0, isActors: isActors
+            .link(step), at: end.node, startNumber: end.startNumber, byteCount: 0,
+            isActors: isActors
         ) { world, _ in
             body(&world)
         }
@@ -221,12 +223,12 @@ extension World {
         if !network.isBlocked(link.ends[side].node, link.ends[1 - side].node) {
             let stalled = link.stalled[side]
             link.stalled[side] = []
-            for bytes in stalled { fly(bytes, over: id, from: side) }
-        } else if link.stalledSince[side].duration(to: now) < linkPatience {
-            agenda.add(.link(.retry(id, side: side)), at: now.advanced(by: Links.retry))
+            for bytes in stalled { transmit(bytes, over: id, from: side) }
+        } else if link.stalledSince[side].duration(to: now) < linkTimeout {
+            eventQueue.add(.link(.retry(id, side: side)), at: now.advanced(by: Links.retry))
         } else {
-            for (end, wait) in [(side, Duration.zero), (1 - side, linkPatience)] {
-                agenda.add(.link(.closed(id, side: end)), at: now.advanced(by: wait))
+            for (end, wait) in [(side, Duration.zero), (1 - side, linkTimeout)] {
+                eventQueue.add(.link(.closed(id, side: end)), at: now.advanced(by: wait))
             }
         }
     }

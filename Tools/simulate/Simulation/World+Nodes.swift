@@ -3,13 +3,13 @@ package import Gossip
 
 // Starts, stops, pauses, drains and removes nodes.
 extension World {
-    /// Adds a node without starting it. `founders` is that of `ViewMachine.SWIMConfiguration`.
+    /// Adds a node without starting it. `founders` is that of `ViewMachine.Configuration`.
     package mutating func addNode(
         founders: Int, modes: Metadata.Modes = .all, zone: String? = nil, name: String? = nil
     ) -> Int {
         let index = nodes.count
         let name = name ?? "n\(index)"
-        let address = World.address(index, life: 0)
+        let address = World.address(index, startNumber: 0)
         var clock = SimulatedClock(
             showing: Instant(
                 nanoseconds: 1_000_000_000 + Int64(random.next() % 1_000_000_000_000)), at: now)
@@ -29,7 +29,7 @@ extension World {
                 index: index, name: name, id: id, modes: modes, zone: zone ?? "z\(index % 3)",
                 address: address, swim: swim,
                 views: ViewMachine(
-                    ViewMachine.SWIMConfiguration(id: id, founders: 0),
+                    ViewMachine.Configuration(id: id, founders: 0),
                     stored: Promises(disk: disk.id), now: .origin),
                 clock: clock, disk: disk, keyring: keyring, founders: founders,
                 generator: Randomness(seed: random.next())))
@@ -52,8 +52,9 @@ extension World {
         nodes[index].views = other.nodes[fresh].views
     }
 
-    static func address(_ index: Int, life: Int) -> Address {
-        Address(ipv4: 0x0A00_0000 | UInt32(life & 0xFF) << 16 | UInt32(index + 1), port: 7_946)
+    static func address(_ index: Int, startNumber: Int) -> Address {
+        Address(
+            ipv4: 0x0A00_0000 | UInt32(startNumber & 0xFF) << 16 | UInt32(index + 1), port: 7_946)
     }
 
     /// The node that listens at an address; nil if there is none. The address contains the node's
@@ -66,16 +67,16 @@ extension World {
     /// The addresses that the seeds' host name resolves to: those of the first three nodes that are
     /// not leaving.
     private var seeds: [Address] {
-        nodes.indices.lazy.filter { nodes[$0].course == .staying }.prefix(3)
+        nodes.indices.lazy.filter { nodes[$0].lifecycle == .staying }.prefix(3)
             .map { nodes[$0].address }
     }
 
     /// Starts a node with new state machines.
     package mutating func start(_ index: Int) {
         precondition(!nodes[index].isAlive, "the node is running already")
-        nodes[index].life += 1
+        nodes[index].startNumber += 1
         nodes[index].state = .up
-        nodes[index].course = .staying
+        nodes[index].lifecycle = .staying
         nodes[index].isolated = false
         nodes[index].spins = 0
         let node = nodes[index]
@@ -93,30 +94,30 @@ extension World {
             keyring: node.keyring)
         configuration.timing = timing
         let local = local(index)
-        var viewing = ViewMachine.SWIMConfiguration(id: node.id, founders: node.founders)
+        var viewing = ViewMachine.Configuration(id: node.id, founders: node.founders)
         viewing.isLaunched = node.isLaunched && bug != .launchedVoters
         if bug == .hastyVoters { viewing.timing.stability = .zero }
         nodes[index].views = ViewMachine(viewing, stored: stored, now: local)
         configuration.metadata.disk = nodes[index].views.offeredDisk
         nodes[index].swim = SWIM(
             configuration, generator: Randomness(seed: random.next()), now: local, sum: sum)
-        nodes[index].swim.note(
+        nodes[index].swim.record(
             wallClock: node.clock.wallMicroseconds(at: now) / 1_000_000)
         nodes[index].put(makeActors(index))
-        nodes[index].toldOwn = nil
+        nodes[index].sentOwnRecord = nil
         nodes[index].directMessages = DirectMessageQueue()
         nodes[index].nextWake = nil
-        trace.say(now, "n\(index) starts instance \(node.life) at \(node.address)")
-        tellActors(index, .start(own: nodes[index].swim.own))
-        tellActors(index, .keyring(node.keyring))
-        tell(index, .start)
-        settle(index)
+        trace.log(now, "n\(index) starts instance \(node.startNumber) at \(node.address)")
+        sendToActors(index, .start(own: nodes[index].swim.own))
+        sendToActors(index, .keyring(node.keyring))
+        sendToViews(index, .start)
+        runUntilIdle(index)
     }
 
     /// Stops a node without informing other nodes. Some of its disk writes in progress may succeed.
     package mutating func crash(_ index: Int, isHostUp: Bool = true) {
         guard nodes[index].isAlive else { return }
-        trace.say(now, "n\(index) crashes")
+        trace.log(now, "n\(index) crashes")
         end(index, isHostUp: isHostUp)
     }
 
@@ -124,7 +125,7 @@ extension World {
     /// able to.
     package mutating func abandon(_ index: Int, isHostUp: Bool = true) {
         crash(index, isHostUp: isHostUp)
-        nodes[index].course = .departed
+        nodes[index].lifecycle = .departed
         nodes[index].isAbandoned = true
     }
 
@@ -150,7 +151,7 @@ extension World {
     /// Gives a node that is down a copy of its state directory from the last backup.
     package mutating func restoreState(_ index: Int) {
         precondition(!nodes[index].isAlive, "the node must be down")
-        trace.say(now, "n\(index) gets the state directory of a backup")
+        trace.log(now, "n\(index) gets the state directory of a backup")
         nodes[index].disk.restoreCopy(id: random.next() | 1)
         nodes[index].founders = 0
         viewCheck.lostDisk(index)
@@ -159,22 +160,22 @@ extension World {
     package mutating func move(_ index: Int) {
         precondition(!nodes[index].isAlive, "the node must be down")
         listening[index] = nil
-        nodes[index].address = World.address(index, life: nodes[index].life + 1)
+        nodes[index].address = World.address(index, startNumber: nodes[index].startNumber + 1)
         trafficCheck.knows(nodes[index].address)
     }
 
     /// Suspends a node's process for a while.
     package mutating func pause(_ index: Int, for duration: Duration) {
         guard nodes[index].isUp else { return }
-        trace.say(now, "n\(index) is paused for \(duration)")
+        trace.log(now, "n\(index) is paused for \(duration)")
         nodes[index].state = .paused
         lookForSilence()
-        agenda.add(
-            .resume(index, life: nodes[index].life), at: now.advanced(by: duration))
+        eventQueue.add(
+            .resume(index, startNumber: nodes[index].startNumber), at: now.advanced(by: duration))
     }
 
     mutating func resume(_ index: Int) {
-        trace.say(now, "n\(index) resumes")
+        trace.log(now, "n\(index) resumes")
         nodes[index].state = .up
         nodes[index].nextWake = nil
         let waiting = nodes[index].inbox
@@ -192,7 +193,7 @@ extension World {
     /// later than the last instance on disk, as in the product.
     private mutating func instance(of index: Int) -> UInt64 {
         let wall = nodes[index].clock.wallMicroseconds(at: now)
-        guard actorsSayReady else { return wall }
+        guard actorsReportReady else { return wall }
         nodes[index].disk.instance = max(wall, nodes[index].disk.instance + 1)
         return nodes[index].disk.instance
     }
@@ -202,65 +203,67 @@ extension World {
     /// Makes a node leave in an orderly way: it drains, hands over its vote, informs the other
     /// members and stops.
     package mutating func drain(_ index: Int) {
-        guard nodes[index].isUp, nodes[index].course == .staying else { return }
-        trace.say(now, "n\(index) drains")
-        nodes[index].course = .draining
+        guard nodes[index].isUp, nodes[index].lifecycle == .staying else { return }
+        trace.log(now, "n\(index) drains")
+        nodes[index].lifecycle = .draining
         setState(.draining, at: index)
         departSoon(index)
     }
 
     /// Schedules the next check whether the node can leave.
     mutating func departSoon(_ index: Int) {
-        agenda.add(
-            .depart(index, life: nodes[index].life), at: now.advanced(by: .milliseconds(500)))
+        eventQueue.add(
+            .depart(index, startNumber: nodes[index].startNumber),
+            at: now.advanced(by: .milliseconds(500)))
     }
 
     /// Makes a node leave at once, without draining.
     package mutating func leave(_ index: Int) {
         guard nodes[index].isUp else { return }
-        trace.say(now, "n\(index) leaves")
-        sayGoodbye(index)
+        trace.log(now, "n\(index) leaves")
+        beginLeave(index)
     }
 
-    mutating func sayGoodbye(_ index: Int) {
-        nodes[index].course = .leaving
+    mutating func beginLeave(_ index: Int) {
+        nodes[index].lifecycle = .leaving
         let present = nodes[index].swim.table.entries.dropFirst()
             .filter { $0.member.status.isPresent }.map(\.member.id)
         nodes[index].partners = [:]
-        for id in present { nodes[index].partners[id] = life(of: id) }
-        guard bug != .leaveUnsaid else {
-            gossipCheck.departed(nodes[index].swim.own, heardBy: Set(present))
-            agenda.add(.stop(index, life: nodes[index].life), at: now)
+        for id in present { nodes[index].partners[id] = startNumber(of: id) }
+        guard bug != .leaveNotAnnounced else {
+            gossipCheck.departed(nodes[index].swim.own, acknowledgedBy: Set(present))
+            eventQueue.add(.stop(index, startNumber: nodes[index].startNumber), at: now)
             return
         }
         nodes[index].swim.leave(now: local(index))
-        settle(index)
+        runUntilIdle(index)
     }
 
     mutating func hasLeft(_ index: Int, missing: [NodeID]) {
-        guard nodes[index].course == .leaving else { return }
-        nodes[index].course = .departed
+        guard nodes[index].lifecycle == .leaving else { return }
+        nodes[index].lifecycle = .departed
         // Only some members are sure to know that the node left. It did not wait for members that
         // it considered failed in the meantime. And a member that has restarted since does not
         // remember it.
         let table = nodes[index].swim.table
-        let heardBy = nodes[index].partners.filter { id, life in
+        let acknowledgedBy = nodes[index].partners.filter { id, startNumber in
             !missing.contains(id) && table[id]?.member.status.isPresent ?? false
-                && life == self.life(of: id)
+                && startNumber == self.startNumber(of: id)
         }
-        gossipCheck.departed(nodes[index].swim.own, heardBy: Set(heardBy.keys))
-        let life = nodes[index].life
-        agenda.add(.stop(index, life: life), at: now.advanced(by: .milliseconds(100)))
+        gossipCheck.departed(nodes[index].swim.own, acknowledgedBy: Set(acknowledgedBy.keys))
+        let startNumber = nodes[index].startNumber
+        eventQueue.add(
+            .stop(index, startNumber: startNumber), at: now.advanced(by: .milliseconds(100)))
     }
 
-    private func life(of id: NodeID) -> Int? { indexOf[id].map { nodes[$0].life } }
+    private func startNumber(of id: NodeID) -> Int? { indexOf[id].map { nodes[$0].startNumber } }
 
     mutating func setState(_ state: Metadata.State, at index: Int) {
         var metadata = nodes[index].swim.own.metadata
         guard metadata.state != state else { return }
         metadata.state = state
         nodes[index].swim.update(metadata, now: local(index))
-        settle(index)
+        runUntilIdle(index)
     }
 
     mutating func meetSeeds(_ index: Int) {
@@ -275,26 +278,26 @@ extension World {
         } catch {
             return false
         }
-        settle(index)
+        runUntilIdle(index)
         return true
     }
 
     /// Declares on one node that another node's current instance is gone, as if an operator had
     /// done so.
     package mutating func dismiss(_ subject: Int, at index: Int) {
-        tell(index, .dismiss(nodes[subject].id))
-        settle(index)
+        sendToViews(index, .dismiss(nodes[subject].id))
+        runUntilIdle(index)
     }
 
     /// Clears the recorded sightings and view installations.
-    package mutating func forgetSightings() {
-        sightings = []
+    package mutating func clearStatusChanges() {
+        statusChanges = []
         installations = []
     }
 
     package mutating func announce(_ bytes: [UInt8], at index: Int) {
         guard nodes[index].isUp else { return }
         nodes[index].swim.announce(bytes, now: local(index))
-        settle(index)
+        runUntilIdle(index)
     }
 }

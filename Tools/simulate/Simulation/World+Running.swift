@@ -13,33 +13,33 @@ extension World {
         if nodes[index].isGossipDue(now) {
             let before = meter?.now ?? 0
             nodes[index].swim.advance(to: now)
-            meter?.note(.advance, since: before)
+            meter?.record(.advance, since: before)
         }
-        if nodes[index].areViewsDue(now) { tell(index, .tick) }
+        if nodes[index].areViewsDue(now) { sendToViews(index, .tick) }
         for actor in nodes[index].actors.indices
         where nodes[index].actorDeadlines[actor] <= now {
-            tellActor(index, actor, .wake)
+            sendToActor(index, actor, .wake)
         }
-        settle(index)
+        runUntilIdle(index)
         nodes[index].spins = nodes[index].nextDeadline() <= now ? nodes[index].spins + 1 : 0
         if nodes[index].spins > 3 { fail((.rest, "node \(index) has a deadline in the past")) }
     }
 
     /// Carries out the effects of a node's state machines until there are none left, and then runs
     /// the checks.
-    mutating func settle(_ index: Int) {
-        var isToldOfMembers = false
+    mutating func runUntilIdle(_ index: Int) {
+        var hasMemberUpdates = false
         repeat {
             sendWaiting(index)
             sendAll(index)
             while let event = nodes[index].swim.pollEvent() {
-                if case .message = event {} else { isToldOfMembers = true }
-                take(event, at: index)
+                if case .message = event {} else { hasMemberUpdates = true }
+                handle(event, at: index)
             }
-            tellOfItself(index)
+            sendOwnRecord(index)
         } while nodes[index].hasToSend() && bug != .neverDrain
         guard nodes[index].isAlive else { return }
-        inspect(index, isDue: isToldOfMembers)
+        inspect(index, isDue: hasMemberUpdates)
         scheduleWake(index)
     }
 
@@ -62,7 +62,7 @@ extension World {
             nanoseconds: max(now, deadline).nanoseconds + random.nanoseconds(in: lateness))
         if let next, next.at <= at { return nodes[index].nextWake = (next.at, deadline) }
         nodes[index].nextWake = (at, deadline)
-        agenda.add(.wake(index, life: nodes[index].life), at: at)
+        eventQueue.add(.wake(index, startNumber: nodes[index].startNumber), at: at)
     }
 
     private mutating func sendAll(_ index: Int) {
@@ -75,7 +75,7 @@ extension World {
             let before = meter?.now ?? 0
             let next = nodes[index].swim.pollSend(into: &packet)
             guard let outbound = next else { break }
-            meter?.note(.send, since: before)
+            meter?.record(.send, since: before)
             switch outbound {
             case .datagram(let target): send(packet, from: index, to: target)
             case .request(let id, let target, let timeout):
@@ -85,41 +85,41 @@ extension World {
         self.packet = packet
     }
 
-    private mutating func take(_ event: GossipEvent, at index: Int) {
-        trace.say(now, "n\(index): \(describe(event))")
+    private mutating func handle(_ event: GossipEvent, at index: Int) {
+        trace.log(now, "n\(index): \(describe(event))")
         switch event {
         case .member(let member, let was):
             if keptStatuses.contains(member.status), let subject = indexOf[member.id] {
-                sightings.append(
-                    Sighting(
+                statusChanges.append(
+                    StatusChange(
                         at: now, observer: index, subject: subject, status: member.status,
                         was: was))
             }
-            let heard = nodes[index].swim.lastHeard(member.id)
-            var told = member
+            let receivedAt = nodes[index].swim.lastReceived(member.id)
+            var reported = member
             if bug == .hideMember, index == 0, member.id == nodes[nodes.count - 1].id {
-                told.status = .left
+                reported.status = .left
             }
-            tell(index, .member(told, heard: heard))
-            tellActors(index, .member(member))
-        case .refused(let id): tell(index, .refused(id))
+            sendToViews(index, .member(reported, receivedAt: receivedAt))
+            sendToActors(index, .member(member))
+        case .refused(let id): sendToViews(index, .refused(id))
         case .forgotten(let id):
             gossipCheck.forgot(id, at: index)
-            tell(index, .forgotten(id))
+            sendToViews(index, .forgotten(id))
         case .message(let bytes, let source):
             guard !(bug == .deafViews && index == nodes.count - 1) else { return }
             if let message = try? ViewMessage(decoding: bytes.span.bytes) {
-                tell(index, .message(message, from: source))
+                sendToViews(index, .message(message, from: source))
             }
         case .isolated(let isIsolated):
             nodes[index].isolated = isIsolated
-            tellSight(index)
-        case .seedsWanted: meetSeeds(index)
+            sendReachability(index)
+        case .seedsDue: meetSeeds(index)
         case .leaveDone(let missing): hasLeft(index, missing: missing)
         case .keyring(let keyring):
             nodes[index].keyring = keyring
-            tellActors(index, .keyring(keyring))
-        case .announcement(let bytes, _): hearDrain(bytes, at: index)
+            sendToActors(index, .keyring(keyring))
+        case .announcement(let bytes, _): receiveDrainOrder(bytes, at: index)
         case .joined, .nameTaken, .keyOperation: break
         }
     }
@@ -166,11 +166,11 @@ extension World {
     }
 
     /// Passes on changes of the node's own record, for which gossip emits no event.
-    private mutating func tellOfItself(_ index: Int) {
-        guard nodes[index].hasWordOfItself() else { return }
+    private mutating func sendOwnRecord(_ index: Int) {
+        guard nodes[index].hasOwnRecordChanged() else { return }
         let own = nodes[index].swim.own
-        tell(index, .member(own, heard: local(index)))
-        tellActors(index, .member(own))
+        sendToViews(index, .member(own, receivedAt: local(index)))
+        sendToActors(index, .member(own))
         // The node's next instance must be later than this one, as in the product.
         nodes[index].disk.instance = max(
             nodes[index].disk.instance, own.incarnation.instance)
@@ -178,7 +178,7 @@ extension World {
 
     // MARK: Views
 
-    mutating func tell(_ index: Int, _ event: ViewEvent) {
+    mutating func sendToViews(_ index: Int, _ event: ViewEvent) {
         for effect in nodes[index].handle(event, now: local(index)) {
             carryOut(effect, at: index)
         }
@@ -192,19 +192,21 @@ extension World {
             guard bug == .voteTwice else {
                 return post(message.encode(), to: target, from: index)
             }
-            for said in agreeable(message) { post(said.encode(), to: target, from: index) }
+            for text in unconditionalAnswers(message) {
+                post(text.encode(), to: target, from: index)
+            }
         case .install(let view): install(view, at: index)
-        case .outlive(let instance):
-            nodes[index].swim.outlive(instance, now: local(index))
-        case .muted:
-            trace.say(now, "n\(index): \(effect)")
+        case .adoptNewerInstance(let instance):
+            nodes[index].swim.adoptNewerInstance(instance, now: local(index))
+        case .votingDisabled:
+            trace.log(now, "n\(index): \(effect)")
             offerVote(disk: 0, at: index)
         case .offer(let disk):
-            trace.say(now, "n\(index): \(effect)")
+            trace.log(now, "n\(index): \(effect)")
             offerVote(disk: disk, at: index)
         case .majority, .foreign, .opposed, .refounded:
-            trace.say(now, "n\(index): \(effect)")
-            if case .majority = effect { tellSight(index) }
+            trace.log(now, "n\(index): \(effect)")
+            if case .majority = effect { sendReachability(index) }
         }
     }
 
@@ -227,7 +229,7 @@ extension World {
         // The first write is needed to found or join the cluster, so the injected bug does not
         // affect it.
         if bug == .promiseUnwritten, nodes[index].disk.stored?.view != nil {
-            return tell(index, .persisted(token: token))
+            return sendToViews(index, .persisted(token: token))
         }
         nodes[index].disk.write(record, token: token)
         beginWrite(index)
@@ -236,12 +238,13 @@ extension World {
     mutating func beginWrite(_ index: Int) {
         guard let token = nodes[index].disk.begin() else { return }
         let delay = random.duration(in: nodes[index].disk.delay)
-        agenda.add(
-            .written(token: token, index, life: nodes[index].life), at: now.advanced(by: delay))
+        eventQueue.add(
+            .written(token: token, index, startNumber: nodes[index].startNumber),
+            at: now.advanced(by: delay))
     }
 
     private mutating func install(_ view: View, at index: Int) {
-        trace.say(now, "n\(index) installs \(describe(view))")
+        trace.log(now, "n\(index) installs \(describe(view))")
         installations.append(Installation(at: now, node: index, view: view))
         fail(viewCheck.installed(view, at: index))
         if nodes[index].swim.own.metadata.lineage != view.lineage {
@@ -249,16 +252,17 @@ extension World {
             metadata.lineage = view.lineage
             nodes[index].swim.update(metadata, now: local(index))
         }
-        tellActors(index, .view(view))
+        sendToActors(index, .view(view))
         let own = view.server(nodes[index].id)
         let ourselves = nodes[index].swim.own
-        if !actorsSayReady, nodes[index].course == .staying,
+        if !actorsReportReady, nodes[index].lifecycle == .staying,
             own?.instance == ourselves.incarnation.instance, ourselves.metadata.state != .ready
         {
             // A serving node has no rooms to wait for.
             let wait: Duration =
                 own?.state == .warming ? random.duration(in: .zero...(.seconds(1))) : .zero
-            agenda.add(.warmed(index, life: nodes[index].life), at: now.advanced(by: wait))
+            eventQueue.add(
+                .warmed(index, startNumber: nodes[index].startNumber), at: now.advanced(by: wait))
         }
         if bug == .forgeVoters, view.number >= 3, index == 0 { forgeView(after: view) }
     }

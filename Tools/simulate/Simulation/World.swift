@@ -9,7 +9,7 @@ package import Gossip
 /// stops at the first violation.
 package struct World {
     /// A change in one node's membership table, recorded for measurements.
-    package struct Sighting: Sendable {
+    package struct StatusChange: Sendable {
         package let at: Instant
         package let observer: Int
         package let subject: Int
@@ -32,18 +32,18 @@ package struct World {
     package internal(set) var violation: Violation?
     /// The statuses that are recorded in `sightings`.
     package var keptStatuses: Set<MemberStatus> = [.failed, .left]
-    package internal(set) var sightings: [Sighting] = []
+    package internal(set) var statusChanges: [StatusChange] = []
     package internal(set) var installations: [Installation] = []
     package internal(set) var viewCheck = ViewCheck()
     /// Creates the actors of a node, which run beside gossip and views.
     package var makeActors: (_ node: Int) -> [any SimulatedActor] = { _ in [] }
     /// Whether a node becomes ready when its actors report it. If false, it becomes ready once it
     /// is in a view.
-    package var actorsSayReady = false
+    package var actorsReportReady = false
     /// The players, if there are any.
-    package var outside: (any Outside)?
+    package var outside: (any ExternalClients)?
     /// How long each side of a link waits for an answer before it closes the link.
-    package var linkPatience: Duration = .seconds(3)
+    package var linkTimeout: Duration = .seconds(3)
     /// Whether links are pinged, so that an idle link also breaks if the network is interrupted.
     package var linksArePinged = false
     /// Whether the actors decide when a lost link starts a probe. Otherwise every lost or refused
@@ -56,12 +56,12 @@ package struct World {
     package var sum: PacketSum?
     package var meter: AllocationMeter?
     /// A function that starts and ends nodes from outside. It returns when it must be called next.
-    var attendant: ((inout World) -> Instant)?
+    var controller: ((inout World) -> Instant)?
     /// The nodes that have received an order to drain.
     var drainOrders: Set<Int> = []
 
     var random: Randomness
-    var agenda = EventQueue<WorldEvent>()
+    var eventQueue = EventQueue<WorldEvent>()
     var links = Links()
     var adversary = Adversary()
     var gossipCheck = GossipCheck()
@@ -71,8 +71,8 @@ package struct World {
     var indexOf: [NodeID: Int] = [:]
     var packet: [UInt8] = []
     /// Whether an actor has changed the gossip or views of its node.
-    var isStirred = false
-    var sockets: [SocketID: OutsideSocket] = [:]
+    var hasActorChanges = false
+    var sockets: [SocketID: ClientSocket] = [:]
     /// When the players must be woken next.
     var outsideAt = Instant.never
 
@@ -92,13 +92,13 @@ package struct World {
 
     /// Runs all events until `end`.
     package mutating func run(until end: Instant) {
-        while violation == nil, let next = agenda.next, next <= end {
+        while violation == nil, let next = eventQueue.next, next <= end {
             now = max(now, next)
-            guard let happening = agenda.popFirst() else { break }
-            let mark = happening.mark
-            trace.note(now, mark.kind, mark.node, happening.detail)
-            trace.say(now, "\(describe(happening))")
-            happen(happening)
+            guard let worldEvent = eventQueue.popFirst() else { break }
+            let mark = worldEvent.mark
+            trace.record(now, mark.kind, mark.node, worldEvent.detail)
+            trace.log(now, "\(describe(worldEvent))")
+            dispatch(worldEvent)
         }
         if violation == nil { now = max(now, end) }
     }
@@ -121,63 +121,67 @@ package struct World {
     mutating func fail(_ fault: (Violation.Invariant, String)?) {
         guard let fault, violation == nil else { return }
         violation = Violation(invariant: fault.0, at: now, text: fault.1)
-        trace.say(now, "VIOLATION \(fault.0.rawValue): \(fault.1)")
+        trace.log(now, "VIOLATION \(fault.0.rawValue): \(fault.1)")
     }
 
     func local(_ index: Int) -> Instant { nodes[index].clock.time(at: now) }
 
     /// Whether an event belongs to an earlier start of a node. The method changes nothing; it is
     /// `mutating` so that the compiler does not copy the world.
-    mutating func isPast(_ index: Int, _ life: Int) -> Bool {
-        nodes[index].life != life || !nodes[index].isAlive
+    mutating func isPast(_ index: Int, _ startNumber: Int) -> Bool {
+        nodes[index].startNumber != startNumber || !nodes[index].isAlive
     }
 
-    private mutating func happen(_ happening: WorldEvent) {
-        switch happening {
-        case .wake(let index, let life):
+    private mutating func dispatch(_ worldEvent: WorldEvent) {
+        switch worldEvent {
+        case .wake(let index, let startNumber):
             // If the wake-up was moved to an earlier time, the old event is still in the agenda and
             // must be ignored.
-            guard !isPast(index, life), nodes[index].isUp, nodes[index].nextWake?.at == now
+            guard !isPast(index, startNumber), nodes[index].isUp, nodes[index].nextWake?.at == now
             else { return }
             nodes[index].nextWake = nil
             wake(index)
-        case .resume(let index, let life):
-            guard !isPast(index, life), nodes[index].state == .paused else { return }
+        case .resume(let index, let startNumber):
+            guard !isPast(index, startNumber), nodes[index].state == .paused else { return }
             resume(index)
         case .datagram(let bytes, let source, let target):
             arrive(bytes, from: source, to: target)
-        case .request(let bytes, let id, let source, let life, let target):
-            arriveRequest(bytes, id: id, from: source, life: life, to: target)
-        case .reply(let bytes, let id, let index, let life):
-            receive(happening, at: index, life: life, byteCount: bytes.count) { world, now in
+        case .request(let bytes, let id, let source, let startNumber, let target):
+            arriveRequest(bytes, id: id, from: source, startNumber: startNumber, to: target)
+        case .reply(let bytes, let id, let index, let startNumber):
+            receive(worldEvent, at: index, startNumber: startNumber, byteCount: bytes.count) {
+                world, now in
                 world.nodes[index].swim.receive(reply: bytes.span.bytes, to: id, now: now)
             }
-        case .requestFailed(let id, let isRefused, let index, let life):
-            receive(happening, at: index, life: life, byteCount: 0) { world, now in
+        case .requestFailed(let id, let isRefused, let index, let startNumber):
+            receive(worldEvent, at: index, startNumber: startNumber, byteCount: 0) { world, now in
                 world.nodes[index].swim.requestFailed(id, isRefused: isRefused, now: now)
             }
-        case .written(let token, let index, let life):
-            guard !isPast(index, life) else { return }
+        case .written(let token, let index, let startNumber):
+            guard !isPast(index, startNumber) else { return }
             // A pause stops the process, but not its disk.
             nodes[index].disk.complete(token)
             beginWrite(index)
-            happen(.told(token: token, isDone: !nodes[index].disk.isBroken, index, life: life))
-        case .told(let token, let isDone, let index, let life):
-            receive(happening, at: index, life: life, byteCount: 0) { world, _ in
-                world.tell(index, isDone ? .persisted(token: token) : .persistFailed)
+            dispatch(
+                .actorInput(
+                    token: token, isDone: !nodes[index].disk.isBroken, index,
+                    startNumber: startNumber))
+        case .actorInput(let token, let isDone, let index, let startNumber):
+            receive(worldEvent, at: index, startNumber: startNumber, byteCount: 0) { world, _ in
+                world.sendToViews(index, isDone ? .persisted(token: token) : .persistFailed)
             }
-        case .warmed(let index, let life):
-            guard !isPast(index, life), nodes[index].course == .staying else { return }
+        case .warmed(let index, let startNumber):
+            guard !isPast(index, startNumber), nodes[index].lifecycle == .staying else { return }
             setState(.ready, at: index)
-        case .depart(let index, let life):
-            guard !isPast(index, life), nodes[index].course == .draining else { return }
+        case .depart(let index, let startNumber):
+            guard !isPast(index, startNumber), nodes[index].lifecycle == .draining else { return }
             if nodes[index].isUp, !nodes[index].views.isNeeded,
                 nodes[index].actors.allSatisfy(\.isEmpty),
                 canLose([index], isForGood: true, isOrderly: true)
             {
-                sayGoodbye(index)
+                beginLeave(index)
             } else {
-                trace.say(
+                trace.log(
                     now,
                     """
                     n\(index) stays: needed \(nodes[index].views.isNeeded), holds \
@@ -185,14 +189,14 @@ package struct World {
                     """)
                 departSoon(index)
             }
-        case .stop(let index, let life):
-            guard !isPast(index, life) else { return }
+        case .stop(let index, let startNumber):
+            guard !isPast(index, startNumber) else { return }
             end(index, isHostUp: true)
-        case .link(let step): take(step)
+        case .link(let step): handle(step)
         case .silence: breakSilent()
-        case .socket(let step): take(step)
-        case .strike: strike()
-        case .attend: attend()
+        case .socket(let step): handle(step)
+        case .inject: inject()
+        case .control: control()
         }
     }
 
@@ -201,35 +205,36 @@ package struct World {
     /// - Parameter isActors: whether the event is only for actors. Gossip and views then need no
     ///   processing, unless an actor changes them.
     mutating func receive(
-        _ happening: WorldEvent, at index: Int, life: Int, byteCount: Int, isActors: Bool = false,
+        _ worldEvent: WorldEvent, at index: Int, startNumber: Int, byteCount: Int,
+        isActors: Bool = false,
         _ body: (inout World, Instant) -> Void
     ) {
-        guard !isPast(index, life) else { return }
+        guard !isPast(index, startNumber) else { return }
         guard nodes[index].isUp else {
             guard nodes[index].inboxBytes + byteCount <= SimulatedNode.inboxBytesMax else { return }
-            nodes[index].inbox.append(happening)
+            nodes[index].inbox.append(worldEvent)
             nodes[index].inboxBytes += byteCount
             return
         }
-        isStirred = !isActors
+        hasActorChanges = !isActors
         body(&self, local(index))
-        if isStirred { settle(index) } else if nodes[index].isUp { scheduleWake(index) }
+        if hasActorChanges { runUntilIdle(index) } else if nodes[index].isUp { scheduleWake(index) }
     }
 
-    private func describe(_ happening: WorldEvent) -> String {
-        switch happening {
+    private func describe(_ worldEvent: WorldEvent) -> String {
+        switch worldEvent {
         case .datagram(let bytes, let source, let target):
             "datagram \(bytes.count) B \(source) → \(target)"
         case .request(let bytes, let id, let source, _, let target):
             "request \(id) \(bytes.count) B n\(source) → \(target)"
         case .wake(let index, _): "wake n\(index)"
         case .reply(let bytes, let id, let index, _): "reply \(id) \(bytes.count) B → n\(index)"
-        default: "\(happening)"
+        default: "\(worldEvent)"
         }
     }
 
     /// Handles the events that waited in the sockets of a paused node.
     mutating func replay(_ waiting: [WorldEvent]) {
-        for happening in waiting where violation == nil { happen(happening) }
+        for worldEvent in waiting where violation == nil { dispatch(worldEvent) }
     }
 }

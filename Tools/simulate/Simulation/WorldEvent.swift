@@ -1,31 +1,31 @@
 internal import Core
 internal import Gossip
 
-/// An event in the simulation's agenda. Nodes are given by their index, and `life` is the number of
+/// An event in the simulation's event queue. Nodes are given by their index, and `startNumber` is the number of
 /// the node's start that the event belongs to.
 enum WorldEvent {
-    case wake(Int, life: Int)
-    case resume(Int, life: Int)
+    case wake(Int, startNumber: Int)
+    case resume(Int, startNumber: Int)
     case datagram([UInt8], from: Address, to: Address)
-    case request([UInt8], id: UInt32, from: Int, life: Int, to: Address)
-    case reply([UInt8], id: UInt32, to: Int, life: Int)
-    case requestFailed(id: UInt32, isRefused: Bool, Int, life: Int)
-    case written(token: UInt64, Int, life: Int)
+    case request([UInt8], id: UInt32, from: Int, startNumber: Int, to: Address)
+    case reply([UInt8], id: UInt32, to: Int, startNumber: Int)
+    case requestFailed(id: UInt32, isRefused: Bool, Int, startNumber: Int)
+    case written(token: UInt64, Int, startNumber: Int)
     /// A warming node has received all the rooms that it needs.
-    case warmed(Int, life: Int)
+    case warmed(Int, startNumber: Int)
     /// A draining node checks whether it can leave now.
-    case depart(Int, life: Int)
-    case stop(Int, life: Int)
+    case depart(Int, startNumber: Int)
+    case stop(Int, startNumber: Int)
     case link(LinkStep)
-    case strike
+    case inject
     /// Links without traffic for a while may have to be closed.
     case silence
     case socket(SocketStep)
-    /// The attendant of the world is called (`World.attend`).
-    case attend
+    /// The controller of the world is called (`World.control`).
+    case control
     /// Reports to a node the result of a disk write, which may have finished while the node was
     /// paused.
-    case told(token: UInt64, isDone: Bool, Int, life: Int)
+    case actorInput(token: UInt64, isDone: Bool, Int, startNumber: Int)
 
     /// The event's kind and node, for the trace.
     var mark: (kind: UInt8, node: Int) {
@@ -41,11 +41,11 @@ enum WorldEvent {
         case .depart(let node, _): (9, node)
         case .stop(let node, _): (10, node)
         case .link: (11, 0)
-        case .strike: (12, 0)
-        case .told(_, _, let node, _): (13, node)
+        case .inject: (12, 0)
+        case .actorInput(_, _, let node, _): (13, node)
         case .silence: (14, 0)
         case .socket: (15, 0)
-        case .attend: (16, 0)
+        case .control: (16, 0)
         }
     }
 

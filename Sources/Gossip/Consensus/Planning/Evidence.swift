@@ -48,7 +48,7 @@ struct Evidence: Sendable {
     private let timing: ViewTiming
     private let start: Instant
 
-    /// - Parameter founders: as in `ViewMachine.SWIMConfiguration`; 0 if the node already has a view.
+    /// - Parameter founders: as in `ViewMachine.Configuration`; 0 if the node already has a view.
     init(own: NodeID, timing: ViewTiming, founders: Int = 0, now: Instant) {
         self.own = own
         self.timing = timing
@@ -118,7 +118,7 @@ struct Evidence: Sendable {
         return next
     }
 
-    mutating func heard(_ id: NodeID, now: Instant) {
+    mutating func confirmAlive(_ id: NodeID, now: Instant) {
         guard let before = known[id] else { return }
         known[id] = Known(
             before.member, heard: now, refused: before.refused, stableFrom: before.stableFrom)
@@ -127,7 +127,7 @@ struct Evidence: Sendable {
     mutating func refused(_ id: NodeID, now: Instant) {
         guard let before = known[id] else { return }
         known[id] = Known(
-            before.member, heard: before.heard, refused: now, stableFrom: before.stableFrom)
+            before.member, heard: before.confirmAlive, refused: now, stableFrom: before.stableFrom)
     }
 
     mutating func drop(_ id: NodeID) {

@@ -26,7 +26,9 @@ struct TableSync: Sendable {
     var deadline: Instant { min(nextExchange, sync?.next ?? .never) }
 
     /// Compares this node's table hash with the one in an ack.
-    mutating func compareHash(_ hash: UInt64, with source: PacketSource, node: inout LocalNode) {
+    mutating func compareHash(
+        _ hash: UInt64, with source: PacketSource, node: inout MembershipState
+    ) {
         guard let member = node.table[source.id]?.member, member.status.isPresent else { return }
         guard hash != node.table.hash else {
             sync = nil
@@ -44,7 +46,7 @@ struct TableSync: Sendable {
     }
 
     /// Sends this node's digest, and repeats it until the tables are equal or no tries are left.
-    mutating func stepSync(node: inout LocalNode) {
+    mutating func stepSync(node: inout MembershipState) {
         guard var sync, node.now >= sync.next else { return }
         guard sync.triesLeft > 0, sync.hash != node.table.hash, node.isPresent(sync.target),
             let address = node.table[sync.target]?.member.address
@@ -62,7 +64,7 @@ struct TableSync: Sendable {
         node.enqueue(OutgoingPacket(to: address, recipient: sync.target, message: .digest(buckets)))
     }
 
-    func answerDigest(_ theirs: [UInt32], source: PacketSource, node: inout LocalNode) {
+    func answerDigest(_ theirs: [UInt32], source: PacketSource, node: inout MembershipState) {
         guard node.isTrusted(source), theirs.count == MemberTable.bucketsCount else { return }
         var differing: UInt32 = 0
         for bucket in 0..<MemberTable.bucketsCount
@@ -106,7 +108,7 @@ struct TableSync: Sendable {
 
     /// Sends the records that the other member lacks, and requests those that this node lacks.
     func compare(
-        _ entries: [DigestEntry], bitmap: UInt32, source: PacketSource, node: inout LocalNode
+        _ entries: [DigestEntry], bitmap: UInt32, source: PacketSource, node: inout MembershipState
     ) {
         guard node.isTrusted(source) else { return }
         var wanted: [NodeID] = []
@@ -148,7 +150,7 @@ struct TableSync: Sendable {
         }
     }
 
-    func answerPull(_ ids: [NodeID], source: PacketSource, node: inout LocalNode) {
+    func answerPull(_ ids: [NodeID], source: PacketSource, node: inout MembershipState) {
         guard node.isTrusted(source), !ids.isEmpty else { return }
         node.enqueue(
             OutgoingPacket(
@@ -156,7 +158,7 @@ struct TableSync: Sendable {
                 records: Array(ids.prefix(GossipLimits.deltaMembersMax)), keyID: source.keyID))
     }
 
-    private func reply(to source: PacketSource, _ message: Message, node: inout LocalNode) {
+    private func reply(to source: PacketSource, _ message: Message, node: inout MembershipState) {
         node.enqueue(
             OutgoingPacket(
                 to: source.address, recipient: source.id, message: message, keyID: source.keyID))
@@ -164,7 +166,7 @@ struct TableSync: Sendable {
 
     /// Exchanges whole tables with one random member. This slow procedure repairs differences that
     /// everything else missed.
-    mutating func exchangeTables(node: inout LocalNode) {
+    mutating func exchangeTables(node: inout MembershipState) {
         let wait = max(node.timing.pushPull, .seconds(node.table.presentCount))
         nextExchange = node.now.advanced(
             by: node.generator.duration(in: (wait / 2)...(wait * 3 / 2)))

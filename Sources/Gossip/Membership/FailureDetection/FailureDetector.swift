@@ -16,13 +16,13 @@ struct FailureDetector: Sendable {
     /// once.
     private var outageEnd = Instant.origin
 
-    init(node: inout LocalNode) {
+    init(node: inout MembershipState) {
         isolation = IsolationDetector(now: node.now)
         nextPeriod = node.now.advanced(by: node.generator.duration(in: .zero...node.timing.period))
     }
 
     /// When a probe, a suspicion or a timer of the detector needs the next action.
-    func deadline(node: inout LocalNode) -> Instant {
+    func deadline(node: inout MembershipState) -> Instant {
         var next = nextPeriod
         if node.table.failedCount > 0 { next = min(next, reconnector.nextContact) }
         for probe in probes { next = min(next, probe.next) }
@@ -39,7 +39,7 @@ struct FailureDetector: Sendable {
     /// Corrects the state after a late wake-up. This node could not receive packets in the
     /// meantime, so their absence proves nothing. Current probes are cancelled, and suspicions are
     /// extended by that time.
-    mutating func discount(lateness late: Duration, node: inout LocalNode) {
+    mutating func discount(lateness late: Duration, node: inout MembershipState) {
         awareness.worsen(by: late > .seconds(1) ? 3 : 1)
         probes.removeAll(keepingCapacity: true)
         for id in node.table.suspects {
@@ -53,7 +53,7 @@ struct FailureDetector: Sendable {
     // MARK: Starting probes
 
     /// Starts a probe period with its regular probe.
-    mutating func startPeriod(node: inout LocalNode) {
+    mutating func startPeriod(node: inout MembershipState) {
         nextPeriod = node.now.advanced(by: awareness.stretch(node.timing.period))
         pingOwnSuspects(node: &node)
         probeNext(node: &node)
@@ -66,7 +66,7 @@ struct FailureDetector: Sendable {
     }
 
     /// Probes a member at once; see `SWIM.hint`.
-    mutating func probeAfterHint(_ id: NodeID, node: inout LocalNode) {
+    mutating func probeAfterHint(_ id: NodeID, node: inout MembershipState) {
         guard let position = node.table.position(of: id), position > 0, !node.isLeaving,
             node.table.entries[position].member.status.isPresent,
             !probes.contains(where: { $0.target == id && $0.isHinted }),
@@ -77,13 +77,13 @@ struct FailureDetector: Sendable {
     }
 
     /// Probes a member at once, unless a probe of it is running.
-    mutating func probeUnlessProbing(_ position: Int, node: inout LocalNode) {
+    mutating func probeUnlessProbing(_ position: Int, node: inout MembershipState) {
         let id = node.table.entries[position].member.id
         guard !probes.contains(where: { $0.target == id }) else { return }
         startProbe(position, isHinted: true, node: &node)
     }
 
-    private mutating func probeNext(node: inout LocalNode) {
+    private mutating func probeNext(node: inout MembershipState) {
         guard let position = node.table.nextProbed(using: &node.generator) else { return }
         let id = node.table.entries[position].member.id
         guard !probes.contains(where: { $0.target == id }) else { return }
@@ -96,7 +96,7 @@ struct FailureDetector: Sendable {
     /// would have to wait for its turn to be probed, and then for two other members to confirm the
     /// suspicion. Members that others suspect and this node has not probed come first, then those
     /// that have been silent for the longest time.
-    private mutating func probeMore(node: inout LocalNode) {
+    private mutating func probeMore(node: inout MembershipState) {
         var left = node.timing.outageProbes
         for id in node.table.suspects where left > 0 {
             guard let position = node.table.position(of: id),
@@ -112,12 +112,12 @@ struct FailureDetector: Sendable {
         }
     }
 
-    private func longestSilent(node: inout LocalNode) -> Int? {
+    private func longestSilent(node: inout MembershipState) -> Int? {
         var silent: (position: Int, heard: Instant)?
         for position in node.table.entries.indices.dropFirst() {
             let member = node.table.entries[position].member
             guard member.status == .alive else { continue }
-            let heard = node.peers[member.id]?.lastHeard ?? .origin
+            let heard = node.peers[member.id]?.lastReceived ?? .origin
             guard silent.map({ heard < $0.heard }) ?? true,
                 !probes.contains(where: { $0.target == member.id })
             else { continue }
@@ -126,7 +126,7 @@ struct FailureDetector: Sendable {
         return silent?.position
     }
 
-    private mutating func startProbe(_ position: Int, isHinted: Bool, node: inout LocalNode) {
+    private mutating func startProbe(_ position: Int, isHinted: Bool, node: inout MembershipState) {
         node.counters.probes += 1
         // A hint is evidence against the target, so this probe is not prolonged by this node's own
         // awareness score.
@@ -145,7 +145,7 @@ struct FailureDetector: Sendable {
     // MARK: Running probes
 
     /// Continues all probes that are due, and finishes those whose time is over.
-    mutating func stepProbes(node: inout LocalNode) {
+    mutating func stepProbes(node: inout MembershipState) {
         var index = 0
         while index < probes.count {
             if probes[index].next <= node.now { stepProbe(index, node: &node) }
@@ -158,7 +158,7 @@ struct FailureDetector: Sendable {
         }
     }
 
-    private func isOver(_ probe: Probe, node: inout LocalNode) -> Bool {
+    private func isOver(_ probe: Probe, node: inout MembershipState) -> Bool {
         if node.now >= probe.end { return true }
         // Every way to reach the member has failed explicitly, so waiting longer is useless.
         // Helpers that gave up waited as long as this node's own pings.
@@ -167,7 +167,7 @@ struct FailureDetector: Sendable {
             && probe.hasEscalated
     }
 
-    private mutating func stepProbe(_ index: Int, node: inout LocalNode) {
+    private mutating func stepProbe(_ index: Int, node: inout MembershipState) {
         let probe = probes[index]
         guard node.now >= probe.nextTry, node.now < probe.end,
             let position = node.table.position(of: probe.target)
@@ -190,7 +190,7 @@ struct FailureDetector: Sendable {
 
     /// Requests pings from helpers and opens a stream to the target. This happens together with the
     /// second direct ping, or at once after a hint.
-    private mutating func escalate(_ index: Int, at address: Address, node: inout LocalNode) {
+    private mutating func escalate(_ index: Int, at address: Address, node: inout MembershipState) {
         let (token, target) = (probes[index].token, probes[index].target)
         let chosen = node.chooseMembers(node.timing.helpers) {
             $0.member.status == .alive && $0.member.id != target
@@ -212,7 +212,8 @@ struct FailureDetector: Sendable {
     /// Repeats the stream probe if the previous one ended without a result. When a process is
     /// killed, its links close before its gossip port does. A stream that connects in between ends
     /// without an answer, which proves nothing.
-    private func retryStreamProbe(_ probe: Probe, at address: Address, node: inout LocalNode) {
+    private func retryStreamProbe(_ probe: Probe, at address: Address, node: inout MembershipState)
+    {
         guard !node.outgoing.requests.contains(where: { $0.kind == .probe(probe.token) }) else {
             return
         }
@@ -228,7 +229,7 @@ struct FailureDetector: Sendable {
 
     /// Records that the target's machine refused the stream. This counts only against the
     /// incarnation that was probed, not against a process that was started since.
-    private mutating func recordRefusal(of index: Int, node: inout LocalNode) {
+    private mutating func recordRefusal(of index: Int, node: inout MembershipState) {
         let probe = probes[index]
         guard let position = node.table.position(of: probe.target),
             node.table.entries[position].member.incarnation == probe.incarnation
@@ -243,7 +244,7 @@ struct FailureDetector: Sendable {
 
     /// Discards a refusal because the member sent a packet. Either the refusal was wrong, or the
     /// next probe will show it again.
-    mutating func discardRefusal(_ position: Int, node: inout LocalNode) {
+    mutating func discardRefusal(_ position: Int, node: inout MembershipState) {
         node.table.annotate(position) { entry in
             entry.refused = nil
             entry.suspicion?.discardRefusal()
@@ -256,7 +257,7 @@ struct FailureDetector: Sendable {
 
     // MARK: Ending probes
 
-    private mutating func concludeFailed(_ probe: Probe, node: inout LocalNode) {
+    private mutating func concludeFailed(_ probe: Probe, node: inout MembershipState) {
         node.counters.probesFailed += 1
         // A nack from a helper shows that this node's own connection works. One nack is enough:
         // after a network split the other helpers may be on the far side, and a node that slowed
@@ -279,7 +280,7 @@ struct FailureDetector: Sendable {
 
     /// Handles the result of a stream probe.
     mutating func concludeStreamProbe(
-        _ token: UInt64, isAlive: Bool, isRefused: Bool, node: inout LocalNode
+        _ token: UInt64, isAlive: Bool, isRefused: Bool, node: inout MembershipState
     ) {
         guard let index = probes.firstIndex(where: { $0.token == token }) else { return }
         if isAlive { concludeAlive(probes[index].target) }
@@ -305,7 +306,7 @@ struct FailureDetector: Sendable {
 
     /// Starts or confirms a suspicion. It must be about exactly the incarnation in the table.
     func suspect(
-        _ position: Int, _ incarnation: Incarnation, by accuser: NodeID, node: inout LocalNode
+        _ position: Int, _ incarnation: Incarnation, by accuser: NodeID, node: inout MembershipState
     ) {
         let member = node.table.entries[position].member
         guard member.incarnation == incarnation else { return }
@@ -334,7 +335,9 @@ struct FailureDetector: Sendable {
         }
     }
 
-    func beginSuspicion(_ position: Int, by accuser: NodeID, isOwn: Bool, node: inout LocalNode) {
+    func beginSuspicion(
+        _ position: Int, by accuser: NodeID, isOwn: Bool, node: inout MembershipState
+    ) {
         let suspicion = Suspicion(
             accuser: accuser, isOwn: isOwn, refused: node.refusal(at: position),
             present: node.table.presentCount, timing: node.timing, now: node.now)
@@ -342,13 +345,13 @@ struct FailureDetector: Sendable {
     }
 
     /// An isolated node does not spread its suspicions, since they are most likely wrong.
-    private func spreadSuspicion(of id: NodeID, by accuser: NodeID, node: inout LocalNode) {
+    private func spreadSuspicion(of id: NodeID, by accuser: NodeID, node: inout MembershipState) {
         if !isolation.isIsolated { node.spread(.suspicion(id, by: accuser)) }
     }
 
     /// Pings the members that this node suspects once in each period, so that a healthy one can
     /// refute the suspicion in time.
-    private func pingOwnSuspects(node: inout LocalNode) {
+    private func pingOwnSuspects(node: inout MembershipState) {
         for id in node.table.suspects {
             guard let entry = node.table[id], entry.suspicion?.isOwn == true else { continue }
             node.enqueue(node.ping(entry.member.address, target: id, for: .contact))
@@ -356,7 +359,7 @@ struct FailureDetector: Sendable {
     }
 
     /// Marks members as failed whose time to refute the suspicion is over.
-    mutating func failExpiredSuspects(node: inout LocalNode) {
+    mutating func failExpiredSuspects(node: inout MembershipState) {
         var index = 0
         while index < node.table.suspects.count {
             let id = node.table.suspects[index]
@@ -371,7 +374,7 @@ struct FailureDetector: Sendable {
         }
     }
 
-    mutating func markFailed(_ position: Int, node: inout LocalNode) {
+    mutating func markFailed(_ position: Int, node: inout MembershipState) {
         node.counters.failures += 1
         node.table.update(position) { entry in
             entry.member.status = .failed

@@ -16,7 +16,7 @@ struct IsolationDetector: Sendable {
         !isIsolated && silentProbes >= 2 && presentCount >= 4
     }
 
-    mutating func recordAck(node: inout LocalNode) {
+    mutating func recordAck(node: inout MembershipState) {
         lastAck = node.now
         silentProbes = 0
         sendErrors = 0
@@ -38,7 +38,7 @@ struct IsolationDetector: Sendable {
         silentProbes = 0
     }
 
-    mutating func updateIsolation(node: inout LocalNode) {
+    mutating func updateIsolation(node: inout MembershipState) {
         guard !isIsolated, node.table.presentCount > 1 else { return }
         let sinceAck = lastAck.duration(to: node.now)
         // There are two signs of  Either sending fails repeatedly and no ack arrives, or

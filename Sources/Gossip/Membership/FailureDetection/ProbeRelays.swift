@@ -23,7 +23,7 @@ struct ProbeRelays: Sendable {
     mutating func cancelAll() { relays.removeAll(keepingCapacity: true) }
 
     mutating func startRelay(
-        _ token: UInt64, target: NodeID, for source: PacketSource, node: inout LocalNode
+        _ token: UInt64, target: NodeID, for source: PacketSource, node: inout MembershipState
     ) {
         guard node.isTrusted(source), relays.count < GossipLimits.relaysMax,
             let entry = node.table[target],
@@ -39,7 +39,7 @@ struct ProbeRelays: Sendable {
         stepRelays(node: &node)
     }
 
-    mutating func stepRelays(node: inout LocalNode) {
+    mutating func stepRelays(node: inout MembershipState) {
         var index = 0
         while index < relays.count {
             let relay = relays[index]
@@ -59,13 +59,13 @@ struct ProbeRelays: Sendable {
         }
     }
 
-    mutating func forwardAck(_ token: UInt64, node: inout LocalNode) {
+    mutating func forwardAck(_ token: UInt64, node: inout MembershipState) {
         guard let index = relays.firstIndex(where: { $0.token == token }) else { return }
         let relay = relays.remove(at: index)
         sendResult(of: relay, with: .relayedAck(token: token), node: &node)
     }
 
-    private func sendResult(of relay: Relay, with message: Message, node: inout LocalNode) {
+    private func sendResult(of relay: Relay, with message: Message, node: inout MembershipState) {
         node.enqueue(
             OutgoingPacket(
                 to: relay.requesterAddress, recipient: relay.requester, message: message,

@@ -5,7 +5,7 @@ struct Reconnector: Sendable {
     private(set) var nextContact = Instant.never
 
     /// Schedules the next contact, after a member has failed.
-    mutating func scheduleContact(node: inout LocalNode) {
+    mutating func scheduleContact(node: inout MembershipState) {
         let wait = min(
             node.timing.contactMax,
             max(node.timing.contactMin, node.timing.contactPerMember.times(node.table.presentCount))
@@ -18,7 +18,7 @@ struct Reconnector: Sendable {
 
     /// Contacts one failed member. This is repeated without an end, because a network split may
     /// last for days.
-    mutating func contactFailed(node: inout LocalNode) {
+    mutating func contactFailed(node: inout MembershipState) {
         let chosen = node.chooseMembers(1) { $0.member.status == .failed }
         if let position = chosen.first {
             let member = node.table.entries[position].member

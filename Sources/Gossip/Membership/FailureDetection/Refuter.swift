@@ -15,7 +15,7 @@ struct Refuter: Sendable {
 
     private var revival: Revival?
 
-    mutating func applyToSelf(_ record: Member, node: inout LocalNode) {
+    mutating func applyToSelf(_ record: Member, node: inout MembershipState) {
         guard !node.isLeaving else { return }
         if record.incarnation.instance > node.table.ownIncarnation.instance {
             if record.address == node.own.address {
@@ -32,7 +32,7 @@ struct Refuter: Sendable {
 
     /// Refutes a claim by raising this node's incarnation. It does so at once if this node is
     /// suspected, and after a revival if it is considered failed.
-    mutating func refute(_ incarnation: Incarnation, isFailure: Bool, node: inout LocalNode) {
+    mutating func refute(_ incarnation: Incarnation, isFailure: Bool, node: inout MembershipState) {
         guard !node.isLeaving, incarnation.instance == node.table.ownIncarnation.instance,
             incarnation.counter >= node.table.ownIncarnation.counter
         else { return }
@@ -44,7 +44,7 @@ struct Refuter: Sendable {
         raiseIncarnation(after: incarnation.counter, node: &node)
     }
 
-    private func raiseIncarnation(after counter: UInt32, node: inout LocalNode) {
+    private func raiseIncarnation(after counter: UInt32, node: inout MembershipState) {
         node.counters.refutations += 1
         node.table.update(0) {
             $0.member.incarnation.counter = Swift.max($0.member.incarnation.counter, counter) &+ 1
@@ -53,18 +53,18 @@ struct Refuter: Sendable {
         node.news.nextRound = node.now
     }
 
-    private mutating func beginRevival(node: inout LocalNode) {
+    private mutating func beginRevival(node: inout MembershipState) {
         guard revival == nil else { return }
         revival = Revival(started: node.now)
         pingForRevival(node: &node)
     }
 
     /// Contacts members again while too few have answered.
-    func continueRevival(node: inout LocalNode) {
+    func continueRevival(node: inout MembershipState) {
         if revival != nil { pingForRevival(node: &node) }
     }
 
-    private func pingForRevival(node: inout LocalNode) {
+    private func pingForRevival(node: inout MembershipState) {
         var chosen = node.chooseMembers(3) { $0.member.status.isPresent }
         if chosen.count < 2 {
             chosen = node.chooseMembers(3) { $0.member.status != .left }
@@ -75,7 +75,7 @@ struct Refuter: Sendable {
         }
     }
 
-    mutating func countForRevival(_ id: NodeID, node: inout LocalNode) {
+    mutating func countForRevival(_ id: NodeID, node: inout MembershipState) {
         guard var revival else { return }
         revival.answers += 1
         let isSecondMember = revival.first != nil && revival.first != id

@@ -10,7 +10,7 @@ struct LeaveAnnouncement: Sendable {
     private var missing: [NodeID]
     private var isDone = false
 
-    init(now: Instant, node: inout LocalNode) {
+    init(now: Instant, node: inout MembershipState) {
         token = node.generator.next()
         end = now.advanced(by: node.timing.leaveMax)
         nextTry = now
@@ -20,7 +20,7 @@ struct LeaveAnnouncement: Sendable {
 
     var deadline: Instant { isDone ? .never : nextTry }
 
-    mutating func step(node: inout LocalNode) {
+    mutating func step(node: inout MembershipState) {
         guard !isDone, node.now >= nextTry || missing.isEmpty else { return }
         // A failed member does not have to acknowledge, unless it becomes present again in time.
         let awaited = missing.filter { node.isPresent($0) }
@@ -37,7 +37,7 @@ struct LeaveAnnouncement: Sendable {
         nextTry = node.now.advanced(by: node.timing.leaveRetry)
     }
 
-    mutating func handleAck(_ token: UInt64, from id: NodeID, node: inout LocalNode) {
+    mutating func handleAck(_ token: UInt64, from id: NodeID, node: inout MembershipState) {
         guard token == self.token else { return }
         missing.removeAll { $0 == id }
         if missing.isEmpty { step(node: &node) }

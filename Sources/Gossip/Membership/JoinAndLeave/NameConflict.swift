@@ -28,7 +28,7 @@ struct NameConflict: Sendable {
     /// an earlier instance of this member alive, until it detects that this one is gone. So a
     /// member accepts only reports that answer its own ping, which a replayed packet can't do, and
     /// only if no other member answers without such a report.
-    mutating func isNameLost(by source: PacketSource, packet: [UInt8], node: inout LocalNode)
+    mutating func isNameLost(by source: PacketSource, packet: [UInt8], node: inout MembershipState)
         -> Bool
     {
         guard node.join.hasJoined else { return true }
@@ -40,7 +40,9 @@ struct NameConflict: Sendable {
     }
 
     /// Whether the packet begins with an ack of a ping that this node sent.
-    private func answersPing(_ plain: [UInt8], from source: PacketSource, node: inout LocalNode)
+    private func answersPing(
+        _ plain: [UInt8], from source: PacketSource, node: inout MembershipState
+    )
         -> Bool
     {
         var reader = WireReader(plain.span.bytes)

@@ -11,9 +11,9 @@ public struct KeyAnswer: Equatable, Sendable {
         case badKey = 5
         /// The order was carried out, but the member's key file can't be written and does not
         /// contain the primary key.
-        case unfiled = 6
+        case keyFileStale = 6
 
-        public var isDone: Bool { self == .done || self == .unfiled }
+        public var isDone: Bool { self == .done || self == .keyFileStale }
     }
     public var outcome: Outcome
     /// The ids of the member's keys, the primary first.

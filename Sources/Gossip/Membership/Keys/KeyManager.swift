@@ -21,7 +21,7 @@ struct KeyManager: Sendable {
     // MARK: Orders
 
     /// Carries out the order here and sends it to every present member; see `SWIM.change`.
-    mutating func startOperation(_ order: KeyOrder, now: Instant, node: inout LocalNode)
+    mutating func startOperation(_ order: KeyOrder, now: Instant, node: inout MembershipState)
         throws(KeyRefusal)
     {
         guard keyOperation == nil else { throw .busy }
@@ -36,7 +36,7 @@ struct KeyManager: Sendable {
         stepKeyOperation(node: &node)
     }
 
-    mutating func stepKeyOperation(node: inout LocalNode) {
+    mutating func stepKeyOperation(node: inout MembershipState) {
         guard var operation = keyOperation, node.now >= operation.next || operation.missing.isEmpty
         else { return }
         operation.missing.removeAll { !node.isPresent($0) }
@@ -61,7 +61,7 @@ struct KeyManager: Sendable {
         }
     }
 
-    mutating func handleAnswer(_ answer: KeyAnswer, from id: NodeID, node: inout LocalNode) {
+    mutating func handleAnswer(_ answer: KeyAnswer, from id: NodeID, node: inout MembershipState) {
         guard keyOperation?.missing.contains(id) == true else { return }
         keyOperation?.missing.removeAll { $0 == id }
         keyOperation?.answers[id] = answer
@@ -70,7 +70,7 @@ struct KeyManager: Sendable {
     }
 
     /// Carries out an order on this node's own keyring.
-    func carryOut(_ order: KeyOrder, node: inout LocalNode) -> KeyAnswer {
+    func carryOut(_ order: KeyOrder, node: inout MembershipState) -> KeyAnswer {
         let before = node.keyring
         var outcome = KeyAnswer.Outcome.done
         do throws(Keyring.Refusal) {
@@ -104,7 +104,9 @@ struct KeyManager: Sendable {
                 }
         }
         if node.keyring != before { node.emit(.keyring(node.keyring)) }
-        if outcome == .done, isFileStale(primary: node.keyring.primary.id) { outcome = .unfiled }
+        if outcome == .done, isFileStale(primary: node.keyring.primary.id) {
+            outcome = .keyFileStale
+        }
         var answer = KeyAnswer(outcome: outcome, keyIDs: node.keyring.keys.map(\.id))
         if case .remove(let id) = order, node.keyring.isRetired(id) { answer.keyIDs.append(id) }
         return answer
@@ -115,7 +117,7 @@ struct KeyManager: Sendable {
     }
 
     mutating func changeRetired(
-        node: inout LocalNode, _ change: (inout Keyring, _ wallClock: UInt64) -> Void
+        node: inout MembershipState, _ change: (inout Keyring, _ wallClock: UInt64) -> Void
     ) {
         let before = node.keyring
         change(&node.keyring, wallClock)
@@ -130,7 +132,7 @@ struct KeyManager: Sendable {
     ///
     /// If the cluster has changed its primary key before, a different primary in the file gets a
     /// newer generation. Otherwise the other members' keyring would replace it again.
-    func replaceKeyring(by keyring: Keyring, node: inout LocalNode) {
+    func replaceKeyring(by keyring: Keyring, node: inout MembershipState) {
         let latest = max(keyring.generation, node.keyring.generation)
         let isChanged = keyring.primary != node.keyring.primary
         let former = node.keyring
@@ -146,7 +148,7 @@ struct KeyManager: Sendable {
     /// Sends keys to a sender that does not use this node's primary key. One of the two nodes was
     /// absent when the primary changed, and the packet is sealed with a key that both have. During
     /// a rotation this is unnecessary but harmless, because a node adopts only a newer generation.
-    func sendKeysIfPrimaryDiffers(_ source: PacketSource, node: inout LocalNode) {
+    func sendKeysIfPrimaryDiffers(_ source: PacketSource, node: inout MembershipState) {
         guard source.keyID != node.keyring.primary.id else { return }
         sendKeys(to: source, node: &node)
     }
@@ -156,7 +158,7 @@ struct KeyManager: Sendable {
     /// In that case the keys come from this node's key file. They are not newer than the
     /// receiver's, and must stay secret from a node that has only an old key. The empty list
     /// requests the receiver's keys.
-    private func sendKeys(to source: PacketSource, node: inout LocalNode) {
+    private func sendKeys(to source: PacketSource, node: inout MembershipState) {
         guard node.isTrusted(source), let peer = node.peers[source.id] else { return }
         if let sent = peer.keysSent, sent.duration(to: node.now) < .seconds(1) { return }
         node.peers.update(source.id) { $0.keysSent = node.now }
@@ -176,7 +178,8 @@ struct KeyManager: Sendable {
     /// if they were changed independently; then the one with the greater primary id counts as
     /// newer.
     func handleKeys(
-        _ keys: [[UInt8]], generation: UInt32, from source: PacketSource, node: inout LocalNode
+        _ keys: [[UInt8]], generation: UInt32, from source: PacketSource,
+        node: inout MembershipState
     ) {
         // If the cluster has never changed its keys, each node keeps those of its key file.
         guard max(generation, node.keyring.generation) > 0 else { return }
@@ -188,7 +191,7 @@ struct KeyManager: Sendable {
         }
     }
 
-    func adopt(_ keys: [[UInt8]], generation: UInt32, node: inout LocalNode) {
+    func adopt(_ keys: [[UInt8]], generation: UInt32, node: inout MembershipState) {
         guard let first = keys.first,
             (generation, Key.id(of: first)) > (node.keyring.generation, node.keyring.primary.id)
         else { return }

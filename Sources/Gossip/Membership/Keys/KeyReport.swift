@@ -15,7 +15,7 @@ public struct KeyReport: Equatable, Sendable {
 
     /// The members that will lack the primary key after a restart, because their key files can't be
     /// written.
-    public var unfiled: [NodeID] {
-        answers.filter { $0.value.outcome == .unfiled }.map(\.key)
+    public var keyFileStale: [NodeID] {
+        answers.filter { $0.value.outcome == .keyFileStale }.map(\.key)
     }
 }

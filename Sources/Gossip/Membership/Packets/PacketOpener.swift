@@ -35,7 +35,7 @@ struct PacketOpener: Sendable {
     /// Opens a packet into `plain` and identifies its sender.
     mutating func open(
         _ packet: RawSpan, from address: Address, isStream: Bool, max: Int,
-        detector: inout FailureDetector, node: inout LocalNode
+        detector: inout FailureDetector, node: inout MembershipState
     ) -> OpenedPacket {
         node.counters.packetsReceived += 1
         node.counters.bytesReceived += UInt64(packet.byteCount)
@@ -94,7 +94,7 @@ struct PacketOpener: Sendable {
     /// limits of `isProven`.
     private mutating func verifyInstance(
         _ source: inout PacketSource, known: UInt64, detector: inout FailureDetector,
-        node: inout LocalNode
+        node: inout MembershipState
     ) -> OpenedPacket? {
         let first: Message
         var claimed: Address? = source.address
@@ -147,7 +147,7 @@ struct PacketOpener: Sendable {
             source.isProven = true
             return nil
         default:
-            if source.instance < known { node.counters.packetsFormerLife += 1 }
+            if source.instance < known { node.counters.packetsFormerInstance += 1 }
             node.counters.packetsUnproven += 1
             guard challengeBudget.spend(now: node.now) else {
                 node.counters.challengesRefused += 1
@@ -167,7 +167,7 @@ struct PacketOpener: Sendable {
         }
     }
 
-    private func isExpected(_ token: UInt64, from source: PacketSource, node: inout LocalNode)
+    private func isExpected(_ token: UInt64, from source: PacketSource, node: inout MembershipState)
         -> Bool
     {
         source.isStream
@@ -175,18 +175,19 @@ struct PacketOpener: Sendable {
             : node.outgoing.pings.expects(token, from: source.address)
     }
 
-    private func admit(_ source: PacketSource, proven: Address?, node: inout LocalNode) {
+    private func admit(_ source: PacketSource, proven: Address?, node: inout MembershipState) {
         node.peers.put(
             source.id,
             Peers.Peer(
                 instance: source.instance, window: ReplayWindow(startingAt: source.sequence),
-                lastHeard: node.now, proven: proven))
+                lastReceived: node.now, proven: proven))
     }
 
     /// Notifies a node that wants to join that its name is in use, and at which address. The reply
     /// contains the token of that node's ping, because the node ignores it otherwise.
     private func sendNameInUse(
-        _ source: PacketSource, holder: Address, pingToken token: UInt64?, node: inout LocalNode
+        _ source: PacketSource, holder: Address, pingToken token: UInt64?,
+        node: inout MembershipState
     ) {
         guard !source.isStream, let token else { return }
         var packet = OutgoingPacket(

@@ -11,7 +11,7 @@ struct PacketWriter: Sendable {
     init(seal: Seal) { self.seal = seal }
 
     /// Takes the next packet to send. Its sealed bytes replace the content of `buffer`.
-    mutating func writeNext(into buffer: inout [UInt8], node: inout LocalNode) -> Outbound? {
+    mutating func writeNext(into buffer: inout [UInt8], node: inout MembershipState) -> Outbound? {
         while let packet = node.outgoing.packets.popFirst() {
             guard render(packet, node: &node) else { continue }
             let key = packet.keyID.flatMap { node.keyring.key($0) } ?? node.keyring.primary
@@ -28,7 +28,7 @@ struct PacketWriter: Sendable {
 
     mutating func sealReply(
         _ messages: some Sequence<Message>, to source: PacketSource, into reply: inout [UInt8],
-        node: inout LocalNode
+        node: inout MembershipState
     ) -> Bool {
         guard let key = node.keyring.key(source.keyID) else { return false }
         writer.removeAll()
@@ -41,7 +41,7 @@ struct PacketWriter: Sendable {
 
     /// Seals the content of `writer`.
     private mutating func sealContent(
-        with key: Key, sequence: UInt64, into buffer: inout [UInt8], node: inout LocalNode
+        with key: Key, sequence: UInt64, into buffer: inout [UInt8], node: inout MembershipState
     ) {
         node.keyUses.record(key.id, at: node.now)
         let header = PacketHeader(
@@ -51,7 +51,7 @@ struct PacketWriter: Sendable {
     }
 
     /// Writes the packet's content into `writer`. Returns false if it is empty.
-    private mutating func render(_ packet: OutgoingPacket, node: inout LocalNode) -> Bool {
+    private mutating func render(_ packet: OutgoingPacket, node: inout MembershipState) -> Bool {
         writer.removeAll()
         if let cookie = packet.cookie { Message.proof(cookie: cookie).encode(into: &writer) }
         packet.message?.encode(into: &writer)
@@ -70,7 +70,7 @@ struct PacketWriter: Sendable {
     }
 
     /// Adds as many records as fit. The others go into another packet.
-    private mutating func renderRecords(of packet: OutgoingPacket, node: inout LocalNode) {
+    private mutating func renderRecords(of packet: OutgoingPacket, node: inout MembershipState) {
         for (index, id) in packet.records.enumerated() {
             guard let member = node.table[id]?.member else { continue }
             piece.removeAll()
@@ -91,7 +91,7 @@ struct PacketWriter: Sendable {
 
     /// If the recipient is suspected or failed here, informs it before adding other news
     /// (Lifeguard's buddy system, section IV.C).
-    private mutating func renderAccusation(to recipient: NodeID, node: inout LocalNode) {
+    private mutating func renderAccusation(to recipient: NodeID, node: inout MembershipState) {
         // Most members are alive. This check avoids copying their records.
         guard let position = node.table.position(of: recipient),
             node.table.entries[position].member.status != .alive

@@ -9,7 +9,7 @@ struct Peers: Sendable {
     struct Peer: Sendable {
         var instance: UInt64
         var window: ReplayWindow
-        var lastHeard: Instant
+        var lastReceived: Instant
         /// The address from which the peer answered a packet that was sent only there.
         var proven: Address?
         /// When this node last sent its keys to the peer.
@@ -29,7 +29,7 @@ struct Peers: Sendable {
     /// Records an authentic packet.
     mutating func recordPacket(_ sequence: UInt64, at position: Int, now: Instant) {
         all[position].window.mark(sequence)
-        all[position].lastHeard = now
+        all[position].lastReceived = now
     }
 
     /// Adds a peer, or replaces the one of an earlier instance.

@@ -15,7 +15,9 @@ package struct DirectMessageQueue: Sendable {
 
     /// Sends a message at once if it fits into a datagram. Longer ones wait until a stream request
     /// is available.
-    package mutating func send(_ bytes: [UInt8], to target: NodeID, by swim: inout SWIM, now: Instant) {
+    package mutating func send(
+        _ bytes: [UInt8], to target: NodeID, by swim: inout SWIM, now: Instant
+    ) {
         guard bytes.count > GossipLimits.datagramMessageBytesMax else {
             swim.send(bytes, to: target, now: now)
             return

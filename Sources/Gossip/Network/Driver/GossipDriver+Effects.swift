@@ -14,7 +14,7 @@ extension GossipDriver {
         switch event {
         case .member(let member, let was):
             publisher.isChanged = true
-            viewInputs.append(.member(member, heard: swim.lastHeard(member.id)))
+            viewInputs.append(.member(member, heard: swim.lastReceived(member.id)))
             publisher.events.append(.member(ClusterMember(member), was: was))
             statusLog.logStatus(of: member, was: was, driver: self)
             if member.status == .alive, was != .alive { discovery.savePeers(driver: self) }
@@ -44,7 +44,7 @@ extension GossipDriver {
             handleBroadcast(bytes, from: source, now: now)
         case .message(let bytes, let source):
             handleMessage(bytes, from: source)
-        case .seedsWanted:
+        case .seedsDue:
             discovery.contactSeeds(now, driver: self)
         case .leaveDone(let missing):
             finishDeparture(missing: missing)
@@ -181,9 +181,9 @@ extension GossipDriver {
         case .opposed(let number, let voter):
             log.debug(
                 "view opposed", metadata: ["number": "\(number)", "by": "\(name(of: voter))"])
-        case .outlive(let instance):
+        case .adoptNewerInstance(let instance):
             log.notice("instance number raised", metadata: ["after": "\(instance)"])
-            swim.outlive(instance, now: now)
+            swim.adoptNewerInstance(instance, now: now)
         case .refounded(let number):
             log.warning(
                 "cluster founded anew",
@@ -191,7 +191,7 @@ extension GossipDriver {
                     "reason": "the other voters were launched servers that have ended",
                     "after": "\(number)",
                 ])
-        case .muted:
+        case .votingDisabled:
             log.error(
                 "no more a voter",
                 metadata: ["reason": "promises can't be written to the state directory"])

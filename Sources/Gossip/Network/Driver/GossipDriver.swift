@@ -65,7 +65,7 @@ final class GossipDriver {
         statusLog = StatusLog(now: now)
         var configuration = start.configuration
         configuration.timing = start.options.timing
-        var viewConfiguration = ViewMachine.SWIMConfiguration(
+        var viewConfiguration = ViewMachine.Configuration(
             id: NodeID(name: configuration.name), founders: start.options.foundersCount)
         viewConfiguration.hasSeeds = !start.options.seeds.isEmpty
         viewConfiguration.isLaunched = start.options.isLaunched
@@ -73,7 +73,7 @@ final class GossipDriver {
         views = ViewMachine(viewConfiguration, stored: start.promises, now: now)
         configuration.metadata.disk = views.offeredDisk
         swim = SWIM(configuration, generator: .system(), now: now)
-        swim.note(wallClock: Self.wallSeconds)
+        swim.setTime(wallClock: Self.wallSeconds)
         swim.setReadOnlyKeyFile(keys.readOnlyFileKeys)
         reportedOwn = swim.own
         nextAddressCheck = now
@@ -172,7 +172,7 @@ final class GossipDriver {
     private func wake() {
         timer = nil
         let now = self.now
-        swim.note(wallClock: Self.wallSeconds)
+        swim.setTime(wallClock: Self.wallSeconds)
         if swim.nextDeadline <= now { swim.advance(to: now) }
         if views.nextDeadline <= now { viewInputs.append(.tick) }
         if now >= nextAddressCheck {

@@ -33,7 +33,8 @@ final class StatusLog {
     }
 
     func warnIfWithoutCluster(now: Instant, driver: GossipDriver) {
-        if let reason = driver.publisher.snapshot.lack(founders: driver.options.foundersCount),
+        if let reason = driver.publisher.snapshot.noClusterReason(
+            founders: driver.options.foundersCount),
             joinWarning.isDue(now: now)
         {
             driver.log.warning(

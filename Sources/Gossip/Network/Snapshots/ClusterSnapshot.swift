@@ -42,19 +42,19 @@ public struct ClusterSnapshot: Sendable, Equatable {
 
     /// Whether a member belongs to a cluster that was founded separately from this one. The two
     /// clusters share gossip, but no servers, rooms or scalers.
-    public func isApart(_ member: ClusterMember) -> Bool {
+    public func isOfOtherCluster(_ member: ClusterMember) -> Bool {
         guard let view, member.metadata.lineage != 0 else { return false }
         return member.metadata.lineage != view.lineage
     }
 
     /// The reason why this node must not get new work, as text for operators; nil if it may.
     public var notReadyReason: String? {
-        detachment ?? (facesPlayers && !hasServers ? "no server takes players" : nil)
+        detachedReason ?? (facesPlayers && !hasServers ? "no server takes players" : nil)
     }
 
     /// The reason why this node does not take part in its cluster, as text for operators; nil if it
     /// does.
-    public var detachment: String? {
+    public var detachedReason: String? {
         if isLeaving || own.state == .draining { return "draining" }
         if let refusal { return refusal }
         if isIsolated { return "isolated: no other node answers this one" }
@@ -69,9 +69,10 @@ public struct ClusterSnapshot: Sendable, Equatable {
     }
 
     /// Whether another server is present that has rooms or will get some.
-    public var hasHeir: Bool {
+    public var hasOtherServer: Bool {
         present.contains {
-            $0.id != own.id && $0.modes.contains(.server) && $0.state != .draining && !isApart($0)
+            $0.id != own.id && $0.modes.contains(.server) && $0.state != .draining
+                && !isOfOtherCluster($0)
         }
     }
 
@@ -79,7 +80,7 @@ public struct ClusterSnapshot: Sendable, Equatable {
     /// once there is a view.
     ///
     /// - Parameter founders: how many nodes found the cluster together; 0 if this node only joins.
-    public func lack(founders: Int) -> String? {
+    public func noClusterReason(founders: Int) -> String? {
         guard view == nil else { return nil }
         let count = present.count
         if count < founders {

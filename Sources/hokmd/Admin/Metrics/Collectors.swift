@@ -147,7 +147,7 @@ package enum Collectors {
         ]
         let dropped: [(String, UInt64)] = [
             ("malformed", counters.packetsMalformed), ("foreign", counters.packetsForeign),
-            ("replayed", counters.packetsReplayed), ("former_life", counters.packetsFormerLife),
+            ("replayed", counters.packetsReplayed), ("former_life", counters.packetsFormerInstance),
             ("undecodable", counters.packetsUndecodable), ("unproven", counters.packetsUnproven),
             ("challenge_refused", counters.challengesRefused),
         ]

@@ -20,11 +20,11 @@ package struct DecisionReport: AdminReport {
     package var count: Int
     package var rule: String?
     package var reason: String
-    package var figures: [Metric]
+    package var metrics: [Metric]
 
     package init(
         at: String, ageSeconds: Int, action: String, count: Int, rule: String?, reason: String,
-        figures: [Metric] = []
+        metrics: [Metric] = []
     ) {
         self.at = at
         self.ageSeconds = ageSeconds
@@ -32,7 +32,7 @@ package struct DecisionReport: AdminReport {
         self.count = count
         self.rule = rule
         self.reason = reason
-        self.figures = figures
+        self.metrics = metrics
     }
 
     package func write(to writer: inout JSONWriter) {
@@ -45,9 +45,9 @@ package struct DecisionReport: AdminReport {
         writer.member("reason", reason)
         writer.key("figures")
         writer.beginObject()
-        for figure in figures {
-            writer.key(text: figure.name)
-            writer.double(figure.value)
+        for metric in metrics {
+            writer.key(text: metric.name)
+            writer.double(metric.value)
         }
         writer.endObject()
         writer.endObject()

@@ -152,7 +152,7 @@ struct MachineCheck {
     }
 
     static func descriptors(connectionsMax: Int, allowed: Int) -> CheckFinding {
-        let needed = DescriptorLimit.wanted(connections: connectionsMax)
+        let needed = DescriptorLimit.expected(connections: connectionsMax)
         let admitted = DescriptorLimit.connections(connectionsMax, allowed: allowed)
         let text = "\(allowed) allowed, connections-max \(connectionsMax)"
         return admitted == connectionsMax

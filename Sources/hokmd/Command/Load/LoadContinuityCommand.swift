@@ -61,7 +61,7 @@ struct LoadContinuityCommand: AsyncParsableCommand {
         do {
             outcome = try await run.run(
                 isStopped: { stop.isMade }, onSample: { progress.show($0) },
-                onProgress: { progress.tell($0) })
+                onProgress: { progress.printLine($0) })
         } catch {
             ChildProcess.killAll()
             throw Failure(.failed, "the test cluster failed: \(error)")

@@ -23,7 +23,7 @@ struct LoadProgress: Sendable {
     }
 
     /// Prints a line that stays visible.
-    func tell(_ line: String) {
+    func printLine(_ line: String) {
         put(isTerminal ? "\r\(line)\u{1B}[K\n" : "\(line)\n")
     }
 

@@ -213,8 +213,8 @@ extension TriggerPlan.Load {
         case .players(let count): Quantities.counted(count, "player")
         case .rooms(let perMinute): "\(perMinute) new rooms a minute"
         case .waiting(let count): "\(Quantities.counted(count, "player")) without a seat"
-        case .growing(let figures):
-            "players until \(figures.map(\.name).joined(separator: ", ")) is over it"
+        case .growing(let metrics):
+            "players until \(metrics.map(\.name).joined(separator: ", ")) is over it"
         case .faults: "servers that stand still"
         case .other(let reason): reason
         }

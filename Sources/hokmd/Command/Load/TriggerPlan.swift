@@ -107,7 +107,7 @@ struct TriggerPlan: Equatable {
         }
         if metrics == [.queueLength] {
             return (0...most).first { holds(waiting: $0) }.map { .waiting($0) }
-                ?? .other("not even \(most) who wait are enough; --most allows more")
+                ?? .other("not even \(most) waiting players are enough; --most allows more")
         }
         // A rule that removes servers applies when there are no players.
         guard rule.change > 0 else { return .players(0) }

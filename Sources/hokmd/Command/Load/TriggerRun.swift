@@ -42,7 +42,7 @@ struct TriggerRun {
                 rows.append((step, .notDriven(reason)))
                 continue
             }
-            progress.tell(
+            progress.printLine(
                 "\(rule): \(step.condition.text) for \(step.hold.text): \(step.load.text)")
             if step.load == .players(0) {
                 if let present = clients { _ = try await LoadRun.conclude(present) }
@@ -55,7 +55,7 @@ struct TriggerRun {
                 clients = fresh
             }
             let outcome = try await drive(step, clients, isStopped)
-            progress.tell("\(rule): \(outcome.text)")
+            progress.printLine("\(rule): \(outcome.text)")
             rows.append((step, outcome))
         }
         if let clients { _ = try await LoadRun.conclude(clients) }

@@ -28,7 +28,7 @@ enum PolicyFile {
 
     /// The result of reading the file for a running scaler: the new policy, or the reason to refuse
     /// it.
-    static func finding(_ path: String) -> PolicyChange {
+    static func reload(_ path: String) -> PolicyChange {
         do throws(Failure) {
             let policy = try read(path)
             try checkProvisioner(of: policy)

@@ -40,7 +40,7 @@ struct PolicyRecordCommand: ParsableCommand {
             throw Failure(.failed, fault.description)
         }
         guard !contents.minutes.isEmpty else {
-            throw Failure(.failed, "\(folder): no scaler has kept a minute there")
+            throw Failure(.failed, "\(folder): contains no recorded minutes")
         }
         return contents.minutes.csv
     }

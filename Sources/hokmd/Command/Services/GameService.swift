@@ -21,7 +21,7 @@ struct GameService: Service {
         guard let tokens = keyring.seatTokens else {
             throw Failure(.failed, "there is no locked memory for keys")
         }
-        await gossip.settled(within: Self.settlingMax)
+        await gossip.waitForView(within: Self.settlingMax)
         let rooms =
             settings.mode.hasRooms
             ? try await RoomsRuntime.start(

@@ -42,8 +42,10 @@ extension ScalerReport {
 
 extension ScalerDigest.Decision {
     init(_ decision: Policy.Decision) {
-        let largest = decision.outcome.proposals.map(\.wish).max()
-        let winner = decision.outcome.proposals.first { $0.wish == largest && $0.source != .stay }
+        let largest = decision.outcome.proposals.map(\.desired).max()
+        let winner = decision.outcome.proposals.first {
+            $0.desired == largest && $0.source != .stay
+        }
         self.init(
             milliseconds: decision.time.milliseconds, change: decision.target - decision.current,
             rule: winner?.source.name, reason: decision.line)

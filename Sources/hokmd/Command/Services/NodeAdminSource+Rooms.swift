@@ -8,13 +8,15 @@ import Rooms
 // Reports where rooms are, and the state of their matches.
 extension NodeAdminSource {
     func rooms(limit: Int) async -> RoomsReport {
-        await noteOwnLoad()
+        await refreshOwnLoad()
         let (snapshot, listings) = (gossip.snapshot, await listings())
         let others = snapshot.present.filter { $0.id != snapshot.own.id }
         return RoomsReport(
             here: listings.count, rooms: listings.prefix(limit).map(report),
             elsewhere: others.compactMap { other in
-                guard let rooms = node.reports.load(of: other.id)?.rooms, rooms > 0 else { return nil }
+                guard let rooms = node.reports.load(of: other.id)?.rooms, rooms > 0 else {
+                    return nil
+                }
                 return RoomsReport.Elsewhere(node: other.name, rooms: rooms)
             })
     }

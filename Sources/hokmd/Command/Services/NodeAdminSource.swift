@@ -23,7 +23,7 @@ struct NodeAdminSource: AdminSource {
         case .starting: gossip.snapshot.refusal ?? "starting"
         case .stopping: "stopping"
         case .running:
-            await UnlinkedServer(gossip.snapshot, ownFigures())?.reason
+            await UnlinkedServer(gossip.snapshot, ownTotals())?.reason
                 ?? gossip.snapshot.notReadyReason
         }
     }
@@ -36,9 +36,9 @@ struct NodeAdminSource: AdminSource {
             notReadyReason: await notReadyReason(), hasQuorum: snapshot.seesMajority,
             addresses: addresses)
         status.view = snapshot.view.map { view in summary(of: view, in: snapshot) }
-        await noteOwnLoad()
+        await refreshOwnLoad()
         status.nodes = snapshot.members.map(summary)
-        let ours = snapshot.present.filter { !snapshot.isApart($0) }
+        let ours = snapshot.present.filter { !snapshot.isOfOtherCluster($0) }
         let load = ClusterLoad(of: ours, on: node.reports)
         status.rooms = RoomsSummary(
             total: load.rooms, replicated: load.rooms - load.unreplicatedRooms,
@@ -47,13 +47,13 @@ struct NodeAdminSource: AdminSource {
         status.connections = ours.reduce(0) { $0 + (reportedStatus(of: $1)?.connections ?? 0) }
         status.queue = load.queue
         status.scaler = scaler(in: snapshot)
-        status.alarms = alarms.look(await ownFigures()).all
+        status.alarms = alarms.update(await ownTotals()).all
         return status
     }
 
     func members() async -> MembersReport {
         let snapshot = gossip.snapshot
-        await noteOwnLoad()
+        await refreshOwnLoad()
         return MembersReport(
             cluster: snapshot.cluster, node: node.name, hasQuorum: snapshot.seesMajority,
             members: snapshot.members.map(report))
@@ -83,26 +83,26 @@ struct NodeAdminSource: AdminSource {
             families += Collectors.gateway(
                 listener.counters, connections: listener.connections)
         }
-        if let figures = try? await game.rooms?.figures().get() {
-            families += Collectors.rooms(figures)
+        if let totals = try? await game.rooms?.totals().get() {
+            families += Collectors.rooms(totals)
         }
         return families
     }
 
     /// Updates this node's own load report. Those of other servers may be up to a second old.
-    func noteOwnLoad() async {
-        guard let figures = await ownFigures() else { return }
+    func refreshOwnLoad() async {
+        guard let totals = await ownTotals() else { return }
         node.reports.store(
             NodeReport.Load(
-                players: figures.counters.players, capacity: figures.capacity,
-                weight: UInt32(clamping: settings.weight), rooms: figures.rooms,
-                unreplicatedRooms: figures.unreplicatedRooms, pausedRooms: figures.pausedRooms,
-                queue: figures.queueLength), of: gossip.snapshot.own.id)
+                players: totals.counters.players, capacity: totals.capacity,
+                weight: UInt32(clamping: settings.weight), rooms: totals.rooms,
+                unreplicatedRooms: totals.unreplicatedRooms, pausedRooms: totals.pausedRooms,
+                queue: totals.queueLength), of: gossip.snapshot.own.id)
     }
 
     /// The metrics of this node's rooms; nil if it hosts none.
-    private func ownFigures() async -> RoomsTotals? {
-        try? await node.game?.rooms?.figures().get()
+    private func ownTotals() async -> RoomsTotals? {
+        try? await node.game?.rooms?.totals().get()
     }
 
     // MARK: Parts of reports
@@ -143,7 +143,8 @@ struct NodeAdminSource: AdminSource {
             modes: member.modes.names, zone: member.zone, version: member.version,
             rooms: load?.rooms ?? 0, players: load?.players ?? 0,
             connections: reportedStatus?.connections ?? 0,
-            cpu: reportedStatus?.cpuPermille.map { Double($0) / 1_000 }, memoryBytes: reportedStatus?.memoryBytes)
+            cpu: reportedStatus?.cpuPermille.map { Double($0) / 1_000 },
+            memoryBytes: reportedStatus?.memoryBytes)
     }
 
     private func report(of member: ClusterMember) -> MemberReport {

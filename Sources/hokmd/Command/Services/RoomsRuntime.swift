@@ -58,8 +58,8 @@ struct RoomsRuntime {
     /// Stops hosting rooms. If another server can take over the rooms, waits until all have moved,
     /// but not longer than `drainTime`.
     func stop(drainTime: Duration) async {
-        if gossip.snapshot.hasHeir {
-            let isEmpty = await service.emptied(within: drainTime)
+        if gossip.snapshot.hasOtherServer {
+            let isEmpty = await service.drained(within: drainTime)
             log.log(
                 level: isEmpty ? .info : .warning, "drained",
                 metadata: ["rooms-left": isEmpty ? "0" : "some"])

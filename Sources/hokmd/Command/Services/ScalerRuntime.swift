@@ -14,7 +14,7 @@ import Synchronization
 /// that end with this process are stopped last, when the cluster no longer needs them.
 final class ScalerRuntime: Service {
     private let settings: Settings
-    private let policy: FirstPolicy
+    private let policy: InitialPolicy
     private let node: LocalNode
     private let gossip: GossipService
     private let keyring: Keyring
@@ -39,7 +39,7 @@ final class ScalerRuntime: Service {
     private static let settlingMax = Duration.seconds(2)
 
     /// The policy as it was read when the node started.
-    struct FirstPolicy {
+    struct InitialPolicy {
         let policy: ScalingPolicy
         /// The file's signature from before it was read, so that every later change is detected.
         let signature: PolicyWatcher.Signature?
@@ -51,7 +51,7 @@ final class ScalerRuntime: Service {
     }
 
     init(
-        _ settings: Settings, policy: FirstPolicy, node: LocalNode, gossip: GossipService,
+        _ settings: Settings, policy: InitialPolicy, node: LocalNode, gossip: GossipService,
         keyring: Keyring, log: Logger
     ) {
         self.settings = settings
@@ -60,14 +60,14 @@ final class ScalerRuntime: Service {
         self.gossip = gossip
         self.keyring = keyring
         self.log = log
-        endsServers = Mutex(settings.serversEndWithUs)
+        endsServers = Mutex(settings.serversEndWithScaler)
         disk.start()
         processes.start()
     }
 
     func run() async throws {
         // Links use this node's instance number, which is final only now.
-        await gossip.settled(within: Self.settlingMax)
+        await gossip.waitForView(within: Self.settlingMax)
         let (policy, signature) = (policy.policy, policy.signature)
         var scaling = try ProvisionerPlan(policy.provisioner).scalerSettings
         scaling.isDryRun = settings.dryRun
@@ -105,7 +105,7 @@ final class ScalerRuntime: Service {
             do throws(ProvisionerError) {
                 if endsServers.withLock({ $0 }) {
                     try await provisioner.endAll(
-                        within: settings.serversEndWithUs ? Self.endTimeMax : Self.drainTimeMax)
+                        within: settings.serversEndWithScaler ? Self.endTimeMax : Self.drainTimeMax)
                 } else {
                     logSurvivors(try await provisioner.descriptions())
                 }
@@ -149,7 +149,7 @@ final class ScalerRuntime: Service {
                 }
             },
             provisioner: { self.makeProvisioner($0) },
-            read: { PolicyFile.finding($0) })
+            read: { PolicyFile.reload($0) })
     }
 
     private func makeProvisioner(_ plan: ProvisionerPlan) -> any Provisioner {

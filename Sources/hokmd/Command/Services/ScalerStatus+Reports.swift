@@ -109,16 +109,16 @@ extension PolicySummary {
 extension DecisionReport {
     init(_ decision: Policy.Decision, at now: Moment) {
         self.init(
-            ScalerDigest.Decision(decision), at: now, figures: Self.metrics(of: decision))
+            ScalerDigest.Decision(decision), at: now, metrics: Self.metrics(of: decision))
     }
 
     /// - Parameter figures: the metrics that the decision was based on, if known.
-    init(_ decision: ScalerDigest.Decision, at now: Moment, figures: [Metric] = []) {
+    init(_ decision: ScalerDigest.Decision, at now: Moment, metrics: [Metric] = []) {
         let (change, time) = (decision.change, Moment(milliseconds: decision.milliseconds))
         self.init(
             at: RFC3339.text(time), ageSeconds: max(0, Int((now - time) / .seconds(1))),
             action: change == 0 ? "none" : change > 0 ? "add" : "remove", count: abs(change),
-            rule: decision.rule, reason: decision.reason, figures: figures)
+            rule: decision.rule, reason: decision.reason, metrics: metrics)
     }
 
     /// The known metrics: the highest value of all servers for shares and times, and the sum for

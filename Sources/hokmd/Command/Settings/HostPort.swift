@@ -18,7 +18,7 @@ struct HostPort: SettingValue, Equatable {
     init(text: String) throws(InvalidValue) {
         if let address = Self.address(inURL: text) {
             throw InvalidValue(
-                "\(quoted(text)) is a URL where HOST:PORT belongs, as in \(quoted(address))")
+                "\(quoted(text)) is a URL where HOST:PORT is expected, as in \(quoted(address))")
         }
         guard let colon = text.lastIndex(of: ":") else {
             throw InvalidValue(text, expected: "HOST:PORT")

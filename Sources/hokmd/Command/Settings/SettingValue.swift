@@ -21,7 +21,7 @@ struct InvalidValue: Error, Equatable {
     }
 
     init(_ text: String, expected: String) {
-        self.init("\(quoted(text)) where \(expected) belongs")
+        self.init("\(quoted(text)) where \(expected) is expected")
     }
 }
 

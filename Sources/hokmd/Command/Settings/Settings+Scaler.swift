@@ -17,14 +17,14 @@ extension Settings {
 
     /// Whether servers that the scaler launches as processes end with it. They do if there is no
     /// state directory, because a restarted scaler could not recognize them.
-    var serversEndWithUs: Bool { stateDirectory == nil }
+    var serversEndWithScaler: Bool { stateDirectory == nil }
 
     /// How to launch servers of the same cluster on this machine.
     func serverTemplate(_ plan: ProvisionerPlan.Process) -> ProcessProvisioner.Template {
         var template = ProcessProvisioner.Template(
             program: plan.program ?? ProcessProvisioner.Template.ownProgram,
             flags: serverFlags(beside: plan.flags), scope: serverScope,
-            logFolder: serverLogFolder, endWithUs: serversEndWithUs)
+            logFolder: serverLogFolder, endWithScaler: serversEndWithScaler)
         template.stopTimeMax = plan.stopTimeMax
         return template
     }

@@ -64,7 +64,7 @@ extension Settings {
     private mutating func apply(_ root: YAMLNode?) throws(YAMLError) {
         guard let root, !root.isNull else { return }
         let known = Self.table.filter(\.inFile)
-        for entry in try root.mapping(knowing: known.map(\.name)) {
+        for entry in try root.mapping(allowedKeys: known.map(\.name)) {
             guard let setting = known.first(where: { $0.name == entry.key }) else { continue }
             var values: [(text: String, mark: Mark)] = []
             for node in try setting.nodes(of: entry.value) {

@@ -9,7 +9,7 @@ enum CoreDumps {
     ///
     /// - Returns: whether the kernel accepted both.
     static func forbid() -> Bool {
-        let isHidden = ProcessProvisioner.hasStartedUs || hokmd_hide_memory() == 0
+        let isHidden = ProcessProvisioner.launchedThisProcess || hokmd_hide_memory() == 0
         return hokmd_forbid_dumps() == 0 && isHidden
     }
 }

@@ -19,7 +19,7 @@ struct Supervision {
         /// Why the node does not take part in its cluster; nil if it does. A cluster without
         /// servers is not a reason: if the manager starts a server only after this node, the two
         /// would wait for each other.
-        var detachment: String?
+        var detachedReason: String?
         /// One line that describes the node's state.
         var summary: String
     }
@@ -62,12 +62,12 @@ struct Supervision {
         switch phase {
         case .starting(let since):
             if condition.isRunning,
-                condition.detachment == nil || since.duration(to: now) >= Self.startTimeMax
+                condition.detachedReason == nil || since.duration(to: now) >= Self.startTimeMax
             {
                 phase = .started
                 effects += updateStatus(line(condition), with: "READY=1")
             } else {
-                effects += updateStatus("starting: \(condition.detachment ?? "opening ports")")
+                effects += updateStatus("starting: \(condition.detachedReason ?? "opening ports")")
             }
         case .started: effects += updateStatus(line(condition))
         case .stopping: effects.append(.notify(Self.moreTime))
@@ -114,7 +114,7 @@ struct Supervision {
     private static let moreTime = "EXTEND_TIMEOUT_USEC=90000000"
 
     private func line(_ condition: Condition) -> String {
-        condition.detachment.map { "not ready: \($0)" } ?? condition.summary
+        condition.detachedReason.map { "not ready: \($0)" } ?? condition.summary
     }
 
     /// The message for a new status; empty if the status has not changed.

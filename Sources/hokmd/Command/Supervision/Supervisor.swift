@@ -83,7 +83,7 @@ final class Supervisor: Service {
         if !snapshot.seesMajority { summary += ", no quorum" }
         if !snapshot.hasServers { summary += ", no server" }
         return Supervision.Condition(
-            isRunning: isRunning, detachment: snapshot.detachment, summary: summary)
+            isRunning: isRunning, detachedReason: snapshot.detachedReason, summary: summary)
     }
 
     /// The time of CLOCK_MONOTONIC, which systemd requires and NIO uses.

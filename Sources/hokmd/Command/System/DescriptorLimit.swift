@@ -9,7 +9,7 @@ enum DescriptorLimit {
     private static let others = 2_048
 
     /// The limit that a node needs to accept this many players' connections.
-    static func wanted(connections: Int) -> Int { connections + others }
+    static func expected(connections: Int) -> Int { connections + others }
 
     /// How many players' connections a node can accept if `wanted` are configured and it may open
     /// `allowed` descriptors.

@@ -54,7 +54,7 @@ public final class GatewayLinks: ServerPort {
     /// Sends this node's load report to one server, which forwards it to every scaler.
     private func sendReport() {
         guard let server = sessions?.reportReceiver, let report = reports.own else { return }
-        hub.send(.figures, report.encode().span.bytes, to: server)
+        hub.send(.nodeReport, report.encode().span.bytes, to: server)
     }
 
     /// Closes all links in an orderly way.
@@ -84,7 +84,7 @@ public final class GatewayLinks: ServerPort {
     }
 
     private func handle(_ event: LinkEvent) {
-        hub.report(event, to: gossip)
+        hub.informGossip(event, to: gossip)
         guard let sessions else { return }
         switch event {
         case .up(let link): sessions.linkUp(link.node)
@@ -94,7 +94,7 @@ public final class GatewayLinks: ServerPort {
             case .fetchView(let number)?: gossip.newerView(number, at: node)
             case .storeLoad(let load)?:
                 reports.store(load, of: node)
-                gossip.heard(node)
+                gossip.confirmAlive(node)
             case .closeLink(let reason)?: hub.closeMisbehavingLink(link, reason)
             case nil: break
             }

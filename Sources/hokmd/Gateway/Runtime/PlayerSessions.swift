@@ -156,7 +156,7 @@ private struct SessionsPort: GatewayPort {
         eventLoop.execute { sessions.value.receive(frames, from: node) }
     }
 
-    func note(_ load: NodeReport.Load) {
+    func record(_ load: NodeReport.Load) {
         eventLoop.execute { sessions.value.record(load, of: node) }
     }
 }

@@ -60,7 +60,7 @@ public struct Router {
 
     /// Stores the latest load report of a server.
     public mutating func record(_ load: NodeReport.Load, of node: NodeID) {
-        placement.note(load, of: node)
+        placement.update(load, of: node)
     }
 
     public func route(to room: RoomCode) -> Route {
@@ -86,7 +86,7 @@ public struct Router {
     public mutating func placeNewRoom(
         except full: Set<NodeID>, using generator: inout some RandomNumberGenerator
     ) -> RoomCode? {
-        for node in full { placement.noteFull(node) }
+        for node in full { placement.markFull(node) }
         let reachable = reachable
         return placement.newRoom(using: &generator) { node, _ in
             reachable.contains(node) && !full.contains(node)

@@ -9,7 +9,7 @@ extension FrameType {
     /// From a server to all nodes that are linked to it: a `NodeReport.Load`.
     public static let load = FrameType(rawValue: 19)
     /// From a balancer to a server, and from a server to the scalers: a node's `NodeReport`.
-    public static let figures = FrameType(rawValue: 20)
+    public static let nodeReport = FrameType(rawValue: 20)
     /// From a scaler through servers to the other scalers: a `ScalerMessage`.
     public static let scaler = FrameType(rawValue: 21)
     /// From a scaler to a server: its `ServerWeight`.

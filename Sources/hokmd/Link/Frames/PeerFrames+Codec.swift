@@ -20,12 +20,12 @@ extension PeerFrame: BatchedFrame {
         case drop = 3
         case offer = 4
         case offered = 5
-        case viewsWanted = 6
+        case viewsRequested = 6
         case views = 7
         case vacancy = 8
         case arrived = 9
-        case renewed = 10
-        case renewals = 11
+        case replicated = 10
+        case replicatedViews = 11
     }
 
     public func write(to writer: inout WireWriter) {
@@ -50,18 +50,18 @@ extension PeerFrame: BatchedFrame {
             offer.encode(into: &writer)
         case .offered:
             writer.byte(Kind.offered.rawValue)
-        case .viewsWanted(let first, let last):
-            writer.byte(Kind.viewsWanted.rawValue)
+        case .viewsRequested(let first, let last):
+            writer.byte(Kind.viewsRequested.rawValue)
             writer.varint(first)
             writer.varint(last)
         case .views(let views):
             writer.byte(Kind.views.rawValue)
             writer.count(views.count)
             for view in views { view.encode(into: &writer) }
-        case .renewed:
-            writer.byte(Kind.renewed.rawValue)
-        case .renewals(let numbers):
-            writer.byte(Kind.renewals.rawValue)
+        case .replicated:
+            writer.byte(Kind.replicated.rawValue)
+        case .replicatedViews(let numbers):
+            writer.byte(Kind.replicatedViews.rawValue)
             writer.count(numbers.count)
             for number in numbers { writer.varint(number) }
         case .vacancy(let room, let freeSeats):
@@ -91,21 +91,21 @@ extension PeerFrame: BatchedFrame {
         case .drop: self = .drop(try RoomCode(from: &reader), epoch: try reader.varint())
         case .offer: self = .offer(try RoomOffer(from: &reader))
         case .offered: self = .offered
-        case .viewsWanted:
-            self = .viewsWanted(from: try reader.varint(), through: try reader.varint())
+        case .viewsRequested:
+            self = .viewsRequested(from: try reader.varint(), through: try reader.varint())
         case .views:
             var views: [View] = []
             for _ in 0..<(try reader.count(max: Self.viewsMax)) {
                 views.append(try View(from: &reader))
             }
             self = .views(views)
-        case .renewed: self = .renewed
-        case .renewals:
+        case .replicated: self = .replicated
+        case .replicatedViews:
             var numbers: [UInt64] = []
             for _ in 0..<(try reader.count(max: Self.viewsMax)) {
                 numbers.append(try reader.varint())
             }
-            self = .renewals(numbers)
+            self = .replicatedViews(numbers)
         case .vacancy:
             self = .vacancy(
                 try RoomCode(from: &reader), freeSeats: try reader.count(max: Seat.all.count))

@@ -17,14 +17,14 @@ public enum PeerFrame: Equatable, Sendable {
     /// The sender has offered all of its copies for the view that this frame names.
     case offered
     /// Requests the views with these numbers, as far as the receiver has them.
-    case viewsWanted(from: UInt64, through: UInt64)
+    case viewsRequested(from: UInt64, through: UInt64)
     case views([View])
     /// All rooms that the sender runs in the view of this frame are fully replicated: every server
     /// that the view assigns to them has a copy, and the sender has taken over all rooms that
     /// others offered.
-    case renewed
+    case replicated
     /// Sent with `views`: the numbers of those views for which every server sent `renewed`.
-    case renewals([UInt64])
+    case replicatedViews([UInt64])
     /// To the owner of the lobby: a public room has this many free seats.
     case vacancy(RoomCode, freeSeats: Int)
     /// To the owner of the lobby: a player that it sent to a room has a seat there, or no longer

@@ -149,5 +149,5 @@ public protocol RoomsPort: Sendable {
 public protocol GatewayPort: Sendable {
     func deliver(_ frames: [RoomFrame])
     /// Passes on the server's latest load report.
-    func note(_ load: NodeReport.Load)
+    func record(_ load: NodeReport.Load)
 }

@@ -128,7 +128,7 @@ extension LinkHub {
     }
 
     /// Why there is no link to this node. `nil` if there is one or no attempt has ended yet.
-    public func trouble(with node: NodeID) -> LinkEnding? { registry.lastFailure(of: node) }
+    public func lastFailure(of node: NodeID) -> LinkEnding? { registry.lastFailure(of: node) }
 
     /// Ends a link whose peer sent invalid data, or more than can be stored. Both nodes notice the
     /// end and start again with a new link.
@@ -222,7 +222,7 @@ extension LinkHub {
 
 extension LinkHub {
     /// Informs gossip of a link that was established or lost.
-    public func report(_ event: LinkEvent, to gossip: GossipService) {
+    public func informGossip(_ event: LinkEvent, to gossip: GossipService) {
         switch event {
         case .up(let link):
             for hint in registry.hintsAfterLinkUp(to: link.node, view: link.peer.view) {
@@ -241,7 +241,7 @@ extension LinkHub {
 
     private func pass(_ hint: GossipHint?, to gossip: GossipService) {
         switch hint {
-        case .alive(let node): gossip.heard(node)
+        case .alive(let node): gossip.confirmAlive(node)
         case .probe(let node): gossip.hint(node)
         case .fetchView(let number, let node): gossip.newerView(number, at: node)
         case nil: break

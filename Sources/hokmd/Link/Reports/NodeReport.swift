@@ -63,4 +63,3 @@ public struct NodeReport: Equatable, Sendable {
         self.init(node: node, instance: instance, values: values, status: status)
     }
 }
-

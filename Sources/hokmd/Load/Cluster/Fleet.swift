@@ -154,7 +154,7 @@ package final class Fleet {
     /// The errors and crashes in the logs of all nodes.
     package var loggedErrors: [String] {
         nodes.flatMap { node in
-            node.child.lines.filter { $0.hasPart("level=error") || $0.hasPart("Fatal") }
+            node.child.lines.filter { $0.hasPart("Z error ") || $0.hasPart("Fatal") }
                 .map { "\(node.name): \($0)" }
         }
     }

@@ -25,7 +25,7 @@ package struct LoadPlot: Sendable {
     package var svg: String {
         let most = samples.reduce(1) { max($0, $1.players) }
         let height = Self.tops.times + Self.height + 50
-        var chart = Picture(
+        var chart = SVGDocument(
             width: Self.width + Self.left + 30, height: height, title: title, labelsAt: Self.left)
         for part in 0...4 {
             Self.rule(
@@ -68,7 +68,7 @@ package struct LoadPlot: Sendable {
         }.joined()
     }
 
-    private static func rule(_ chart: inout Picture, at y: Int, _ name: String) {
+    private static func rule(_ chart: inout SVGDocument, at y: Int, _ name: String) {
         chart.rule(from: left, width: width, at: y, name: name)
     }
 

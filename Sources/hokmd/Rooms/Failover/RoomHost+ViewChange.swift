@@ -97,7 +97,7 @@ extension RoomHost {
     }
 
     /// Continues as a newer instance of this server, because other nodes know a newer one than this
-    /// and accept no older one in a view (docs/decisions/takeup.md).
+    /// and accept no older one in a view (docs/decisions/takeover.md).
     ///
     /// For the other servers the former instance is gone with its rooms, but its memory is still
     /// here. The rooms stop and become copies for the owners that the next view names. That view
@@ -125,7 +125,7 @@ extension RoomHost {
 
     mutating func requestMissingViews(from peer: ServerInstance) {
         guard let missing = map.missing else { return }
-        turn.send(.viewsWanted(from: missing.lowerBound, through: missing.upperBound), to: peer)
+        turn.send(.viewsRequested(from: missing.lowerBound, through: missing.upperBound), to: peer)
     }
 
     /// Handles the answer, which has only some of the requested views.

@@ -1,7 +1,7 @@
 internal import Game
 internal import Link
 
-/// From which copy a room continues on its new owner (docs/decisions/takeup.md).
+/// From which copy a room continues on its new owner (docs/decisions/takeover.md).
 enum TakeoverDecision {
     /// Another server may still offer a newer copy.
     case wait

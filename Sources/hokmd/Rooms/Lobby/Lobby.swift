@@ -65,7 +65,7 @@ public struct Lobby {
 
     /// Updates the load of a server. It does not include the players who are on their way there.
     public mutating func record(_ load: NodeReport.Load, of node: NodeID) {
-        placement.note(load, of: node)
+        placement.update(load, of: node)
         for reservation in reservations.values where host(of: reservation.room) == node {
             placement.takeSeat(at: node)
         }
@@ -89,7 +89,7 @@ public struct Lobby {
             if !wasFull {
                 close(reservation.room)
             } else if let host = host(of: reservation.room) {
-                placement.noteFull(host)
+                placement.markFull(host)
             }
             var player = reservation.player
             player.gateway = gateway
@@ -158,7 +158,7 @@ public struct Lobby {
 
     /// Handles the loss of the connection to a server. It reports its rooms again on the next one.
     public mutating func lost(_ server: NodeID) {
-        placement.noteFull(server)
+        placement.markFull(server)
         for room in vacancies.keys where host(of: room) == server { close(room) }
     }
 

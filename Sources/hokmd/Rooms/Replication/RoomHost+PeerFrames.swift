@@ -22,23 +22,23 @@ extension RoomHost {
             running.replication.refused(by: peer, revision: revision, reason, now: turn.now)
             rooms.markChanged(running)
         case .drop(let room, let epoch): copies.drop(room, through: epoch)
-        case .offer, .offered, .renewed:
+        case .offer, .offered, .replicated:
             // These hold for one view only.
             if view == map.number {
                 handle(frame, from: peer)
             } else if view > map.number, !deferred.add(frame, from: peer, view: view) {
                 turn.effects.append(.closeMisbehavingLink(peer))
             }
-        case .viewsWanted(let first, let last):
+        case .viewsRequested(let first, let last):
             let views = map.views(from: first, through: last).prefix(PeerFrame.viewsMax)
             guard !views.isEmpty else { return }
             // Sent first, so that the peer never has a view without knowing whether it was
             // replicated.
             let replicated = views.map(\.number).filter(replicationState.replicatedViews.contains)
-            if !replicated.isEmpty { turn.send(.renewals(replicated), to: peer) }
+            if !replicated.isEmpty { turn.send(.replicatedViews(replicated), to: peer) }
             turn.send(.views(Array(views)), to: peer)
         case .views(let views): learn(views, from: peer)
-        case .renewals(let views):
+        case .replicatedViews(let views):
             replicationState.learn(views.filter(map.remembered.contains))
         case .vacancy, .arrived:
             preconditionFailure("frames for the lobby must not be passed to RoomHost")
@@ -50,7 +50,7 @@ extension RoomHost {
         switch frame {
         case .offer(let offer): handle(offer, from: peer)
         case .offered: offersCompleted(by: peer)
-        case .renewed: replicationState.announced(map.number, by: peer, among: map.servers)
+        case .replicated: replicationState.announced(map.number, by: peer, among: map.servers)
         default: preconditionFailure("only frames that belong to one view are handled here")
         }
     }
@@ -101,6 +101,6 @@ extension RoomHost {
     /// Repeats the announcement for a server that may have missed it.
     mutating func announceReplicatedView(to peer: ServerInstance) {
         guard let instance, replicationState.hasAnnounced(map.number, by: instance) else { return }
-        turn.send(.renewed, to: peer)
+        turn.send(.replicated, to: peer)
     }
 }

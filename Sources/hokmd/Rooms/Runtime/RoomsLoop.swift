@@ -43,7 +43,8 @@ final class RoomsLoop {
         clock = Clock(timeScale: gossip.timeScale)
         var system = SystemRandomNumberGenerator()
         server = RoomServer(
-            settings: settings, tokens: tokens, instance: instance, wasSingleNode: gossip.wasAlone,
+            settings: settings, tokens: tokens, instance: instance,
+            wasSingleNode: gossip.wasSingleNode,
             using: &system, newSecret: Seed.random)
         hub.onEvent = { [unowned self] in handle($0) }
         reporting = loop.scheduleRepeatedTask(
@@ -66,7 +67,7 @@ final class RoomsLoop {
         let missingLinks = server.awaitedServers.map { node in
             MissingLink(
                 server: node, isDialled: hub.isUp(node),
-                reason: hub.trouble(with: node).map { "\($0)" })
+                reason: hub.lastFailure(of: node).map { "\($0)" })
         }
         let host = server.host
         return RoomsTotals(
@@ -132,7 +133,7 @@ final class RoomsLoop {
     }
 
     private func handle(_ event: LinkEvent) {
-        hub.report(event, to: gossip)
+        hub.informGossip(event, to: gossip)
         switch event {
         case .up(let link):
             refreshOwnReport()
@@ -163,7 +164,7 @@ final class RoomsLoop {
         let now = clock.now
         event(&server, now)
         while let effect = server.popEffect() { perform(effect, now: now) }
-        if !drainWaiters.isEmpty, server.isDrained(canHandOver: gossip.snapshot.hasHeir) {
+        if !drainWaiters.isEmpty, server.isDrained(canHandOver: gossip.snapshot.hasOtherServer) {
             completeDrain()
         }
         scheduleTimer(now: now)
@@ -187,8 +188,8 @@ final class RoomsLoop {
         case .cancelBotMove(let room): botWorkers.cancel(room)
         case .ready: gossip.update { if $0.state == .joining { $0.state = .ready } }
         case .fetchView(let number, let node): gossip.newerView(number, at: node)
-        case .confirmAlive(let node): gossip.heard(node)
-        case .sendLoadToLocalGateway(let load, let gateway): localGateways[gateway]?.note(load)
+        case .confirmAlive(let node): gossip.confirmAlive(node)
+        case .sendLoadToLocalGateway(let load, let gateway): localGateways[gateway]?.record(load)
         case .sendToLocalScaler(let message): reports.sendToScaler(.scaler(message))
         case .storeLoad(let load, let node): reports.store(load, of: node)
         case .storeNodeReport(let report): reports.sendToScaler(.report(report))

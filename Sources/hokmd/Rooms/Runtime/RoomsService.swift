@@ -104,14 +104,14 @@ public final class RoomsService: RoomsPort {
     }
 
     /// The current totals, for metrics.
-    public func figures() -> EventLoopFuture<RoomsTotals> {
+    public func totals() -> EventLoopFuture<RoomsTotals> {
         loop.submit { self.state.value.totals }
     }
 
     /// Waits until this server holds no room any more, because each has moved or ended.
     ///
     /// - Returns: whether that happened within this time.
-    public func emptied(within time: Duration) async -> Bool {
+    public func drained(within time: Duration) async -> Bool {
         let promise = loop.makePromise(of: Bool.self)
         loop.execute { self.state.value.whenDrained(promise) }
         loop.scheduleTask(in: TimeAmount(time)) { promise.succeed(false) }

@@ -176,7 +176,7 @@ public struct RoomServer {
         case .nodeReport(let report, let encoded):
             reporter.include(report)
             effects.append(.storeNodeReport(report))
-            sendToScalers(.figures, encoded, except: link)
+            sendToScalers(.nodeReport, encoded, except: link)
         case .scaler(let message, let encoded):
             effects.append(.sendToLocalScaler(message))
             sendToScalers(.scaler, encoded, except: link)
@@ -348,7 +348,7 @@ public struct RoomServer {
         for link in peers.dialledLinks { effects.append(.send(.load, encoded, on: link)) }
         sendToScalers(.load, encoded)
         if !reporter.scalers.isEmpty, let report = reporter.ownReport {
-            sendToScalers(.figures, report.encode())
+            sendToScalers(.nodeReport, report.encode())
         }
         reporter.startNextInterval()
         // Players in the queue may get seats that became free on other servers.

@@ -20,7 +20,7 @@ public enum ServerLinkMessage: Sendable {
         case .sessions: self = .sessions(try FrameBatch(decoding: bytes))
         case .peers: self = .peers(try FrameBatch(decoding: bytes))
         case .load: self = .load(try NodeReport.Load(decoding: bytes))
-        case .figures:
+        case .nodeReport:
             self = .nodeReport(try NodeReport(decoding: bytes), encoded: Self.array(bytes))
         case .scaler: self = .scaler(try ScalerMessage(decoding: bytes), encoded: Self.array(bytes))
         case .weight: self = .weight(factor: try ServerWeight.decode(bytes))

@@ -14,7 +14,8 @@ extension ClusterState {
     package init<Record: MemberRecord>(
         own: Record, members: [Record], view: View?, seesMajority: Bool, isIsolated: Bool,
         isLeaving: Bool = false, isOfOtherCluster: (Record) -> Bool = { _ in false },
-        latestLoad: (NodeID) -> NodeReport.Load?, recentLoad: (NodeID, _ ageMax: Duration) -> NodeReport.Load?
+        latestLoad: (NodeID) -> NodeReport.Load?,
+        recentLoad: (NodeID, _ ageMax: Duration) -> NodeReport.Load?
     ) {
         let mayAct = seesMajority && !isIsolated && !isLeaving && own.metadata.state != .draining
         self.init(

@@ -109,7 +109,7 @@ private struct OpenMinute: Equatable, Sendable {
                 largest: part.largest / part.reportedSeconds,
                 p95: part.p95 / part.reportedSeconds)
         }
-        return MinuteRecord(minute: minute, figures: metrics)
+        return MinuteRecord(minute: minute, metrics: metrics)
     }
 }
 

@@ -97,7 +97,7 @@ package enum HistorySegment {
                 fresh: fresh, expected: expected, sum: values[0], smallest: values[1],
                 largest: values[2], p95: values[3])
         }
-        return MinuteRecord(minute: minute, figures: metrics)
+        return MinuteRecord(minute: minute, metrics: metrics)
     }
 }
 

@@ -6,7 +6,7 @@ package struct MinuteRecord: Equatable, Sendable {
     package var minute: Int64
     package var metrics: ClusterMetrics
 
-    package init(minute: Int64, figures metrics: ClusterMetrics) {
+    package init(minute: Int64, metrics: ClusterMetrics) {
         self.minute = minute
         self.metrics = metrics
     }

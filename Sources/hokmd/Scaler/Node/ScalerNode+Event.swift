@@ -29,7 +29,7 @@ extension ScalerNode {
         {
             switch type {
             case .load: self = .serverLoad(try NodeReport.Load(decoding: payload), of: server)
-            case .figures: self = .report(try NodeReport(decoding: payload))
+            case .nodeReport: self = .report(try NodeReport(decoding: payload))
             case .scaler: self = .sharedState(try ScalerMessage(decoding: payload))
             default: return nil
             }

@@ -79,7 +79,7 @@ package struct ScalerNode {
             store(report, now: now)
             // A server sends its reports itself. For another node, one server forwards them.
             guard !configuration.hasRooms, let server = linkedServers.min() else { break }
-            effects.append(.send(.figures, report.encode(), to: server))
+            effects.append(.send(.nodeReport, report.encode(), to: server))
         case .sharedState(let message):
             guard message.scaler != configuration.id else { break }
             guard let state = ScalerState(decoding: message.bytes) else {

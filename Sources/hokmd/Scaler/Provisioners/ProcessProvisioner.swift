@@ -24,7 +24,7 @@ package final class ProcessProvisioner: Provisioner {
         package var logFolder: String
         /// Whether the servers end when this process ends, for any reason. Then a restarted scaler
         /// finds none.
-        package var endWithUs: Bool
+        package var endWithScaler: Bool
         /// How long a server may take to end after SIGTERM, before it receives SIGKILL.
         package var stopTimeMax = Template.stopTimeMaxDefault
         /// A server needs up to a minute to give its rooms away.
@@ -32,13 +32,13 @@ package final class ProcessProvisioner: Provisioner {
 
         package init(
             program: String = Template.ownProgram, flags: [String], scope: String,
-            logFolder: String, endWithUs: Bool
+            logFolder: String, endWithScaler: Bool
         ) {
             self.program = program
             self.flags = flags
             self.scope = scope
             self.logFolder = logFolder
-            self.endWithUs = endWithUs
+            self.endWithScaler = endWithScaler
         }
     }
 
@@ -46,7 +46,7 @@ package final class ProcessProvisioner: Provisioner {
     package static let lifelineVariable = "HOKMD_INSTANCE_LIFELINE"
 
     /// Whether a scaler on this machine started this process and expects to find it again.
-    package static var hasStartedUs: Bool { getenv(ProcessTable.scopeVariable) != nil }
+    package static var launchedThisProcess: Bool { getenv(ProcessTable.scopeVariable) != nil }
 
     /// The start time of this process in the kernel's clock ticks. Together with the process id it
     /// is unique.
@@ -120,7 +120,7 @@ package final class ProcessProvisioner: Provisioner {
         for identity in found {
             try await end(identity, within: deadline - ContinuousClock.now)
         }
-        if template.endWithUs { ServerLog.remove(template.logFolder) }
+        if template.endWithScaler { ServerLog.remove(template.logFolder) }
     }
 
     private func end(
@@ -172,7 +172,7 @@ package final class ProcessProvisioner: Provisioner {
             template.flags + ["--name", request.instance.name]
             + request.join.flatMap { ["--join", $0] }
         return try state.withLock { state throws(SystemFailure) -> String in
-            if template.endWithUs, state.lifeline == nil { state.lifeline = try LifelinePipe() }
+            if template.endWithScaler, state.lifeline == nil { state.lifeline = try LifelinePipe() }
             let lifeline = state.lifeline
             let pid = try Spawning(
                 program: template.program,

@@ -87,7 +87,7 @@ package enum ProvisionerPlan: Equatable, Sendable {
         case .process:
             var process = Process()
             if let node {
-                _ = try node.mapping(knowing: ["type", "program", "flags", "stopTime"])
+                _ = try node.mapping(allowedKeys: ["type", "program", "flags", "stopTime"])
                 process.program = try node["program"]?.string()
                 process.flags = try Self.words(node["flags"]) ?? []
                 process.stopTimeMax = try Self.time(node["stopTime"]) ?? process.stopTimeMax
@@ -97,9 +97,9 @@ package enum ProvisionerPlan: Equatable, Sendable {
             guard let node, let command = node["command"] else {
                 throw Self.error(choice, "a command provisioner needs its command")
             }
-            _ = try node.mapping(knowing: ["type", "command", "timeout"])
+            _ = try node.mapping(allowedKeys: ["type", "command", "timeout"])
             guard let words = try Self.words(command), !words.isEmpty else {
-                throw command.wanted("a program, or a list of it and its arguments,")
+                throw command.expected("a program, or a list of it and its arguments,")
             }
             var script = Script(words: words)
             script.timeMax = try Self.time(node["timeout"]) ?? script.timeMax
@@ -107,7 +107,7 @@ package enum ProvisionerPlan: Equatable, Sendable {
         case .systemd:
             var units = Units()
             if let node {
-                _ = try node.mapping(knowing: ["type", "unit", "systemctl", "timeout"])
+                _ = try node.mapping(allowedKeys: ["type", "unit", "systemctl", "timeout"])
                 if let unit = node["unit"] { units.template = try Self.template(unit) }
                 if let words = try Self.words(node["systemctl"]), !words.isEmpty {
                     units.systemctl = words
@@ -143,7 +143,7 @@ package enum ProvisionerPlan: Equatable, Sendable {
         guard times.contains(time) else {
             throw YAMLError(
                 at: node.mark,
-                "\(time.text) is not from \(times.lowerBound.text) to \(times.upperBound.text)")
+                "\(time.text) is not between \(times.lowerBound.text) and \(times.upperBound.text)")
         }
         return time
     }
@@ -154,7 +154,9 @@ package enum ProvisionerPlan: Equatable, Sendable {
         let text = try node.string()
         let name = text.hasSuffix(".service") ? text.dropLast(".service".count) : text[...]
         let stem = name.hasSuffix("@") ? name.dropLast() : name
-        guard InstanceID(String(stem)).isPlain else { throw node.wanted("a template unit's name") }
+        guard InstanceID(String(stem)).isPlain else {
+            throw node.expected("a template unit's name")
+        }
         return "\(stem)@"
     }
 }

@@ -6,7 +6,7 @@ extension ClusterState {
         self.init(
             own: snapshot.own, members: snapshot.members, view: snapshot.view,
             seesMajority: snapshot.seesMajority, isIsolated: snapshot.isIsolated,
-            isLeaving: snapshot.isLeaving, isOfOtherCluster: snapshot.isApart,
+            isLeaving: snapshot.isLeaving, isOfOtherCluster: snapshot.isOfOtherCluster,
             latestLoad: { reports.load(of: $0) }, recentLoad: { reports.load(of: $0, within: $1) })
     }
 }

@@ -99,7 +99,7 @@ final class ScalerLoop {
     }
 
     private func handleLinkEvent(_ event: LinkEvent) {
-        hub.report(event, to: gossip)
+        hub.informGossip(event, to: gossip)
         switch event {
         case .up(let link): handle(.linkUp(link.node))
         case .down(let link, _): handle(.linkDown(link.node))
@@ -115,7 +115,9 @@ final class ScalerLoop {
 
     private func handle(_ event: ScalerNode.Event) {
         guard !isStopped else { return }
-        let effects = node.handle(event, now: .now) { ClusterState(gossip.snapshot, reports: reports) }
+        let effects = node.handle(event, now: .now) {
+            ClusterState(gossip.snapshot, reports: reports)
+        }
         for effect in effects { perform(effect) }
     }
 
@@ -139,8 +141,8 @@ final class ScalerLoop {
             hub.send(type, payload.span.bytes, to: server)
         case .storeLoad(let load, let server): reports.store(load, of: server)
         case .setOwnWeight(let weight): reports.setWeight(weight)
-        case .confirmAlive(let server): gossip.heard(server)
-        case .confirmEnded(let servers): gossip.noteEnded(servers)
+        case .confirmAlive(let server): gossip.confirmAlive(server)
+        case .confirmEnded(let servers): gossip.reportEnded(servers)
         case .drain(let server, _): gossip.drain(server)
         case .forget(let server): gossip.forget(server)
         case .launch(let request, let action):

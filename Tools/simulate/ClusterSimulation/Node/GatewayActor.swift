@@ -134,7 +134,9 @@ final class GatewayActor {
         performEffects(now)
     }
 
-    func record(_ load: NodeReport.Load, of node: NodeID) { gateway.sessions.record(load, of: node) }
+    func record(_ load: NodeReport.Load, of node: NodeID) {
+        gateway.sessions.record(load, of: node)
+    }
 
     func takeOutgoing() -> [(node: NodeID, frames: [GatewayFrame])] {
         gateway.sessions.takeOutgoing().map { ($0.node, bugs.sending($0.frames)) }

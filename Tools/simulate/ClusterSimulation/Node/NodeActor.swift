@@ -75,14 +75,15 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             rooms?.use(tokens)
             gateway?.use(keyring)
             clients.learned(keyring, tokens, at: index)
-        case .opened(let link, let node, let isOurs):
-            links.opened(link, with: node, isOurs: isOurs, now: now)
+        case .opened(let link, let node, let isDialled):
+            links.opened(link, with: node, isDialled: isDialled, now: now)
         case .openFailed(let node, _):
             links.openFailed(node, now: now, using: &generator)
         case .frame(let link, let bytes):
             links.received(bytes, on: link, now: now, using: &generator)
         case .closed(let link): links.closed(link, now: now, using: &generator)
-        case .sight(let seesMajority, _): rooms?.update(seesMajority: seesMajority, now: time)
+        case .reachability(let seesMajority, _):
+            rooms?.update(seesMajority: seesMajority, now: time)
         case .socket(let socket, let event):
             gateway?.handle(
                 event, on: socket, now: now, wallClock: Int64(clients.wallClock) * 1_000)
@@ -151,8 +152,8 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     private func finishStep(now: Instant, using generator: inout Randomness) {
         repeat {
             performRoomEffects(now: now, using: &generator)
-            while !links.news.isEmpty {
-                for event in links.takeNews() {
+            while !links.events.isEmpty {
+                for event in links.takeEvents() {
                     handle(event, now: now)
                     performRoomEffects(now: now, using: &generator)
                 }
@@ -177,7 +178,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             case .processBacklog: rooms.processBacklog(now: time)
             case .ready: effects.append(.ready)
             case .fetchView(let number, let node): effects.append(.newerView(number, at: node))
-            case .confirmAlive(let node): effects.append(.heard(node))
+            case .confirmAlive(let node): effects.append(.confirmAlive(node))
             case .sendLoadToLocalGateway(let load, _): gateway?.record(load, of: own)
             case .storeLoad(let load, let node): if node == own { reportedLoad = load }
             case .sendToGateway(_, .disconnected), .findBotMove, .cancelBotMove, .sendToLocalScaler,
@@ -207,7 +208,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             if node == own {
                 hasSentLocally = true
                 rooms?.receive(frames, from: Self.local)
-            } else if let link = links.way(to: node, .gateway) {
+            } else if let link = links.route(to: node, .gateway) {
                 send(.sessions, FrameBatch(view: gateway.viewNumber, frames: frames), on: link)
             }
         }
@@ -224,7 +225,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
 
     // MARK: Links
 
-    private func handle(_ event: NodeLinks.News, now: Instant) {
+    private func handle(_ event: NodeLinks.Event, now: Instant) {
         let time = Self.milliseconds(now)
         switch event {
         case .up(let link):
@@ -241,13 +242,14 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         }
     }
 
-    private func receive(_ type: FrameType, _ frame: [UInt8], on link: NodeLinks.Way, now: Instant)
-    {
+    private func receive(
+        _ type: FrameType, _ frame: [UInt8], on link: NodeLinks.Route, now: Instant
+    ) {
         let payload = frame.span.bytes.extracting(1...)
         if link.isOfOwnGateway {
             switch gateway?.receive(type, payload, from: link.node, now: now) {
             case .fetchView(let number)?: effects.append(.newerView(number, at: link.node))
-            case .storeLoad?: effects.append(.heard(link.node))
+            case .storeLoad?: effects.append(.confirmAlive(link.node))
             case .closeLink(let reason)?:
                 clients.oracle.expect(
                     false, .rest, "a gateway received a malformed frame: \(reason)")
@@ -264,13 +266,13 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     }
 }
 
-extension NodeLinks.Way {
-    fileprivate var isOfOwnGateway: Bool { isOurs && purpose == .gateway }
+extension NodeLinks.Route {
+    fileprivate var isOfOwnGateway: Bool { isDialled && purpose == .gateway }
 
     fileprivate var serverLink: ServerLink {
         ServerLink(
             id: LinkID(UInt64(id.number)), peer: ServerInstance(id: node, instance: instance),
-            purpose: purpose, direction: isOurs ? .dialled : .accepted)
+            purpose: purpose, direction: isDialled ? .dialled : .accepted)
     }
 }
 

@@ -7,20 +7,20 @@ internal import Simulation
 /// sockets. It replaces only the transport: connecting, the exchange of hellos and their timeouts.
 final class NodeLinks {
     /// An established connection.
-    struct Way: Equatable {
+    struct Route: Equatable {
         let id: WorldLinkID
         let node: NodeID
-        let isOurs: Bool
+        let isDialled: Bool
         let purpose: LinkPurpose
         /// The instance number of the peer.
         let instance: UInt64
     }
 
-    enum News: Equatable {
-        case up(Way)
-        case down(Way)
+    enum Event: Equatable {
+        case up(Route)
+        case down(Route)
         /// A frame. Its first byte is its type.
-        case frame(Way, FrameType, [UInt8])
+        case frame(Route, FrameType, [UInt8])
     }
 
     /// A node has one registry for each purpose, as the product has one `LinkHub` for each.
@@ -39,7 +39,7 @@ final class NodeLinks {
         enum State {
             case connecting
             case awaitingHello(WorldLinkID)
-            case up(Way)
+            case up(Route)
         }
 
         unowned let hub: Hub
@@ -58,7 +58,7 @@ final class NodeLinks {
             switch state {
             case .connecting: nil
             case .awaitingHello(let socket): socket
-            case .up(let way): way.id
+            case .up(let route): route.id
             }
         }
     }
@@ -72,9 +72,9 @@ final class NodeLinks {
     /// The connections that are not established yet, oldest first.
     private var pending: [Connection] = []
     /// All established connections, in the order in which they were established.
-    private(set) var ways: [Way] = []
+    private(set) var routes: [Route] = []
     private(set) var effects: [ActorEffect] = []
-    private(set) var news: [News] = []
+    private(set) var events: [Event] = []
     private(set) var nextDeadline = Instant.never
 
     /// - Parameter purposes: the node dials every server once for each of these.
@@ -94,7 +94,7 @@ final class NodeLinks {
 
     /// The state of the connections that this node dialled, for the trace.
     var summary: [String] {
-        ways.filter(\.isOurs).map { "\($0.node).\($0.purpose.rawValue) up" }
+        routes.filter(\.isDialled).map { "\($0.node).\($0.purpose.rawValue) up" }
             + pending.filter(\.isDialled).map { "\($0.node).\($0.hub.purpose.rawValue) dialling" }
     }
 
@@ -103,9 +103,9 @@ final class NodeLinks {
         return effects
     }
 
-    func takeNews() -> [News] {
-        defer { news = [] }
-        return news
+    func takeEvents() -> [Event] {
+        defer { events = [] }
+        return events
     }
 
     // MARK: Calls of the node
@@ -137,7 +137,7 @@ final class NodeLinks {
     }
 
     /// The established connection that this node dialled to another one for a purpose.
-    func way(to node: NodeID, _ purpose: LinkPurpose) -> WorldLinkID? {
+    func route(to node: NodeID, _ purpose: LinkPurpose) -> WorldLinkID? {
         guard let hub = diallingHubs.first(where: { $0.purpose == purpose }),
             let id = hub.registry.link(to: node)
         else { return nil }
@@ -162,14 +162,14 @@ final class NodeLinks {
 
     // MARK: Events of the network
 
-    func opened(_ link: WorldLinkID, with node: NodeID, isOurs: Bool, now: Instant) {
-        guard let connection = isOurs ? oldestAttempt(to: node) : accept(from: node) else {
+    func opened(_ link: WorldLinkID, with node: NodeID, isDialled: Bool, now: Instant) {
+        guard let connection = isDialled ? oldestAttempt(to: node) : accept(from: node) else {
             return effects.append(.close(link))
         }
         sockets[link] = connection
         connection.state = .awaitingHello(link)
         connection.deadline = now.advanced(by: Self.timing.helloMax)
-        if isOurs { sendHello(of: connection.hub, on: link) }
+        if isDialled { sendHello(of: connection.hub, on: link) }
         updateDeadline()
     }
 
@@ -187,8 +187,8 @@ final class NodeLinks {
         _ bytes: [UInt8], on link: WorldLinkID, now: Instant, using generator: inout Randomness
     ) {
         guard let type = bytes.first, let connection = sockets[link] else { return }
-        if case .up(let way) = connection.state {
-            return news.append(.frame(way, FrameType(rawValue: type), bytes))
+        if case .up(let route) = connection.state {
+            return events.append(.frame(route, FrameType(rawValue: type), bytes))
         }
         guard let hello = SimulatedHello(bytes) else { return }
         let hub = connection.hub
@@ -227,7 +227,7 @@ final class NodeLinks {
 
     private func pass(_ hint: GossipHint?) {
         switch hint {
-        case .alive(let node): effects.append(.heard(node))
+        case .alive(let node): effects.append(.confirmAlive(node))
         case .fetchView(let number, let node): effects.append(.newerView(number, at: node))
         case .probe(let node): effects.append(.probe(node))
         case nil: break
@@ -261,14 +261,14 @@ final class NodeLinks {
     {
         let hub = connection.hub
         if !connection.isDialled { sendHello(of: hub, on: link) }
-        let way = Way(
-            id: link, node: connection.node, isOurs: connection.isDialled,
+        let route = Route(
+            id: link, node: connection.node, isDialled: connection.isDialled,
             purpose: connection.isDialled ? hub.purpose : hello.purpose, instance: hello.instance)
-        connection.state = .up(way)
+        connection.state = .up(route)
         pending.removeAll { $0 === connection }
-        ways.append(way)
-        news.append(.up(way))
-        for hint in hub.registry.hintsAfterLinkUp(to: way.node, view: hello.view) { pass(hint) }
+        routes.append(route)
+        events.append(.up(route))
+        for hint in hub.registry.hintsAfterLinkUp(to: route.node, view: hello.view) { pass(hint) }
         updateDeadline()
     }
 
@@ -282,10 +282,10 @@ final class NodeLinks {
         if let link = connection.socket, sockets.removeValue(forKey: link) != nil {
             effects.append(.close(link))
         }
-        if case .up(let way) = connection.state {
-            ways.removeAll { $0.id == way.id }
-            news.append(.down(way))
-            pass(hub.registry.probeAfterLinkLoss(to: way.node, ending))
+        if case .up(let route) = connection.state {
+            routes.removeAll { $0.id == route.id }
+            events.append(.down(route))
+            pass(hub.registry.probeAfterLinkLoss(to: route.node, ending))
         } else {
             pending.removeAll { $0 === connection }
         }

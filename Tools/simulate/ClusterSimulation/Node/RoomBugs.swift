@@ -64,7 +64,7 @@ final class RoomBugs {
                 .output(
                     oracle.sessionsInRoom(of: recipient(audience)), version: version,
                     message: message)
-            case (.strangersCardInField, .output(let audience, let version?, let message)):
+            case (.foreignCardInField, .output(let audience, let version?, let message)):
                 .output(
                     audience, version: version,
                     message: oracle.addHiddenCard(message, to: recipient(audience), version))

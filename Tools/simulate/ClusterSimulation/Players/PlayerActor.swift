@@ -92,7 +92,7 @@ final class PlayerActor {
             if thinkAt <= now { move(now: now) }
             if disconnectAt <= now {
                 disconnectAt = .never
-                if clients.calmSince == nil { drop(now: now) }
+                if clients.faultsEndedAt == nil { drop(now: now) }
             }
         case .connecting where connectUntil <= now:
             if let socket { clients.close(socket) }
@@ -200,7 +200,7 @@ final class PlayerActor {
         } else {
             clients.record(.resumed)
         }
-        if let disconnectDelays = clients.disconnectDelays, clients.calmSince == nil {
+        if let disconnectDelays = clients.disconnectDelays, clients.faultsEndedAt == nil {
             disconnectAt = now.advanced(by: .milliseconds(clients.generator.pick(disconnectDelays)))
         }
         table.joined(self, now: now)
@@ -296,7 +296,7 @@ final class PlayerActor {
     }
 
     /// What this player still waits for after all faults have ended; nil if nothing.
-    var unfinished: String? {
+    var remainingProblem: String? {
         switch stage {
         case .done: return nil
         case .disconnected, .connecting, .greeting:

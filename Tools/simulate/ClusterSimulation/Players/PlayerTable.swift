@@ -116,7 +116,7 @@ final class PlayerTable {
     private func reportRefereeFault() {
         guard let fault = referee.faults.first else { return }
         let invariant: Violation.Invariant =
-            switch fault.law {
+            switch fault.requirement {
             case .leak, .privateCards: .secrets
             case .differingEvents: .oneHistory
             case .okBeforeFrame, .okWithoutMove: .acknowledgedStays
@@ -173,11 +173,13 @@ final class PlayerTable {
     }
 
     /// What is still wrong at this table after all faults have ended; nil if nothing.
-    func unfinished(isEndAwaited: Bool) -> String? {
+    func remainingProblem(isEndAwaited: Bool) -> String? {
         if isConcluded || ending != nil { return nil }
         if !isEndAwaited, mayBeLost { return nil }
         for player in players {
-            if let text = player.unfinished { return "table \(number), \(code ?? "-"): \(text)" }
+            if let text = player.remainingProblem {
+                return "table \(number), \(code ?? "-"): \(text)"
+            }
         }
         return laggingPlayer.flatMap { player in
             isOver ? "table \(number), \(code ?? "-"): player \(player.viewer) misses the end" : nil

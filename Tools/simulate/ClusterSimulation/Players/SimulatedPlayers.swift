@@ -10,7 +10,7 @@ package import Simulation
 
 /// Simulates all players of a run, outside of the cluster. It also owns the checker (`RoomOracle`)
 /// for what the players and servers send and receive.
-package final class SimulatedPlayers: Outside {
+package final class SimulatedPlayers: ExternalClients {
     let oracle: RoomOracle
     let bug: InjectedClusterBug
     let capacity = 200
@@ -46,7 +46,7 @@ package final class SimulatedPlayers: Outside {
     private var indexCount: UInt64 = 0
     private(set) var now = Instant.origin
     /// When the faults ended. No new match is started after that.
-    private(set) var calmSince: Instant?
+    private(set) var faultsEndedAt: Instant?
     package private(set) var fault: (Violation.Invariant, String)?
     /// Receives a description of each step, for traces.
     let reader: ((String) -> Void)?
@@ -97,7 +97,7 @@ package final class SimulatedPlayers: Outside {
     /// The nodes that a player may connect to. After the faults have ended, these are only the open
     /// gateways.
     var knownGateways: [Int] {
-        calmSince == nil ? gatewayNodes : gatewayNodes.filter { isOpen($0) }
+        faultsEndedAt == nil ? gatewayNodes : gatewayNodes.filter { isOpen($0) }
     }
 
     /// Stores the cluster keys that a node has.
@@ -138,37 +138,37 @@ package final class SimulatedPlayers: Outside {
         return next
     }
 
-    package func wake(now: Instant) -> [OutsideEffect] {
+    package func wake(now: Instant) -> [ClientEffect] {
         self.now = now
         for table in tables { table.wake(now: now) }
         return takeEffects()
     }
 
-    package func opened(_ socket: SocketID, now: Instant) -> [OutsideEffect] {
+    package func opened(_ socket: SocketID, now: Instant) -> [ClientEffect] {
         self.now = now
         playerOf[socket]?.opened(now: now)
         return takeEffects()
     }
 
-    package func received(_ bytes: [UInt8], on socket: SocketID, now: Instant) -> [OutsideEffect] {
+    package func received(_ bytes: [UInt8], on socket: SocketID, now: Instant) -> [ClientEffect] {
         self.now = now
         playerOf[socket]?.received(bytes, now: now)
         return takeEffects()
     }
 
-    package func closed(_ socket: SocketID, code: UInt16?, now: Instant) -> [OutsideEffect] {
+    package func closed(_ socket: SocketID, code: UInt16?, now: Instant) -> [ClientEffect] {
         self.now = now
         playerOf.removeValue(forKey: socket)?.closed(code, now: now)
         return takeEffects()
     }
 
-    private var effects: [OutsideEffect] = []
+    private var effects: [ClientEffect] = []
 
-    private func takeEffects() -> [OutsideEffect] {
+    private func takeEffects() -> [ClientEffect] {
         for index in tables.indices.reversed() where tables[index].isConcluded {
             statistics.matches += 1
             tables.remove(at: index)
-            if calmSince == nil { addTable() }
+            if faultsEndedAt == nil { addTable() }
         }
         if fault == nil { fault = oracle.fault }
         defer { effects = [] }
@@ -203,9 +203,9 @@ package final class SimulatedPlayers: Outside {
 
     // MARK: Checks after the faults
 
-    package func calmBegan(now: Instant) -> [OutsideEffect] {
+    package func faultsEnded(now: Instant) -> [ClientEffect] {
         self.now = now
-        calmSince = now
+        faultsEndedAt = now
         return []
     }
 
@@ -216,17 +216,17 @@ package final class SimulatedPlayers: Outside {
             && runningNodes.keys.contains { isOpen($0) }
     }
 
-    package var doubt: Duration? {
+    package var lossDetectionTime: Duration? {
         guard canServe else { return nil }
         return tables.contains { $0.mayBeLost || $0.waitsForMissingRoom }
             ? Self.lostRoomWaitMax : nil
     }
 
-    package func unfinished(in world: World) -> String? {
+    package func remainingProblem(in world: World) -> String? {
         guard canServe else { return nil }
-        let hasWaited = calmSince.map { $0.advanced(by: Self.lostRoomWaitMax) <= now } ?? false
+        let hasWaited = faultsEndedAt.map { $0.advanced(by: Self.lostRoomWaitMax) <= now } ?? false
         for table in tables {
-            guard let text = table.unfinished(isEndAwaited: hasWaited) else { continue }
+            guard let text = table.remainingProblem(isEndAwaited: hasWaited) else { continue }
             for (index, running) in runningNodes.sorted(by: { $0.key < $1.key }) {
                 reader?("n\(index) \(running.actor.holdings)")
             }

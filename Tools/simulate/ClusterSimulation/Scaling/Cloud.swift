@@ -53,7 +53,7 @@ final class Cloud {
     private var listRequests: [ListRequest] = []
     private var random: Randomness
     private var changeAt = Instant.origin
-    private var isCalm = false
+    private var haveFaultsEnded = false
     /// Probabilities: that a call fails, that an instance never starts, and that a crashed instance
     /// does not come back.
     private let callFaults: Double
@@ -131,9 +131,9 @@ final class Cloud {
     func call(_ action: ScalerAction, for scaler: SimulatedScaler) {
         let faults = CallResult.allCases.dropFirst()
         let result =
-            !isCalm && random.chance(callFaults)
+            !haveFaultsEnded && random.chance(callFaults)
             ? faults.randomElement(using: &random) ?? .fails : .works
-        let isSlow = !isCalm && action.id.kind == .launch && random.chance(callFaults / 2)
+        let isSlow = !haveFaultsEnded && action.id.kind == .launch && random.chance(callFaults / 2)
         let wait = random.pick(isSlow ? 1_000...9_000 : 10...800)
         calls.append(
             Call(
@@ -142,7 +142,7 @@ final class Cloud {
     }
 
     func list(_ request: UInt64, for scaler: SimulatedScaler) {
-        let isBad = !isCalm && random.chance(callFaults / 2)
+        let isBad = !haveFaultsEnded && random.chance(callFaults / 2)
         if isBad, random.chance(0.5) { return }
         let wait = Duration.milliseconds(random.pick(5...500))
         listRequests.append(
@@ -156,12 +156,12 @@ final class Cloud {
     ///
     /// - Parameter isCalm: whether the faults have ended and other checks wait for all nodes to
     ///   agree. The scalers are paused during that time.
-    func attend(_ world: inout World, isCalm: Bool) -> Instant {
+    func control(_ world: inout World, haveFaultsEnded: Bool) -> Instant {
         now = world.now
-        isPaused = isCalm && !self.isCalm
+        isPaused = haveFaultsEnded && !self.haveFaultsEnded
         let servers = world.nodes.indices.filter { index in
             let node = world.nodes[index]
-            return node.isUp && node.course == .staying && node.modes.contains(.server)
+            return node.isUp && node.lifecycle == .staying && node.modes.contains(.server)
         }
         serving = servers.count
         externalCount = servers.count { index in !instances.values.contains { $0 == index } }
@@ -171,25 +171,25 @@ final class Cloud {
         answerListRequests(in: world)
         scalers = scalers.filter { world.nodes[$0.key].isAlive }
         oracle.checkInstanceCount(of: self, in: world)
-        if let fault = oracle.fault { world.object(.scaling, fault) }
+        if let fault = oracle.fault { world.reportViolation(.scaling, fault) }
         return now.advanced(by: Self.interval)
     }
 
     /// Stops all faults and resumes the scalers.
-    func calm() {
-        (isPaused, isCalm, isAuditWritable, players) = (false, true, true, 80)
+    func endFaults() {
+        (isPaused, haveFaultsEnded, isAuditWritable, players) = (false, true, true, 80)
     }
 
     /// The time that the scalers have to reach the target, with all retries, holds and drains one
     /// after the other.
-    static let calmTime = Duration.seconds(150)
+    static let recoveryTime = Duration.seconds(150)
 
     func conclude(in world: inout World) {
         oracle.conclude(self, in: world)
-        if let fault = oracle.fault { world.object(.scaling, fault) }
+        if let fault = oracle.fault { world.reportViolation(.scaling, fault) }
     }
 
-    var figures: ScalingStatistics {
+    var statistics: ScalingStatistics {
         ScalingStatistics(
             launches: oracle.counts[.launch] ?? 0, drains: oracle.counts[.drain] ?? 0,
             terminations: oracle.counts[.terminate] ?? 0, spared: oracle.spared,
@@ -197,7 +197,7 @@ final class Cloud {
     }
 
     private func changeLoad() {
-        guard !isCalm, now >= changeAt else { return }
+        guard !haveFaultsEnded, now >= changeAt else { return }
         changeAt = now.advanced(by: .milliseconds(random.pick(2_000...9_000)))
         players = random.chance(0.1) ? 0 : Double(random.pick(0...230))
         if random.chance(0.1) { isAuditWritable.toggle() } else { isAuditWritable = true }
@@ -209,14 +209,14 @@ final class Cloud {
         for (_, index) in instances.sorted(by: { $0.key < $1.key }) {
             guard let index, !isGone(index, in: world), case .down = world.nodes[index].state
             else { continue }
-            if !isCalm {
+            if !haveFaultsEnded {
                 guard !returning.contains(index) else { continue }
                 guard random.chance(deaths) else {
                     returning.insert(index)
                     continue
                 }
             }
-            if !world.retire(index), isCalm { world.start(index) }
+            if !world.retire(index), haveFaultsEnded { world.start(index) }
         }
         returning = returning.filter { !world.nodes[$0].isAlive }
     }
@@ -232,7 +232,7 @@ final class Cloud {
     func describe(_ name: String, in world: World) -> String {
         guard let index = instances[name] ?? nil else { return "\(name), never started" }
         let node = world.nodes[index]
-        return "\(name) (n\(index), \(node.state), \(node.course))"
+        return "\(name) (n\(index), \(node.state), \(node.lifecycle))"
     }
 
     private func isGone(_ index: Int, in world: World) -> Bool {
@@ -267,7 +267,7 @@ final class Cloud {
             return world.retire(index)
         }
         guard instances[name] == nil else { return true }
-        guard !random.chance(isCalm ? 0 : hangs) else {
+        guard !random.chance(haveFaultsEnded ? 0 : hangs) else {
             instances[name] = .some(nil)
             return true
         }

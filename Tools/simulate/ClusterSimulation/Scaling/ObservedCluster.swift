@@ -25,7 +25,7 @@ struct ObservedCluster {
         case .member(let member):
             members[member.id] = member
             if member.id == own.id { own = member }
-        case .sight(let seesMajority, let isIsolated):
+        case .reachability(let seesMajority, let isIsolated):
             (self.seesMajority, self.isIsolated) = (seesMajority, isIsolated)
         default: return false
         }

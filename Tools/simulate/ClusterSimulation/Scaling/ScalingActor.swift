@@ -44,17 +44,17 @@ final class ScalingActor: SimulatedActor, @unchecked Sendable {  // One thread r
         case .member(let member):
             if member.id == own {
                 isDraining = member.metadata.state == .draining
-links.adoptNewerInstance(member.incarnation.instance, now: now, using: &generator)
+                links.adoptNewerInstance(member.incarnation.instance, now: now, using: &generator)
             } else {
                 links.updateMember(member, now: now, using: &generator)
             }
-        case .opened(let link, let node, let isOurs):
-            links.opened(link, with: node, isOurs: isOurs, now: now)
+        case .opened(let link, let node, let isDialled):
+            links.opened(link, with: node, isDialled: isDialled, now: now)
         case .openFailed(let node, _): links.openFailed(node, now: now, using: &generator)
         case .frame(let link, let bytes):
             links.received(bytes, on: link, now: now, using: &generator)
         case .closed(let link): links.closed(link, now: now, using: &generator)
-        case .keyring, .sight, .socket: break
+        case .keyring, .reachability, .socket: break
         }
         scaler?.observe(input, now: now)
         handleLinkEvents(now)
@@ -96,15 +96,15 @@ links.adoptNewerInstance(member.incarnation.instance, now: now, using: &generato
             status: NodeReport.Status(connections: 0, memoryBytes: 0))
         scaler?.storeOwnLoad(load, now: now)
         passToScaler(.ownReport(report), now)
-        for link in links.ways where !link.isOurs {
+        for link in links.routes where !link.isDialled {
             links.send(.load, load.encode(), on: link.id)
-            links.send(.figures, report.encode(), on: link.id)
+            links.send(.nodeReport, report.encode(), on: link.id)
         }
     }
 
     /// Forwards a scaler's message to all connected scalers except its sender.
     private func forward(_ message: ScalerMessage) {
-        for link in links.ways where !link.isOurs && link.node != message.scaler {
+        for link in links.routes where !link.isDialled && link.node != message.scaler {
             links.send(.scaler, message.encode(), on: link.id)
         }
     }
@@ -112,10 +112,10 @@ links.adoptNewerInstance(member.incarnation.instance, now: now, using: &generato
     // MARK: Links
 
     private func handleLinkEvents(_ now: Instant) {
-        for event in links.takeNews() {
+        for event in links.takeEvents() {
             switch event {
-            case .up(let link): if link.isOurs { passToScaler(.linkUp(link.node), now) }
-            case .down(let link): if link.isOurs { passToScaler(.linkDown(link.node), now) }
+            case .up(let link): if link.isDialled { passToScaler(.linkUp(link.node), now) }
+            case .down(let link): if link.isDialled { passToScaler(.linkDown(link.node), now) }
             case .frame(let link, let type, let frame):
                 do throws(WireError) {
                     let payload = frame.span.bytes.extracting(1...)
@@ -123,7 +123,7 @@ links.adoptNewerInstance(member.incarnation.instance, now: now, using: &generato
                         continue
                     }
                     passToScaler(event, now)
-                    if !link.isOurs, case .sharedState(let message) = event { forward(message) }
+                    if !link.isDialled, case .sharedState(let message) = event { forward(message) }
                 } catch {
                     cloud.oracle.expect(false, "a frame can't be decoded: \(error)")
                 }

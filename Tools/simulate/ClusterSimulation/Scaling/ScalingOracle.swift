@@ -108,7 +108,7 @@ final class ScalingOracle {
     /// Checks that the cluster has reached the target after a time without faults.
     func conclude(_ cloud: Cloud, in world: World) {
         let eligible = cloud.scalers.values.filter { scaler in
-            world.nodes[scaler.index].isUp && world.nodes[scaler.index].course == .staying
+            world.nodes[scaler.index].isUp && world.nodes[scaler.index].lifecycle == .staying
         }
         guard !eligible.isEmpty else { return }
         let acting = eligible.filter(\.machine.isActing)
@@ -127,7 +127,7 @@ final class ScalingOracle {
         let serving = present.filter { name in
             guard let index = cloud.instances[name] ?? nil else { return false }
             let node = world.nodes[index]
-            return node.isUp && node.course == .staying
+            return node.isUp && node.lifecycle == .staying
                 && world.viewCheck.latest?.server(node.id)?.state == .serving
         }
         let ledger = scaler.machine.report.instances.map { "\($0.id) \($0.state.rawValue)" }

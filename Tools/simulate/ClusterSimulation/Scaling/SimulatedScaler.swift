@@ -87,10 +87,10 @@ final class SimulatedScaler {
         case .scheduleTick(let delay): tickAt = now.advanced(by: delay)
         case .publishStatus: actingSince = node.machine.isActing ? actingSince ?? cloud.now : nil
         case .send(let type, let payload, let server):
-            if let link = links.way(to: server, .scaler) { links.send(type, payload, on: link) }
+            if let link = links.route(to: server, .scaler) { links.send(type, payload, on: link) }
         case .storeLoad(let load, let server): cluster.loads[server] = (load, now)
-        case .confirmAlive(let server): return [.heard(server)]
-        case .confirmEnded(let servers): return [.noteEnded(servers)]
+        case .confirmAlive(let server): return [.confirmAlive(server)]
+        case .confirmEnded(let servers): return [.reportEnded(servers)]
         case .launch(_, let action), .terminate(_, let action): callProvisioner(action)
         case .drain(_, let action) where cloud.bug == .endedInsteadOfDrained:
             callProvisioner(

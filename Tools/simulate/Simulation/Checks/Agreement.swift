@@ -5,7 +5,7 @@ internal import Gossip
 extension World {
     /// Describes the first disagreement between nodes; nil if all agree.
     package var disagreement: String? {
-        let live = nodes.filter { $0.isUp && $0.course == .staying }
+        let live = nodes.filter { $0.isUp && $0.lifecycle == .staying }
         for node in live {
             if let text = disagreement(of: node, about: live) { return text }
         }
@@ -21,7 +21,7 @@ extension World {
                 return "a member table contains an unknown node"
             }
             let subject = nodes[index]
-            let isLive = subject.isUp && subject.course == .staying
+            let isLive = subject.isUp && subject.lifecycle == .staying
             if isLive, entry.member != subject.swim.own {
                 return "\(node.name) has \(subject.name) \(entry.member.status)"
             }

@@ -37,7 +37,7 @@ package struct GossipCheck: Sendable {
     /// One entry for each node.
     private var observers: [Observer] = []
     /// The nodes that left, with their instance and the members that acknowledged it.
-    private var departed: [NodeID: (instance: UInt64, heardBy: Set<NodeID>)] = [:]
+    private var departed: [NodeID: (instance: UInt64, acknowledgedBy: Set<NodeID>)] = [:]
 
     package init() {}
 
@@ -45,13 +45,13 @@ package struct GossipCheck: Sendable {
     mutating func begin(_ node: Int, id: NodeID) {
         while observers.count <= node { observers.append(Observer()) }
         observers[node] = Observer()
-        for other in departed.keys { departed[other]?.heardBy.remove(id) }
+        for other in departed.keys { departed[other]?.acknowledgedBy.remove(id) }
     }
 
     mutating func forgot(_ id: NodeID, at node: Int) { observers[node].seen[id] = nil }
 
-    mutating func departed(_ member: Member, heardBy: Set<NodeID>) {
-        departed[member.id] = (member.incarnation.instance, heardBy)
+    mutating func departed(_ member: Member, acknowledgedBy: Set<NodeID>) {
+        departed[member.id] = (member.incarnation.instance, acknowledgedBy)
     }
 
     /// - Parameter isDue: whether gossip reported an event, so that the whole table must be
@@ -65,7 +65,7 @@ package struct GossipCheck: Sendable {
                 return (.ownIncarnation, "node \(node) went back to \(own)")
             }
             observers[node].own = own
-            note(swim.own)
+            record(swim.own)
         }
         guard isDue || swim.node.table.hash != observers[node].hash else { return nil }
         observers[node].hash = swim.node.table.hash
@@ -75,7 +75,8 @@ package struct GossipCheck: Sendable {
             let status = swim.node.table.entries[position].member.status
             let incarnation = swim.node.table.entries[position].member.incarnation
             let seen = observers[node].seen[id]
-            if let fault = check(swim.node.table.entries[position].member, of: observer, seen: seen) {
+            if let fault = check(swim.node.table.entries[position].member, of: observer, seen: seen)
+            {
                 return (fault.0, "at node \(node): \(fault.1)")
             }
             if seen?.status != status || seen?.incarnation != incarnation {
@@ -85,7 +86,7 @@ package struct GossipCheck: Sendable {
         return nil
     }
 
-    private mutating func note(_ own: Member) {
+    private mutating func record(_ own: Member) {
         var truth = truths[own.id] ?? Truth()
         truth.latest = max(truth.latest, own.incarnation)
         truth.words[own.incarnation] = Truth.Word(of: own)
@@ -106,7 +107,7 @@ package struct GossipCheck: Sendable {
             return (.ownIncarnation, "\(name) differs from what that member announced")
         }
         if member.status == .failed, let gone = departed[member.id],
-            gone.instance == member.incarnation.instance, gone.heardBy.contains(observer)
+            gone.instance == member.incarnation.instance, gone.acknowledgedBy.contains(observer)
         {
             return (.leaveIsNoFailure, "\(name), and it had left")
         }

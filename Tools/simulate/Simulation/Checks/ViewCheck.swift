@@ -19,7 +19,7 @@ package struct ViewCheck: Sendable {
         documents[view.number] = view
         for (one, other) in [(view.number &- 1, view.number), (view.number, view.number + 1)] {
             guard let before = documents[one], let after = documents[other] else { continue }
-            if !before.voters.meets(after.voters) {
+            if !before.voters.quorumsIntersect(after.voters) {
                 return (
                     .quorumsMeet, "views \(one) and \(other) have quorums that do not intersect"
                 )

@@ -14,7 +14,7 @@ package struct FaultPlan: Sendable {
     package let isOneMachine: Bool
     package let kinds: [FaultKind]
     package let conditions: Conditions
-    package let chaos: Duration
+    package let faultDuration: Duration
     /// The time between two faults.
     package let interval: ClosedRange<Duration>
 
@@ -43,7 +43,7 @@ package struct FaultPlan: Sendable {
         if !kinds.contains(.crash) { kinds.append(.stall) }
         self.kinds = kinds
         conditions = FaultPlan.conditions(kinds, using: &random)
-        chaos = .milliseconds(Int(minutes * 60_000 * Double(random.pick(30...100)) / 100))
+        faultDuration = .milliseconds(Int(minutes * 60_000 * Double(random.pick(30...100)) / 100))
         let slow = Int64(random.pick(1...12)) * 250
         self.interval =
             interval.map { $0 / 2...$0 * 3 / 2 }

@@ -6,7 +6,7 @@ internal import Gossip
 package struct Injector {
     /// An action that ends a fault.
     private enum Undo {
-        case mend(Int)
+        case heal(Int)
         case letSend(Int)
         case restart(Int)
         case repairDisk(Int)
@@ -47,7 +47,7 @@ package struct Injector {
         let wasDone =
             switch kind {
             case .join, .drain, .leave, .keyChange, .announcement: order(kind, in: &world)
-            default: strike(kind, in: &world)
+            default: inject(kind, in: &world)
             }
         // If the fault was not possible now, try another one soon.
         guard wasDone else { return next = now.advanced(by: wait / 10) }
@@ -55,9 +55,9 @@ package struct Injector {
     }
 
     /// Ends all faults and starts the nodes that are down.
-    package mutating func calm(_ world: inout World) {
+    package mutating func endFaults(_ world: inout World) {
         world.network.conditions = Conditions()
-        world.network.mendAll()
+        world.network.healAll()
         undos = []
         for index in world.nodes.indices {
             world.nodes[index].cannotSend = false
@@ -74,7 +74,7 @@ package struct Injector {
     }
 
     /// Stops some nodes for good, as many as the cluster can lose.
-    package mutating func bury(in world: inout World) {
+    package mutating func killSomeForGood(in world: inout World) {
         for index in world.nodes.indices where random.chance(0.2) {
             // Nodes that are down now stay down.
             let down = world.nodes.indices.filter { !world.nodes[$0].isAlive }
@@ -91,7 +91,7 @@ package struct Injector {
 
     private mutating func apply(_ undo: Undo, in world: inout World) {
         switch undo {
-        case .mend(let id): world.network.mend(id)
+        case .heal(let id): world.network.heal(id)
         case .letSend(let index): world.nodes[index].cannotSend = false
         case .restart(let index):
             guard !world.nodes[index].isAlive, !world.nodes[index].hasGone else { return }
@@ -108,13 +108,13 @@ package struct Injector {
         }
     }
 
-    private mutating func anyone(in world: World) -> Int? {
+    private mutating func randomNode(in world: World) -> Int? {
         world.nodes.filter(\.isUp).map(\.index).randomElement(using: &random)
     }
 
     private mutating func cut(_ partition: Partition, in world: inout World) {
         let id = world.cut(partition)
-        after(100...15_000, .mend(id), in: world)
+        after(100...15_000, .heal(id), in: world)
     }
 
     private mutating func half(of world: World) -> [Bool] {
@@ -122,18 +122,18 @@ package struct Injector {
     }
 
     /// Injects a fault. Returns false if it is not possible at this moment.
-    private mutating func strike(_ kind: FaultKind, in world: inout World) -> Bool {
-        guard let index = anyone(in: world) else { return false }
+    private mutating func inject(_ kind: FaultKind, in world: inout World) -> Bool {
+        guard let index = randomNode(in: world) else { return false }
         let isOften = random.chance(0.3)
         switch kind {
         case .oneWayCut: cut(.oneWay(half(of: world)), in: &world)
         case .split: cut(.split(half(of: world)), in: &world)
         case .isolation: cut(.isolated(index), in: &world)
-        case .deafness: cut(isOften ? .dumb(index) : .deaf(index), in: &world)
+        case .deafness: cut(isOften ? .cannotSend(index) : .cannotReceive(index), in: &world)
         case .pairCut:
-            guard let other = anyone(in: world), other != index else { return false }
+            guard let other = randomNode(in: world), other != index else { return false }
             cut(.between(index, other), in: &world)
-        case .linkBreak: return world.closeMisbehavingLink()
+        case .linkBreak: return world.breakRandomLink()
         case .sendErrors:
             world.nodes[index].cannotSend = true
             after(50...5_000, .letSend(index), in: world)
@@ -152,11 +152,11 @@ package struct Injector {
             world.nodes[index].clock.jump(
                 by: .milliseconds(random.pick(50...20_000)), at: world.now)
             world.run(for: .zero)
-            world.poke(index)
+            world.reschedule(index)
         case .clockDrift:
             world.nodes[index].clock.drift(
                 partsPerMillion: Int64(random.pick(-50_000...50_000)), at: world.now)
-            world.poke(index)
+            world.reschedule(index)
         case .wallClockBack:
             world.nodes[index].clock.wallError -= .milliseconds(random.pick(1...60_000))
             world.crash(index)
@@ -206,7 +206,7 @@ package struct Injector {
             }
             world.abandon(index, isHostUp: false)
             // If a scaler takes part in the simulation, it replaces the servers itself.
-            if world.attendant == nil { after(1_000...12_000, .launch, in: world) }
+            if world.controller == nil { after(1_000...12_000, .launch, in: world) }
         }
     }
 
@@ -214,25 +214,25 @@ package struct Injector {
         switch kind {
         case .join:
             guard world.nodes.count < 60, world.viewCheck.latest != nil,
-                world.nodes.count(where: { $0.course == .staying }) < plan.stayingMax
+                world.nodes.count(where: { $0.lifecycle == .staying }) < plan.stayingMax
             else { return false }
             world.start(world.addNode(founders: 0))
             return true
         case .drain, .leave:
-            guard let index = anyone(in: world), world.nodes[index].course == .staying,
-                world.nodes.count(where: { $0.course == .staying }) > 3,
+            guard let index = randomNode(in: world), world.nodes[index].lifecycle == .staying,
+                world.nodes.count(where: { $0.lifecycle == .staying }) > 3,
                 // The last node that no scaler launched can't hand its vote to another node.
                 world.nodes[index].isLaunched
-                    || world.nodes.count(where: { $0.course == .staying && !$0.isLaunched }) > 1,
+                    || world.nodes.count(where: { $0.lifecycle == .staying && !$0.isLaunched }) > 1,
                 kind == .drain || world.decidesNothing(index)
             else { return false }
             if kind == .drain { world.drain(index) } else { world.leave(index) }
             return true
         case .keyChange:
-            guard let index = anyone(in: world) else { return false }
+            guard let index = randomNode(in: world) else { return false }
             return keys.step(in: &world, at: index, using: &random)
         case .announcement:
-            guard let index = anyone(in: world) else { return false }
+            guard let index = randomNode(in: world) else { return false }
             let count = random.pick(1...GossipLimits.announcementBytesMax)
             world.announce([UInt8](repeating: 7, count: count), at: index)
             return true

@@ -34,7 +34,7 @@ extension World {
         }
         let intact = Set(
             nodes.filter { node in
-                let isLeaving = node.course != .staying
+                let isLeaving = node.lifecycle != .staying
                 return !lost.contains(node.index) && !isLeaving && !node.disk.isBroken
             }.map { VoterID(node: $0.id, disk: $0.disk.id) })
         guard documents.allSatisfy({ $0.voters.isQuorum(intact.contains) }) else { return false }
@@ -70,9 +70,9 @@ extension World {
     }
 
     /// Schedules a node again after its clock was changed.
-    mutating func poke(_ index: Int) {
+    mutating func reschedule(_ index: Int) {
         guard nodes[index].isUp else { return }
         nodes[index].nextWake = nil
-        settle(index)
+        runUntilIdle(index)
     }
 }

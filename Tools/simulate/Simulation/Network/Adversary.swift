@@ -35,7 +35,7 @@ struct Adversary: Sendable {
     }
 
     /// Returns a packet to send now; nil while nothing has been recorded.
-    mutating func strike(at addresses: [Address], using random: inout Randomness) -> Packet? {
+    mutating func inject(at addresses: [Address], using random: inout Randomness) -> Packet? {
         guard !addresses.isEmpty, var packet = kept.randomElement(using: &random) else {
             return nil
         }

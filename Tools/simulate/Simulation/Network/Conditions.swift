@@ -29,9 +29,9 @@ package enum Partition: Sendable {
     /// Between one node and all others.
     case isolated(Int)
     /// One node can send, but not receive.
-    case deaf(Int)
+    case cannotReceive(Int)
     /// One node can receive, but not send.
-    case dumb(Int)
+    case cannotSend(Int)
     /// Between two nodes.
     case between(Int, Int)
 
@@ -42,8 +42,8 @@ package enum Partition: Sendable {
         case .oneWay(let marked):
             Partition.isIn(source, marked) && !Partition.isIn(target, marked)
         case .isolated(let node): (source == node) != (target == node)
-        case .deaf(let node): target == node && source != node
-        case .dumb(let node): source == node && target != node
+        case .cannotReceive(let node): target == node && source != node
+        case .cannotSend(let node): source == node && target != node
         case .between(let one, let other):
             source == one && target == other || source == other && target == one
         }

@@ -31,7 +31,7 @@ enum LinkStep {
 /// One end of a link: a node, the number of its start, and the actor on it.
 struct LinkEnd: Equatable, Sendable {
     var node: Int
-    var life: Int
+    var startNumber: Int
     var actor: Int
 }
 
@@ -77,7 +77,7 @@ struct Links {
     /// Returns the link and the node's side of it, if the link is open to this start of the node.
     func open(_ id: WorldLinkID, for end: LinkEnd) -> (link: Link, side: Int)? {
         guard let link = all[id], let side = link.side(of: end.node),
-            link.ends[side].life == end.life, link.isOpen[side]
+            link.ends[side].startNumber == end.startNumber, link.isOpen[side]
         else { return nil }
         return (link, side)
     }

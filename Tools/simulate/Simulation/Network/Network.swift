@@ -32,8 +32,8 @@ package struct Network: Sendable {
         return partitionCount
     }
 
-    package mutating func mend(_ id: Int) { partitions.removeAll { $0.id == id } }
-    package mutating func mendAll() { partitions.removeAll() }
+    package mutating func heal(_ id: Int) { partitions.removeAll { $0.id == id } }
+    package mutating func healAll() { partitions.removeAll() }
 
     func isBlocked(_ source: Int, _ target: Int) -> Bool {
         // A loop instead of `contains(where:)`, since this is called for each packet.

@@ -21,11 +21,11 @@ package struct Endurance: Sendable {
         var endurance = Endurance()
         var world = Scenario.cluster(of: count, seed: seed)
         world.network.conditions.loss = share
-        world.forgetSightings()
+        world.clearStatusChanges()
         for _ in 0..<Int(hours * 60) where world.violation == nil {
             world.run(for: .seconds(60))
         }
-        endurance.falseDeaths = world.sightings.count { $0.status == .failed }
+        endurance.falseDeaths = world.statusChanges.count { $0.status == .failed }
         endurance.close(world, nodes: count, hours: hours)
         return endurance
     }
@@ -40,13 +40,13 @@ package struct Endurance: Sendable {
         let start = world.now
         var pausedUntil = [Instant](repeating: .origin, count: count)
         for _ in 0..<rounds where world.violation == nil {
-            world.forgetSightings()
+            world.clearStatusChanges()
             for index in (0..<count).shuffled(using: &random).prefix(count / 4) {
                 world.pause(index, for: .seconds(8))
                 pausedUntil[index] = world.now.advanced(by: .seconds(8))
             }
             world.run(for: .seconds(8) + rest)
-            for sighting in world.sightings where sighting.status == .failed {
+            for sighting in world.statusChanges where sighting.status == .failed {
                 let until = pausedUntil[sighting.subject].advanced(by: .seconds(5))
                 if sighting.at < until {
                     endurance.pausedDeaths += 1
@@ -87,7 +87,7 @@ package struct Split: Sendable {
             world.nodes.allSatisfy { $0.swim.table.failedCount == count / 2 }
         }
         world.run(until: start.advanced(by: length))
-        world.network.mend(cut)
+        world.network.heal(cut)
         healed = world.run(atMost: .seconds(120), step: .milliseconds(10), until: \.allSeeAll)
         let rest = world.run(atMost: .seconds(60), step: .milliseconds(50)) {
             $0.disagreement == nil

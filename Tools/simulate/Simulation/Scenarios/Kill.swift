@@ -37,10 +37,10 @@ package struct Kill {
                     !$0.isUp || $0.views.installed?.server(id) == nil
                 }
             }
-            falseDeaths += world.sightings.count {
+            falseDeaths += world.statusChanges.count {
                 $0.status == .failed && $0.subject != victim
             }
-            world.forgetSightings()
+            world.clearStatusChanges()
             world.start(victim)
             let isWell = world.run(atMost: .seconds(30), step: .milliseconds(100)) {
                 $0.disagreement == nil
@@ -54,10 +54,10 @@ package struct Kill {
     }
 
     private static func measure(
-        _ world: inout World, _ figures: inout Measurements, from start: Instant,
+        _ world: inout World, _ statistics: inout Measurements, from start: Instant,
         until isReached: (World) -> Bool
     ) {
         let took = world.run(atMost: .seconds(60), step: .milliseconds(5), until: isReached)
-        figures.add(took == nil ? .seconds(60) : start.duration(to: world.now))
+        statistics.add(took == nil ? .seconds(60) : start.duration(to: world.now))
     }
 }

@@ -17,15 +17,15 @@ package struct LinkKeeper: SimulatedActor {
     ) -> [ActorEffect] {
         switch input {
         case .start(let member): own = member.id
-        case .view, .frame, .keyring, .sight, .socket: break
+        case .view, .frame, .keyring, .reachability, .socket: break
         case .member(let member):
             guard member.id > own, member.status == .alive, links[member.id] == nil else {
                 if !member.status.isPresent { wanted[member.id] = nil }
                 break
             }
             wanted[member.id] = wanted[member.id] ?? now
-        case .opened(let link, let other, let isOurs):
-            if isOurs { links[other] = link }
+        case .opened(let link, let other, let isDialled):
+            if isDialled { links[other] = link }
         case .openFailed(let id, _):
             wanted[id] = now.advanced(
                 by: generator.duration(in: .milliseconds(200)...(.seconds(1))))

@@ -37,7 +37,7 @@ package enum MassJoin {
         for _ in 0..<trials where world.violation == nil {
             let leaver = random.pick(0...count - 1)
             world.run(for: random.duration(in: .zero...(.seconds(1))))
-            world.forgetSightings()
+            world.clearStatusChanges()
             let start = world.now
             world.leave(leaver)
             let took = world.run(atMost: .seconds(30), step: .milliseconds(1)) {
@@ -45,7 +45,7 @@ package enum MassJoin {
             }
             leave.known.add(took == nil ? .seconds(30) : start.duration(to: world.now))
             world.run(for: .seconds(6))
-            leave.failures += world.sightings.count {
+            leave.failures += world.statusChanges.count {
                 $0.status == .failed && $0.subject == leaver
             }
             world.crash(leaver)

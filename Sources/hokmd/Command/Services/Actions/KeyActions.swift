@@ -88,7 +88,7 @@ struct KeyActions {
                     ? "key \(id) is removed already; --now ends the seat tokens made with it too"
                     : "there is no key \(id)")
         }
-        guard known.unfiled.isEmpty else { throw AdminRefusal(.conflict, unfiled(known)) }
+        guard known.keyFileStale.isEmpty else { throw AdminRefusal(.conflict, keyFileStale(known)) }
         let users = known.answers.filter { $0.value.keyIDs.first == key }.keys
         guard users.isEmpty else {
             throw AdminRefusal(.conflict, "\(names(users)): \(KeyAnswer.Outcome.isPrimary.reason)")
@@ -97,7 +97,7 @@ struct KeyActions {
 
     private func number(_ id: String) throws(AdminRefusal) -> UInt32 {
         guard id.utf8.count == 8, let number = UInt32(id, radix: 16) else {
-            throw AdminRefusal(.invalid, "\(quoted(id)) where a key's id of 8 digits belongs")
+            throw AdminRefusal(.invalid, "\(quoted(id)) where a key's id of 8 digits is expected")
         }
         return number
     }
@@ -120,7 +120,7 @@ struct KeyActions {
 
     private func outcome(of report: KeyReport, _ done: String) throws(AdminRefusal) -> String {
         guard !report.isComplete else {
-            return report.unfiled.isEmpty ? done : "\(done); but \(unfiled(report))"
+            return report.keyFileStale.isEmpty ? done : "\(done); but \(keyFileStale(report))"
         }
         if let refused = report.answers.values.first(where: { !$0.outcome.isDone }) {
             let who = names(report.answers.filter { !$0.value.outcome.isDone }.keys)
@@ -129,8 +129,8 @@ struct KeyActions {
         throw AdminRefusal(.unavailable, "no answer from \(names(report.missing)); try again")
     }
 
-    private func unfiled(_ report: KeyReport) -> String {
-        "\(names(report.unfiled)): \(KeyAnswer.Outcome.unfiled.reason)"
+    private func keyFileStale(_ report: KeyReport) -> String {
+        "\(names(report.keyFileStale)): \(KeyAnswer.Outcome.keyFileStale.reason)"
     }
 
     private func names(_ ids: some Sequence<NodeID>) -> String {
@@ -148,7 +148,7 @@ extension KeyAnswer.Outcome {
         case .full: "the keyring is full: remove one first"
         case .inUse: "the key was used within the last minute: try again later"
         case .badKey: "the key is invalid, or was removed with --now"
-        case .unfiled:
+        case .keyFileStale:
             "the key-file cannot be written and lacks the key in use: write it there by hand and reload"
         }
     }

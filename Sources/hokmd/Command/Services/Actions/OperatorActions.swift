@@ -25,7 +25,7 @@ struct OperatorActions {
         case .setLogLevel(let text):
             guard let level = LogLevel(rawValue: text) else {
                 throw AdminRefusal(
-                    .invalid, "\(quoted(text)) where one of \(LogLevel.placeholder) belongs")
+                    .invalid, "\(quoted(text)) where one of \(LogLevel.placeholder) is expected")
             }
             output.level = level
             return "log level is \(level.text)"

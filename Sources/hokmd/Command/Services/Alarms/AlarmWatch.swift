@@ -44,16 +44,16 @@ final class AlarmWatch: Sendable {
     /// Updates the alarms.
     ///
     /// - Parameter figures: the metrics of this node's rooms; nil if it hosts none.
-    func look(_ figures: RoomsTotals?) -> Alarms {
+    func update(_ totals: RoomsTotals?) -> Alarms {
         let snapshot = gossip.snapshot
-        let members = snapshot.present.filter { !snapshot.isApart($0) }
+        let members = snapshot.present.filter { !snapshot.isOfOtherCluster($0) }
         let cluster = ClusterCauses(
             snapshot: snapshot, load: ClusterLoad(of: members, on: node.reports),
             scaler: ScalerPresence(snapshot: snapshot, acting: acting(among: members)),
             founders: founders
         ).all
         var own = node.causes
-        if let unlinked = UnlinkedServer(snapshot, figures) {
+        if let unlinked = UnlinkedServer(snapshot, totals) {
             own.append(.init(.unlinked, unlinked.reason))
         }
         let (others, uptime) = (causesElsewhere(snapshot), node.uptime)

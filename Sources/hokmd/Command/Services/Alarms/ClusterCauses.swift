@@ -23,7 +23,7 @@ struct ClusterCauses {
                 .init(
                     snapshot.nameTakenBy == nil ? .refused : .nameTaken,
                     "This node is not in the cluster: \(reason)."))
-        } else if let reason = snapshot.lack(founders: founders) {
+        } else if let reason = snapshot.noClusterReason(founders: founders) {
             causes.append(.init(.noCluster, "There is no cluster yet: \(reason)."))
         } else if !snapshot.seesMajority {
             causes.append(.init(.noQuorum, missingVoters))
@@ -84,7 +84,7 @@ struct ClusterCauses {
                     "\(withoutDisk.joined(separator: ", ")) cannot write to its state-dir and no longer votes: "
                         + "repair the disk and start the node again."))
         }
-        let apart = snapshot.present.filter(snapshot.isApart).map(\.name)
+        let apart = snapshot.present.filter(snapshot.isOfOtherCluster).map(\.name)
         if !apart.isEmpty {
             causes.append(
                 .init(

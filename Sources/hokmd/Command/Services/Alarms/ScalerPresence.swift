@@ -14,7 +14,7 @@ struct ScalerPresence {
     var lack: String? {
         guard acting == nil else { return nil }
         let scalers = snapshot.members.filter { $0.modes.contains(.scaler) && $0.status != .left }
-        let present = scalers.filter { $0.status.isPresent && !snapshot.isApart($0) }
+        let present = scalers.filter { $0.status.isPresent && !snapshot.isOfOtherCluster($0) }
         let launched = snapshot.present.filter(\.isLaunched)
         guard !scalers.isEmpty || !launched.isEmpty else { return nil }
         let consequence = "No scaler acts, so no server is added, replaced or removed"

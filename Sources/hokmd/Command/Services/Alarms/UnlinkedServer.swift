@@ -9,9 +9,9 @@ struct UnlinkedServer {
 
     /// - Parameter figures: the metrics of this node's rooms.
     /// - Returns: nil if the server gets rooms, or gets none for another reason.
-    init?(_ snapshot: ClusterSnapshot, _ figures: RoomsTotals?) {
-        guard snapshot.detachment != nil, snapshot.refusal == nil,
-            let missing = figures?.missingLinks.first
+    init?(_ snapshot: ClusterSnapshot, _ totals: RoomsTotals?) {
+        guard snapshot.detachedReason != nil, snapshot.refusal == nil,
+            let missing = totals?.missingLinks.first
         else { return nil }
         let server = snapshot[missing.server]
         let name = server?.name ?? "\(missing.server)"

@@ -44,7 +44,7 @@ final class NodeSampler {
         guard case .running(let game) = node.phase, let rooms = game.rooms else {
             return loop.makeSucceededFuture(nil)
         }
-        return rooms.figures().map { RoomsTotals?.some($0) }.hop(to: loop)
+        return rooms.totals().map { RoomsTotals?.some($0) }.hop(to: loop)
     }
 
     private func measure(_ rooms: RoomsTotals?) {
@@ -75,7 +75,7 @@ final class NodeSampler {
                 values: Dictionary(
                     values.map { ($0.key.rawValue, $0.value) }, uniquingKeysWith: { $1 }),
                 status: node.reportedStatus(
-                    cpu: values[.cpu], process: process, alarms: alarms.look(rooms).ofNode)))
+                    cpu: values[.cpu], process: process, alarms: alarms.update(rooms).ofNode)))
     }
 
     /// Calculates the CPU metric: the used share of all cores, or the share of one core that the

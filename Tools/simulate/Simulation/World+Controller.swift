@@ -1,28 +1,28 @@
 package import Core
 internal import Gossip
 
-// The attendant: a function outside the cluster that starts and ends nodes during a run, like a
+// The controller: a function outside the cluster that starts and ends nodes during a run, like a
 // scaler's provisioner.
 extension World {
     /// Calls `body` now, and then each time at the moment that it returned. May be called only
     /// once.
-    package mutating func attend(_ body: @escaping (inout World) -> Instant) {
-        precondition(attendant == nil, "one attends")
-        attendant = body
-        agenda.add(.attend, at: now)
+    package mutating func control(_ body: @escaping (inout World) -> Instant) {
+        precondition(controller == nil, "a world has only one controller")
+        controller = body
+        eventQueue.add(.control, at: now)
     }
 
-    mutating func attend() {
-        guard let attendant else { return }
+    mutating func control() {
+        guard let controller else { return }
         for index in drainOrders.sorted() { drain(index) }
         drainOrders = []
-        let next = attendant(&self)
+        let next = controller(&self)
         guard next != .never else { return }
-        agenda.add(.attend, at: max(next, now.advanced(by: .milliseconds(1))))
+        eventQueue.add(.control, at: max(next, now.advanced(by: .milliseconds(1))))
     }
 
-    /// Ends the run with a violation that the attendant found.
-    package mutating func object(_ invariant: Violation.Invariant, _ text: String) {
+    /// Ends the run with a violation that the controller found.
+    package mutating func reportViolation(_ invariant: Violation.Invariant, _ text: String) {
         fail((invariant, text))
     }
 
@@ -39,15 +39,15 @@ extension World {
         case .down:
             guard !nodes[index].hasGone else { return true }
             guard canLose([index], isForGood: true) else { return false }
-            nodes[index].course = .departed
+            nodes[index].lifecycle = .departed
             return true
         }
     }
 
-    mutating func tellSight(_ index: Int) {
-        tellActors(
+    mutating func sendReachability(_ index: Int) {
+        sendToActors(
             index,
-            .sight(
+            .reachability(
                 seesMajority: nodes[index].views.seesMajority, isIsolated: nodes[index].isolated))
     }
 
@@ -62,11 +62,11 @@ extension World {
             (0..<8).map { UInt8(truncatingIfNeeded: word >> (8 * $0)) }
         }
         nodes[index].swim.announce([Self.drainKind] + words, now: local(index))
-        hearDrain([Self.drainKind] + words, at: index)
+        receiveDrainOrder([Self.drainKind] + words, at: index)
     }
 
-    mutating func hearDrain(_ bytes: [UInt8], at index: Int) {
-        guard attendant != nil, bytes.count == Self.drainBytes, bytes[0] == Self.drainKind else {
+    mutating func receiveDrainOrder(_ bytes: [UInt8], at index: Int) {
+        guard controller != nil, bytes.count == Self.drainBytes, bytes[0] == Self.drainKind else {
             return
         }
         func word(_ start: Int) -> UInt64 {

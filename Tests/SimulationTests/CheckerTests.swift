@@ -5,12 +5,12 @@ import Testing
 @testable import Simulation
 
 /// Tests that each check of the simulator finds the fault that a test injects.
-@Suite struct CheckersBiteTests {
+@Suite struct CheckerTests {
     /// Runs seeds with an injected bug until a check reports a violation.
     private func caught(_ bug: InjectedBug, seeds: Range<UInt64>) -> Violation.Invariant? {
-BugSearch.first(in: seeds) { seed, hasBug in
-SeedRun(seed: seed, nodesMax: 5, minutes: 0.5, bug: hasBug ? bug : .none)
-}?.finding.invariant
+        BugSearch.first(in: seeds) { seed, hasBug in
+            SeedRun(seed: seed, nodesMax: 5, minutes: 0.5, bug: hasBug ? bug : .none)
+        }?.finding.invariant
     }
 
     @Test func `a voter that keeps no promise makes two documents of one number`() {
@@ -59,7 +59,7 @@ SeedRun(seed: seed, nodesMax: 5, minutes: 0.5, bug: hasBug ? bug : .none)
 
     @Test func `a leave that nobody was told of becomes a failure, and is noticed`() {
         var world = Scenario.cluster(of: 4, seed: 6)
-        world.bug = .leaveUnsaid
+        world.bug = .leaveNotAnnounced
         world.leave(2)
         world.run(for: .seconds(8))
         #expect(world.violation?.invariant == .leaveIsNoFailure)

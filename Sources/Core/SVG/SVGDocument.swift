@@ -1,6 +1,6 @@
 /// Writes a diagram of lines and labels as SVG 1.1. Coordinates are pixels from the top left
 /// corner.
-package struct Picture: Sendable {
+package struct SVGDocument: Sendable {
     /// Which part of a label is at its coordinates.
     package enum Anchor: String, Sendable {
         case start, middle, end

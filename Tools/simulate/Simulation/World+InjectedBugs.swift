@@ -4,7 +4,7 @@ internal import Gossip
 // The injected bugs that need more than one line of code.
 extension World {
     /// The answers of a voter that agrees to everything.
-    func agreeable(_ message: ViewMessage) -> [ViewMessage] {
+    func unconditionalAnswers(_ message: ViewMessage) -> [ViewMessage] {
         switch message.body {
         case .promise(let number, let ballot, _), .outbid(let number, let ballot, _),
             .disagree(let number, let ballot):
@@ -21,7 +21,7 @@ extension World {
         let voters = Voters([VoterID(node: NodeID(name: "nobody"), disk: 9)])
         let forged = View(
             number: view.number + 1, lineage: view.lineage, servers: view.servers, voters: voters)
-        tell(
+        sendToViews(
             0,
             .message(
                 ViewMessage(lineage: view.lineage, .chosen(forged)), from: nodes[1].id))

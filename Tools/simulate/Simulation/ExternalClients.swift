@@ -18,30 +18,30 @@ package enum SocketInput: Equatable, Sendable {
 }
 
 /// Everything outside the cluster: the players, and a referee that checks what they receive.
-package protocol Outside: AnyObject {
+package protocol ExternalClients: AnyObject {
     /// In the simulation's time, not that of a node.
     var nextDeadline: Instant { get }
     /// An invariant that was violated; nil if there is none. It is checked after every step, and
     /// the first violation ends the run.
     var fault: (Violation.Invariant, String)? { get }
 
-    func wake(now: Instant) -> [OutsideEffect]
-    func opened(_ socket: SocketID, now: Instant) -> [OutsideEffect]
-    func received(_ bytes: [UInt8], on socket: SocketID, now: Instant) -> [OutsideEffect]
+    func wake(now: Instant) -> [ClientEffect]
+    func opened(_ socket: SocketID, now: Instant) -> [ClientEffect]
+    func received(_ bytes: [UInt8], on socket: SocketID, now: Instant) -> [ClientEffect]
     /// - Parameter code: nil if the connection broke or was refused.
-    func closed(_ socket: SocketID, code: UInt16?, now: Instant) -> [OutsideEffect]
+    func closed(_ socket: SocketID, code: UInt16?, now: Instant) -> [ClientEffect]
     /// A node has stopped.
     func ended(node: Int)
     /// The faults have ended.
-    func calmBegan(now: Instant) -> [OutsideEffect]
+    func faultsEnded(now: Instant) -> [ClientEffect]
     /// How long it takes until every loss has been detected; nil if nothing was lost.
-    var doubt: Duration? { get }
+    var lossDetectionTime: Duration? { get }
     /// Describes the first problem that remains after the faults have ended; nil if there is none.
-    func unfinished(in world: World) -> String?
+    func remainingProblem(in world: World) -> String?
 }
 
 /// An action of a player on a connection.
-package enum OutsideEffect: Equatable, Sendable {
+package enum ClientEffect: Equatable, Sendable {
     /// The answer is `opened` or `closed`. The caller chooses a new id.
     case connect(SocketID, node: Int)
     case send(SocketID, [UInt8])
@@ -81,9 +81,9 @@ enum SocketStep {
 
 /// The state of a connection from outside. A class, because changing a value inside a dictionary
 /// takes three allocations.
-final class OutsideSocket {
+final class ClientSocket {
     let node: Int
-    let life: Int
+    let startNumber: Int
     /// Whether the node's side is open, and whether the outer side is.
     var isOpenInside = true
     var isOpenOutside = true
@@ -91,9 +91,9 @@ final class OutsideSocket {
     var lastToNode: Instant
     var lastToOutside: Instant
 
-    init(node: Int, life: Int, at arrival: Instant) {
+    init(node: Int, startNumber: Int, at arrival: Instant) {
         self.node = node
-        self.life = life
+        self.startNumber = startNumber
         lastToNode = arrival
         lastToOutside = arrival
     }

@@ -2,7 +2,7 @@ package import Core
 
 /// The state that all parts of `SWIM` share: the member table, the time, and the queues for
 /// packets and events. The parts take it `inout` even to read it, to avoid copies.
-package struct LocalNode: Sendable {
+package struct MembershipState: Sendable {
     let id: NodeID
     let timing: Timing
     package internal(set) var now: Instant
@@ -117,7 +117,7 @@ package struct LocalNode: Sendable {
 
     mutating func askForSeeds() {
         join.scheduleAttempt(timing: timing, now: now, using: &generator)
-        if !isLeaving { emit(.seedsWanted) }
+        if !isLeaving { emit(.seedsDue) }
     }
 
     mutating func concludeJoin() {

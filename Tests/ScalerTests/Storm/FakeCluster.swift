@@ -4,7 +4,7 @@ import Scaler
 
 /// The true state of the simulated servers, from which follows what the provisioner lists and what
 /// gossip and the view show.
-struct Plant {
+struct FakeCluster {
     struct Server {
         enum Phase { case booting, joining, warming, ready, draining, left, dead }
 

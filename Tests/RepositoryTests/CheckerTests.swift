@@ -1,7 +1,7 @@
 import Testing
 
 /// Tests that each check of the repository finds a fault that was put there.
-@Suite struct CheckersBiteTests {
+@Suite struct CheckerTests {
     private func file(_ text: String, path: String = "Sources/Game/Sample.swift") -> SourceFile {
         SourceFile(path: path, text: text)
     }

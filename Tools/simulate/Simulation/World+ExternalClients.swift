@@ -10,49 +10,49 @@ extension World {
     }
 
     /// Carries out effects of the players. Also called to start them.
-    package mutating func act(_ effects: [OutsideEffect]) {
+    package mutating func act(_ effects: [ClientEffect]) {
         for effect in effects {
             switch effect {
             case .connect(let id, let node): connect(id, to: node)
-            case .send(let id, let bytes): fly(.bytes(bytes), to: id, byteCount: bytes.count)
+            case .send(let id, let bytes): transmit(.bytes(bytes), to: id, byteCount: bytes.count)
             case .close(let id):
-                fly(.closed, to: id, byteCount: 0)
+                transmit(.closed, to: id, byteCount: 0)
                 sockets[id]?.isOpenOutside = false
             }
         }
-        judge()
+        checkClients()
         let deadline = outside?.nextDeadline ?? .never
         guard deadline != .never, max(now, deadline) < outsideAt else { return }
         outsideAt = max(now, deadline)
-        agenda.add(.socket(.wake), at: outsideAt)
+        eventQueue.add(.socket(.wake), at: outsideAt)
     }
 
     /// Describes the first problem in gossip, in the views or outside the cluster; nil if there is
     /// none.
-    package var unsettled: String? { disagreement ?? outside?.unfinished(in: self) }
+    package var remainingProblem: String? { disagreement ?? outside?.remainingProblem(in: self) }
 
     /// Ends the run if the last step violated an invariant outside the cluster.
-    mutating func judge() {
+    mutating func check() {
         if let fault = outside?.fault { fail(fault) }
     }
 
     private mutating func connect(_ id: SocketID, to index: Int) {
         let delay = network.connecting()
         guard index < nodes.count, nodes[index].isAlive else {
-            agenda.add(.socket(.closedOutside(id, code: nil)), at: now.advanced(by: delay))
+            eventQueue.add(.socket(.closedOutside(id, code: nil)), at: now.advanced(by: delay))
             return
         }
         let at = now.advanced(by: delay)
-        sockets[id] = OutsideSocket(node: index, life: nodes[index].life, at: at)
-        agenda.add(.socket(.arrive(id)), at: at)
+        sockets[id] = ClientSocket(node: index, startNumber: nodes[index].startNumber, at: at)
+        eventQueue.add(.socket(.arrive(id)), at: at)
     }
 
-    private mutating func fly(_ input: SocketInput, to id: SocketID, byteCount: Int) {
+    private mutating func transmit(_ input: SocketInput, to id: SocketID, byteCount: Int) {
         guard let socket = sockets[id], socket.isOpenOutside else { return }
         let at = max(socket.lastToNode, now.advanced(by: network.streaming(byteCount)))
         sockets[id]?.lastToNode = at
         guard !isTooLate(at, on: id) else { return }
-        agenda.add(.socket(.toNode(id, input)), at: at)
+        eventQueue.add(.socket(.toNode(id, input)), at: at)
     }
 
     mutating func sendOutside(_ bytes: [UInt8], on id: SocketID) {
@@ -60,36 +60,36 @@ extension World {
         let at = max(socket.lastToOutside, now.advanced(by: network.streaming(bytes.count)))
         sockets[id]?.lastToOutside = at
         guard !isTooLate(at, on: id) else { return }
-        agenda.add(.socket(.toOutside(id, bytes)), at: at)
+        eventQueue.add(.socket(.toOutside(id, bytes)), at: at)
     }
 
     /// Whether bytes were lost so often that both sides have given up the connection. If so,
     /// schedules its end.
     private mutating func isTooLate(_ at: Instant, on id: SocketID) -> Bool {
-        guard now.duration(to: at) > Self.outsidePatience else { return false }
-        let end = now.advanced(by: Self.outsidePatience)
+        guard now.duration(to: at) > Self.clientTimeout else { return false }
+        let end = now.advanced(by: Self.clientTimeout)
         // The order matters: the node's event removes the socket's state, so it must be the last.
-        agenda.add(.socket(.tornOutside(id)), at: end)
-        agenda.add(.socket(.toNode(id, .closed)), at: end)
+        eventQueue.add(.socket(.tornOutside(id)), at: end)
+        eventQueue.add(.socket(.toNode(id, .closed)), at: end)
         return true
     }
 
     /// How long players' programs and the gateways' pings wait for an answer.
-    private static let outsidePatience = Duration.seconds(20)
+    private static let clientTimeout = Duration.seconds(20)
 
     mutating func closeOutside(_ id: SocketID, code: UInt16?) {
         guard let socket = sockets[id], socket.isOpenInside else { return }
         sockets[id]?.isOpenInside = false
-        let at = endIsHeard(on: socket, after: network.streaming(0))
-        agenda.add(.socket(.closedOutside(id, code: code)), at: at)
+        let at = isEndNoticed(on: socket, after: network.streaming(0))
+        eventQueue.add(.socket(.closedOutside(id, code: code)), at: at)
     }
 
     /// When the outer side notices the end of a connection: after all bytes that were sent before,
     /// but not later than its own timeout.
-    private func endIsHeard(on socket: OutsideSocket, after wait: Duration) -> Instant {
+    private func isEndNoticed(on socket: ClientSocket, after wait: Duration) -> Instant {
         min(
             max(socket.lastToOutside, now.advanced(by: wait)),
-            now.advanced(by: Self.outsidePatience))
+            now.advanced(by: Self.clientTimeout))
     }
 
     /// Closes the sockets of a node that has stopped.
@@ -98,40 +98,44 @@ extension World {
         for (id, socket) in sockets.sorted(by: { $0.key.number < $1.key.number })
         where socket.node == index && socket.isOpenInside {
             sockets[id]?.isOpenInside = false
-            let wait = isHostUp ? network.streaming(0) : linkPatience
-            agenda.add(
-                .socket(.closedOutside(id, code: nil)), at: endIsHeard(on: socket, after: wait))
+            let wait = isHostUp ? network.streaming(0) : linkTimeout
+            eventQueue.add(
+                .socket(.closedOutside(id, code: nil)), at: isEndNoticed(on: socket, after: wait))
         }
         outside.ended(node: index)
     }
 
-    mutating func take(_ step: SocketStep) {
+    mutating func handle(_ step: SocketStep) {
         switch step {
         case .wake: wakeOutside()
         case .arrive(let id):
             guard let socket = sockets[id] else { return }
-            guard !isPast(socket.node, socket.life) else {
+            guard !isPast(socket.node, socket.startNumber) else {
                 sockets[id]?.isOpenInside = false
-                return take(.closedOutside(id, code: nil))
+                return handle(.closedOutside(id, code: nil))
             }
-            receive(.socket(step), at: socket.node, life: socket.life, byteCount: 0, isActors: true)
-            {
+            receive(
+                .socket(step), at: socket.node, startNumber: socket.startNumber, byteCount: 0,
+                isActors: true
+            ) {
                 world, _ in
                 let at = world.now.advanced(by: world.network.streaming(0))
                 world.sockets[id]?.lastToOutside = at
-                world.agenda.add(.socket(.opened(id)), at: at)
-                world.tellActors(socket.node, .socket(id, .opened))
+                world.eventQueue.add(.socket(.opened(id)), at: at)
+                world.sendToActors(socket.node, .socket(id, .opened))
             }
         case .toNode(let id, let input):
             guard let socket = sockets[id], socket.isOpenInside else {
                 if input == .closed { sockets[id] = nil }
                 return
             }
-            receive(.socket(step), at: socket.node, life: socket.life, byteCount: 0, isActors: true)
-            {
+            receive(
+                .socket(step), at: socket.node, startNumber: socket.startNumber, byteCount: 0,
+                isActors: true
+            ) {
                 world, _ in
                 if input == .closed { world.sockets[id] = nil }
-                world.tellActors(socket.node, .socket(id, input))
+                world.sendToActors(socket.node, .socket(id, input))
             }
         case .opened(let id):
             guard let outside, sockets[id]?.isOpenOutside == true else { return }

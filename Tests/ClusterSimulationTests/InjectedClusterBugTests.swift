@@ -11,7 +11,7 @@ import Testing
     @Test(
         arguments: [
             (.acknowledgedAndNotKept, 1), (.answeredAtOnce, 1), (.cardsToAll, 1),
-            (.committedAlone, 1), (.inputDroppedAtReattach, 15), (.replayAppliedTwice, 101),
+            (.committedAlone, 2), (.inputDroppedAtReattach, 17), (.replayAppliedTwice, 37),
             (.strangersCardInField, 1),
         ] as [(InjectedClusterBug, UInt64)])
     func `an injected bug is found`(bug: InjectedClusterBug, seed: UInt64) {

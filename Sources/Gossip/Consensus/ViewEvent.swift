@@ -6,9 +6,9 @@ public enum ViewEvent: Equatable, Sendable {
     case start
     /// The time `ViewMachine.nextDeadline` is reached.
     case tick
-    /// Gossip has a new record of a member, possibly of this node itself. `heard` is when gossip
+    /// Gossip has a new record of a member, possibly of this node itself. `receivedAt` is when gossip
     /// last received something from the member directly.
-    case member(Member, heard: Instant?)
+    case member(Member, receivedAt: Instant?)
     /// This node received something from the member by another way than gossip, for example a frame
     /// over a link.
     case confirmAlive(NodeID)

@@ -119,8 +119,8 @@ public struct ViewMachine: Sendable {
             search.start(now: now)
         case .tick:
             break
-        case .member(let member, let heard):
-            evidence.update(member, heard: heard, now: now)
+        case .member(let member, let receivedAt):
+            evidence.update(member, receivedAt: receivedAt, now: now)
             plan.isStale = true
         case .confirmAlive(let id):
             evidence.confirmAlive(id, now: now)

@@ -31,7 +31,7 @@ import Testing
                     Member(
                         name: name, address: Network.address(1),
                         incarnation: Incarnation(instance: 5), metadata: metadata),
-                    heard: .origin))
+                    receivedAt: .origin))
         }
         for event in events { _ = machine.handle(event, now: .origin, using: &random) }
         return (machine, random)

@@ -81,9 +81,9 @@ struct ViewCluster {
     private mutating func begin(_ index: Int) {
         handle(.start, at: index)
         for other in nodes.indices {
-            handle(.member(member(other), heard: now), at: index)
+            handle(.member(member(other), receivedAt: now), at: index)
             if other != index, nodes[other].isUp {
-                handle(.member(member(index), heard: now), at: other)
+                handle(.member(member(index), receivedAt: now), at: other)
             }
         }
     }
@@ -92,7 +92,7 @@ struct ViewCluster {
         guard nodes[index].isUp else { return }
         nodes[index].isUp = false
         for other in nodes.indices where nodes[other].isUp {
-            handle(.member(member(index), heard: now), at: other)
+            handle(.member(member(index), receivedAt: now), at: other)
         }
     }
 
@@ -104,7 +104,7 @@ struct ViewCluster {
         for other in nodes.indices where nodes[other].isUp {
             let at = now.advanced(by: random.duration(in: .zero...spread))
             let targetInstance = nodes[other].instance
-            for event in [ViewEvent.member(dead, heard: now), .refused(dead.id)] {
+            for event in [ViewEvent.member(dead, receivedAt: now), .refused(dead.id)] {
                 deliveries.append(
                     Delivery(at: at, to: other, event: event, targetInstance: targetInstance))
             }

@@ -239,7 +239,7 @@ import Testing
         }
         let events =
             [ViewEvent.start, .seeds([members[0].address])]
-            + members.map { .member($0, heard: nil) } + words
+            + members.map { .member($0, receivedAt: nil) } + words
         for event in events { _ = machine.handle(event, now: .origin, using: &random) }
         #expect(machine.view?.lineage == 1 << 40)
     }

@@ -56,7 +56,7 @@ import Testing
         let member = Member(
             name: "server", address: Network.address(1), incarnation: Incarnation(instance: 1),
             status: status)
-        evidence.update(member, heard: .origin, now: .origin)
+        evidence.update(member, receivedAt: .origin, now: .origin)
         let agrees = ViewRules.voterAgrees(
             to: view(2, nil), after: view(1), evidence: evidence,
             now: Instant.origin.advanced(by: .seconds(2)))

@@ -35,7 +35,7 @@ import Testing
                     name: name, address: Network.address(1),
                     incarnation: Incarnation(instance: 1 + instances), status: status,
                     metadata: Metadata(modes: modes, state: state, capacity: 1, disk: disk)),
-                heard: status == .alive ? now : nil, now: now)
+                receivedAt: status == .alive ? now : nil, now: now)
         }
 
         /// Installs one planned view after the other until the plan has no change left.
@@ -146,7 +146,7 @@ import Testing
                 let member = Member(
                     name: "n\(number)", address: Network.address(1),
                     incarnation: Incarnation(instance: 1), metadata: Metadata())
-                evidence.update(member, heard: nil, now: .origin)
+                evidence.update(member, receivedAt: nil, now: .origin)
             }
             let stable = (0..<7).count { evidence.stableFrom(NodeID(name: "n\($0)")) == .origin }
             #expect(stable == count)

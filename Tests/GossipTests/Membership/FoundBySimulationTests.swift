@@ -190,10 +190,10 @@ import Testing
         var (machine, random) = machine(with: view)
         _ = machine.handle(.start, now: start, using: &random)
         let effects = machine.handle(
-            .member(own(instance: 40), heard: start), now: start, using: &random)
+            .member(own(instance: 40), receivedAt: start), now: start, using: &random)
         #expect(effects.contains(.adoptNewerInstance(50)))
         let later = machine.handle(
-            .member(own(instance: 51), heard: start), now: start, using: &random)
+            .member(own(instance: 51), receivedAt: start), now: start, using: &random)
         #expect(!later.contains { if case .adoptNewerInstance = $0 { true } else { false } })
     }
 
@@ -220,8 +220,8 @@ import Testing
         var now = start
         var asked = 0
         var waiting: [ViewEvent] =
-            [.start] + members.map { .member($0, heard: now) }
-            + [.member(member("x", .failed, instance: 1), heard: nil)]
+            [.start] + members.map { .member($0, receivedAt: now) }
+            + [.member(member("x", .failed, instance: 1), receivedAt: nil)]
         while start.duration(to: now) < .seconds(8) {
             let event = waiting.isEmpty ? .tick : waiting.removeFirst()
             for effect in machine.handle(event, now: now, using: &random) {
@@ -262,7 +262,7 @@ import Testing
         var (machine, random) = machine(with: before)
         _ = machine.handle(.start, now: start, using: &random)
         for member in [balancer(0, state: .draining), balancer(1)] {
-            _ = machine.handle(.member(member, heard: start), now: start, using: &random)
+            _ = machine.handle(.member(member, receivedAt: start), now: start, using: &random)
         }
         #expect(machine.isNeeded)
         let other = NodeID(name: "n1")
@@ -293,7 +293,7 @@ import Testing
         var (machine, random) = machine(with: nil, founders: 2)
         _ = machine.handle(.start, now: start, using: &random)
         for member in [balancer(0, state: .draining), balancer(1)] {
-            _ = machine.handle(.member(member, heard: start), now: start, using: &random)
+            _ = machine.handle(.member(member, receivedAt: start), now: start, using: &random)
         }
         for (body, isNeeded) in [(.chosen(view), true), (.have(1), false)]
             as [(ViewMessage.Body, Bool)]
@@ -329,7 +329,7 @@ import Testing
         let view = View(number: 12, lineage: 1 << 40, servers: [], voters: voters([0, 1, 2]))
         var (machine, random) = machine(with: view)
         var waiting: [ViewEvent] = [.start]
-        for index in 0...3 { waiting.append(.member(balancer(index), heard: start)) }
+        for index in 0...3 { waiting.append(.member(balancer(index), receivedAt: start)) }
         let answer = ViewMessage(lineage: 1 << 40, .have(12))
         let newcomer = NodeID(name: "n3")
         var now = start
@@ -354,7 +354,7 @@ import Testing
         #expect(proposal(until: .seconds(4)) == nil)
         // The newcomer's earlier answer does not show that it is still running now.
         waiting.append(.message(answer, from: newcomer))
-        waiting.append(.member(balancer(1, state: .draining), heard: nil))
+        waiting.append(.member(balancer(1, state: .draining), receivedAt: nil))
         #expect(proposal(until: .seconds(9)) == nil)
         #expect(asked > 3)
         waiting.append(.message(answer, from: newcomer))
@@ -383,7 +383,7 @@ import Testing
         var (machine, random) = machine(with: nil)
         var now = start
         _ = machine.handle(.start, now: now, using: &random)
-        _ = machine.handle(.member(own(instance: 5), heard: now), now: now, using: &random)
+        _ = machine.handle(.member(own(instance: 5), receivedAt: now), now: now, using: &random)
         for _ in 0..<20 where machine.proposer == nil {
             now = now.advanced(by: .milliseconds(100))
             _ = machine.handle(.tick, now: now, using: &random)

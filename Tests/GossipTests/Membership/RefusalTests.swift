@@ -205,9 +205,9 @@ import Testing
         var member = Member(
             name: "s1", address: Network.address(1), incarnation: Incarnation(instance: 1),
             metadata: Metadata())
-        evidence.update(member, heard: now, now: now)
+        evidence.update(member, receivedAt: now, now: now)
         member.status = .failed
-        evidence.update(member, heard: now, now: now)
+        evidence.update(member, receivedAt: now, now: now)
         #expect(evidence.gone(id, instance: 1) == now.advanced(by: .seconds(1)))
         evidence.refused(id, now: now.advanced(by: .milliseconds(50)))
         #expect(evidence.gone(id, instance: 1) == now.advanced(by: .milliseconds(200)))

@@ -173,10 +173,10 @@ import Testing
         network.nodes[3].machine.announce([1, 2, 3], now: network.now)
         network.run(for: .seconds(2))
         for index in 0..<10 where index != 3 {
-            let heard = network.nodes[index].events.filter {
+            let receivedAt = network.nodes[index].events.filter {
                 if case .announcement([1, 2, 3], _) = $0 { true } else { false }
             }
-            #expect(heard.count == 1)
+            #expect(receivedAt.count == 1)
         }
     }
 

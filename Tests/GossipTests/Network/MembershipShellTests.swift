@@ -137,14 +137,14 @@ import Testing
     @Test func `each other node receives an announcement once`() async throws {
         try await TestCluster.run { cluster in
             let nodes = try await cluster.start(count: 3)
-            let heard = Mutex<[String]>([])
+            let receivedAt = Mutex<[String]>([])
             let subscribed = Mutex<Set<Int>>([])
             for (index, node) in nodes.enumerated() {
                 node.subscribe { update in
                     _ = subscribed.withLock { $0.insert(index) }
                     for case .announcement(let bytes, let source) in update.events {
                         let text = "\(index) \(String(decoding: bytes, as: UTF8.self)) \(source)"
-                        heard.withLock { $0.append(text) }
+                        receivedAt.withLock { $0.append(text) }
                     }
                 }
             }
@@ -154,9 +154,9 @@ import Testing
             }
             nodes[1].announce(Array("hello".utf8))
             nodes[1].announce([UInt8](repeating: 0x61, count: GossipLimits.announcementBytesMax))
-            try await nodes[0].poll(for: "four words") { _ in heard.withLock { $0.count } >= 4 }
+            try await nodes[0].poll(for: "four words") { _ in receivedAt.withLock { $0.count } >= 4 }
             let source = NodeID(name: "n1")
-            let short = heard.withLock { $0.filter { $0.contains("hello") }.sorted() }
+            let short = receivedAt.withLock { $0.filter { $0.contains("hello") }.sorted() }
             #expect(short == ["0 hello \(source)", "2 hello \(source)"])
         }
     }

@@ -51,16 +51,16 @@ import Testing
             if seed.host == "dead" { answer.wait() }
             return [Address(ipv4: 0x0A00_0001, port: seed.port)]
         }
-        let heard = Mutex<[Int]>([])
+        let receivedAt = Mutex<[Int]>([])
         let first = loop.makePromise(of: Void.self)
         names.lookUp { index, _ in
-            heard.withLock { $0.append(index) }
+            receivedAt.withLock { $0.append(index) }
             first.succeed()
         }
         try await first.futureResult.get()
         names.end()
         answer.signal()
         try await loop.submit {}.get()
-        #expect(heard.withLock { $0 } == [1])
+        #expect(receivedAt.withLock { $0 } == [1])
     }
 }

@@ -8,7 +8,7 @@ struct Evidence: Sendable {
     private final class Known: Sendable {
         let member: Member
         /// When this node last received something from the member.
-        let heard: Instant
+        let receivedAt: Instant
         /// When the member's machine last refused this node's connection to the gossip port, which
         /// shows that the process has ended. Nil if it never did.
         let refused: Instant?
@@ -16,9 +16,9 @@ struct Evidence: Sendable {
         let stableFrom: Instant
         let isLaunched: Bool
 
-        init(_ member: Member, heard: Instant, refused: Instant?, stableFrom: Instant) {
+        init(_ member: Member, receivedAt: Instant, refused: Instant?, stableFrom: Instant) {
             self.member = member
-            self.heard = heard
+            self.receivedAt = receivedAt
             self.refused = refused
             self.stableFrom = stableFrom
             isLaunched = member.isLaunched
@@ -26,7 +26,7 @@ struct Evidence: Sendable {
 
         /// How long the member must have been silent before it may be removed.
         func silence(_ timing: ViewTiming) -> Duration {
-            guard let refused, refused >= heard else { return timing.silence }
+            guard let refused, refused >= receivedAt else { return timing.silence }
             return timing.refusal
         }
     }
@@ -60,14 +60,14 @@ struct Evidence: Sendable {
 
     /// Stores the latest record of a member.
     ///
-    /// - Parameter heard: when this node last received something from the member; nil if never.
-    mutating func update(_ member: Member, heard: Instant?, now: Instant) {
+    /// - Parameter receivedAt: when this node last received something from the member; nil if never.
+    mutating func update(_ member: Member, receivedAt: Instant?, now: Instant) {
         guard known[member.id] != nil || known.count < GossipLimits.membersMax else { return }
         let before = known[member.id]
-        let last = before?.heard ?? start
+        let last = before?.receivedAt ?? start
         let isSame = before?.member.incarnation == member.incarnation
         known[member.id] = Known(
-            member, heard: max(last, heard ?? start),
+            member, receivedAt: max(last, receivedAt ?? start),
             refused: isSame ? before?.refused : nil,
             stableFrom: stability(of: member, before: before, now: now))
         unknownSince[member.id] = nil
@@ -121,13 +121,13 @@ struct Evidence: Sendable {
     mutating func confirmAlive(_ id: NodeID, now: Instant) {
         guard let before = known[id] else { return }
         known[id] = Known(
-            before.member, heard: now, refused: before.refused, stableFrom: before.stableFrom)
+            before.member, receivedAt: now, refused: before.refused, stableFrom: before.stableFrom)
     }
 
     mutating func refused(_ id: NodeID, now: Instant) {
         guard let before = known[id] else { return }
         known[id] = Known(
-            before.member, heard: before.confirmAlive, refused: now, stableFrom: before.stableFrom)
+            before.member, receivedAt: before.receivedAt, refused: now, stableFrom: before.stableFrom)
     }
 
     mutating func drop(_ id: NodeID) {
@@ -195,7 +195,7 @@ struct Evidence: Sendable {
         // The node has started again, so the older instance is over.
         if entry.member.incarnation.instance > instance { return .origin }
         return entry.member.status.isPresent
-            ? nil : entry.heard.advanced(by: entry.silence(timing))
+            ? nil : entry.receivedAt.advanced(by: entry.silence(timing))
     }
 
     /// When a voter may be replaced as lost; nil if there is no reason to replace it.
@@ -205,7 +205,7 @@ struct Evidence: Sendable {
         }
         if isDismissed(entry.member) { return .origin }
         guard entry.member.status.isPresent else {
-            return entry.heard.advanced(by: entry.silence(timing))
+            return entry.receivedAt.advanced(by: entry.silence(timing))
         }
         return entry.member.metadata.disk == voter.disk ? nil : .origin
     }

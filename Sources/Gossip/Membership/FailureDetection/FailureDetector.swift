@@ -113,15 +113,15 @@ struct FailureDetector: Sendable {
     }
 
     private func longestSilent(node: inout MembershipState) -> Int? {
-        var silent: (position: Int, heard: Instant)?
+        var silent: (position: Int, receivedAt: Instant)?
         for position in node.table.entries.indices.dropFirst() {
             let member = node.table.entries[position].member
             guard member.status == .alive else { continue }
-            let heard = node.peers[member.id]?.lastReceived ?? .origin
-            guard silent.map({ heard < $0.heard }) ?? true,
+            let receivedAt = node.peers[member.id]?.lastReceived ?? .origin
+            guard silent.map({ receivedAt < $0.receivedAt }) ?? true,
                 !probes.contains(where: { $0.target == member.id })
             else { continue }
-            silent = (position, heard)
+            silent = (position, receivedAt)
         }
         return silent?.position
     }

@@ -14,7 +14,7 @@ extension GossipDriver {
         switch event {
         case .member(let member, let was):
             publisher.isChanged = true
-            viewInputs.append(.member(member, heard: swim.lastReceived(member.id)))
+            viewInputs.append(.member(member, receivedAt: swim.lastReceived(member.id)))
             publisher.events.append(.member(ClusterMember(member), was: was))
             statusLog.logStatus(of: member, was: was, driver: self)
             if member.status == .alive, was != .alive { discovery.savePeers(driver: self) }
@@ -64,7 +64,7 @@ extension GossipDriver {
         guard own.incarnation != reportedOwn.incarnation || own.status != reportedOwn.status else {
             return
         }
-        viewInputs.append(.member(own, heard: now))
+        viewInputs.append(.member(own, receivedAt: now))
         publisher.events.append(.member(ClusterMember(own), was: reportedOwn.status))
         reportedOwn = own
         publisher.isChanged = true

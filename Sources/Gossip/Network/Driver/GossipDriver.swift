@@ -86,7 +86,7 @@ final class GossipDriver {
 
     func begin(founded: EventLoopPromise<Void>?) {
         firstView = founded
-        viewInputs = [.start, .member(swim.own, heard: now)]
+        viewInputs = [.start, .member(swim.own, receivedAt: now)]
         publisher.isChanged = true
         flush()
     }

@@ -112,7 +112,7 @@ extension DecisionReport {
             ScalerDigest.Decision(decision), at: now, metrics: Self.metrics(of: decision))
     }
 
-    /// - Parameter figures: the metrics that the decision was based on, if known.
+    /// - Parameter metrics: the metrics that the decision was based on, if known.
     init(_ decision: ScalerDigest.Decision, at now: Moment, metrics: [Metric] = []) {
         let (change, time) = (decision.change, Moment(milliseconds: decision.milliseconds))
         self.init(

@@ -234,11 +234,6 @@ extension LinkHub {
         }
     }
 
-    /// Fetches a newer view from the node that has it.
-    public func learn(_ number: UInt64, at node: NodeID, by gossip: GossipService) {
-        pass(registry.hint(forView: number, at: node), to: gossip)
-    }
-
     private func pass(_ hint: GossipHint?, to gossip: GossipService) {
         switch hint {
         case .alive(let node): gossip.confirmAlive(node)

@@ -156,9 +156,9 @@ package final class SimulatedNode {
         return actors[actor].handle(input, now: now, using: &generator)
     }
 
-    mutating func send(_ bytes: [UInt8], to target: NodeID, now: Instant) {
+    func send(_ bytes: [UInt8], to target: NodeID, now: Instant) {
         directMessages.send(bytes, to: target, by: &swim, now: now)
     }
 
-    mutating func sendWaiting(now: Instant) { directMessages.sendWaiting(by: &swim, now: now) }
+    func sendWaiting(now: Instant) { directMessages.sendWaiting(by: &swim, now: now) }
 }

@@ -32,7 +32,7 @@ extension World {
     package var remainingProblem: String? { disagreement ?? outside?.remainingProblem(in: self) }
 
     /// Ends the run if the last step violated an invariant outside the cluster.
-    mutating func check() {
+    mutating func checkClients() {
         if let fault = outside?.fault { fail(fault) }
     }
 

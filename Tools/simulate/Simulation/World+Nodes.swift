@@ -101,7 +101,7 @@ extension World {
         configuration.metadata.disk = nodes[index].views.offeredDisk
         nodes[index].swim = SWIM(
             configuration, generator: Randomness(seed: random.next()), now: local, sum: sum)
-        nodes[index].swim.record(
+        nodes[index].swim.setTime(
             wallClock: node.clock.wallMicroseconds(at: now) / 1_000_000)
         nodes[index].put(makeActors(index))
         nodes[index].sentOwnRecord = nil

@@ -4,7 +4,7 @@ SOURCES := Package.swift Sources Tests Examples Tools
 # All release builds have the same flags, so that they can share a folder. docs/decisions/packaging.md
 # explains them: they make the build reproducible and let the linker drop unused code.
 BUILD_TMP := $(CURDIR)/.build/tmp
-BUILD = mkdir -p $(BUILD_TMP) && TMPDIR=$(BUILD_TMP) swift build
+BUILD = mkdir -p $(BUILD_TMP) && HOKMD_RELEASE=1 TMPDIR=$(BUILD_TMP) swift build
 COMMON_FLAGS := -c release --static-swift-stdlib --disable-local-rpath \
 	-Xswiftc -file-prefix-map -Xswiftc $(CURDIR)=. \
 	-Xcc -ffile-prefix-map=$(CURDIR)=. -Xcxx -ffile-prefix-map=$(CURDIR)=. \

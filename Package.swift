@@ -114,6 +114,17 @@ let sources: [Target] = [
         ["Admin", "CKernel", "Load", "Scaler", "ArgumentParser", "ServiceLifecycle", "UnixSignals"]),
 ]
 
+// The Makefile's release builds inline the targets that run for each packet or move into their
+// callers (docs/decisions/build-flags.md). Other packages get the libraries without this flag.
+if Context.environment["HOKMD_RELEASE"] != nil {
+    let inlined = [
+        "Core", "JSON", "Game", "PlayerProtocol", "Gossip", "Link", "Rooms", "Gateway", "Referee",
+    ]
+    for target in sources where inlined.contains(target.name) {
+        target.swiftSettings?.append(.unsafeFlags(["-cross-module-optimization"]))
+    }
+}
+
 // MARK: Tools, which are not in the Debian package
 
 var tools: [Target] = [

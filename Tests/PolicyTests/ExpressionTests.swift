@@ -36,7 +36,7 @@ import Testing
         ("playrs", 0, "did you mean players?"), ("mx(cpu)", 0, "unknown function"),
         ("rooms_created", 0, "write rate(rooms_created)"), ("rate(players)", 5, "no rate"),
         ("sum(cpu)", 4, "means nothing"), ("1 + ", 4, "the end where"),
-        ("(1", 2, "')' is expected"), ("1 2", 2, "nothing more belongs"),
+        ("(1", 2, "')' is expected"), ("1 2", 2, "nothing more is expected"),
         ("1 $ 2", 2, "unexpected character"),
         ("players + avg(cpu) * 60s", 0, "means nothing"), ("1.", 0, "not a number"),
         ("avg(1, 2)", 4, "one metric"),

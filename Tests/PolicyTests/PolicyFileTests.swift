@@ -112,7 +112,7 @@ import YAML
             "a second rule"
         ),
         ("[{name: 'a b', when: players > 1, do: up 1}]", "a name of letters"),
-        ("[]", "not from 1 to 100 rules"),
+        ("[]", "expected 1 to 100 rules"),
         (
             "[{name: up, when: players / instances > 50, do: up 1}, {name: down, when: players / instances < 60, do: down 1}]",
             "guaranteed flapping"

@@ -84,7 +84,7 @@ import YAML
 
     @Test func `an error names the actual and the expected value`() throws {
         let wanted: [(String, String)] = [
-            ("", "nothing where text is expected"), ("[1]", "a list where text belongs"),
+            ("", "nothing where text is expected"), ("[1]", "a list where text is expected"),
             ("{a: 1}", "keys with values where text is expected"),
         ]
         for (text, reason) in wanted {

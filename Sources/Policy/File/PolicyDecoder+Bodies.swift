@@ -53,7 +53,7 @@ extension PolicyDecoder {
         let rulesNode = try node.required("rules")
         let nodes = try rulesNode.sequence()
         guard (1...PolicyLimits.rulesMax).contains(nodes.count) else {
-            throw YAMLError(at: rulesNode.mark, "not from 1 to \(PolicyLimits.rulesMax) rules")
+            throw YAMLError(at: rulesNode.mark, "expected 1 to \(PolicyLimits.rulesMax) rules")
         }
         var rules: [Rule] = []
         for node in nodes { rules.append(try rule(node, path: path)) }
@@ -97,7 +97,7 @@ extension PolicyDecoder {
         let list = try node.required("targets")
         let nodes = try list.sequence()
         guard (1...PolicyLimits.rulesMax).contains(nodes.count) else {
-            throw YAMLError(at: list.mark, "not from 1 to \(PolicyLimits.rulesMax) targets")
+            throw YAMLError(at: list.mark, "expected 1 to \(PolicyLimits.rulesMax) targets")
         }
         var targets: [TargetTracking.Target] = []
         for node in nodes {
@@ -139,7 +139,7 @@ extension PolicyDecoder {
     ) throws(YAMLError) -> [ChainLink] {
         let nodes = try node.sequence()
         guard (1...PolicyLimits.chainMax).contains(nodes.count) else {
-            throw YAMLError(at: node.mark, "not from 1 to \(PolicyLimits.chainMax) links")
+            throw YAMLError(at: node.mark, "expected 1 to \(PolicyLimits.chainMax) links")
         }
         var links: [ChainLink] = []
         for node in nodes {

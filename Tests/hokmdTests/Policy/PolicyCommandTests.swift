@@ -37,7 +37,8 @@ import Testing
     }
 
     @Test(arguments: [
-        ("kind: [", "bad.yaml:"), ("policy: x", "'apiVersion' is missing"), ("", "nothing in it"),
+        ("kind: [", "bad.yaml:"), ("policy: x", "'apiVersion' is missing"),
+        ("", "the file is empty"),
         ("\u{0}\u{1}", "bad.yaml"),
     ])
     func `a bad policy ends with 1 and its place`(text: String, reason: String) throws {
@@ -90,7 +91,7 @@ import Testing
     @Test func `what a scaler has kept comes out as a trace that backtest takes`() throws {
         try inFolder { folder in
             let none = #expect(throws: Failure.self) { try run("record", "--state-dir", folder) }
-            #expect(none?.reason.contains("no scaler has kept a minute") == true)
+            #expect(none?.reason.contains("contains no recorded minutes") == true)
             let store = HistoryStore(directory: "\(folder)/history")
             let now = Moment.now
             for minute in 0..<3 {

@@ -127,7 +127,8 @@ struct Evidence: Sendable {
     mutating func refused(_ id: NodeID, now: Instant) {
         guard let before = known[id] else { return }
         known[id] = Known(
-            before.member, receivedAt: before.receivedAt, refused: now, stableFrom: before.stableFrom)
+            before.member, receivedAt: before.receivedAt, refused: now,
+            stableFrom: before.stableFrom)
     }
 
     mutating func drop(_ id: NodeID) {

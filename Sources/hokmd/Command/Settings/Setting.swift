@@ -68,16 +68,19 @@ extension Setting {
         _ name: String, _ path: any WritableKeyPath<Settings, Value> & Sendable,
         in range: ClosedRange<Value>, _ help: String
     ) {
-        let bounds = "from \(range.lowerBound.text) to \(range.upperBound.text)"
+        let bounds = "From \(range.lowerBound.text) to \(range.upperBound.text)"
         self.init(
             name: name, arity: .one, placeholder: Value.placeholder,
             defaultText: Settings()[keyPath: path].text, absent: nil,
-            help: "\(help) \(bounds.prefix(1).uppercased() + bounds.dropFirst()).", inFile: true,
+            help: "\(help) \(bounds).", inFile: true,
             texts: { [$0[keyPath: path].text] }
         ) { settings, values throws(InvalidValue) in
             let text = try Setting.single(values)
             let value = try Value(text: text)
-            guard range.contains(value) else { throw InvalidValue("\(text) is not \(bounds)") }
+            guard range.contains(value) else {
+                throw InvalidValue(
+                    "\(text) is not between \(range.lowerBound.text) and \(range.upperBound.text)")
+            }
             settings[keyPath: path] = value
         }
     }

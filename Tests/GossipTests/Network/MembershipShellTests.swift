@@ -154,7 +154,8 @@ import Testing
             }
             nodes[1].announce(Array("hello".utf8))
             nodes[1].announce([UInt8](repeating: 0x61, count: GossipLimits.announcementBytesMax))
-            try await nodes[0].poll(for: "four words") { _ in receivedAt.withLock { $0.count } >= 4 }
+            try await nodes[0].poll(for: "four words") { _ in receivedAt.withLock { $0.count } >= 4
+            }
             let source = NodeID(name: "n1")
             let short = receivedAt.withLock { $0.filter { $0.contains("hello") }.sorted() }
             #expect(short == ["0 hello \(source)", "2 hello \(source)"])

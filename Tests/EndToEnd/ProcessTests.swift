@@ -28,6 +28,20 @@ extension EndToEnd {
             #expect(lines.count == 1 && lines[0].contains("HOKMD_PLAYERS"), "\(lines)")
         }
 
+        @Test(arguments: [SIGTERM, SIGINT])
+        func `a signal right after the first view stops the node in order`(
+            signal: Int32
+        ) async throws {
+            try await withCluster { add in
+                let process = try await ServerProcess.spawn(["--mode", "server"])
+
+                let node = ClusterNode("early", process)
+                add(node)
+                try await node.wait("view installed")
+                #expect(try await node.end(by: signal) == .exit(0))
+            }
+        }
+
         @Test func `a taken port ends with one line that names it`() async throws {
             try await withServer { server in
                 let address = "127.0.0.1:\(server.port)"

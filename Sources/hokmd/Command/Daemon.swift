@@ -55,6 +55,8 @@ struct Daemon: Sendable {
         let keyring = try KeyFile.keyring(of: settings)
         let policy = settings.mode.hasScaler ? try ScalerRuntime.InitialPolicy(settings) : nil
         try FilesCheck(settings: settings).requireUsable()
+        // Before gossip starts: from then on the node is a member, and has to leave in order.
+        let signals = await Signals(log: log)
         let gossip = try await startGossip(keyring, log: log)
         let node = LocalNode(name: settings.nodeName)
         node.loops.add(gossip.eventLoop)
@@ -66,12 +68,6 @@ struct Daemon: Sendable {
         let scaler = policy.map { policy in
             ScalerRuntime(
                 settings, policy: policy, node: node, gossip: gossip, keyring: keyring, log: log)
-        }
-        let signals = await Signals(log: log) {
-            supervisor?.reloading()
-            reload(output: output, log: log, gossip: gossip, node: node)
-            scaler?.reload()
-            supervisor?.reloaded()
         }
         if Lifeline.isHeld { try await Lifeline.watch(gossip) }
         let services =
@@ -87,7 +83,12 @@ struct Daemon: Sendable {
         let outcome = await result {
             try await withThrowingTaskGroup(of: Void.self) { tasks in
                 tasks.addTask {
-                    await signals.run { signal in
+                    await signals.run {
+                        supervisor?.reloading()
+                        reload(output: output, log: log, gossip: gossip, node: node)
+                        scaler?.reload()
+                        supervisor?.reloaded()
+                    } stop: { signal in
                         supervisor?.stopping()
                         if signal == .sigint { scaler?.endServersToo() }
                         // Other servers start to take over the rooms now, while the players are

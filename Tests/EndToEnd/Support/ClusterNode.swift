@@ -14,7 +14,7 @@ final class ClusterNode {
     private var start = 0
     private var hasEnded = false
 
-    private init(_ name: String, _ process: ServerProcess) {
+    init(_ name: String, _ process: ServerProcess) {
         self.name = name
         self.process = process
     }

@@ -7,7 +7,6 @@ import UnixSignals
 struct Signals: Sendable {
     private let sequence: UnixSignalsSequence
     private let log: Logger
-    private let reload: @Sendable () -> Void
 
     /// Sets how this process treats some signals, regardless of what its parent process had set.
     /// Must be called before anything else, even before the first log line.
@@ -21,17 +20,18 @@ struct Signals: Sendable {
         signal(SIGCHLD, SIG_DFL)
     }
 
-    /// From now on, these signals no longer end the process by themselves.
-    init(log: Logger, reload: @escaping @Sendable () -> Void) async {
+    /// From now on, these signals no longer end the process by themselves. They wait for `run`.
+    init(log: Logger) async {
         sequence = await UnixSignalsSequence(trapping: .sigterm, .sigint, .sighup)
         self.log = log
-        self.reload = reload
     }
 
     /// Handles signals until its task is cancelled.
     ///
-    /// - Parameter stop: called for the first SIGTERM or SIGINT, with the signal.
-    func run(stop: @Sendable (UnixSignal) async -> Void) async {
+    /// - Parameters:
+    ///   - reload: called for each SIGHUP.
+    ///   - stop: called for the first SIGTERM or SIGINT, with the signal.
+    func run(reload: @Sendable () -> Void, stop: @Sendable (UnixSignal) async -> Void) async {
         var stopping = false
         for await signal in sequence {
             if signal == .sighup {

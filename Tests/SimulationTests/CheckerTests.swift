@@ -39,7 +39,7 @@ import Testing
     }
 
     @Test func `voters out of nowhere are noticed`() {
-        #expect(caught(.forgeVoters, seeds: 1..<10) == .quorumsMeet)
+        #expect(caught(.forgeVoters, seeds: 1..<10) == .quorumsIntersect)
     }
 
     @Test func `an incarnation that its subject never had is noticed`() {

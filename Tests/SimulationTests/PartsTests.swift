@@ -41,7 +41,7 @@ import Testing
         }
     }
 
-    @Test func `the agenda is in the order of time, and of two at one time of arrival`() {
+    @Test func `the event queue is in the order of time, and of two at one time of arrival`() {
         var eventQueue = EventQueue<Int>()
         for (value, at) in [(1, 30), (2, 10), (3, 30), (4, 20), (5, 10)] as [(Int, Int64)] {
             eventQueue.add(value, at: Instant(nanoseconds: at))

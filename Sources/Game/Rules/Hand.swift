@@ -45,19 +45,6 @@ public struct Hand: Sendable {
         return seat == hakem ? firstPacket : CardSet()
     }
 
-    /// Checks a card against the rules: whose turn it is, that the seat holds it, and that it
-    /// follows suit.
-    public func check(_ card: Card, by seat: Seat) throws(RuleViolation) {
-        guard seat == turn else { throw .notYourTurn }
-        guard held[seat.index].contains(card) else { throw .cardNotInHand }
-        guard legalPlays(of: seat).contains(card) else { throw .mustFollowSuit }
-    }
-
-    /// The cards that the seat may play on its turn: the suit led if it holds any, otherwise all.
-    public func legalPlays(of seat: Seat) -> CardSet {
-        held[seat.index].legalPlays(led: trick.led)
-    }
-
     public mutating func name(trump suit: Suit) {
         precondition(trump == nil, "the trump of a hand is named only once")
         trump = suit

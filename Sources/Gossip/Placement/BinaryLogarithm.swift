@@ -1,7 +1,7 @@
 /// A binary logarithm of hash values in integer arithmetic, so that every machine computes the same
 /// result.
 ///
-/// A hash h stands for the fraction u = h / 2⁶⁴, which is evenly distributed over 0..<1. `scarcity`
+/// A hash h stands for the fraction u = h / 2⁶⁴, which is evenly distributed over 0..<1. `negativeLog`
 /// is -log₂ u as a fixed-point number with 36 fractional bits: from 1 for the greatest hash to a
 /// little over 64 · 2³⁶. A greater hash never has a greater scarcity.
 ///

@@ -17,7 +17,7 @@ extension Decision {
         ])
     }
 
-    /// Reads a record and makes its decision again with `remade(by:)`.
+    /// Reads a record and makes its decision again with `replayed(by:)`.
     ///
     /// - Returns: `nil` if the JSON is not a record of a decision with this policy.
     package init?(json: JSONValue, policy: ScalingPolicy) {

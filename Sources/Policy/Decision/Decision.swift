@@ -1,4 +1,4 @@
-/// A scaling decision together with its complete input. `remade(by:)` reproduces the outcome from
+/// A scaling decision together with its complete input. `replayed(by:)` reproduces the outcome from
 /// the input.
 package struct Decision: Equatable, Sendable {
     package var input: DecisionInput

@@ -19,7 +19,7 @@ package struct StabilizationWindow: Equatable, Sendable {
 
     /// - Parameters:
     ///   - keep: how long values are kept.
-    ///   - outdoes: whether the later value makes the earlier one irrelevant.
+    ///   - supersedes: whether the later value makes the earlier one irrelevant.
     mutating func add(
         _ value: Double, at moment: Moment, keep: Duration,
         supersedes: (_ later: Double, _ earlier: Double) -> Bool

@@ -35,7 +35,7 @@ enum OriginFuzz {
     static func parse(_ bytes: [UInt8]) {
         guard let origin = WebOrigin(String(decoding: bytes, as: UTF8.self)) else { return }
         let text = origin.description
-        precondition(text.utf8.allSatisfy { $0 < 0x80 }, "an origin is in ASCII")
+        precondition(text.utf8.allSatisfy { $0 < 0x80 }, "an origin must be ASCII")
         precondition(WebOrigin(text) == origin, "an origin is not what it was written from")
     }
 }

@@ -15,7 +15,7 @@ enum PacketFuzz {
                 var second = WireReader(encoded.span.bytes)
                 let again = try Message(from: &second)
                 try second.finish()
-                precondition(again == message, "a message is not what it was encoded from")
+                precondition(again == message, "encoding changed a message")
             }
         } catch {}
     }
@@ -58,7 +58,7 @@ enum PacketFuzz {
             }
         }
         precondition(machine.gauges.exceeded == nil, "a store exceeds its limit")
-        precondition(machine.own.incarnation.counter < .max, "a word is left to say")
+        precondition(machine.own.incarnation.counter < .max, "the incarnation reached its maximum")
     }
 }
 

@@ -20,6 +20,6 @@ enum SnapshotFuzz {
             preconditionFailure("a table's own snapshot is refused")
         }
         precondition(again.version == table.version && again.deadline == table.deadline)
-        precondition(again.snapshot(at: 1_000) == written, "a table is not what it was")
+        precondition(again.snapshot(at: 1_000) == written, "encoding changed a table")
     }
 }

@@ -64,7 +64,7 @@ package struct ClusterRun: FaultRun {
             world.linkTimeout = .milliseconds(600)
             world.linksArePinged = true
             world.actorsRequestProbes = true
-            world.outside = clients
+            world.externalClients = clients
             world.sum = hasCipher ? nil : Checksum.sum
             world.act(clients.wake(now: world.now))
             if let cloud {

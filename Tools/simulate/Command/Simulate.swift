@@ -35,7 +35,7 @@ struct Simulate: ParsableCommand {
     @Option(help: "Measure one scenario instead; 'list' names them.")
     var scenario: String?
 
-    @Option(help: "In the scenario split: how long, instead of 30 s and an hour.")
+    @Option(help: "Hours that the scenario split lasts; 30 s and an hour unless given.")
     var hours: Double?
 
     @Flag(help: "Clusters with rooms, gateways and players, a fault every 5 simulated seconds.")

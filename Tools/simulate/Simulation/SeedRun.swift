@@ -117,13 +117,13 @@ package struct SeedRun: FaultRun {
         injector.endFaults(&world)
         // Pauses and packets from before may still have effects for a while.
         world.run(for: .seconds(13))
-        world.act(world.outside?.faultsEnded(now: world.now) ?? [])
+        world.act(world.externalClients?.faultsEnded(now: world.now) ?? [])
         guard let first = agree() else { return nil }
         injector.killSomeForGood(in: &world)
         guard let second = agree() else { return nil }
         world.run(for: SeedRun.restAfter)
         if let text = world.remainingProblem { world.fail((.agreement, "no longer: \(text)")) }
-        if let lossDetectionTime = world.outside?.lossDetectionTime {
+        if let lossDetectionTime = world.externalClients?.lossDetectionTime {
             world.run(for: lossDetectionTime)
             if let text = world.remainingProblem { world.fail((.agreement, "in the end: \(text)")) }
         }

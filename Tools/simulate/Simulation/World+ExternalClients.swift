@@ -6,7 +6,7 @@ extension World {
     mutating func wakeOutside() {
         guard outsideAt == now else { return }
         outsideAt = .never
-        act(outside?.wake(now: now) ?? [])
+        act(externalClients?.wake(now: now) ?? [])
     }
 
     /// Carries out effects of the players. Also called to start them.
@@ -21,7 +21,7 @@ extension World {
             }
         }
         checkClients()
-        let deadline = outside?.nextDeadline ?? .never
+        let deadline = externalClients?.nextDeadline ?? .never
         guard deadline != .never, max(now, deadline) < outsideAt else { return }
         outsideAt = max(now, deadline)
         eventQueue.add(.socket(.wake), at: outsideAt)
@@ -29,11 +29,13 @@ extension World {
 
     /// Describes the first problem in gossip, in the views or outside the cluster; nil if there is
     /// none.
-    package var remainingProblem: String? { disagreement ?? outside?.remainingProblem(in: self) }
+    package var remainingProblem: String? {
+        disagreement ?? externalClients?.remainingProblem(in: self)
+    }
 
     /// Ends the run if the last step violated an invariant outside the cluster.
     mutating func checkClients() {
-        if let fault = outside?.fault { fail(fault) }
+        if let fault = externalClients?.fault { fail(fault) }
     }
 
     private mutating func connect(_ id: SocketID, to index: Int) {
@@ -94,7 +96,7 @@ extension World {
 
     /// Closes the sockets of a node that has stopped.
     mutating func endOutside(_ index: Int, isHostUp: Bool) {
-        guard let outside else { return }
+        guard let externalClients else { return }
         for (id, socket) in sockets.sorted(by: { $0.key.number < $1.key.number })
         where socket.node == index && socket.isOpenInside {
             sockets[id]?.isOpenInside = false
@@ -102,7 +104,7 @@ extension World {
             eventQueue.add(
                 .socket(.closedOutside(id, code: nil)), at: isEndNoticed(on: socket, after: wait))
         }
-        outside.ended(node: index)
+        externalClients.ended(node: index)
     }
 
     mutating func handle(_ step: SocketStep) {
@@ -116,7 +118,7 @@ extension World {
             }
             receive(
                 .socket(step), at: socket.node, startNumber: socket.startNumber, byteCount: 0,
-                isActors: true
+                isForActorsOnly: true
             ) {
                 world, _ in
                 let at = world.now.advanced(by: world.network.streaming(0))
@@ -131,27 +133,27 @@ extension World {
             }
             receive(
                 .socket(step), at: socket.node, startNumber: socket.startNumber, byteCount: 0,
-                isActors: true
+                isForActorsOnly: true
             ) {
                 world, _ in
                 if input == .closed { world.sockets[id] = nil }
                 world.sendToActors(socket.node, .socket(id, input))
             }
         case .opened(let id):
-            guard let outside, sockets[id]?.isOpenOutside == true else { return }
-            act(outside.opened(id, now: now))
+            guard let externalClients, sockets[id]?.isOpenOutside == true else { return }
+            act(externalClients.opened(id, now: now))
         case .toOutside(let id, let bytes):
-            guard let outside, sockets[id]?.isOpenOutside == true else { return }
-            act(outside.received(bytes, on: id, now: now))
+            guard let externalClients, sockets[id]?.isOpenOutside == true else { return }
+            act(externalClients.received(bytes, on: id, now: now))
         case .tornOutside(let id):
-            guard let outside, sockets[id]?.isOpenOutside == true else { return }
+            guard let externalClients, sockets[id]?.isOpenOutside == true else { return }
             sockets[id]?.isOpenOutside = false
-            act(outside.closed(id, code: nil, now: now))
+            act(externalClients.closed(id, code: nil, now: now))
         case .closedOutside(let id, let code):
-            guard let outside else { return }
+            guard let externalClients else { return }
             let wasOpen = sockets[id]?.isOpenOutside ?? true
             sockets[id] = nil
-            if wasOpen { act(outside.closed(id, code: code, now: now)) }
+            if wasOpen { act(externalClients.closed(id, code: code, now: now)) }
         }
     }
 }

@@ -169,7 +169,7 @@ extension World {
             }
         case .frame(let id, let side, let bytes):
             guard let link = links[id], link.isOpen[side] else { return }
-            deliver(step, at: link.ends[side], isActors: true) { world in
+            deliver(step, at: link.ends[side], isForActorsOnly: true) { world in
                 world.sendToActor(link.ends[side].node, link.ends[side].actor, .frame(id, bytes))
             }
         case .closed(let id, let side):
@@ -208,11 +208,12 @@ extension World {
     /// Passes an event to one end of a link if that start of the node is still running. A paused
     /// node receives it later.
     private mutating func deliver(
-        _ step: LinkStep, at end: LinkEnd, isActors: Bool = false, _ body: (inout World) -> Void
+        _ step: LinkStep, at end: LinkEnd, isForActorsOnly: Bool = false,
+        _ body: (inout World) -> Void
     ) {
         receive(
             .link(step), at: end.node, startNumber: end.startNumber, byteCount: 0,
-            isActors: isActors
+            isForActorsOnly: isForActorsOnly
         ) { world, _ in
             body(&world)
         }

@@ -30,7 +30,7 @@ package struct World {
     package var trace = StepLog()
     package var bug = InjectedBug.none
     package internal(set) var violation: Violation?
-    /// The statuses that are recorded in `sightings`.
+    /// The statuses that are recorded in `statusChanges`.
     package var keptStatuses: Set<MemberStatus> = [.failed, .left]
     package internal(set) var statusChanges: [StatusChange] = []
     package internal(set) var installations: [Installation] = []
@@ -41,7 +41,7 @@ package struct World {
     /// is in a view.
     package var actorsReportReady = false
     /// The players, if there are any.
-    package var outside: (any ExternalClients)?
+    package var externalClients: (any ExternalClients)?
     /// How long each side of a link waits for an answer before it closes the link.
     package var linkTimeout: Duration = .seconds(3)
     /// Whether links are pinged, so that an idle link also breaks if the network is interrupted.
@@ -135,7 +135,7 @@ package struct World {
     private mutating func dispatch(_ worldEvent: WorldEvent) {
         switch worldEvent {
         case .wake(let index, let startNumber):
-            // If the wake-up was moved to an earlier time, the old event is still in the agenda and
+            // If the wake-up was moved to an earlier time, the old event is still in the event queue and
             // must be ignored.
             guard !isPast(index, startNumber), nodes[index].isUp, nodes[index].nextWake?.at == now
             else { return }
@@ -206,7 +206,7 @@ package struct World {
     ///   processing, unless an actor changes them.
     mutating func receive(
         _ worldEvent: WorldEvent, at index: Int, startNumber: Int, byteCount: Int,
-        isActors: Bool = false,
+        isForActorsOnly: Bool = false,
         _ body: (inout World, Instant) -> Void
     ) {
         guard !isPast(index, startNumber) else { return }
@@ -216,7 +216,7 @@ package struct World {
             nodes[index].inboxBytes += byteCount
             return
         }
-        hasActorChanges = !isActors
+        hasActorChanges = !isForActorsOnly
         body(&self, local(index))
         if hasActorChanges { runUntilIdle(index) } else if nodes[index].isUp { scheduleWake(index) }
     }

@@ -24,7 +24,7 @@ extension NodeReport {
         /// The status of this server and of the nodes without rooms that reported to it.
         public var statuses: [NodeID: Status]
 
-        /// The number of nodes: more than the balancers and scalers that report to one server.
+        /// The limit of statuses: more than the balancers and scalers that report to one server.
         static let statusesMax = 256
 
         public init(

@@ -40,7 +40,7 @@ extension RoomHost {
         }
     }
 
-    /// A frame that was sent longer than this before its link broke has arrived.
+    /// The longest time that a frame takes to arrive.
     private static let deliveryMax: Milliseconds = 5_000
 
     /// Updates which servers drain. They need not keep copies that are possibly stale.

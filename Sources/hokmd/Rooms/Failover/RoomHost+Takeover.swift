@@ -30,7 +30,7 @@ extension RoomHost {
             running.replication.addFormerHolder(peer)
             return rooms.markChanged(running)
         }
-        // Both numbers are incremented later.
+        // Both numbers are incremented later, which must not overflow.
         guard isOwner(of: code), offer.validated < .max, offer.revision < .max else { return }
         takeovers.pending[code, default: Takeover()].offers[peer] = offer
         decideTakeover(of: code)

@@ -154,7 +154,7 @@ final class Cloud {
 
     /// Advances the provisioner, and runs the checks.
     ///
-    /// - Parameter isCalm: whether the faults have ended and other checks wait for all nodes to
+    /// - Parameter haveFaultsEnded: whether the faults have ended and other checks wait for all nodes to
     ///   agree. The scalers are paused during that time.
     func control(_ world: inout World, haveFaultsEnded: Bool) -> Instant {
         now = world.now

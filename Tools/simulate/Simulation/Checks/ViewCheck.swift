@@ -21,7 +21,8 @@ package struct ViewCheck: Sendable {
             guard let before = documents[one], let after = documents[other] else { continue }
             if !before.voters.quorumsIntersect(after.voters) {
                 return (
-                    .quorumsMeet, "views \(one) and \(other) have quorums that do not intersect"
+                    .quorumsIntersect,
+                    "views \(one) and \(other) have quorums that do not intersect"
                 )
             }
         }

@@ -7,7 +7,7 @@ package struct Violation: Error, Equatable, Sendable, CustomStringConvertible {
     package enum Invariant: String, Sendable {
         case oneDocument = "V1: one document per view number"
         case numberNeverFalls = "V1: a node's view number never decreases"
-        case quorumsMeet = "V1: quorums of consecutive views intersect"
+        case quorumsIntersect = "V1: quorums of consecutive views intersect"
         case ownIncarnation = "G1: only a node itself raises its incarnation"
         case deadStayDead = "G1: a failed node returns only by its own newer message"
         case leaveIsNoFailure = "G1: a leave never becomes a failure"

@@ -7,7 +7,7 @@ import Synchronization
 
 /// Determines the alarms of this node and of the whole cluster, and how long each has lasted.
 ///
-/// `look` is called every second, even without a request from an operator, so that the durations
+/// `update` is called every second, even without a request from an operator, so that the durations
 /// are right.
 final class AlarmWatch: Sendable {
     /// The active alarms.
@@ -43,7 +43,7 @@ final class AlarmWatch: Sendable {
 
     /// Updates the alarms.
     ///
-    /// - Parameter figures: the metrics of this node's rooms; nil if it hosts none.
+    /// - Parameter totals: the metrics of this node's rooms; nil if it hosts none.
     func update(_ totals: RoomsTotals?) -> Alarms {
         let snapshot = gossip.snapshot
         let members = snapshot.present.filter { !snapshot.isOfOtherCluster($0) }

@@ -7,7 +7,7 @@ struct UnlinkedServer {
     /// The explanation for operators.
     let reason: String
 
-    /// - Parameter figures: the metrics of this node's rooms.
+    /// - Parameter totals: the metrics of this node's rooms.
     /// - Returns: nil if the server gets rooms, or gets none for another reason.
     init?(_ snapshot: ClusterSnapshot, _ totals: RoomsTotals?) {
         guard snapshot.detachedReason != nil, snapshot.refusal == nil,

@@ -23,7 +23,7 @@ import Testing
 
     @Test func `each mutation for the simulator matches one place`() throws {
         let text = try #require(repository.text("Tools/simulate/mutations.json"))
-        for mutation in try #require(try JSONValue.parse(text).array) {
+        for mutation in try #require(try JSONValue.parse(Array(text.utf8)).array) {
             let path = try #require(mutation["file"]?.string)
             let old = try #require(mutation["old"]?.string)
             #expect(repository.text(path)?.ranges(of: old).count == 1, "\(path): \(old)")

@@ -114,17 +114,6 @@ let sources: [Target] = [
         ["Admin", "CKernel", "Load", "Scaler", "ArgumentParser", "ServiceLifecycle", "UnixSignals"]),
 ]
 
-// The Makefile's release builds inline the targets that run for each packet or move into their
-// callers (docs/decisions/build-flags.md). Other packages get the libraries without this flag.
-if Context.environment["HOKMD_RELEASE"] != nil {
-    let inlined = [
-        "Core", "JSON", "Game", "PlayerProtocol", "Gossip", "Link", "Rooms", "Gateway", "Referee",
-    ]
-    for target in sources where inlined.contains(target.name) {
-        target.swiftSettings?.append(.unsafeFlags(["-cross-module-optimization"]))
-    }
-}
-
 // MARK: Tools, which are not in the Debian package
 
 var tools: [Target] = [
@@ -146,6 +135,20 @@ var tools: [Target] = [
 
     .module("FuzzTargets", "Tools/fuzz/Targets", ["Gateway", "Scaler", "Simulation"]),
 ]
+
+// Flags of the Makefile's release builds, each measured in docs/decisions/build-flags.md. Other
+// packages get the libraries without them.
+if Context.environment["HOKMD_RELEASE"] != nil {
+    let inlined = [
+        "Core", "JSON", "Game", "PlayerProtocol", "Gossip", "Link", "Rooms", "Gateway", "Referee",
+    ]
+    for target in sources where inlined.contains(target.name) {
+        target.swiftSettings?.append(.unsafeFlags(["-cross-module-optimization"]))
+    }
+    for target in tools where ["Simulation", "ClusterSimulation"].contains(target.name) {
+        target.swiftSettings?.append(.unsafeFlags(["-enforce-exclusivity=unchecked"]))
+    }
+}
 
 if isFuzzing {
     let driver = Target.program("hokmd-fuzz", "Tools/fuzz/Driver", ["FuzzTargets"])

@@ -4,76 +4,81 @@ internal import Gossip
 // Does for the state machines what the product's event loops do.
 extension World {
     mutating func wake(_ index: Int) {
+        let node = nodes[index]
         let now = local(index)
         // Another event may already have handled the deadline.
-        guard nodes[index].nextDeadline() <= now || bug != .none else {
-            nodes[index].spins = 0
+        guard node.nextDeadline() <= now || bug != .none else {
+            node.spins = 0
             return scheduleWake(index)
         }
-        if nodes[index].isGossipDue(now) {
+        if node.isGossipDue(now) {
             let before = meter?.now ?? 0
-            nodes[index].swim.advance(to: now)
+            node.swim.advance(to: now)
             meter?.record(.advance, since: before)
         }
-        if nodes[index].areViewsDue(now) { sendToViews(index, .tick) }
-        for actor in nodes[index].actors.indices
-        where nodes[index].actorDeadlines[actor] <= now {
+        if node.areViewsDue(now) { sendToViews(index, .tick) }
+        for actor in node.actors.indices
+        where node.actorDeadlines[actor] <= now {
             sendToActor(index, actor, .wake)
         }
         runUntilIdle(index)
-        nodes[index].spins = nodes[index].nextDeadline() <= now ? nodes[index].spins + 1 : 0
-        if nodes[index].spins > 3 { fail((.rest, "node \(index) has a deadline in the past")) }
+        node.spins = node.nextDeadline() <= now ? node.spins + 1 : 0
+        if node.spins > 3 { fail((.rest, "node \(index) has a deadline in the past")) }
     }
 
     /// Carries out the effects of a node's state machines until there are none left, and then runs
     /// the checks.
     mutating func runUntilIdle(_ index: Int) {
+        let node = nodes[index]
         var hasMemberUpdates = false
         repeat {
             sendWaiting(index)
             sendAll(index)
-            while let event = nodes[index].swim.pollEvent() {
+            while let event = node.swim.pollEvent() {
                 if case .message = event {} else { hasMemberUpdates = true }
                 handle(event, at: index)
             }
             sendOwnRecord(index)
-        } while nodes[index].hasToSend() && bug != .neverDrain
-        guard nodes[index].isAlive else { return }
+        } while node.hasToSend() && bug != .neverDrain
+        guard node.isAlive else { return }
         inspect(index, isDue: hasMemberUpdates)
         scheduleWake(index)
     }
 
     private mutating func inspect(_ index: Int, isDue: Bool) {
+        let node = nodes[index]
         if bug == .rollBack { rollBack(index) }
-        fail(gossipCheck.check(&nodes[index].swim, at: index, isDue: isDue))
-        if let excess = nodes[index].excess() { fail((.bounds, "node \(index): \(excess)")) }
-        if let id = nodes[index].endlessSuspect() {
+        fail(gossipCheck.check(&node.swim, at: index, isDue: isDue))
+        if let excess = node.excess() { fail((.bounds, "node \(index): \(excess)")) }
+        if let id = node.endlessSuspect() {
             let name = indexOf[id].map { nodes[$0].name } ?? "\(id)"
             fail((.rest, "node \(index) suspects \(name) for ever"))
         }
     }
 
     mutating func scheduleWake(_ index: Int) {
-        guard nodes[index].isUp else { return }
-        let deadline = nodes[index].clock.moment(of: nodes[index].nextDeadline())
-        let next = nodes[index].nextWake
+        let node = nodes[index]
+        guard node.isUp else { return }
+        let deadline = node.clock.moment(of: node.nextDeadline())
+        let next = node.nextWake
         guard deadline < next?.deadline ?? .never else { return }
         let at = Instant(
             nanoseconds: max(now, deadline).nanoseconds + random.nanoseconds(in: lateness))
-        if let next, next.at <= at { return nodes[index].nextWake = (next.at, deadline) }
-        nodes[index].nextWake = (at, deadline)
-        eventQueue.add(.wake(index, startNumber: nodes[index].startNumber), at: at)
+        if let next, next.at <= at { return node.nextWake = (next.at, deadline) }
+        node.nextWake = (at, deadline)
+        eventQueue.add(.wake(index, startNumber: node.startNumber), at: at)
     }
 
     private mutating func sendAll(_ index: Int) {
+        let node = nodes[index]
         guard bug != .neverDrain || random.chance(0.001) else { return }
-        guard nodes[index].hasToSend() else { return }
+        guard node.hasToSend() else { return }
         // Take the buffer out of `self` while it is being written, so that it is not copied.
         var packet: [UInt8] = []
         swap(&packet, &self.packet)
-        while nodes[index].hasToSend() {
+        while node.hasToSend() {
             let before = meter?.now ?? 0
-            let next = nodes[index].swim.pollSend(into: &packet)
+            let next = node.swim.pollSend(into: &packet)
             guard let outbound = next else { break }
             meter?.record(.send, since: before)
             switch outbound {

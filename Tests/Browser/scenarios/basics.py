@@ -53,7 +53,7 @@ def unloaded(server, driver, draw):
 def words(server, driver, draw):
     """Every error of the protocol has a text of its own, and every text is there in both languages."""
     page = Page(driver, server.url)
-    codes = re.findall(r'^    case (\w+)(?: = "(\w+)")?$', (SOURCES / "PlayerProtocol" / "ErrorCode.swift").read_text(), re.M)
+    codes = re.findall(r'^    case (\w+)(?: = "(\w+)")?$', (SOURCES / "Game" / "PlayerProtocol" / "ErrorCode.swift").read_text(), re.M)
     expect(len(codes) > 20, "the codes are found")
     missing = driver.execute_async_script("""const [codes, done] = arguments;
         Promise.all([import("/js/en.js"), import("/js/fa.js")]).then(([{ en }, { fa }]) =>

@@ -151,10 +151,12 @@ package final class Fleet {
         try await network?.end()
     }
 
-    /// The errors and crashes in the logs of all nodes.
+    /// The errors and crashes in the logs of all nodes. `isolated` is left out: it is the correct
+    /// report of a node that a storm has cut off.
     package var loggedErrors: [String] {
         nodes.flatMap { node in
             node.child.lines.filter { $0.hasPart("Z error ") || $0.hasPart("Fatal") }
+                .filter { !$0.hasPart("Z error isolated ") }
                 .map { "\(node.name): \($0)" }
         }
     }

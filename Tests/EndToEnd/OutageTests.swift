@@ -12,10 +12,12 @@ extension EndToEnd {
         /// launched.
         private static let readyMax = Duration.seconds(10)
 
-        /// Starts a node of mode `all` whose scaler launches two servers.
-        private func start(state: String) async throws -> ClusterNode {
+        /// Starts a node of mode `all` whose scaler launches servers.
+        private func start(state: String, limits: String = "{min: 2, max: 4}") async throws
+            -> ClusterNode
+        {
             let policy = "\(try folder.get().path)/policy.yaml"
-            try writePolicy(to: policy, limits: "{min: 2, max: 4}")
+            try writePolicy(to: policy, limits: limits)
             return try await ClusterNode.startScaling(["--policy", policy, "--state-dir", state])
         }
 
@@ -57,6 +59,27 @@ extension EndToEnd {
                 try await again.wait("view installed", "serving=3")
                 #expect(!again.hasLogged("majority", "seen=false"))
                 _ = try await again.end(by: SIGTERM)
+            }
+        }
+
+        /// With three silent members or more, a node first assumes that it is the one that is cut off.
+        @Test(.tags(.slow))
+        func `a node replaces many launched servers that die together`() async throws {
+            let state = "\(try folder.get().path)/state"
+            let scope = "hokm in \(state)"
+            defer { for pid in Instances.of(scope: scope).values { kill(pid, SIGKILL) } }
+            try await withCluster { add in
+                let node = try await start(state: state, limits: "{min: 5, max: 5, maxUp: 5}")
+                add(node)
+                try await node.wait("view installed", "serving=6")
+                node.forget()
+                let begin = ContinuousClock.now
+                for pid in Instances.of(scope: scope).values { kill(pid, SIGKILL) }
+                try await node.wait("view installed", "serving=1")
+                try await poll(until: "the node is ready") { try await node.isReady }
+                #expect(ContinuousClock.now - begin < Self.readyMax)
+                try await node.wait("view installed", "serving=6")
+                _ = try await node.end(by: SIGTERM)
             }
         }
 

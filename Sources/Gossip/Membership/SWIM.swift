@@ -163,6 +163,15 @@ public struct SWIM: Sendable {
         detector.probeAfterHint(id, node: &node)
     }
 
+    /// Handles a view that this node has installed, and announces its lineage.
+    public mutating func viewInstalled(_ view: View, now: Instant) {
+        detector.isolation.isOnlyNodeInView = view.nodes == [node.id]
+        var metadata = own.metadata
+        guard metadata.lineage != view.lineage else { return }
+        metadata.lineage = view.lineage
+        update(metadata, now: now)
+    }
+
     /// Sends bytes to one member, by datagram if they fit, otherwise by stream. Delivery is best
     /// effort.
     public mutating func send(_ bytes: [UInt8], to id: NodeID, now: Instant) {

@@ -252,11 +252,7 @@ extension World {
         trace.log(now, "n\(index) installs \(describe(view))")
         installations.append(Installation(at: now, node: index, view: view))
         fail(viewCheck.installed(view, at: index))
-        if nodes[index].swim.own.metadata.lineage != view.lineage {
-            var metadata = nodes[index].swim.own.metadata
-            metadata.lineage = view.lineage
-            nodes[index].swim.update(metadata, now: local(index))
-        }
+        nodes[index].swim.viewInstalled(view, now: local(index))
         sendToActors(index, .view(view))
         let own = view.server(nodes[index].id)
         let ourselves = nodes[index].swim.own

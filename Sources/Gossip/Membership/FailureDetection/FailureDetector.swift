@@ -264,7 +264,12 @@ struct FailureDetector: Sendable {
         // down its probes would detect the split late.
         if probe.nacks == 0 {
             isolation.recordSilentProbe()
-            awareness.worsen()
+            // An isolated node gets no nacks. A refusal shows it that the target is at fault.
+            if isolation.isIsolated, probe.isRefused {
+                awareness.improve()
+            } else {
+                awareness.worsen()
+            }
         }
         isolation.updateIsolation(node: &node)
         guard let position = node.table.position(of: probe.target) else { return }

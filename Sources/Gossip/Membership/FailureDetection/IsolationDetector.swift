@@ -8,6 +8,8 @@ struct IsolationDetector: Sendable {
     private var silentProbes = 0
     private var sendErrors = 0
     private var firstSendError = Instant.origin
+    /// Whether the current view has no server or voter other than this node.
+    var isOnlyNodeInView = false
 
     init(now: Instant) { lastAck = now }
 
@@ -18,6 +20,10 @@ struct IsolationDetector: Sendable {
 
     mutating func recordAck(node: inout MembershipState) {
         lastAck = node.now
+        endIsolation(node: &node)
+    }
+
+    private mutating func endIsolation(node: inout MembershipState) {
         silentProbes = 0
         sendErrors = 0
         guard isIsolated else { return }
@@ -39,9 +45,12 @@ struct IsolationDetector: Sendable {
     }
 
     mutating func updateIsolation(node: inout MembershipState) {
+        // This node is the whole cluster, so no ack can arrive. As an isolated node it would never
+        // be ready again, and its scaler would launch no servers.
+        if isIsolated, isOnlyNodeInView, node.table.presentCount == 1 { endIsolation(node: &node) }
         guard !isIsolated, node.table.presentCount > 1 else { return }
         let sinceAck = lastAck.duration(to: node.now)
-        // There are two signs of  Either sending fails repeatedly and no ack arrives, or
+        // There are two signs of isolation. Either sending fails repeatedly and no ack arrives, or
         // enough probed members are silent that the fault is probably this node's. In a cluster of
         // three or fewer, the second sign is not conclusive.
         let cannotSend =

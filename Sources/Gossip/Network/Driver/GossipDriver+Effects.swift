@@ -158,11 +158,7 @@ extension GossipDriver {
         case .install(let view):
             publisher.isChanged = true
             publisher.events.append(.installed(view))
-            if swim.own.metadata.lineage != view.lineage {
-                var metadata = swim.own.metadata
-                metadata.lineage = view.lineage
-                swim.update(metadata, now: now)
-            }
+            swim.viewInstalled(view, now: now)
             let servers = view.servers.count { $0.state == .serving }
             var metadata: Logger.Metadata = [
                 "number": "\(view.number)", "servers": "\(view.servers.count)",

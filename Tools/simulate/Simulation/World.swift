@@ -163,10 +163,10 @@ package struct World {
             nodes[index].disk.complete(token)
             beginWrite(index)
             dispatch(
-                .actorInput(
+                .writeResult(
                     token: token, isDone: !nodes[index].disk.isBroken, index,
                     startNumber: startNumber))
-        case .actorInput(let token, let isDone, let index, let startNumber):
+        case .writeResult(let token, let isDone, let index, let startNumber):
             receive(worldEvent, at: index, startNumber: startNumber, byteCount: 0) { world, _ in
                 world.sendToViews(index, isDone ? .persisted(token: token) : .persistFailed)
             }

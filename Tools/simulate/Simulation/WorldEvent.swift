@@ -1,8 +1,8 @@
 internal import Core
 internal import Gossip
 
-/// An event in the simulation's event queue. Nodes are given by their index, and `startNumber` is the number of
-/// the node's start that the event belongs to.
+/// An event in the simulation's event queue. Nodes are given by their index, and `startNumber`
+/// is the number of the node's start that the event belongs to.
 enum WorldEvent {
     case wake(Int, startNumber: Int)
     case resume(Int, startNumber: Int)
@@ -25,7 +25,7 @@ enum WorldEvent {
     case control
     /// Reports to a node the result of a disk write, which may have finished while the node was
     /// paused.
-    case actorInput(token: UInt64, isDone: Bool, Int, startNumber: Int)
+    case writeResult(token: UInt64, isDone: Bool, Int, startNumber: Int)
 
     /// The event's kind and node, for the trace.
     var mark: (kind: UInt8, node: Int) {
@@ -42,7 +42,7 @@ enum WorldEvent {
         case .stop(let node, _): (10, node)
         case .link: (11, 0)
         case .inject: (12, 0)
-        case .actorInput(_, _, let node, _): (13, node)
+        case .writeResult(_, _, let node, _): (13, node)
         case .silence: (14, 0)
         case .socket: (15, 0)
         case .control: (16, 0)

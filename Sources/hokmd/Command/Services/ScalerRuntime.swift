@@ -1,4 +1,5 @@
 import Admin
+internal import Glibc
 import Gossip
 import Link
 import Logging
@@ -153,7 +154,10 @@ final class ScalerRuntime: Service {
     }
 
     private func makeProvisioner(_ plan: ProvisionerPlan) -> any Provisioner {
-        plan.makeProvisioner(cluster: settings.cluster.text) { process in
+        let context = ProvisionerContext(cluster: settings.cluster.text, loop: group.next()) {
+            getenv($0).map { String(cString: $0) }
+        }
+        return plan.makeProvisioner(in: context) { process in
             let provisioner = ProcessProvisioner(
                 settings.serverTemplate(process), thread: processes, loop: group.next())
             self.provisioner.withLock { $0 = provisioner }

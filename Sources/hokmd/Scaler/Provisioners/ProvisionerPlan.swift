@@ -4,12 +4,16 @@ package import YAML
 /// All kinds of provisioners, each with its settings from `provisioner` in the policy file.
 ///
 /// To add a provisioner, implement `Provisioner` in this folder and add a case here. The compiler
-/// then points to the switches to extend, which are all in this file. A name that is not reserved
-/// yet also goes into `ProvisionerChoice.Kind`, and new keys into config/policy.schema.json.
+/// then points to the switches to extend, which are all in this file. Its name also goes into
+/// `ProvisionerChoice.Kind`, and its keys into config/policy.schema.json.
 package enum ProvisionerPlan: Equatable, Sendable {
     case process(Process)
     case command(Script)
     case systemd(Units)
+    case docker(DockerSettings)
+    case kubernetes(KubernetesSettings)
+    case nomad(NomadSettings)
+    case ecs(ECSSettings)
 
     package struct Process: Equatable, Sendable {
         /// The program to run; nil for the running hokmd itself.
@@ -38,12 +42,16 @@ package enum ProvisionerPlan: Equatable, Sendable {
     /// - Parameter makeProcess: creates the `process` provisioner, which needs the settings and the
     ///   threads of this node.
     package func makeProvisioner(
-        cluster: String, makeProcess: (Process) -> ProcessProvisioner
+        in context: ProvisionerContext, makeProcess: (Process) -> ProcessProvisioner
     ) -> any Provisioner {
         switch self {
         case .process(let process): makeProcess(process)
-        case .command(let script): CommandProvisioner(script, cluster: cluster)
+        case .command(let script): CommandProvisioner(script, cluster: context.cluster)
         case .systemd(let units): SystemdProvisioner(units)
+        case .docker(let engine): engine.makeProvisioner(in: context)
+        case .kubernetes(let engine): engine.makeProvisioner(in: context)
+        case .nomad(let engine): engine.makeProvisioner(in: context)
+        case .ecs(let engine): engine.makeProvisioner(in: context)
         }
     }
 
@@ -56,6 +64,10 @@ package enum ProvisionerPlan: Equatable, Sendable {
         case .process: settings.listEvery = .seconds(1)
         case .command: settings.choosesVersion = true
         case .systemd: break
+        case .docker(let engine): engine.adjust(&settings)
+        case .kubernetes(let engine): engine.adjust(&settings)
+        case .nomad(let engine): engine.adjust(&settings)
+        case .ecs(let engine): engine.adjust(&settings)
         }
         return settings
     }
@@ -65,7 +77,7 @@ package enum ProvisionerPlan: Equatable, Sendable {
         switch self {
         // Only the provisioner that started a child process collects its exit status.
         case .process: false
-        case .command, .systemd: true
+        case .command, .systemd, .docker, .kubernetes, .nomad, .ecs: true
         }
     }
 
@@ -76,10 +88,12 @@ package enum ProvisionerPlan: Equatable, Sendable {
         // A launch is followed by a list that must contain the server.
         case .command(let script): script.timeMax * 2 + .seconds(5)
         case .systemd(let units): units.timeMax + .seconds(5)
+        case .docker(let engine): engine.answersWithin
+        case .kubernetes(let engine): engine.answersWithin
+        case .nomad(let engine): engine.answersWithin
+        case .ecs(let engine): engine.answersWithin
         }
     }
-
-    private static let times = Duration.seconds(1)...(.seconds(600))
 
     package init(_ choice: ProvisionerChoice) throws(YAMLError) {
         let node = choice.settings
@@ -89,8 +103,8 @@ package enum ProvisionerPlan: Equatable, Sendable {
             if let node {
                 _ = try node.mapping(allowedKeys: ["type", "program", "flags", "stopTime"])
                 process.program = try node["program"]?.string()
-                process.flags = try Self.words(node["flags"]) ?? []
-                process.stopTimeMax = try Self.time(node["stopTime"]) ?? process.stopTimeMax
+                process.flags = try node["flags"]?.words() ?? []
+                process.stopTimeMax = try node["stopTime"]?.timeLimit() ?? process.stopTimeMax
             }
             self = .process(process)
         case .command:
@@ -98,54 +112,43 @@ package enum ProvisionerPlan: Equatable, Sendable {
                 throw Self.error(choice, "a command provisioner needs its command")
             }
             _ = try node.mapping(allowedKeys: ["type", "command", "timeout"])
-            guard let words = try Self.words(command), !words.isEmpty else {
+            let words = try command.words()
+            guard !words.isEmpty else {
                 throw command.expected("a program, or a list of it and its arguments,")
             }
             var script = Script(words: words)
-            script.timeMax = try Self.time(node["timeout"]) ?? script.timeMax
+            script.timeMax = try node["timeout"]?.timeLimit() ?? script.timeMax
             self = .command(script)
         case .systemd:
             var units = Units()
             if let node {
                 _ = try node.mapping(allowedKeys: ["type", "unit", "systemctl", "timeout"])
                 if let unit = node["unit"] { units.template = try Self.template(unit) }
-                if let words = try Self.words(node["systemctl"]), !words.isEmpty {
+                if let words = try node["systemctl"]?.words(), !words.isEmpty {
                     units.systemctl = words
                 }
-                units.timeMax = try Self.time(node["timeout"]) ?? units.timeMax
+                units.timeMax = try node["timeout"]?.timeLimit() ?? units.timeMax
             }
             self = .systemd(units)
-        case .docker, .kubernetes, .nomad, .ecs:
-            // Reserved names. Until they are supported, a `command` of a few lines does the same.
-            throw Self.error(
-                choice,
-                "\(choice.type.rawValue) is not supported yet; process, systemd and command are")
+        case .docker: self = .docker(try Self.engine(choice))
+        case .kubernetes: self = .kubernetes(try Self.engine(choice))
+        case .nomad: self = .nomad(try Self.engine(choice))
+        case .ecs: self = .ecs(try Self.engine(choice))
         }
+    }
+
+    private static func engine<Engine: EngineSettings>(
+        _ choice: ProvisionerChoice
+    ) throws(YAMLError) -> Engine {
+        guard let node = choice.settings else {
+            throw error(choice, "the \(choice.type.rawValue) provisioner needs its settings")
+        }
+        return try Engine(node)
     }
 
     private static func error(_ choice: ProvisionerChoice, _ reason: String) -> YAMLError {
         let mark = choice.settings.map { ($0["type"] ?? $0).mark }
         return YAMLError(at: mark ?? Mark(file: "policy", line: 1, column: 1), reason)
-    }
-
-    /// Reads one word or a list of words.
-    private static func words(_ node: YAMLNode?) throws(YAMLError) -> [String]? {
-        guard let node else { return nil }
-        guard case .sequence(let elements) = node.content else { return [try node.string()] }
-        var words: [String] = []
-        for element in elements { words.append(try element.string()) }
-        return words
-    }
-
-    private static func time(_ node: YAMLNode?) throws(YAMLError) -> Duration? {
-        guard let node else { return nil }
-        let time = try node.duration()
-        guard times.contains(time) else {
-            throw YAMLError(
-                at: node.mark,
-                "\(time.text) is not between \(times.lowerBound.text) and \(times.upperBound.text)")
-        }
-        return time
     }
 
     /// Reads a template unit's name. `hokmd-server`, `hokmd-server@` and `hokmd-server@.service`

@@ -1,0 +1,24 @@
+internal import Policy
+internal import YAML
+
+// Values that the settings of several provisioners have.
+extension YAMLNode {
+    /// Reads one word or a list of words.
+    func words() throws(YAMLError) -> [String] {
+        guard case .sequence(let elements) = content else { return [try string()] }
+        var words: [String] = []
+        for element in elements { words.append(try element.string()) }
+        return words
+    }
+
+    /// Reads the time limit of a call, from one second to ten minutes.
+    func timeLimit() throws(YAMLError) -> Duration {
+        let allowed = Duration.seconds(1)...(.seconds(600))
+        let time = try duration()
+        guard allowed.contains(time) else {
+            let bounds = "\(allowed.lowerBound.text) and \(allowed.upperBound.text)"
+            throw YAMLError(at: mark, "\(time.text) is not between \(bounds)")
+        }
+        return time
+    }
+}

@@ -41,7 +41,8 @@ RELEASED_PACKAGES ?= $(wildcard ../*/released/*/hokmd_*.deb)
 
 .PHONY: run test build-tests computing-tests waiting-tests end-to-end-tests other-tests external-tests FORCE \
 	upgrades ci debug optimised build-optimised computing build-fuzz simulate simulate-clusters profile fuzz conformance \
-	bench mutations release deb check-package check-docs example lint format clean dependencies package-dependencies test-dependencies
+	bench mutations release deb check-package check-docs example lint format clean dependencies package-dependencies test-dependencies \
+	image image-dependencies engines-dependencies
 
 run: dependencies
 	@$(BUILD_DEBUG) --product hokmd
@@ -180,6 +181,12 @@ deb: dependencies
 	$(BUILD_RELEASE) $(RELEASE)
 	packaging/make-deb $(OPTIMISED)/release/hokmd
 
+# The container image hokmd:VERSION as a file for `docker load`, and its SBOM beside it.
+ARTIFACT = artifacts/hokmd_$(shell packaging/version)_$(shell dpkg --print-architecture)
+IMAGE = $(ARTIFACT).image.tar
+image: image-dependencies deb
+	packaging/make-image $(ARTIFACT).deb
+
 # Builds Examples/Bot as a package that depends on hokmd's libraries by URL and version, and runs it.
 example: dependencies
 	Examples/check
@@ -209,8 +216,5 @@ clean:
 dependencies:
 	@packaging/install-build-dependencies
 
-package-dependencies:
-	@packaging/install-build-dependencies package
-
-test-dependencies:
-	@packaging/install-build-dependencies test
+package-dependencies test-dependencies image-dependencies engines-dependencies:
+	@packaging/install-build-dependencies $(@:-dependencies=)

@@ -103,7 +103,8 @@ let sources: [Target] = [
         "Gateway", "Sources/hokmd/Gateway", ["CWebClient", "Link", "DequeModule", "NIOHTTP1"] + io,
         exclude: ["Web"]),
     .module(
-        "Scaler", "Sources/hokmd/Scaler", ["CPolicy", "Link", "Policy"] + io, exclude: ["Default"]),
+        "Scaler", "Sources/hokmd/Scaler",
+        ["CPolicy", "CSodium", "Link", "Policy", "NIOHTTP1"] + io, exclude: ["Default"]),
     .module(
         "Admin", "Sources/hokmd/Admin",
         ["CDashboard", "Gateway", "Rooms", "Text", "CoreMetrics"] + io, exclude: ["Dashboard"]),

@@ -17,7 +17,7 @@ public final class TLSContext: @unchecked Sendable {
         case accepting(LinkKeys)
         /// Dials links to other nodes.
         case dialling(LinkKeys)
-        /// Connects to a player port as a client.
+        /// Connects as a client to a server that has a certificate.
         case client
 
         var keys: LinkKeys? {
@@ -71,16 +71,31 @@ public final class TLSContext: @unchecked Sendable {
         return context
     }
 
-    /// Creates the context of a client that connects to a player port: TLS 1.3 and 1.2.
+    /// Creates the context of a client: TLS 1.3 and 1.2.
     ///
-    /// - Parameter verifies: whether the server's certificate must be valid for its name and signed
-    ///   by an authority that the system trusts (or one in the file that the variable
-    ///   `SSL_CERT_FILE` names).
-    public static func client(verifies: Bool) throws(TLSError) -> TLSContext {
+    /// - Parameters:
+    ///   - verifies: whether the server's certificate must be valid for its name and signed by a
+    ///     trusted authority.
+    ///   - authorityFile: a PEM file with the only trusted authorities. The default is those of the
+    ///     system (or of the file that the variable `SSL_CERT_FILE` names).
+    ///   - identity: the certificate for servers that ask for one.
+    public static func client(
+        verifies: Bool, authorityFile: String? = nil, identity: CertificateFiles? = nil
+    ) throws(TLSError) -> TLSContext {
         let context = try TLSContext(role: .client, oldest: TLS1_2_VERSION)
         try context.require(SSL_CTX_set_cipher_list(context.pointer, ciphers) == 1)
         try context.require(SSL_CTX_set_ciphersuites(context.pointer, suites) == 1)
-        try context.require(SSL_CTX_set_default_verify_paths(context.pointer) == 1)
+        if let authorityFile {
+            guard SSL_CTX_load_verify_file(context.pointer, authorityFile) == 1 else {
+                throw .certificate(file: authorityFile, reason: ErrorQueue.drain())
+            }
+            // The file may hold an intermediate authority, as in some Kubernetes clusters.
+            X509_VERIFY_PARAM_set_flags(
+                SSL_CTX_get0_param(context.pointer), UInt(X509_V_FLAG_PARTIAL_CHAIN))
+        } else {
+            try context.require(SSL_CTX_set_default_verify_paths(context.pointer) == 1)
+        }
+        try identity?.load(into: context.pointer)
         SSL_CTX_set_verify(context.pointer, verifies ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, nil)
         return context
     }

@@ -8,6 +8,8 @@ package struct ProvisionerContext: Sendable {
     package var loop: any EventLoop
     /// Returns the value of an environment variable. Engines pass addresses and credentials in them.
     package var environment: @Sendable (String) -> String?
+    /// The waits between the attempts of a request to an engine.
+    var backOff = EngineBackOff()
 
     package init(
         cluster: String, loop: any EventLoop, environment: @escaping @Sendable (String) -> String?

@@ -1,6 +1,6 @@
 /// The reason why a provisioner failed, in one line for the operator.
 package enum ProvisionerError: Error, Equatable, Sendable, CustomStringConvertible {
-    /// It did not answer in time, and was killed.
+    /// It did not answer in time. The request may have been carried out nevertheless.
     case timedOut(String, Duration)
     /// It refused the request, or could not be started.
     case failed(String)

@@ -11,6 +11,21 @@ extension YAMLNode {
         return words
     }
 
+    /// Reads a mapping whose values are texts.
+    func stringMap() throws(YAMLError) -> [String: String] {
+        var map: [String: String] = [:]
+        for entry in try mapping() { map[entry.key] = try entry.value.string() }
+        return map
+    }
+
+    /// Reads the address of an engine's API. The error does not repeat it: it may hold a password.
+    func endpoint() throws(YAMLError) -> EngineEndpoint {
+        guard let endpoint = EngineEndpoint(try string()) else {
+            throw YAMLError(at: mark, "expected \(EngineEndpoint.forms)")
+        }
+        return endpoint
+    }
+
     /// Reads the time limit of a call, from one second to ten minutes.
     func timeLimit() throws(YAMLError) -> Duration {
         let allowed = Duration.seconds(1)...(.seconds(600))

@@ -1,0 +1,126 @@
+internal import Link
+internal import NIOCore
+
+/// An HTTP client for the API of a container engine, with time limits and retries.
+///
+/// It repeats a request only if that is safe: the request is idempotent, or the engine has
+/// certainly not carried it out. It follows no redirects and uses no proxy, so credentials go to the
+/// configured address only.
+struct EngineClient: Sendable {
+    struct Attempt: Sendable {
+        /// Counts from 1.
+        var number = 1
+        /// Whether the engine refused the credentials of the previous attempt.
+        var renewsCredentials = false
+    }
+
+    let endpoint: EngineEndpoint
+    /// The time limit of a request with all its attempts.
+    var timeMax: Duration
+    /// The part of `timeMax` that one attempt of an idempotent request may take. The rest is left
+    /// for another attempt if no response arrives.
+    var attemptShare = 0.5
+    /// Enough for a list of 1,000 pods, which are the largest objects.
+    var responseBytesMax = 16 << 20
+    var classify: @Sendable (EngineResponse) -> EngineResponse.Verdict = { $0.standardVerdict }
+    var backOff: EngineBackOff
+
+    private let name: String
+    private let tls: EngineTLSCache
+    private let loop: any EventLoop
+
+    /// - Parameter name: the engine's name in errors.
+    init(
+        _ name: String, at endpoint: EngineEndpoint, tls: EngineTLS = EngineTLS(),
+        timeMax: Duration, in context: ProvisionerContext
+    ) {
+        self.name = name
+        self.endpoint = endpoint
+        self.tls = EngineTLSCache(tls)
+        self.timeMax = timeMax
+        backOff = context.backOff
+        loop = context.loop
+    }
+
+    /// The end of `timeMax` from now. Several requests share one time limit by passing it to `send`.
+    var deadline: NIODeadline { .now() + TimeAmount(timeMax) }
+
+    func send(_ request: EngineRequest, until deadline: NIODeadline? = nil)
+        async throws(ProvisionerError) -> EngineResponse
+    {
+        try await send(until: deadline) { _ in request }
+    }
+
+    /// Returns the response to the last attempt, whatever its status is, or throws if it got none.
+    ///
+    /// - Parameter makeRequest: called for each attempt, so that it can sign the request again.
+    func send(
+        until deadline: NIODeadline? = nil,
+        _ makeRequest: (Attempt) async throws(ProvisionerError) -> EngineRequest
+    ) async throws(ProvisionerError) -> EngineResponse {
+        let deadline = deadline ?? self.deadline
+        var attempt = Attempt()
+        var hasRenewed = false
+        while true {
+            let request = try await makeRequest(attempt)
+            let (result, verdict) = try await sendOnce(request, until: deadline)
+            let repeats =
+                switch verdict {
+                case .final: false
+                case .notExecuted: true
+                case .uncertain: request.isIdempotent
+                case .unauthorized: !hasRenewed
+                }
+            guard repeats,
+                let wait = backOff.wait(
+                    after: attempt.number, retryAfter: try? result.get().retryAfter,
+                    jitter: .random(in: 0...1)),
+                TimeAmount(wait) < deadline - .now()
+            else { return try result.get() }
+            await pause(wait)
+            attempt = Attempt(
+                number: attempt.number + 1, renewsCredentials: verdict == .unauthorized)
+            hasRenewed = hasRenewed || attempt.renewsCredentials
+        }
+    }
+
+    func pause(_ time: Duration) async {
+        try? await loop.scheduleTask(in: TimeAmount(time)) {}.futureResult.get()
+    }
+
+    private func sendOnce(
+        _ request: EngineRequest, until deadline: NIODeadline
+    ) async throws(ProvisionerError) -> (
+        Result<EngineResponse, ProvisionerError>, EngineResponse.Verdict
+    ) {
+        let label = "\(name): \(request.label)"
+        guard !Task.isCancelled else { throw .failed("\(label): the call was cancelled") }
+        guard .now() < deadline else { throw .timedOut(label, timeMax) }
+        let exchange = EngineExchange(
+            endpoint: endpoint, tls: endpoint.isTLS ? try await tls.context() : nil,
+            serverName: tls.settings.serverName ?? endpoint.host,
+            head: try request.head(for: endpoint), body: request.body,
+            responseBytesMax: responseBytesMax)
+        let attemptEnd =
+            request.isIdempotent
+            ? min(deadline, .now() + TimeAmount(timeMax * attemptShare)) : deadline
+        do throws(EngineExchange.Fault) {
+            var response = try await exchange.run(on: loop, until: attemptEnd)
+            response.label = label
+            response.secrets = request.allSecrets
+            return (.success(response), classify(response))
+        } catch {
+            switch error {
+            case .notSent(let reason):
+                return (
+                    .failure(.failed("\(name): cannot connect to \(endpoint): \(reason)")),
+                    .notExecuted
+                )
+            case .interrupted(let reason):
+                return (.failure(.failed("\(label): \(reason)")), .uncertain)
+            case .timedOut: return (.failure(.timedOut(label, timeMax)), .uncertain)
+            case .permanent(let reason): return (.failure(.failed("\(label): \(reason)")), .final)
+            }
+        }
+    }
+}

@@ -1,0 +1,82 @@
+internal import JSON
+internal import NIOHTTP1
+
+/// An HTTP request to an engine.
+struct EngineRequest: Sendable {
+    var method: String
+    /// Sent as it is: use `escape` for its variable parts.
+    var path: String
+    var query: [(String, String)]
+    var headers: [(String, String)]
+    var body: [UInt8]
+    /// Whether the request may be repeated although the engine may have carried it out.
+    var isIdempotent: Bool
+    /// Texts that must not appear in an error, besides the credentials in `headers`.
+    var secrets: [String] = []
+    /// The request's name in errors.
+    var label: String
+
+    init(
+        _ method: String, _ path: String, query: [(String, String)] = [],
+        headers: [(String, String)] = [], json: JSONValue? = .none, isIdempotent: Bool? = nil
+    ) {
+        self.method = method
+        self.path = path
+        self.query = query
+        self.headers = headers
+        body = json?.bytes ?? []
+        self.isIdempotent = isIdempotent ?? ["GET", "HEAD", "PUT", "DELETE"].contains(method)
+        label = "\(method) \(path)"
+    }
+
+    /// Percent-encodes all but the unreserved characters (RFC 3986, section 2.3).
+    static func escape(_ text: String) -> String {
+        text.utf8.map { byte -> String in
+            let character = Character(Unicode.Scalar(byte))
+            if character.isASCII,
+                character.isLetter || character.isNumber || "-._~".contains(character)
+            {
+                return String(character)
+            }
+            return (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
+        }.joined()
+    }
+
+    /// Some engines quote the request in their error messages, credentials included.
+    var allSecrets: [String] {
+        let credentials = headers.filter { name, _ in
+            name.lowercased().split(separator: "-").contains {
+                ["authorization", "auth", "token"].contains($0)
+            }
+        }
+        // The last word, because `Bearer` and the like precede the secret.
+        return secrets + credentials.compactMap { $0.1.split(separator: " ").last.map(String.init) }
+    }
+
+    func head(for endpoint: EngineEndpoint) throws(ProvisionerError) -> HTTPRequestHead {
+        var target = endpoint.pathPrefix + path
+        if target.isEmpty { target = "/" }
+        if !query.isEmpty {
+            target +=
+                "?"
+                + query.map { "\(Self.escape($0.0))=\(Self.escape($0.1))" }.joined(separator: "&")
+        }
+        guard target.utf8.allSatisfy({ (0x21...0x7e).contains($0) }) else {
+            throw .failed("the path of a request to \(endpoint) has an invalid character")
+        }
+        for (name, value) in headers where value.utf8.contains(where: { $0 < 0x20 || $0 == 0x7f }) {
+            throw .failed("the value for the header \(name) has a line break or control character")
+        }
+        var defaults = [
+            ("Host", endpoint.authority), ("User-Agent", "hokmd"), ("Connection", "close"),
+        ]
+        if !body.isEmpty { defaults.append(("Content-Type", "application/json")) }
+        if method != "GET" || !body.isEmpty { defaults.append(("Content-Length", "\(body.count)")) }
+        var all = HTTPHeaders(headers)
+        for (name, value) in defaults where !all.contains(name: name) {
+            all.add(name: name, value: value)
+        }
+        return HTTPRequestHead(
+            version: .http1_1, method: HTTPMethod(rawValue: method), uri: target, headers: all)
+    }
+}

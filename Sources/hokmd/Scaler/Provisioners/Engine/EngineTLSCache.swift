@@ -1,0 +1,33 @@
+internal import Link
+internal import NIOCore
+internal import NIOPosix
+internal import Synchronization
+
+/// Keeps the TLS context for an engine, because loading the system's authorities costs far more
+/// than a request.
+final class EngineTLSCache: Sendable {
+    let settings: EngineTLS
+    private let cached = Mutex<(context: TLSContext, until: NIODeadline)?>(nil)
+
+    /// Renewed certificates are in use after this time.
+    private static let lifetime = TimeAmount.seconds(60)
+
+    init(_ settings: EngineTLS) { self.settings = settings }
+
+    func context() async throws(ProvisionerError) -> TLSContext {
+        if let entry = cached.withLock({ $0 }), .now() < entry.until { return entry.context }
+        do {
+            let context = try await NIOThreadPool.singleton.runIfActive { [settings] in
+                let identity = settings.certificateFile.map {
+                    CertificateFiles(certificate: $0, key: settings.keyFile ?? $0)
+                }
+                return try TLSContext.client(
+                    verifies: true, authorityFile: settings.authorityFile, identity: identity)
+            }
+            cached.withLock { $0 = (context, .now() + Self.lifetime) }
+            return context
+        } catch {
+            throw .failed("\(error)")
+        }
+    }
+}

@@ -39,7 +39,7 @@ link: 0.0.0.0:7947
 # zone: ZONE
 
 # The file with the cluster's keys, one per line; the first one encrypts. `hokmd keygen` creates it.
-# It must be readable by its owner only. SIGHUP reloads it.
+# Only its owner may read it, and its group if root owns it. SIGHUP reloads it.
 # --key-file FILE, HOKMD_KEY_FILE
 # key-file: FILE
 
@@ -63,7 +63,7 @@ bootstrap-expect: 0
 # --admin HOST:PORT, HOKMD_ADMIN
 admin: 127.0.0.1:7801
 
-# A file with the admin port's token on one line, readable by its owner only. Clients must send the
+# A file with the admin port's token on one line, protected like the key file. Clients must send the
 # token as `Authorization: Bearer …`.
 # --admin-token-file FILE, HOKMD_ADMIN_TOKEN_FILE
 # admin-token-file: FILE

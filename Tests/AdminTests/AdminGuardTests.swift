@@ -91,6 +91,15 @@ import Testing
 }
 
 @Suite struct AdminTokenTests {
+    @Test func `only root may share a secret, with one group and for reading`() {
+        #expect(PrivateFile.isPrivate(mode: 0o440, owner: 0, group: 10001))
+        #expect(PrivateFile.isPrivate(mode: 0o640, owner: 0, group: 10001))
+        #expect(PrivateFile.isPrivate(mode: 0o440, owner: 0, group: 0))
+        #expect(!PrivateFile.isPrivate(mode: 0o440, owner: 1000, group: 100))
+        #expect(!PrivateFile.isPrivate(mode: 0o460, owner: 0, group: 10001))
+        #expect(!PrivateFile.isPrivate(mode: 0o444, owner: 0, group: 10001))
+    }
+
     @Test func `a token is one line of a file that only its owner may read`() throws {
         let folder = try TemporaryFolder()
         let file = folder.write("token", "0123456789abcdef\n")

@@ -47,6 +47,76 @@ extension EndToEnd {
             #expect(try await refused.remainingErrors().last == reason)
         }
 
+        @Test func `commands reach a node with mounted secrets and TLS on all addresses`()
+            async throws
+        {
+            let folder = try TemporaryFolder()
+            let path = folder.path
+            #expect(try await hokmd(["keygen", "--out", "\(path)/key"]).ending == .exit(0))
+            try write("0123456789abcdef\n", to: "\(path)/token")
+            try write(TestCertificate.good.pem + TestCertificate.good.key, to: "\(path)/tls")
+            for name in ["key", "token", "tls"] {
+                try #require(chown("\(path)/\(name)", 0, 10001) == 0)
+                try #require(chmod("\(path)/\(name)", 0o440) == 0)
+            }
+            try write(
+                """
+                admin: 0.0.0.0:7802
+                admin-token-file: \(path)/token
+                key-file: \(path)/key
+                tls-cert: \(path)/tls
+                tls-key: \(path)/tls
+                players-tls: false
+                """, to: "\(path)/hokmd.yaml")
+            let environment = ["HOKMD_CONFIG=\(path)/hokmd.yaml", "HOKMD_ADMIN="]
+            let ownNetwork = [
+                "/usr/bin/unshare", "--net", "/bin/sh", "-c", "ip link set lo up; exec \"$@\"", "-",
+            ]
+            try await withCluster { add in
+                let balancer = try await ClusterNode.start(
+                    "b1", mode: "balancer", environment: environment, through: ownNetwork)
+                add(balancer)
+                try await balancer.wait("listening", "admin=")
+                let inside = ["/usr/bin/nsenter", "--net=/proc/\(balancer.process.pid)/ns/net"]
+                func status(_ flags: String...) async throws -> (ServerProcess.Ending, String) {
+                    let process = try await ServerProcess.spawn(
+                        [inside[1], ServerProcess.binary, "status"] + flags,
+                        environment: environment, program: inside[0])
+                    return (try await process.ended(), try await process.allOutput())
+                }
+                #expect(try await status("--json").1.contains(#""self":"b1""#))
+                // A balancer is not ready without a server.
+                let (ending, report) = try await status("--ready", "--json")
+                #expect(ending == .exit(1) && report.hasPrefix(#"{"ready":false,"reason":""#))
+                #expect(try await status("--ready", "--admin", "127.0.0.1:1").0 == .exit(1))
+                add(
+                    try await ClusterNode.start(
+                        "s1", join: balancer, through: inside, ["--key-file", "\(path)/key"]))
+                try await poll(until: "the balancer is ready") {
+                    try await status("--ready", "--admin", "127.0.0.1:7802").0 == .exit(0)
+                }
+                let browser = try await ServerProcess.spawn(
+                    ["curl", "-fso", "/dev/null", "http://127.0.0.1:8080/"], through: inside)
+                #expect(try await browser.ended() == .exit(0))
+            }
+        }
+
+        @Test func `a node without a key starts and launches a server where tmp is read-only`()
+            async throws
+        {
+            let script =
+                "mount --rbind /tmp /tmp && mount -o remount,bind,ro /tmp && "
+                + "mount -t tmpfs none /dev/shm && exec \"$@\""
+            try await withCluster { add in
+                let node = try await ClusterNode.start(
+                    "r1", mode: "all", environment: ["XDG_RUNTIME_DIR=", "HOKMD_DRY_RUN=false"],
+                    through: asFirstProcess + ["/bin/sh", "-c", script, "-"],
+                    ["--players", "127.0.0.1:0", "--cluster", "read-only"])
+                add(node)
+                try await node.wait("view installed", "serving=2")
+            }
+        }
+
         /// Runs the program as process 1 of a PID namespace. If the test fails, all processes there
         /// end with this one.
         private let asFirstProcess = [

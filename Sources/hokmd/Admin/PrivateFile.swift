@@ -1,6 +1,6 @@
 internal import Glibc
 
-/// Reads and creates small files that only their owner may access, such as keys and tokens.
+/// Reads and creates small files that other users may not access, such as keys and tokens.
 package enum PrivateFile {
     enum Fault: Error, Equatable {
         case unreadable(errno: CInt)
@@ -12,6 +12,15 @@ package enum PrivateFile {
         package let errno: CInt
     }
 
+    /// Whether a file with these permissions may hold a secret: only its owner has access, or root
+    /// owns it and lets one group read it. Kubernetes mounts secrets as `root:fsGroup 0440`.
+    package static func isPrivate(mode: UInt32, owner: UInt32, group: UInt32) -> Bool {
+        guard mode & 0o077 != 0 else { return true }
+        // `root:root 0640` is the result of a umask, not of a decision to share the file.
+        let isAccidental = group == 0 && mode & 0o200 != 0
+        return owner == 0 && mode & 0o077 == 0o040 && !isAccidental
+    }
+
     /// Reads the file, at most its first `bytesMax` bytes.
     static func read(_ path: String, bytesMax: Int) throws(Fault) -> [UInt8] {
         let descriptor = open(path, O_RDONLY | O_CLOEXEC)
@@ -19,7 +28,9 @@ package enum PrivateFile {
         defer { close(descriptor) }
         var about = stat()
         guard fstat(descriptor, &about) == 0 else { throw .unreadable(errno: errno) }
-        guard about.st_mode & 0o077 == 0 else { throw .exposed }
+        guard isPrivate(mode: about.st_mode, owner: about.st_uid, group: about.st_gid) else {
+            throw .exposed
+        }
         do throws(SystemFault) {
             return try contents(of: descriptor, bytesMax: bytesMax)
         } catch { throw .unreadable(errno: error.errno) }

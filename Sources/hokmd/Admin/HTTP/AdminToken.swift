@@ -9,7 +9,7 @@ package struct AdminToken: Sendable {
 
     package enum FileError: Error, Equatable, CustomStringConvertible {
         case unreadable(String, errno: CInt)
-        /// Users other than the file's owner may read or write it.
+        /// Other users may read or write it.
         case exposed(String)
         /// The file is not one line of 16 to 512 visible ASCII characters.
         case malformed(String)

@@ -8,8 +8,7 @@ struct DevelopmentKey {
     private let path: String
 
     init(cluster: String) {
-        let folder = getenv("XDG_RUNTIME_DIR").map { String(cString: $0) } ?? ""
-        path = "\(folder.isEmpty ? "/tmp" : folder)/hokmd-\(getuid())-\(cluster).key"
+        path = "\(RuntimeFolder.path)/hokmd-\(getuid())-\(cluster).key"
     }
 
     func keyring() throws(Failure) -> Keyring {

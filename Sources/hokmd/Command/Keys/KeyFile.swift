@@ -17,7 +17,9 @@ enum KeyFile {
     static func read(_ path: String) throws(Failure) -> Keyring {
         var status = stat()
         guard stat(path, &status) == 0 else { throw failure(path, SystemError.last.description) }
-        guard status.st_mode & 0o077 == 0 else {
+        guard
+            PrivateFile.isPrivate(mode: status.st_mode, owner: status.st_uid, group: status.st_gid)
+        else {
             throw failure(path, "others may read it; restrict it with chmod 600")
         }
         var bytes = try contents(path)

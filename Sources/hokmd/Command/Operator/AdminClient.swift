@@ -1,8 +1,13 @@
 import Admin
 import Glibc
 import JSON
+import Link
 
 /// A blocking HTTP client for a node's admin port. It opens a new connection for each request.
+///
+/// A port that listens beyond loopback speaks TLS, also to clients on its own machine. The client
+/// does not verify the certificate, which is issued for the players' host name. So it sends the
+/// token to loopback only.
 struct AdminClient {
     let address: HostPort
     /// The admin port's token, if it requires one.
@@ -13,6 +18,7 @@ struct AdminClient {
     private static let secondsMax = 35
     /// The largest response in bytes. The longest list of rooms has 3 MB.
     private static let bytesMax = 16 << 20
+    private static let readinessPath = "/readyz"
 
     struct Answer: Equatable {
         var status: Int
@@ -33,6 +39,17 @@ struct AdminClient {
             throw notAnAdminPort
         }
         return String(decoding: answer.body, as: UTF8.self)
+    }
+
+    /// The reason why the node can't do its work; nil if it is ready.
+    func notReadyReason() throws(Failure) -> String? {
+        let answer = try request("GET", Self.readinessPath, body: nil)
+        let line = String(decoding: answer.body.prefix { $0 != 0x0A }, as: UTF8.self)
+        switch (answer.status, line) {
+        case (200, "ready"): return nil
+        case (503, _): return line
+        default: throw notAnAdminPort
+        }
     }
 
     /// Sends a POST request and returns the JSON response.
@@ -63,35 +80,61 @@ struct AdminClient {
 
     private func request(_ method: String, _ path: String, body: [UInt8]?) throws(Failure) -> Answer
     {
-        guard token == nil || Loopback.includes(address.host) else {
+        guard token == nil || Loopback.includes(host) else {
             throw Failure(
                 .badUsage, "the token would cross the network in the clear to \(address.text)")
         }
-        let descriptor = try connect()
-        defer { close(descriptor) }
         var request = "\(method) \(path) HTTP/1.1\r\nHost: \(address.text)\r\nConnection: close\r\n"
         if let token { request += "Authorization: Bearer \(token)\r\n" }
         if let body {
             request += "Content-Type: application/json\r\nContent-Length: \(body.count)\r\n"
         }
-        try send(Array((request + "\r\n").utf8) + (body ?? []), descriptor)
-        let bytes = try receive(descriptor)
+        let message = Array((request + "\r\n").utf8) + (body ?? [])
+        var bytes = isWildcard ? [] : try exchange(message)
         // A TLS port does not understand a plain HTTP request and closes the connection.
-        guard !bytes.isEmpty else {
-            throw Failure(
-                .unavailable,
-                "\(address.text) closed the connection: an admin port beyond loopback speaks TLS, "
-                    + "which commands do not support; use curl with the token")
+        if bytes.isEmpty {
+            guard Loopback.includes(host) || path == Self.readinessPath else {
+                throw Failure(
+                    .unavailable,
+                    "\(address.text) closed the connection: an admin port beyond loopback speaks TLS; "
+                        + "run the command on that machine, or use curl with the token")
+            }
+            bytes = try exchangeOverTLS(message)
         }
         guard let answer = Self.answer(in: bytes) else { throw notAnAdminPort }
         return answer
+    }
+
+    /// The host to connect to. A node that listens on all addresses is reached through loopback;
+    /// a port on `[::]` also accepts IPv4.
+    private var host: String { isWildcard ? "127.0.0.1" : address.host }
+
+    private var isWildcard: Bool { ["0.0.0.0", "::"].contains(address.host) }
+
+    private func exchange(_ message: [UInt8]) throws(Failure) -> [UInt8] {
+        let descriptor = try connect()
+        defer { close(descriptor) }
+        try send(message, descriptor)
+        return try receive(descriptor)
+    }
+
+    private func exchangeOverTLS(_ message: [UInt8]) throws(Failure) -> [UInt8] {
+        let descriptor = try connect()
+        defer { close(descriptor) }
+        do throws(TLSError) {
+            return try BlockingTLS.exchange(message, on: descriptor, bytesMax: Self.bytesMax)
+        } catch {
+            throw Failure(
+                .unavailable,
+                "\(address.text) does not answer like an admin port that speaks TLS: \(error)")
+        }
     }
 
     private func connect() throws(Failure) -> CInt {
         var hints = addrinfo()
         hints.ai_socktype = CInt(SOCK_STREAM.rawValue)
         var list: UnsafeMutablePointer<addrinfo>?
-        guard getaddrinfo(address.host, String(address.port), &hints, &list) == 0 else {
+        guard getaddrinfo(host, String(address.port), &hints, &list) == 0 else {
             throw Failure(.unavailable, "no daemon at \(address.text): no such host")
         }
         defer { freeaddrinfo(list) }

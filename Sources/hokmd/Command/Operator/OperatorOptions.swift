@@ -18,11 +18,16 @@ struct OperatorOptions: ParsableArguments {
     /// The client for the selected admin port. Throws a `Failure` if the address or the token file
     /// is invalid.
     func client() throws(Failure) -> AdminClient {
+        AdminClient(address: try address(), token: try token())
+    }
+
+    /// The address of the selected admin port.
+    func address() throws(Failure) -> HostPort {
         let (name, text) =
             if let admin {
                 ("--admin", admin)
             } else {
-                ("HOKMD_ADMIN", Self.variable("HOKMD_ADMIN") ?? Settings().admin.text)
+                ("HOKMD_ADMIN", Self.variable("HOKMD_ADMIN") ?? node.admin.text)
             }
         let address: HostPort
         do throws(InvalidValue) {
@@ -31,11 +36,23 @@ struct OperatorOptions: ParsableArguments {
         guard address.port > 0 else {
             throw Failure(.badUsage, "\(name): cannot connect to port 0")
         }
-        return AdminClient(address: address, token: try token())
+        return address
+    }
+
+    /// The settings in the file that `HOKMD_CONFIG` names, so that a command in a node's container
+    /// finds that node. They are the defaults if another node is selected or the file is unusable.
+    private var node: Settings {
+        guard admin == nil else { return Settings() }
+        let settings = try? Settings(flags: [], variable: Self.variable, read: TextFile.read)
+        guard let settings, [nil, settings.admin.text].contains(Self.variable("HOKMD_ADMIN")) else {
+            return Settings()
+        }
+        return settings
     }
 
     private func token() throws(Failure) -> String? {
-        guard let file = tokenFile ?? Self.variable("HOKMD_ADMIN_TOKEN_FILE") else { return nil }
+        let file = tokenFile ?? Self.variable("HOKMD_ADMIN_TOKEN_FILE") ?? node.adminTokenFile?.text
+        guard let file else { return nil }
         do throws(AdminToken.FileError) {
             return try AdminToken.text(ofFile: file)
         } catch { throw Failure(.badUsage, error.description) }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import JSON
 
 /// `hokmd status`: shows a node and its cluster on one screen.
 struct StatusCommand: ParsableCommand {
@@ -7,10 +8,32 @@ struct StatusCommand: ParsableCommand {
 
     @OptionGroup var options: OperatorOptions
 
+    @Flag(help: "Only check that the node is ready: exit code 0 if so, else 1 with the reason.")
+    var ready = false
+
     func run() throws {
+        guard !ready else { return try checkReadiness() }
         let report = try options.client().get("/v1/status")
         guard !options.json else { return print(report.text) }
         let screen = StatusScreen(status: report.value, style: .standardOutput)
         print(screen.lines.joined(separator: "\n"))
+    }
+
+    /// A node that does not answer also gives exit code 1: Docker defines no other code for a
+    /// failed health check.
+    private func checkReadiness() throws(Failure) {
+        let client = AdminClient(address: try options.address(), token: nil)
+        let reason: String?
+        do throws(Failure) {
+            reason = try client.notReadyReason()
+        } catch { reason = error.reason }
+        if options.json {
+            let report: JSONValue = [
+                "ready": .bool(reason == nil), "reason": reason.map { .string($0) } ?? .null,
+            ]
+            print(String(decoding: report.bytes, as: UTF8.self))
+        }
+        if let reason { throw Failure(.failed, "not ready: \(reason)") }
+        if !options.json { print("ready") }
     }
 }

@@ -36,7 +36,7 @@ struct PlayersRuntime {
         let loops = GatewayLoops()
         let numbers = GatewayNumbers()
         do {
-            let tls = try settings.certificate().map {
+            let tls = try (settings.playersTLS ? settings.certificate() : nil).map {
                 try PlayerTLS(
                     $0, keyring: keyring, timeScale: gossip.timeScale, counted: node.counted,
                     log: log)

@@ -60,8 +60,7 @@ extension Settings {
 
     private var serverLogFolder: String {
         if let folder = stateDirectory?.text { return "\(folder)/servers" }
-        let runtime = getenv("XDG_RUNTIME_DIR").map { String(cString: $0) } ?? ""
-        return "\(runtime.isEmpty ? "/tmp" : runtime)/hokmd-\(getuid())-\(cluster.text)-\(getpid())"
+        return "\(RuntimeFolder.path)/hokmd-\(getuid())-\(cluster.text)-\(getpid())"
     }
 
     /// The process id together with the start time, because ids are used again.

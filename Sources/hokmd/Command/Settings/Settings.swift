@@ -20,6 +20,7 @@ struct Settings: Sendable, Equatable {
     var players: HostPort?
     var tlsCertificate: FilePath?
     var tlsKey: FilePath?
+    var playersTLS = true
     var admin = HostPort(host: "127.0.0.1", port: 7801)
     var adminTokenFile: FilePath?
     var auditLog: FilePath?
@@ -87,7 +88,7 @@ struct Settings: Sendable, Equatable {
         ),
         Setting(
             "key-file", optional: \.keyFile, absent: "none: loopback only",
-            "The file with the cluster's keys, one per line; the first one encrypts. `hokmd keygen` creates it. It must be readable by its owner only. SIGHUP reloads it."
+            "The file with the cluster's keys, one per line; the first one encrypts. `hokmd keygen` creates it. Only its owner may read it, and its group if root owns it. SIGHUP reloads it."
         ),
         Setting(
             "state-dir", optional: \.stateDirectory, absent: "none",
@@ -107,7 +108,7 @@ struct Settings: Sendable, Equatable {
         ),
         Setting(
             "admin-token-file", optional: \.adminTokenFile, absent: "no token",
-            "A file with the admin port's token on one line, readable by its owner only. Clients must send the token as `Authorization: Bearer …`."
+            "A file with the admin port's token on one line, protected like the key file. Clients must send the token as `Authorization: Bearer …`."
         ),
         Setting(
             "audit-log", optional: \.auditLog, absent: "none",
@@ -132,6 +133,10 @@ struct Settings: Sendable, Equatable {
         Setting(
             "tls-key", optional: \.tlsKey, absent: "no TLS",
             "The private key of `tls-cert`, as PEM."),
+        Setting(
+            "players-tls", \.playersTLS,
+            "Whether the player port uses `tls-cert`. With `--players-tls=false` only the admin port does: for a node behind a proxy that ends TLS."
+        ),
         Setting(
             "loops", \.loops, in: 0...256,
             "The number of event loops for players' connections, each with a thread. 0: one for each core that the process may use, in a container as many as its CPU limit allows."

@@ -98,6 +98,11 @@ dry-run: false
 # --tls-key FILE, HOKMD_TLS_KEY
 # tls-key: FILE
 
+# Whether the player port uses `tls-cert`. With `--players-tls=false` only the admin port does: for
+# a node behind a proxy that ends TLS.
+# --players-tls true|false, HOKMD_PLAYERS_TLS
+players-tls: true
+
 # The number of event loops for players' connections, each with a thread. 0: one for each core that
 # the process may use, in a container as many as its CPU limit allows. From 0 to 256.
 # --loops N, HOKMD_LOOPS

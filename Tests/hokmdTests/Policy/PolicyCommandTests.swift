@@ -112,17 +112,17 @@ import Testing
         }
     }
 
-    @Test func `a provisioner that there is not yet is refused with its place`() throws {
+    @Test func `a provisioner without its required settings is refused`() throws {
         try inFolder { folder in
             let shipped = String(decoding: try TextFile.read(Self.shipped), as: UTF8.self)
             let text = shipped.split(separator: "\n", omittingEmptySubsequences: false).map {
-                $0 == "provisioner: {type: process}" ? "provisioner: {type: nomad}" : String($0)
+                $0 == "provisioner: {type: process}" ? "provisioner: {type: docker}" : String($0)
             }
             try TextFile.write(text.joined(separator: "\n"), to: "\(folder)/bad.yaml")
             let failure = #expect(throws: Failure.self) {
                 try run("check", "\(folder)/bad.yaml")
             }
-            #expect(failure?.reason.contains("nomad is not supported yet") == true)
+            #expect(failure?.reason.contains("a docker provisioner needs its image") == true)
         }
     }
 

@@ -20,6 +20,8 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
     case minutes
     /// A trace for the backtest.
     case trace
+    /// The address of a container engine.
+    case endpoint
 
     package func run(_ bytes: [UInt8]) {
         switch self {
@@ -35,6 +37,7 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
         case .scalerState: ScalerFuzz.takeOver(bytes)
         case .minutes: ScalerFuzz.history(bytes)
         case .trace: TraceFuzz.read(bytes)
+        case .endpoint: EndpointFuzz.parse(bytes)
         }
     }
 }

@@ -141,7 +141,10 @@ package struct ScalerNode {
             return advance(to: now, in: cluster)
         }
         effects.append(.log(.policyLoaded(file: policy.source, name: new.active)))
-        advance(to: now, in: cluster) { [plan] in $0.reload(new, answersWithin: plan.answersWithin)
+        advance(to: now, in: cluster) { [plan] machine in
+            // It can depend on the provisioner's settings, such as the tag of an image.
+            machine.settings.choosesVersion = plan.scalerSettings.choosesVersion
+            machine.reload(new, answersWithin: plan.answersWithin)
         }
     }
 

@@ -1,5 +1,5 @@
 /// Starts and ends servers with a script that the operator writes, for any cloud or machine. The
-/// contract is described in docs/scaling-reference.md:
+/// contract is described in docs/provisioners.md:
 ///
 ///     COMMAND launch NAME      starts a server, unless it exists
 ///     COMMAND list             prints a line per server: NAME [SECONDS-SINCE-1970 [VERSION]]

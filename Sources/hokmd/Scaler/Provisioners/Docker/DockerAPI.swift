@@ -1,0 +1,144 @@
+internal import CSodium
+internal import JSON
+internal import NIOCore
+internal import Synchronization
+
+/// The calls of the Docker Engine API that the provisioner uses.
+///
+/// Each is safe to repeat: names are unique, and a call that finds its work done is answered with
+/// 304, 404 or 409.
+final class DockerAPI: Sendable {
+    enum Creation {
+        case created(id: String)
+        case nameInUse(ProvisionerError)
+        case imageMissing(ProvisionerError)
+    }
+
+    let client: EngineClient
+    /// The prefix of all paths, such as `/v1.41`, once the engine has been asked.
+    private let versionPrefix = Mutex<String?>(nil)
+
+    /// API 1.41 is that of Docker 20.10.
+    private static let minorVersion = 41
+
+    init(_ client: EngineClient) { self.client = client }
+
+    /// The containers that have all these labels, each as `KEY` or `KEY=VALUE`.
+    func containers(labels: [String], until deadline: NIODeadline) async throws(ProvisionerError)
+        -> [DockerContainer]
+    {
+        let filters: JSONValue = ["label": .array(labels.map(JSONValue.string))]
+        let request = EngineRequest(
+            "GET", "/containers/json", query: [("all", "1"), ("filters", filters.description)])
+        let response = try await send(request, until: deadline).checked()
+        let rows = try response.json().array
+        guard let containers = rows?.compactMap(DockerContainer.init),
+            containers.count == rows?.count
+        else {
+            throw response.invalid("is not a list of containers")
+        }
+        return containers
+    }
+
+    func create(_ name: String, _ body: JSONValue, until deadline: NIODeadline)
+        async throws(ProvisionerError) -> Creation
+    {
+        let request = EngineRequest(
+            "POST", "/containers/create", query: [("name", name)], json: body)
+        let response = try await send(request, until: deadline)
+        if response.status == 404 { return .imageMissing(response.failure) }
+        if response.status == 409 { return .nameInUse(response.failure) }
+        guard let id = try response.checked().json()["Id"]?.string else {
+            throw response.invalid("has no Id")
+        }
+        return .created(id: id)
+    }
+
+    func start(_ id: String, until deadline: NIODeadline) async throws(ProvisionerError) {
+        let response = try await send(
+            EngineRequest("POST", "\(Self.path(id))/start"), until: deadline)
+        if response.status != 304 { try response.checked() }
+    }
+
+    /// Returns when the container has ended. The engine kills it after `seconds`.
+    func stop(_ id: String, seconds: Int64) async throws(ProvisionerError) {
+        var patient = client
+        patient.timeMax += .seconds(seconds)
+        patient.attemptShare = (patient.timeMax - client.timeMax / 2) / patient.timeMax
+        let request = EngineRequest("POST", "\(Self.path(id))/stop", query: [("t", "\(seconds)")])
+        let response = try await send(request, with: patient, until: patient.deadline)
+        if ![304, 404].contains(response.status) { try response.checked() }
+    }
+
+    /// Removes a container with its anonymous volumes. It does nothing if the container runs or is
+    /// already being removed (409).
+    func remove(_ id: String, until deadline: NIODeadline) async throws(ProvisionerError) {
+        let response = try await send(
+            EngineRequest("DELETE", Self.path(id), query: [("v", "1")]), until: deadline)
+        if ![404, 409].contains(response.status) { try response.checked() }
+    }
+
+    func pull(_ image: DockerImage, authFile: String?, timeMax: Duration)
+        async throws(ProvisionerError)
+    {
+        var request = EngineRequest(
+            "POST", "/images/create", query: [("fromImage", image.description)])
+        request.label = "pull of \(image)"
+        if let authFile { try await Self.authorize(&request, from: authFile) }
+        var patient = client
+        // The engine cancels a pull when its connection closes.
+        (patient.timeMax, patient.attemptShare) = (timeMax, 1)
+        let response = try await send(request, with: patient, until: patient.deadline).checked()
+        // The status is sent before the download. A later failure is the last line of the progress.
+        let last = response.body.split { $0 == 0x0a || $0 == 0x0d }.last ?? []
+        let line = try? JSONValue.parse(Array(last))
+        if let error = line?["errorDetail"]?["message"]?.string ?? line?["error"]?.string {
+            throw .failed("\(response.label) failed: \(response.loggable(error))")
+        }
+    }
+
+    /// Adds the registry's credentials from a file with `USER:PASSWORD`.
+    private static func authorize(_ request: inout EngineRequest, from file: String)
+        async throws(ProvisionerError)
+    {
+        let parts = try await EngineFile.text(file).split(separator: ":", maxSplits: 1).map(
+            String.init)
+        guard parts.count == 2 else { throw .failed("docker: \(file) must contain USER:PASSWORD") }
+        let json = (["username": .string(parts[0]), "password": .string(parts[1])] as JSONValue)
+            .bytes
+        let variant = sodium_base64_VARIANT_URLSAFE
+        var text = [CChar](repeating: 0, count: sodium_base64_encoded_len(json.count, variant))
+        sodium_bin2base64(&text, text.count, json, json.count, variant)
+        let encoded = String(
+            decoding: text.dropLast().map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
+        request.headers.append(("X-Registry-Auth", encoded))
+        request.secrets.append(parts[1])
+    }
+
+    private static func path(_ id: String) -> String { "/containers/\(EngineRequest.escape(id))" }
+
+    private func send(
+        _ request: EngineRequest, with other: EngineClient? = nil, until deadline: NIODeadline
+    ) async throws(ProvisionerError) -> EngineResponse {
+        var request = request
+        request.path = try await negotiateVersion(until: deadline) + request.path
+        request.isIdempotent = true
+        let response = try await (other ?? client).send(request, until: deadline)
+        // The engine may have been upgraded to one that refuses the version.
+        if response.status == 400 { versionPrefix.withLock { $0 = nil } }
+        return response
+    }
+
+    /// New engines refuse old versions of the API, so the oldest one that they accept is used.
+    private func negotiateVersion(until deadline: NIODeadline) async throws(ProvisionerError)
+        -> String
+    {
+        if let known = versionPrefix.withLock({ $0 }) { return known }
+        let response = try await client.send(EngineRequest("GET", "/version"), until: deadline)
+            .checked()
+        let oldest = try response.json()["MinAPIVersion"]?.string?.split(separator: ".").last
+        let prefix = "/v1.\(max(Self.minorVersion, oldest.flatMap { Int($0) } ?? 0))"
+        versionPrefix.withLock { $0 = prefix }
+        return prefix
+    }
+}

@@ -3,7 +3,7 @@ import NIOPosix
 import Testing
 
 /// A folder for a test's scripts. It is deleted with this object.
-final class ScriptFolder {
+final class ScriptFolder: Sendable {
     let path: String
 
     init() throws {

@@ -41,6 +41,10 @@ import Testing
             "Sources/Policy/File/PolicyDecoder+Guards.swift",
             "Sources/Policy/File/PolicyDecoder+Schedules.swift",
             "Sources/hokmd/Scaler/Provisioners/ProvisionerPlan.swift",
+            "Sources/hokmd/Scaler/Provisioners/Docker/DockerSettings.swift",
+            "Sources/hokmd/Scaler/Provisioners/ECS/ECSSettings.swift",
+            "Sources/hokmd/Scaler/Provisioners/Kubernetes/KubernetesSettings.swift",
+            "Sources/hokmd/Scaler/Provisioners/Nomad/NomadSettings.swift",
         ]
         return try sources.flatMap { source in
             try text(of: source).matches(of: /allowedKeys: \[([^\]]*)\]/).map { match in

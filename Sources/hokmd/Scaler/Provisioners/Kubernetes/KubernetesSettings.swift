@@ -2,17 +2,64 @@ package import YAML
 
 /// The settings of the `kubernetes` provisioner.
 package struct KubernetesSettings: EngineSettings {
+    /// The Deployment whose pods are the servers.
+    var deployment: String
+    /// Nil for the namespace of the scaler's own pod.
+    var namespace: String?
+    /// The Deployment is never scaled below this. Rollouts and evictions may take one pod of that
+    /// number away, so with 2 they always leave a server.
+    var replicasMin = 2
+    /// Nil for the API server that the pod's environment names.
+    var address: EngineEndpoint?
+    var tokenFile = "\(accountFolder)/token"
+    var authorityFile = "\(accountFolder)/ca.crt"
+    var timeMax = Duration.seconds(30)
+
+    /// Where Kubernetes mounts the files of a pod's service account.
+    static let accountFolder = "/var/run/secrets/kubernetes.io/serviceaccount"
+
     package init(_ node: YAMLNode) throws(YAMLError) {
-        throw YAMLError(
-            at: (node["type"] ?? node).mark,
-            "kubernetes is not supported yet; process, systemd and command are")
+        guard let name = node["deployment"] else {
+            throw YAMLError(
+                at: (node["type"] ?? node).mark, "the kubernetes provisioner needs its deployment")
+        }
+        _ = try node.mapping(allowedKeys: [
+            "type", "deployment", "namespace", "minReplicas", "address", "tokenFile", "caFile",
+            "timeout",
+        ])
+        deployment = try Self.objectName(name)
+        if let name = node["namespace"] { namespace = try Self.objectName(name) }
+        if let count = node["minReplicas"] {
+            replicasMin = try count.int()
+            guard (0...1_000).contains(replicasMin) else {
+                throw count.expected("a number from 0 to 1000")
+            }
+        }
+        address = try node["address"]?.endpoint()
+        tokenFile = try node["tokenFile"]?.string() ?? tokenFile
+        authorityFile = try node["caFile"]?.string() ?? authorityFile
+        timeMax = try node["timeout"]?.timeLimit() ?? timeMax
     }
 
-    package var answersWithin: Duration { .zero }
+    package var answersWithin: Duration { timeMax + .seconds(5) }
 
-    package func adjust(_ settings: inout ScalerSettings) {}
+    package func adjust(_ settings: inout ScalerSettings) {
+        // The Deployment's template has the version.
+        settings.choosesVersion = false
+    }
 
     package func makeProvisioner(in context: ProvisionerContext) -> any Provisioner {
-        preconditionFailure("these settings can't be created")
+        KubernetesProvisioner(self, in: context)
+    }
+
+    /// Reads a DNS subdomain name (RFC 1123), as Kubernetes requires it for objects.
+    private static func objectName(_ node: YAMLNode) throws(YAMLError) -> String {
+        let name = try node.string()
+        let inner = "-."
+        guard let first = name.first, let last = name.last, name.count <= 253,
+            !inner.contains(first), !inner.contains(last),
+            name.allSatisfy({ $0.isASCII && ($0.isLowercase || $0.isNumber || inner.contains($0)) })
+        else { throw node.expected("a name of lower-case letters, digits, '-' and '.'") }
+        return name
     }
 }

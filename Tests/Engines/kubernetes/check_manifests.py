@@ -1,0 +1,120 @@
+"""Checks the chart and the Kustomize files: each is valid, and both describe the same objects."""
+
+import base64
+import json
+import re
+import shutil
+import sys
+import tempfile
+from pathlib import Path
+
+import yaml
+from support import BINARY, CHART, KUSTOMIZE, ROOT, Objects, kustomize, parse, passed, refusal, run
+
+# A folder with components, and the flags that make the chart equal to it.
+VARIANTS = {
+    ("overlays/small",): ["--values", f"{CHART}/values-small.yaml"],
+    ("overlays/production",): ["--values", f"{CHART}/values-production.yaml"],
+    ("base", "hpa", "monitoring"): ["--set", "scaledBy=hpa,monitoring.enabled=true"],
+    ("base", "keda", "gateway"): ["--set", "scaledBy=keda,gateway.enabled=true"],
+}
+# Custom resources, for which kubernetes-validate has no schema.
+CUSTOM_KINDS = {"HTTPRoute", "PodMonitor", "ScaledObject"}
+
+
+def helm(release: str, *flags: str) -> Objects:
+    return parse(run("helm", "template", release, CHART, "--namespace", "hokmd", *flags))
+
+
+def without_hashes(objects: Objects) -> Objects:
+    """Removes the two ways by which a changed configuration replaces the pods."""
+    text = re.sub(r"hokmd-config-\w{10}", "hokmd-config", json.dumps(objects))
+    return json.loads(re.sub(r', "annotations": {"checksum/config": "\w+"}', "", text))
+
+
+def check_sources(folder: Path) -> None:
+    for source in CHART, KUSTOMIZE:
+        shutil.copytree(source, folder / source.name)
+    run(folder / "kubernetes/generate")
+    run("diff", "-ru", KUSTOMIZE, folder / "kubernetes")
+    passed("packaging/kubernetes/generate changes nothing")
+
+    chart = yaml.safe_load((CHART / "Chart.yaml").read_text())
+    version = run(ROOT / "packaging/version").strip()
+    assert chart["version"] == chart["appVersion"] == version, f"Chart.yaml must have the version {version}"
+    policies = yaml.safe_load((CHART / "values.yaml").read_text())["policy"]["policies"]
+    shipped = yaml.safe_load((ROOT / "config/policy.yaml").read_text())["policies"]
+    # PyYAML would split the expression in `floor` at its comma.
+    for key in shipped["predictive"].keys() - {"floor"}:
+        assert policies["predictive"].get(key) == shipped["predictive"][key], (
+            f"predictive.{key} differs between packaging/helm/values.yaml and config/policy.yaml")
+    passed("the chart has the program's version and the shipped forecast")
+
+
+def check_variant(variant: tuple[str, ...], folder: Path) -> Objects:
+    run("helm", "lint", "--strict", CHART, *VARIANTS[variant])
+    objects = kustomize(*variant)
+    ours = without_hashes(objects)
+    charted = without_hashes(helm("hokmd", "--set", "existingSecret=hokmd", *VARIANTS[variant]))
+    for key in ours.keys() | charted.keys():
+        assert ours.get(key) == charted.get(key), f"{key}:\n{ours.get(key)}\n{charted.get(key)}"
+    (folder / "policy.yaml").write_text(ours["ConfigMap/hokmd-policy"]["data"]["policy.yaml"])
+    run(BINARY, "policy", "check", folder / "policy.yaml")
+    passed(f"{' + '.join(variant)}: helm lint, equal to the chart, hokmd policy check")
+    return objects
+
+
+def check_values(folder: Path) -> Objects:
+    for setting, reason in [("balancer.replicas=1", "replicas"), ("scaledBy=hand", "scaledBy"),
+                            ("servers=3", "servers"), ("policy.limits.min=30", "larger than")]:
+        assert reason in refusal("helm", "template", CHART, "--set", setting), setting
+    objects = helm("eu", "--set", ",".join([
+        "balancer.replicas=7", "storageClass=fast", "service.type=LoadBalancer", "service.annotations.a=b",
+        "image.pullSecrets[0].name=login", "server.nodeSelector.pool=spot", "server.tolerations[0].key=spot"]))
+    assert all(key.partition("/")[2].startswith("eu-hokmd") for key in objects), objects.keys()
+    assert "deployment: eu-hokmd-server" in objects["ConfigMap/eu-hokmd-policy"]["data"]["policy.yaml"]
+    assert "--bootstrap-expect=5" in json.dumps(objects["StatefulSet/eu-hokmd-scaler"])
+
+    for name, value in objects["Secret/eu-hokmd"]["data"].items():
+        (folder / name).write_bytes(base64.b64decode(value))
+        (folder / name).chmod(0o600)
+    config = objects["ConfigMap/eu-hokmd-config"]["data"]["hokmd.yaml"]
+    (folder / "hokmd.yaml").write_text(
+        config.replace("/etc/hokmd/secret", str(folder)).replace("eu-hokmd-voters", "127.0.0.1"))
+    run(BINARY, "check", "--mode", "balancer", "--config", folder / "hokmd.yaml")
+    passed("the chart refuses wrong values, and hokmd accepts its keys and configuration")
+    return objects
+
+
+def validate(renderings: list[Objects], folder: Path) -> None:
+    distinct = {yaml.safe_dump(item) for objects in renderings for item in objects.values()
+                if item["kind"] not in CUSTOM_KINDS}
+    (folder / "all.yaml").write_text("---\n".join(sorted(distinct)))
+    # The oldest version that the chart allows, and the newest that the tool has.
+    run("kubernetes-validate", "--strict", "-k", "1.30", "-k", "1.37", folder / "all.yaml")
+    (folder / "wrong.yaml").write_text(json.dumps({**renderings[0]["Service/hokmd"], "spec": {"portz": []}}))
+    assert "portz" in refusal("kubernetes-validate", "--strict", folder / "wrong.yaml")
+    passed(f"kubernetes-validate --strict: {len(distinct)} objects")
+
+
+def checkov(objects: Objects, folder: Path) -> None:
+    (folder / "all.yaml").write_text(yaml.safe_dump_all(objects.values()))
+    summary = json.loads(run("checkov", "--file", folder / "all.yaml", "--framework", "kubernetes", "--quiet",
+                             "--compact", "--skip-download", "--output", "json"))["summary"]
+    assert summary["passed"] > 0 and summary["parsing_errors"] == 0, summary
+    passed(f"checkov: {summary['passed']} passed, {summary['skipped']} explained")
+
+
+def main(folder: Path) -> None:
+    if sys.argv[1:] not in ([], ["--checkov"]):
+        sys.exit("usage: check [--checkov]")
+    check_sources(folder)
+    renderings = [check_variant(variant, folder) for variant in VARIANTS] + [check_values(folder)]
+    validate(renderings, folder)
+    if sys.argv[1:]:
+        for objects in renderings:
+            checkov(objects, folder)
+
+
+with tempfile.TemporaryDirectory() as temporary:
+    main(Path(temporary))

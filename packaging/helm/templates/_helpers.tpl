@@ -1,0 +1,45 @@
+{{/* The prefix of all names. A StatefulSet's name, with "-balancer", may have 52 characters. */}}
+{{- define "hokmd.name" -}}
+{{ ternary .Release.Name (printf "%s-hokmd" .Release.Name) (contains "hokmd" .Release.Name) | replace "." "-" | trunc 43 | trimSuffix "-" }}
+{{- end }}
+
+{{- define "hokmd.secret" -}}
+{{ .Values.existingSecret | default (include "hokmd.name" .) }}
+{{- end }}
+
+{{- define "hokmd.labels" -}}
+app.kubernetes.io/name: hokmd
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
+{{- end }}
+
+{{/* Takes a list of the context and the suffix of the object's name. */}}
+{{- define "hokmd.metadata" -}}
+{{- $ := first . -}}
+metadata:
+  name: {{ include "hokmd.name" $ }}{{ last . }}
+  namespace: {{ $.Release.Namespace | quote }}
+  labels:
+    {{- include "hokmd.labels" $ | nindent 4 }}
+{{- end }}
+
+{{/* Takes a list of the context and a mode. */}}
+{{- define "hokmd.selector" -}}
+{{ include "hokmd.labels" (first .) }}
+app.kubernetes.io/component: {{ last . }}
+{{- end }}
+
+{{- define "hokmd.config" -}}
+{{ toYaml (mergeOverwrite (dict
+  "join" (list (printf "%s-voters:7946" (include "hokmd.name" .)))
+  "admin" "0.0.0.0:7801"
+  "key-file" "/etc/hokmd/secret/cluster.key"
+  "admin-token-file" "/etc/hokmd/secret/admin.token"
+  "tls-cert" "/etc/hokmd/secret/tls.crt"
+  "tls-key" "/etc/hokmd/secret/tls.key") .Values.config) }}
+{{- end }}
+
+{{- define "hokmd.checkov" -}}
+checkov.io/skip1: CKV_K8S_11=A CPU limit pauses a node, and the others then suspect that it has failed
+checkov.io/skip2: CKV_K8S_15=A version's image never changes, and a launch must not depend on the registry
+checkov.io/skip3: CKV_K8S_43=The digest is known only after the operator has pushed the image
+{{- end }}

@@ -1,0 +1,136 @@
+{{/* The pod template of a node. Takes a list of the context and the mode. */}}
+{{- define "hokmd.pod" -}}
+{{- $ := first . -}}
+{{- $mode := last . -}}
+{{- $own := get $.Values $mode -}}
+{{- $name := include "hokmd.name" $ -}}
+{{- $acts := eq $.Values.scaledBy "hokmd" -}}
+metadata:
+  labels:
+    {{- include "hokmd.selector" . | nindent 4 }}
+    {{- if ne $mode "server" }}
+    hokmd/voter: "true"
+    {{- end }}
+  annotations: {checksum/config: {{ cat (include "hokmd.config" $) ($.Files.Get "files/start-server") | sha256sum | quote }}}
+spec:
+  {{- if eq $mode "scaler" }}
+  serviceAccountName: {{ $name }}-scaler
+  {{- end }}
+  automountServiceAccountToken: {{ eq $mode "scaler" }}
+  # The variables for a Service called hokmd would look like options.
+  enableServiceLinks: false
+  # A node needs up to 75 s after SIGTERM, and the preStop hook comes before that.
+  terminationGracePeriodSeconds: 90
+  {{- range $key, $value := dict "imagePullSecrets" $.Values.image.pullSecrets "nodeSelector" $own.nodeSelector "tolerations" $own.tolerations }}
+  {{- if $value }}
+  {{ $key }}: {{ toJson $value }}
+  {{- end }}
+  {{- end }}
+  securityContext:
+    runAsNonRoot: true
+    runAsUser: 10001
+    runAsGroup: 10001
+    fsGroup: 10001
+    # Otherwise each start would open the private files of a volume to the group.
+    fsGroupChangePolicy: OnRootMismatch
+    seccompProfile: {type: RuntimeDefault}
+  # ScheduleAnyway lets the other zones replace the pods of one that has failed.
+  topologySpreadConstraints:
+  {{- range list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
+  - topologyKey: {{ . }}
+    maxSkew: 1
+    whenUnsatisfiable: ScheduleAnyway
+    labelSelector:
+      matchLabels:
+        {{- include "hokmd.labels" $ | nindent 8 }}
+        {{ eq $mode "server" | ternary "app.kubernetes.io/component: server" "hokmd/voter: \"true\"" }}
+  {{- end }}
+  containers:
+  - name: hokmd
+    image: {{ $.Values.image.repository }}:{{ $.Values.image.tag | default $.Chart.AppVersion }}
+    imagePullPolicy: {{ $.Values.image.pullPolicy }}
+    {{- if eq $mode "server" }}
+    command: [/bin/sh, /etc/hokmd/config/start-server{{ if not $acts }}, --self-named{{ end }}]
+    {{- else }}
+    args:
+    - --mode={{ $mode }}
+    - --state-dir=/var/lib/hokmd
+    - --audit-log=/var/lib/hokmd/audit.log
+    # More than half of the balancers and scalers, so that they can't found two clusters.
+    - --bootstrap-expect={{ div (add $.Values.balancer.replicas $.Values.scaler.replicas) 2 | add1 | max 3 }}
+    {{- end }}
+    {{- if eq $mode "scaler" }}
+    - --policy=/etc/hokmd/policy/policy.yaml
+    {{- if not $acts }}
+    - --dry-run=true
+    {{- end }}
+    {{- end }}
+    env:
+    - {name: HOKMD_CONFIG, value: /etc/hokmd/config/hokmd.yaml}
+    - {name: HOKMD_ADVERTISE, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+    {{- if eq $mode "server" }}
+    - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+    {{- end }}
+    ports:
+    - {name: admin, containerPort: 7801}
+    {{- if eq $mode "balancer" }}
+    - {name: players, containerPort: 8080}
+    {{- end }}
+    {{- if eq $mode "server" }}
+    # Holds the liveness probe back while the pod waits for its name. The scaler reads from it whether
+    # the server was ever ready, and ends one that takes too long.
+    startupProbe:
+      httpGet: {path: /readyz, port: admin, scheme: HTTPS}
+      periodSeconds: 1
+      timeoutSeconds: 2
+      failureThreshold: 3600
+    {{- end }}
+    readinessProbe:
+      httpGet: {path: /readyz, port: admin, scheme: HTTPS}
+      periodSeconds: 2
+      timeoutSeconds: 2
+    livenessProbe:
+      httpGet: {path: /healthz, port: admin, scheme: HTTPS}
+      periodSeconds: 10
+      timeoutSeconds: 5
+    {{- if eq $mode "server" }}
+    # Begins to move the rooms; after SIGTERM the server waits until all have moved. The command fails
+    # in a pod that has no server yet.
+    lifecycle:
+      preStop: {exec: {command: [/bin/sh, -c, hokmd drain || true]}}
+    {{- else if eq $mode "balancer" }}
+    # Proxies must stop sending players here before the balancer tells its own to reconnect.
+    lifecycle:
+      preStop: {sleep: {seconds: 5}}
+    {{- end }}
+    resources:
+      {{- toYaml $own.resources | nindent 6 }}
+    securityContext:
+      allowPrivilegeEscalation: false
+      readOnlyRootFilesystem: true
+      capabilities: {drop: [ALL]}
+    volumeMounts:
+    - {name: config, mountPath: /etc/hokmd/config, readOnly: true}
+    - {name: secret, mountPath: /etc/hokmd/secret, readOnly: true}
+    - {name: state, mountPath: /var/lib/hokmd}
+    {{- if eq $mode "server" }}
+    - {name: pod, mountPath: /etc/hokmd/pod, readOnly: true}
+    {{- else if eq $mode "scaler" }}
+    - {name: policy, mountPath: /etc/hokmd/policy, readOnly: true}
+    {{- end }}
+  volumes:
+  - {name: config, configMap: {name: {{ $name }}-config}}
+  # 288 is the mode 0440.
+  - {name: secret, secret: {secretName: {{ include "hokmd.secret" $ }}, defaultMode: 288}}
+  {{- if eq $mode "server" }}
+  - {name: state, emptyDir: {}}
+  - name: pod
+    downwardAPI:
+      items:
+      - {path: instance, fieldRef: {fieldPath: "metadata.labels['hokmd/instance']"}}
+      - {path: zone, fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
+      - {path: uid, fieldRef: {fieldPath: metadata.uid}}
+  {{- else if eq $mode "scaler" }}
+  - {name: policy, configMap: {name: {{ $name }}-policy}}
+  {{- end }}
+{{- end }}

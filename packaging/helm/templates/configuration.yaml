@@ -1,0 +1,21 @@
+{{- if gt (int .Values.policy.limits.min) (int .Values.policy.limits.max) }}
+{{- fail "policy.limits.min is larger than policy.limits.max" }}
+{{- end -}}
+apiVersion: v1
+kind: ConfigMap
+{{ include "hokmd.metadata" (list . "-config") }}
+data:
+  hokmd.yaml: |
+    {{- include "hokmd.config" . | nindent 4 }}
+  start-server: |
+    {{- .Files.Get "files/start-server" | trim | nindent 4 }}
+---
+apiVersion: v1
+kind: ConfigMap
+{{ include "hokmd.metadata" (list . "-policy") }}
+data:
+  policy.yaml: |
+    # config/policy.yaml explains the keys. Check a change with: hokmd policy check FILE
+    {{- $provisioner := dict "type" "kubernetes" "deployment" (print (include "hokmd.name" .) "-server") }}
+    {{- $fixed := dict "apiVersion" "hokmd/v1" "kind" "ScalingPolicy" "provisioner" $provisioner }}
+    {{- mergeOverwrite $fixed .Values.policy | toYaml | nindent 4 }}

@@ -1,0 +1,25 @@
+{{- if eq .Values.scaledBy "hpa" -}}
+# Needs an adapter for external metrics. The rule for prometheus-adapter:
+#
+#   externalRules:
+#   - seriesQuery: hokmd_scaler_target_instances
+#     resources: {overrides: {namespace: {resource: namespace}}}
+#     metricsQuery: max(<<.Series>>{<<.LabelMatchers>>} and hokmd_scaler_acting == 1)
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+{{ include "hokmd.metadata" (list . "-server") }}
+spec:
+  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: {{ include "hokmd.name" . }}-server}
+  minReplicas: {{ .Values.policy.limits.min }}
+  maxReplicas: {{ .Values.policy.limits.max }}
+  metrics:
+  - type: External
+    external:
+      metric: {name: hokmd_scaler_target_instances}
+      target: {type: AverageValue, averageValue: "1"}
+  behavior:
+    # The policy has waited already. One pod at a time leaves each room a copy.
+    scaleDown:
+      stabilizationWindowSeconds: 30
+      policies: [{type: Pods, value: 1, periodSeconds: 30}]
+{{- end }}

@@ -1,0 +1,55 @@
+{{- if .Values.networkPolicy.enabled -}}
+# Gossip and links only between the nodes, the admin port only for monitoring, and DNS.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+{{ include "hokmd.metadata" (list . "") }}
+spec:
+  podSelector:
+    matchLabels:
+      {{- include "hokmd.labels" . | nindent 6 }}
+  policyTypes: [Ingress, Egress]
+  ingress:
+  - ports: [{port: 7946, protocol: UDP}, {port: 7946}, {port: 7947}]
+    from:
+    - podSelector:
+        matchLabels:
+          {{- include "hokmd.labels" . | nindent 10 }}
+  - ports: [{port: 7801}]
+    from:
+    - namespaceSelector:
+        matchLabels: {kubernetes.io/metadata.name: {{ quote .Values.monitoring.namespace }}}
+  egress:
+  - ports: [{port: 7946, protocol: UDP}, {port: 7946}, {port: 7947}]
+    to:
+    - podSelector:
+        matchLabels:
+          {{- include "hokmd.labels" . | nindent 10 }}
+  - ports: [{port: 53, protocol: UDP}, {port: 53}]
+---
+# Players reach the balancers.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+{{ include "hokmd.metadata" (list . "-balancer") }}
+spec:
+  podSelector:
+    matchLabels:
+      {{- include "hokmd.selector" (list . "balancer") | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+  - ports: [{port: 8080}]
+---
+# The scaler reaches the API server, whose address differs from cluster to cluster.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+{{ include "hokmd.metadata" (list . "-scaler") }}
+spec:
+  podSelector:
+    matchLabels:
+      {{- include "hokmd.selector" (list . "scaler") | nindent 6 }}
+  policyTypes: [Egress]
+  egress:
+  - ports:
+    {{- range .Values.networkPolicy.apiServerPorts }}
+    - port: {{ . }}
+    {{- end }}
+{{- end }}

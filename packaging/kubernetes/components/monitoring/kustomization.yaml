@@ -1,0 +1,4 @@
+# Lets the Prometheus Operator scrape all nodes.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+resources: [monitoring.yaml]

@@ -1,0 +1,75 @@
+# config/policy.yaml explains the keys. Check a change with: hokmd policy check FILE
+apiVersion: hokmd/v1
+capacity:
+  playersPerInstance: 150
+  startTime: auto
+guards:
+  collapse:
+    drop: 25%
+    freezeScaleIn: 45m
+    within: 10m
+  failedAction:
+    backoff: 1m..15m
+    readyWithin: 6m
+    then: rollback
+  flap:
+    budget: 6
+    per: 1h
+    then: widen
+kind: ScalingPolicy
+limits:
+  max: 5
+  maxDown: 2
+  maxUp: 3
+  min: 2
+mode: act
+policies:
+  buffer:
+    free: max(20%, 60)
+    hold: 15m
+    of: players
+  predictive:
+    band: 2.5%
+    cushion: 0%
+    fallback: buffer
+    floor:
+      buffer:
+        free: max(2%, 20)
+        of: players
+    forecast:
+      errorMax: 25%
+      history: 28d
+      metric: players
+      models:
+      - persist
+      - trend
+      - holtWinters
+      - daily
+      - weekly
+      quantile: 0.999
+      quantileIn: 0.95
+      speaksAfter: 2h
+    hold: 3m
+    lead:
+      in: 30m
+      out: start
+    settle: 35m
+  thresholds:
+    cooldown:
+      down: 15m
+      up: 5m
+    rules:
+    - do: up 3
+      for: 1m
+      ignoreCooldown: true
+      name: cpu-emergency
+      when: max(cpu) > 90%
+    - do: up 3
+      for: 1m
+      ignoreCooldown: true
+      name: memory-emergency
+      when: max(memory) > 85%
+policy: predictive
+provisioner:
+  deployment: hokmd-server
+  type: kubernetes

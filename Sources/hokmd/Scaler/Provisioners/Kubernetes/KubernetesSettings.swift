@@ -29,12 +29,7 @@ package struct KubernetesSettings: EngineSettings {
         ])
         deployment = try Self.objectName(name)
         if let name = node["namespace"] { namespace = try Self.objectName(name) }
-        if let count = node["minReplicas"] {
-            replicasMin = try count.int()
-            guard (0...1_000).contains(replicasMin) else {
-                throw count.expected("a number from 0 to 1000")
-            }
-        }
+        replicasMin = try node["minReplicas"]?.int(in: 0...1_000) ?? replicasMin
         address = try node["address"]?.endpoint()
         tokenFile = try node["tokenFile"]?.string() ?? tokenFile
         authorityFile = try node["caFile"]?.string() ?? authorityFile

@@ -1,0 +1,174 @@
+"""Operates hokmd in the Kubernetes of with-cluster, with the commands of docs/deploying.md."""
+
+import json
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+from typing import Any
+
+from support import BINARY, CHART, KUSTOMIZE, passed, playing, refusal, run, wait
+
+SERVERS = "app.kubernetes.io/component=server"
+
+
+class Installation:
+    def __init__(self, namespace: str) -> None:
+        self.namespace = namespace
+        run("kubectl", "create", "namespace", namespace)
+        run("kubectl", "label", "namespace", namespace, "pod-security.kubernetes.io/enforce=restricted")
+
+    def kubectl(self, command: str, *words: str | Path, stdin: str = "") -> str:
+        return run("kubectl", "-n", self.namespace, *command.split(), *words, stdin=stdin)
+
+    def get(self, what: str) -> Any:
+        return json.loads(self.kubectl(f"get -o json {what}"))
+
+    def helm(self, *settings: str) -> None:
+        run("helm", "upgrade", "--install", "hokmd", CHART, "-n", self.namespace, "--reset-then-reuse-values",
+            *(f"--set={setting}" for setting in settings))
+
+    def servers(self) -> list[dict[str, Any]]:
+        members = json.loads(self.kubectl("exec hokmd-scaler-0 -- hokmd members --json"))["members"]
+        return [member for member in members if member["name"].startswith("auto-")
+                and (member["status"], member["state"]) == ("alive", "ready")]
+
+    def pods(self) -> set[str]:
+        return {pod["metadata"]["name"] for pod in self.get(f"pods -l {SERVERS}")["items"]}
+
+    def settle(self, what: str, count: int) -> None:
+        """Waits until Kubernetes and hokmd both have exactly this number of servers."""
+        def is_settled() -> bool:
+            deployment = self.get("deployment/hokmd-server")
+            return (count == deployment["spec"]["replicas"] == deployment["status"].get("readyReplicas")
+                    == len(self.pods()) == len(self.servers()))
+
+        for workload in "statefulset/hokmd-scaler", "statefulset/hokmd-balancer", "deployment/hokmd-server":
+            self.kubectl("rollout status", workload)
+        wait(f"{what}: {count} servers", is_settled)
+
+    def address(self) -> str:
+        return f"{self.get('service/hokmd')['spec']['clusterIP']}:80"
+
+    def play_briefly(self) -> None:
+        run(BINARY, "load", "burst", "--size", "40", "--duration", "5s", "--url", f"ws://{self.address()}")
+
+    def scaler_log(self) -> str:
+        return self.kubectl("logs hokmd-scaler-0")
+
+
+def fixed(count: int) -> str:
+    return f"policy.policies.test.fixed={count}"
+
+
+def check_permissions(site: Installation) -> None:
+    account = f"system:serviceaccount:{site.namespace}:hokmd-scaler"
+    for request in ["get secrets", "create pods", "create pods --subresource exec", "patch deployments/hokmd-server",
+                    "patch deployments/other --subresource scale", "list pods -n default"]:
+        assert refusal("kubectl", "-n", site.namespace, "auth", "can-i", "--as", account, *request.split()) == "no\n"
+    passed("the scaler's Role allows nothing else")
+
+
+def scale_and_replace(site: Installation) -> None:
+    site.helm(fixed(5))
+    site.settle("a changed policy", 5)
+    before = site.pods()
+    site.helm(fixed(2))
+    site.settle("scale-in", 2)
+    assert site.pods() < before, "Kubernetes removed a server that the scaler had not chosen"
+
+    pod = min(site.pods())
+    site.kubectl(f"create --raw /api/v1/namespaces/{site.namespace}/pods/{pod}/eviction -f -",
+                 stdin=json.dumps({"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": pod}}))
+    site.settle("an eviction", 2)
+    assert pod not in site.pods()
+
+    before = site.pods()
+    site.kubectl("scale deployment/hokmd-server --replicas 4")
+    site.settle("spare pods are removed", 2)
+    assert site.pods() == before
+
+
+def survive_broken_image(site: Installation) -> None:
+    site.helm("policy.guards.failedAction.readyWithin=20s", "policy.guards.failedAction.backoff=1s..2s", fixed(3))
+    site.settle("before a broken image", 3)
+    before, seen = site.pods(), set()
+    site.kubectl("patch deployment/hokmd-server --field-manager helm -p", json.dumps({"spec": {"template": {"spec": {
+        "containers": [{"name": "hokmd", "image": "hokmd:missing", "imagePullPolicy": "Never"}]}}}}))
+
+    def has_failed_twice() -> bool:
+        seen.update(site.pods() - before)
+        return len(seen) > 2
+
+    wait("two launches of a broken image fail", has_failed_twice)
+    assert len(site.pods() & before) == len(site.servers()) == 2
+    site.kubectl("rollout undo deployment/hokmd-server")
+    site.settle("rollout undo", 3)
+
+
+def lose_all_pods(site: Installation, count: int) -> None:
+    site.kubectl("delete pods --all")
+    site.settle("all pods deleted", count)
+    site.play_briefly()
+    # Stopped processes can't leave in order, as in a power cut.
+    for pod in site.get("pods")["items"]:
+        container = pod["status"]["containerStatuses"][0]["containerID"].removeprefix("containerd://")
+        run("ctr", "--namespace", "k8s.io", "tasks", "kill", "--all", "--signal", "SIGSTOP", container)
+    site.kubectl("delete pods --all --grace-period 1")
+    site.settle("all pods killed", count)
+    site.play_briefly()
+
+
+def with_helm(site: Installation) -> None:
+    site.helm("policy.policy=test", fixed(2))
+    site.settle("helm install", 2)
+    assert {server["zone"] for server in site.servers()} == {"zone-a"}, site.servers()
+    check_permissions(site)
+    with playing(site.address()):
+        scale_and_replace(site)
+    with playing(site.address(), "--max-closed", "1000"):
+        before = {pod["metadata"]["uid"] for pod in site.get("pods")["items"]}
+        site.helm("config.bots=easy")
+        site.settle("an upgrade of all pods", 2)
+        assert not before & {pod["metadata"]["uid"] for pod in site.get("pods")["items"]}
+        survive_broken_image(site)
+
+
+def with_kustomize(site: Installation) -> None:
+    site.kubectl("create -f -", stdin=run(KUSTOMIZE / "make-secret"))
+    site.kubectl("apply --dry-run=server -k", KUSTOMIZE / "overlays/production")
+    site.kubectl("apply -k", KUSTOMIZE / "overlays/small")
+    site.settle("kubectl apply", 2)
+    before = site.pods()
+    site.kubectl("apply -k", KUSTOMIZE / "overlays/small")
+    site.settle("applied again", 2)
+    assert site.pods() == before
+    lose_all_pods(site, 2)
+
+    with tempfile.TemporaryDirectory() as backup:
+        assert "cluster.key" in site.kubectl("get secret hokmd -o yaml")
+        wait("a backup has the history", lambda: [
+            site.kubectl(f"cp hokmd-scaler-0:/var/lib/hokmd/history {backup}"), *Path(backup).iterdir()][1:])
+
+    site.kubectl("apply -f", KUSTOMIZE / "components/hpa/hpa.yaml")
+    site.kubectl("delete pod", min(site.pods()))
+    wait("the scaler refuses to act beside an HPA", lambda: "HorizontalPodAutoscaler hokmd-server" in site.scaler_log())
+
+
+def with_hpa(site: Installation) -> None:
+    """There is no adapter for the metric, so the HPA only keeps its minimum."""
+    site.helm("scaledBy=hpa")
+    site.settle("scaled by an HPA", 2)
+    lose_all_pods(site, 2)
+
+
+SCENARIOS = {"helm": with_helm, "hokmd": with_kustomize, "hpa": with_hpa}
+for name in sys.argv[1:] or SCENARIOS:
+    installation = Installation(name)
+    try:
+        SCENARIOS[name](installation)
+    except Exception:
+        for report in "get pods --show-labels", "logs --prefix --tail 25 -l app.kubernetes.io/name=hokmd":
+            subprocess.run(["kubectl", "-n", name, *report.split()], check=False)
+        raise
+    run("kubectl", "delete", "namespace", name, "--wait=false")

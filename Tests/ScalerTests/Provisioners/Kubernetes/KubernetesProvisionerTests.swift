@@ -1,0 +1,145 @@
+import Gossip
+import Synchronization
+import Testing
+
+@testable import Scaler
+
+@Suite struct KubernetesProvisionerTests {
+    private typealias Rig = EngineRig<FakeKubernetes>
+
+    private func threeServers() async throws -> (Rig, any Provisioner) {
+        let rig = try await Rig()
+        let provisioner = try rig.provisioner()
+        for number in 1...3 { try await provisioner.launch("auto-\(number)") }
+        return (rig, provisioner)
+    }
+
+    private func listUntilSparesAreDue(_ provisioner: any Provisioner) async throws {
+        for _ in 0..<KubernetesProvisioner.listsWithSparesMax { _ = try await provisioner.list() }
+    }
+
+    @Test(arguments: EngineContract.allCases)
+    func `it keeps the contract`(clause: EngineContract) async throws {
+        try await clause.check(FakeKubernetes.self)
+    }
+
+    @Test func `scale-in lowers the replicas and creates no pod`() async throws {
+        let (rig, provisioner) = try await threeServers()
+        try await provisioner.terminate(InstanceID("auto-2"))
+        #expect(rig.engine.running == ["auto-1", "auto-3"])
+        #expect(rig.engine.replicas == 2 && rig.engine.podsCreated == 3)
+    }
+
+    @Test(arguments: [FakeKubernetes.Pod.Stage.pending, .waiting, .drained])
+    func `scale-in keeps a server that Kubernetes would remove first`(
+        stage: FakeKubernetes.Pod.Stage
+    ) async throws {
+        let (rig, provisioner) = try await threeServers()
+        try rig.change { ($0.pods[2].stage, $0.newPodsStayPending) = (stage, true) }
+        try await provisioner.terminate(InstanceID("auto-1"))
+        #expect(rig.engine.running == ["auto-2", "auto-3"] && rig.engine.replicas == 2)
+    }
+
+    @Test func `the replacement of a deleted pod serves the next launch`() async throws {
+        let (rig, provisioner) = try await threeServers()
+        try rig.change { $0.pods[0].isTerminating = true }
+        try await provisioner.terminate(InstanceID("auto-1"))
+        try await provisioner.launch("auto-4")
+        #expect(rig.engine.replicas == 3 && rig.engine.podsCreated == 4)
+        // The deleted pod may still have rooms.
+        #expect(try await provisioner.listedNames() == ["auto-1", "auto-2", "auto-3", "auto-4"])
+        #expect(try await provisioner.list().allSatisfy { $0.launchedAt != nil })
+    }
+
+    @Test func `a failed launch keeps its replica`() async throws {
+        let (rig, provisioner) = try await threeServers()
+        try rig.change { $0.newPodsStayPending = true }
+        try await provisioner.launch("auto-4")
+        try await provisioner.terminate(InstanceID("auto-4"))
+        try await listUntilSparesAreDue(provisioner)
+        #expect(rig.engine.running.count == 3 && rig.engine.replicas == 4)
+    }
+
+    @Test func `the replicas stay at their minimum`() async throws {
+        let (rig, _) = try await threeServers()
+        try rig.change { $0.replicasMin = 2 }
+        let provisioner = try rig.provisioner()
+        for name in ["auto-1", "auto-2"] { try await provisioner.terminate(InstanceID(name)) }
+        try await listUntilSparesAreDue(provisioner)
+        #expect(rig.engine.running == ["auto-3"] && rig.engine.replicas == 2)
+    }
+
+    @Test func `spare pods are removed, but not in a rollout or a dry run`() async throws {
+        let (rig, provisioner) = try await threeServers()
+        try rig.change { $0.replicas = 5 }
+        try await listUntilSparesAreDue(rig.provisioner())
+        try rig.change { $0.pods[4].hash = "new" }
+        try await listUntilSparesAreDue(provisioner)
+        try rig.change { $0.pods[4].hash = $0.pods[0].hash }
+        _ = try await provisioner.list()
+        #expect(rig.engine.replicas == 5)
+        try await listUntilSparesAreDue(provisioner)
+        #expect(rig.engine.running.count == 3 && rig.engine.replicas == 3)
+    }
+
+    @Test func `it changes nothing beside a HorizontalPodAutoscaler`() async throws {
+        let (rig, provisioner) = try await threeServers()
+        try rig.change { $0.autoscaled.append("hokm-server") }
+        rig.inject(nil)
+        let refusal = ProvisionerError.failed(
+            "kubernetes: the HorizontalPodAutoscaler by-cpu also scales hokm-server; "
+                + "delete it, or run the scaler with dry-run")
+        await #expect(throws: refusal) { try await provisioner.launch("auto-4") }
+        await #expect(throws: refusal) { try await provisioner.terminate(InstanceID("auto-1")) }
+        #expect(try await provisioner.list().count == 3)
+        #expect(rig.mutations == 0)
+    }
+
+    @Test func `a quota is reported, and repeated launches do not add replicas`() async throws {
+        let (rig, provisioner) = try await threeServers()
+        let message = #"pods "hokm-server-4" is forbidden: exceeded quota: small, limited: pods=3"#
+        try rig.change { $0.replicaFailure = message }
+        for name in ["auto-4", "auto-5"] {
+            await #expect(throws: ProvisionerError.exhausted("kubernetes: \(message)")) {
+                try await provisioner.launch(name)
+            }
+        }
+        #expect(rig.engine.replicas == 4)
+    }
+
+    @Test func `a list begins again when its continue token has expired`() async throws {
+        let (rig, provisioner) = try await threeServers()
+        let pages = Atomic(0)
+        rig.inject { request, _ in
+            request.query["continue"] != nil && pages.add(1, ordering: .relaxed).oldValue == 0
+                ? .reject(FakeKubernetes.status(410, "Expired", "the token is too old")) : nil
+        }
+        #expect(try await provisioner.listedNames() == ["auto-1", "auto-2", "auto-3"])
+        withExtendedLifetime(rig) {}
+    }
+
+    @Test(arguments: [
+        ("namespace: hokm", "needs its deployment"), ("deployment: a/../b", "lower-case letters"),
+        ("deployment: a, namespace: Hokm", "lower-case letters"),
+        ("deployment: a, minReplicas: -1", "1000"), ("deployment: a, replicas: 2", "unknown key"),
+    ])
+    func `a mistake in the settings is named`(keys: String, reason: String) throws {
+        let error = try #require(throws: (any Error).self) {
+            try ProvisionerPlan(yaml: "{type: kubernetes, \(keys)}")
+        }
+        #expect("\(error)".contains(reason))
+    }
+
+    @Test func `only the pod's environment names the default API server`() {
+        let pod = ["KUBERNETES_SERVICE_HOST": "fd00::1", "KUBERNETES_SERVICE_PORT": "6443"]
+        #expect(KubernetesProvisioner.endpoint { pod[$0] }?.description == "https://[fd00::1]:6443")
+        #expect(KubernetesProvisioner.endpoint { _ in nil } == nil)
+    }
+
+    /// packaging/helm/files/start-server gives such names.
+    @Test func `a self-named server votes like a launched one, but is not the scaler's`() {
+        let name = "auto-10000000000000000000"
+        #expect(LaunchedServer.isName(name))
+        #expect(InstanceID(name).serial(prefix: LaunchedServer.namePrefix) == nil)
+    }
+}

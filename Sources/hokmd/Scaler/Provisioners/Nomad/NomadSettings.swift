@@ -1,18 +1,40 @@
 package import YAML
 
-/// The settings of the `nomad` provisioner.
+/// The settings of the `nomad` provisioner. For those that are nil, the variables of Nomad's own
+/// command apply.
 package struct NomadSettings: EngineSettings {
+    /// The parameterized job that runs one server.
+    var job = "hokmd-server"
+    var endpoint: EngineEndpoint?
+    var namespace: String?
+    /// A file with the ACL token. It is read for each request, because tokens are renewed.
+    var tokenFile: String?
+    var timeMax = Duration.seconds(30)
+
     package init(_ node: YAMLNode) throws(YAMLError) {
-        throw YAMLError(
-            at: (node["type"] ?? node).mark,
-            "nomad is not supported yet; process, systemd and command are")
+        _ = try node.mapping(allowedKeys: [
+            "type", "job", "endpoint", "namespace", "tokenFile", "timeout",
+        ])
+        job = try node["job"].map(Self.name) ?? job
+        endpoint = try node["endpoint"]?.endpoint()
+        namespace = try node["namespace"].map(Self.name)
+        tokenFile = try node["tokenFile"]?.string()
+        timeMax = try node["timeout"]?.timeLimit() ?? timeMax
     }
 
-    package var answersWithin: Duration { .zero }
+    package var answersWithin: Duration { timeMax + .seconds(5) }
 
     package func adjust(_ settings: inout ScalerSettings) {}
 
     package func makeProvisioner(in context: ProvisionerContext) -> any Provisioner {
-        preconditionFailure("these settings can't be created")
+        NomadProvisioner(self, in: context)
+    }
+
+    private static func name(_ node: YAMLNode) throws(YAMLError) -> String {
+        let text = try node.string()
+        guard InstanceID(text).isPlain else {
+            throw node.expected("a name of letters, digits, '-', '_' and '.'")
+        }
+        return text
     }
 }

@@ -1,0 +1,37 @@
+internal import NIOCore
+internal import Policy
+internal import Synchronization
+
+/// Keeps AWS credentials, and renews them before they expire.
+final class AWSCredentialCache: Sendable {
+    private let context: ProvisionerContext
+    private let timeMax: Duration
+    private let cached = Mutex<AWSCredentials?>(nil)
+
+    /// AWS provides new credentials at least this long before the old ones expire.
+    private static let margin = Duration.seconds(300)
+
+    /// - Parameter timeMax: the time limit of a renewal.
+    init(timeMax: Duration, in context: ProvisionerContext) {
+        self.timeMax = timeMax
+        self.context = context
+    }
+
+    /// - Parameter wereRefused: whether AWS has refused the credentials of the last call.
+    func credentials(
+        at now: Moment, wereRefused: Bool = false, until deadline: NIODeadline
+    ) async throws(ProvisionerError) -> AWSCredentials {
+        let former = wereRefused ? nil : cached.withLock { $0 }
+        let remaining = former?.expiresAt.map { $0 - now } ?? .zero
+        if let former, remaining > Self.margin { return former }
+        do {
+            let fresh = try await AWSCredentialSource(context.environment).fetch(
+                timeMax: timeMax, until: deadline, in: context)
+            cached.withLock { $0 = fresh }
+            return fresh
+        } catch {
+            guard let former, remaining > .zero else { throw error }
+            return former
+        }
+    }
+}

@@ -1,0 +1,100 @@
+internal import JSON
+internal import NIOCore
+internal import Policy
+
+/// Sends signed requests about one cluster to the ECS API.
+struct ECSClient: Sendable {
+    let http: EngineClient
+    private let cluster: String
+    private let region: String
+    private let cache: AWSCredentialCache
+
+    /// The most tasks that DescribeTasks accepts.
+    private static let batchMax = 100
+
+    init(_ settings: ECSSettings, in context: ProvisionerContext) throws(ProvisionerError) {
+        let regions = ["AWS_REGION", "AWS_DEFAULT_REGION"].compactMap(context.environment)
+        guard let region = settings.region ?? regions.first(where: { !$0.isEmpty }),
+            ECSSettings.isRegion(region),
+            let endpoint = settings.endpoint
+                ?? EngineEndpoint(
+                    "https://ecs.\(region).amazonaws.com\(region.hasPrefix("cn-") ? ".cn" : "")")
+        else { throw .failed("ecs: no valid region: set region in the policy, or AWS_REGION") }
+        var http = EngineClient("ecs", at: endpoint, timeMax: settings.timeMax, in: context)
+        http.classify = Self.verdict
+        self.http = http
+        self.region = region
+        cluster = settings.cluster
+        // If a renewal hangs, time is left for the request with the former credentials.
+        cache = AWSCredentialCache(timeMax: settings.timeMax / 2, in: context)
+    }
+
+    /// Sends an action, which must be idempotent, and returns the response whatever its status is.
+    func send(
+        _ action: String, _ parameters: JSONValue, until deadline: NIODeadline
+    ) async throws(ProvisionerError) -> EngineResponse {
+        var body = parameters
+        body["cluster"] = .string(cluster)
+        return try await http.send(until: deadline) { attempt throws(ProvisionerError) in
+            var request = EngineRequest(
+                "POST", "/",
+                headers: [
+                    ("Content-Type", "application/x-amz-json-1.1"),
+                    ("X-Amz-Target", "AmazonEC2ContainerServiceV20141113.\(action)"),
+                ], json: body, isIdempotent: true)
+            request.label = action
+            let credentials = try await cache.credentials(
+                at: .now, wereRefused: attempt.renewsCredentials, until: deadline)
+            AWSSigner(credentials: credentials, region: region, service: "ecs")
+                .sign(&request, for: http.endpoint, at: .now)
+            return request
+        }
+    }
+
+    /// The ARNs of the tasks with this `startedBy` that were not told to stop.
+    func listTasks(
+        startedBy: String, until deadline: NIODeadline
+    ) async throws(ProvisionerError) -> [String] {
+        var arns: [String] = []
+        var parameters: JSONValue = ["startedBy": .string(startedBy)]
+        while true {
+            let response = try await send("ListTasks", parameters, until: deadline).checked()
+            let page = try response.json()
+            guard let listed = page["taskArns"]?.array else {
+                throw response.invalid("has no taskArns")
+            }
+            arns += listed.compactMap(\.string)
+            guard let next = page["nextToken"]?.string, !next.isEmpty else { return arns }
+            parameters["nextToken"] = .string(next)
+        }
+    }
+
+    /// Omits the tasks that ECS reports as missing.
+    func describeTasks(
+        _ arns: [String], until deadline: NIODeadline
+    ) async throws(ProvisionerError) -> [ECSTask] {
+        var tasks: [ECSTask] = []
+        for start in stride(from: 0, to: arns.count, by: Self.batchMax) {
+            let batch = arns[start...].prefix(Self.batchMax).map(JSONValue.string)
+            tasks += try ECSTask.all(
+                in: await send("DescribeTasks", ["tasks": .array(batch)], until: deadline))
+        }
+        return tasks
+    }
+
+    /// The name of an error, without the namespace that may precede it.
+    static func errorType(_ response: EngineResponse) -> Substring? {
+        guard !response.isSuccess else { return nil }
+        return (try? response.json())?["__type"]?.string?.split(separator: "#").last
+    }
+
+    /// AWS reports throttling and expired credentials with status 400.
+    private static func verdict(_ response: EngineResponse) -> EngineResponse.Verdict {
+        switch errorType(response) {
+        case "ThrottlingException", "RequestLimitExceeded": .notExecuted
+        case "ExpiredTokenException", "UnrecognizedClientException", "InvalidClientTokenId":
+            .unauthorized
+        default: response.standardVerdict
+        }
+    }
+}

@@ -1,0 +1,46 @@
+internal import NIOCore
+
+/// Sends requests to Nomad's HTTP API, with the namespace, the region and the ACL token.
+struct NomadClient: Sendable {
+    let http: EngineClient
+    private let scope: [(String, String)]
+    private let tokenFile: String?
+    private let token: String?
+
+    init(_ settings: NomadSettings, in context: ProvisionerContext) throws(ProvisionerError) {
+        func variable(_ name: String) -> String? {
+            context.environment(name).flatMap { $0.isEmpty ? nil : $0 }
+        }
+        let url = variable("NOMAD_ADDR") ?? "http://127.0.0.1:4646"
+        guard let endpoint = settings.endpoint ?? EngineEndpoint(url) else {
+            throw .failed("nomad: NOMAD_ADDR must be \(EngineEndpoint.forms)")
+        }
+        let tls = EngineTLS(
+            authorityFile: variable("NOMAD_CACERT"), certificateFile: variable("NOMAD_CLIENT_CERT"),
+            keyFile: variable("NOMAD_CLIENT_KEY"), serverName: variable("NOMAD_TLS_SERVER_NAME"))
+        var http = EngineClient(
+            "nomad", at: endpoint, tls: tls, timeMax: settings.timeMax, in: context)
+        // Nomad refuses an expired token with 403.
+        http.classify = { $0.status == 403 ? .unauthorized : $0.standardVerdict }
+        self.http = http
+        var scope = [("namespace", settings.namespace ?? variable("NOMAD_NAMESPACE") ?? "default")]
+        if let region = variable("NOMAD_REGION") { scope.append(("region", region)) }
+        self.scope = scope
+        tokenFile = settings.tokenFile
+        token = variable("NOMAD_TOKEN")
+    }
+
+    /// Throws unless the response is a success.
+    func send(
+        _ request: EngineRequest, until deadline: NIODeadline
+    ) async throws(ProvisionerError) -> EngineResponse {
+        try await http.send(until: deadline) { _ throws(ProvisionerError) in
+            var request = request
+            request.query += scope
+            var token = token
+            if let tokenFile { token = try await EngineFile.text(tokenFile) }
+            if let token { request.headers.append(("X-Nomad-Token", token)) }
+            return request
+        }.checked()
+    }
+}

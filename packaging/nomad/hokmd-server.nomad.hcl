@@ -1,0 +1,81 @@
+# One game server. The scaler dispatches this job for each server, and stops the one that it has
+# drained. See docs/deploying.md.
+variable "image" {
+  description = "The image of `make image`, as the clients can pull it"
+  type        = string
+}
+
+job "hokmd-server" {
+  namespace = "hokmd"
+  type      = "batch"
+
+  parameterized {
+    payload       = "forbidden"
+    meta_required = ["name", "cluster", "join"]
+  }
+
+  group "server" {
+    # The scaler replaces a server that has ended, under a new name.
+    restart {
+      attempts = 0
+      mode     = "fail"
+    }
+    reschedule {
+      attempts  = 0
+      unlimited = false
+    }
+
+    network {
+      port "gossip" {}
+      port "link" {}
+      port "admin" {}
+    }
+
+    task "hokmd" {
+      driver       = "docker"
+      user         = "10001:10001"
+      kill_timeout = "75s"
+
+      config {
+        image           = var.image
+        args            = ["--mode", "server"]
+        network_mode    = "host"
+        readonly_rootfs = true
+        cap_drop        = ["all"]
+        security_opt    = ["no-new-privileges"]
+      }
+
+      env {
+        HOKMD_NAME     = "${NOMAD_META_name}"
+        HOKMD_CLUSTER  = "${NOMAD_META_cluster}"
+        HOKMD_JOIN     = "${NOMAD_META_join}"
+        HOKMD_GOSSIP   = "${NOMAD_ADDR_gossip}"
+        HOKMD_LINK     = "${NOMAD_ADDR_link}"
+        HOKMD_ADMIN    = "127.0.0.1:${NOMAD_PORT_admin}"
+        HOKMD_KEY_FILE = "/secrets/cluster.key"
+      }
+
+      # Each client is a zone, so that a room's copy lives on another machine.
+      template {
+        data        = "HOKMD_ZONE={{ env \"node.unique.id\" | printf \"%.8s\" }}"
+        destination = "local/zone.env"
+        env         = true
+      }
+
+      template {
+        data          = "{{ with nomadVar \"nomad/jobs\" }}{{ .key }}{{ end }}"
+        destination   = "secrets/cluster.key"
+        perms         = "400"
+        uid           = 10001
+        gid           = 10001
+        change_mode   = "signal"
+        change_signal = "SIGHUP"
+      }
+
+      resources {
+        cpu    = 250
+        memory = 256
+      }
+    }
+  }
+}

@@ -1,0 +1,226 @@
+# The balancers and the scaler. They are the cluster's voters, so each has a fixed name and a host
+# volume (client.hcl). See docs/deploying.md.
+variable "image" {
+  description = "The image of `make image`, as the clients can pull it"
+  type        = string
+}
+
+variable "balancers" {
+  description = "At least 2. Each needs a host volume hokmd-balancer[N]"
+  type        = number
+  default     = 2
+}
+
+variable "players_port" {
+  description = "0 for any free port, behind a proxy that finds the service hokmd"
+  type        = number
+  default     = 8080
+}
+
+variable "min_servers" {
+  type    = number
+  default = 2
+}
+
+variable "max_servers" {
+  type    = number
+  default = 20
+}
+
+locals {
+  # `bootstrap-expect` is a majority of balancers and scaler, so they found one cluster at most.
+  configuration = <<-EOT
+    gossip: "{{ env "NOMAD_ADDR_gossip" }}"
+    join: [{{ range nomadService "hokmd-gossip" }}"{{ .Address }}:{{ .Port }}", {{ end }}]
+    bootstrap-expect: ${max(var.balancers, 2)}
+    key-file: /secrets/cluster.key
+    state-dir: /var/lib/hokmd
+    audit-log: /var/lib/hokmd/audit.log
+  EOT
+
+  # config/policy.yaml explains the keys.
+  policy = <<-EOT
+    apiVersion: hokmd/v1
+    kind: ScalingPolicy
+    policy: predictive
+    limits: {min: ${var.min_servers}, max: ${var.max_servers}}
+    capacity: {playersPerInstance: 150, startTime: auto}
+    guards:
+      collapse: {drop: 25%, within: 10m, freezeScaleIn: 45m}
+      flap: {budget: 6, per: 1h}
+      failedAction: {readyWithin: 5m}
+    policies:
+      buffer: {of: players, free: "max(20%, 60)", hold: 15m}
+      predictive: {forecast: {metric: players, quantile: 0.999}, lead: {out: start, in: 30m}, fallback: buffer}
+    provisioner: {type: nomad, job: hokmd-server, endpoint: "unix:///secrets/api.sock"}
+  EOT
+}
+
+job "hokmd" {
+  namespace = "hokmd"
+
+  update {
+    max_parallel     = 1
+    min_healthy_time = "5s"
+    auto_revert      = true
+  }
+
+  group "balancer" {
+    count = var.balancers
+
+    volume "state" {
+      type      = "host"
+      source    = "hokmd-balancer"
+      per_alloc = true
+    }
+
+    network {
+      port "gossip" {}
+      port "admin" {}
+      port "players" {
+        static = var.players_port
+      }
+    }
+
+    service {
+      provider = "nomad"
+      name     = "hokmd-gossip"
+      port     = "gossip"
+    }
+
+    service {
+      provider = "nomad"
+      name     = "hokmd"
+      port     = "players"
+
+      check {
+        type     = "http"
+        path     = "/readyz"
+        interval = "2s"
+        timeout  = "2s"
+      }
+    }
+
+    task "hokmd" {
+      driver       = "docker"
+      user         = "10001:10001"
+      kill_timeout = "75s"
+
+      config {
+        image           = var.image
+        args            = ["--mode", "balancer", "--config", "/local/hokmd.yaml"]
+        network_mode    = "host"
+        readonly_rootfs = true
+        cap_drop        = ["all"]
+        security_opt    = ["no-new-privileges"]
+      }
+
+      env {
+        HOKMD_NAME    = "balancer-${NOMAD_ALLOC_INDEX}"
+        HOKMD_PLAYERS = "0.0.0.0:${NOMAD_PORT_players}"
+        HOKMD_ADMIN   = "127.0.0.1:${NOMAD_PORT_admin}"
+      }
+
+      volume_mount {
+        volume      = "state"
+        destination = "/var/lib/hokmd"
+      }
+
+      template {
+        data        = local.configuration
+        destination = "local/hokmd.yaml"
+        change_mode = "noop"
+      }
+
+      template {
+        data          = "{{ with nomadVar \"nomad/jobs\" }}{{ .key }}{{ end }}"
+        destination   = "secrets/cluster.key"
+        perms         = "400"
+        uid           = 10001
+        gid           = 10001
+        change_mode   = "signal"
+        change_signal = "SIGHUP"
+      }
+
+      resources {
+        cpu    = 250
+        memory = 256
+      }
+    }
+  }
+
+  group "scaler" {
+    volume "state" {
+      type   = "host"
+      source = "hokmd-scaler"
+    }
+
+    network {
+      port "gossip" {}
+      port "admin" {}
+    }
+
+    service {
+      provider = "nomad"
+      name     = "hokmd-gossip"
+      port     = "gossip"
+    }
+
+    task "hokmd" {
+      driver       = "docker"
+      user         = "10001:10001"
+      kill_timeout = "75s"
+
+      config {
+        image           = var.image
+        args            = ["--mode", "scaler", "--config", "/local/hokmd.yaml", "--policy", "/local/policy.yaml"]
+        network_mode    = "host"
+        readonly_rootfs = true
+        cap_drop        = ["all"]
+        security_opt    = ["no-new-privileges"]
+      }
+
+      env {
+        HOKMD_NAME  = "scaler"
+        HOKMD_ADMIN = "127.0.0.1:${NOMAD_PORT_admin}"
+      }
+
+      # Sets NOMAD_TOKEN to the task's own identity. scaler-acl.hcl has its rights.
+      identity {
+        env = true
+      }
+
+      template {
+        data        = local.policy
+        destination = "local/policy.yaml"
+        change_mode = "noop"
+      }
+
+      volume_mount {
+        volume      = "state"
+        destination = "/var/lib/hokmd"
+      }
+
+      template {
+        data        = local.configuration
+        destination = "local/hokmd.yaml"
+        change_mode = "noop"
+      }
+
+      template {
+        data          = "{{ with nomadVar \"nomad/jobs\" }}{{ .key }}{{ end }}"
+        destination   = "secrets/cluster.key"
+        perms         = "400"
+        uid           = 10001
+        gid           = 10001
+        change_mode   = "signal"
+        change_signal = "SIGHUP"
+      }
+
+      resources {
+        cpu    = 250
+        memory = 256
+      }
+    }
+  }
+}

@@ -96,7 +96,8 @@ extension EndToEnd {
                     try await status("--ready", "--admin", "127.0.0.1:7802").0 == .exit(0)
                 }
                 let browser = try await ServerProcess.spawn(
-                    ["curl", "-fso", "/dev/null", "http://127.0.0.1:8080/"], through: inside)
+                    [inside[1], "curl", "-fso", "/dev/null", "http://127.0.0.1:8080/"],
+                    program: inside[0])
                 #expect(try await browser.ended() == .exit(0))
             }
         }

@@ -1,3 +1,5 @@
+public import Core
+
 extension Voters {
     /// The next set of voters on the way to the set with `added` and without `removed`, each of
     /// which may be nil. Returns nil if that set is reached already.
@@ -6,7 +8,13 @@ extension Voters {
     /// intersect those of the step before. The method takes the shortest path on which there are
     /// never two voters without a casting vote, because then the loss of either would prevent every
     /// further change. If there is no such path, it takes the shortest one.
-    public func step(adding added: VoterID?, removing removed: VoterID?) -> Voters? {
+    ///
+    /// - Parameter avoiding: whether a node should not get the casting vote. It decides only
+    ///   between paths of equal length.
+    public func step(
+        adding added: VoterID?, removing removed: VoterID?,
+        avoiding: (NodeID) -> Bool = { _ in false }
+    ) -> Voters? {
         // The common case: nothing changes.
         if added == nil, removed == nil, isFinal(members) { return nil }
         let grown = members(with: added)
@@ -15,6 +23,10 @@ extension Voters {
         let shrunk = members.filter { $0 != removed }
         let options = Voters.options(among: [members, grown, shrunk, goal])
         // Dijkstra's algorithm. A pair without a casting vote costs more than any detour around it.
+        let costs = options.map { option in
+            option.isPairWithoutCastingVote
+                ? 100 : option.casting.map({ avoiding($0) }) == true ? 11 : 10
+        }
         var distance = options.map { $0 == self ? 0 : Int.max }
         var first: [Voters?] = Array(repeating: nil, count: options.count)
         var open = Array(options.indices)
@@ -25,7 +37,7 @@ extension Voters {
             let here = options[index]
             if here.isFinal(goal) { return first[index] }
             for next in open {
-                let through = distance[index] + (options[next].isPairWithoutCastingVote ? 10 : 1)
+                let through = distance[index] + costs[next]
                 guard through < distance[next], here.isOneStep(from: options[next]),
                     ViewRules.mayFollow(options[next], after: here)
                 else { continue }

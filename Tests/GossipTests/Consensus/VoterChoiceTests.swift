@@ -175,6 +175,28 @@ import Testing
         #expect(offering().count == wanted)
     }
 
+    @Test func `launched servers get no vote on account of members that are not stable yet`() {
+        var observer = Observer(["b1"])
+        for name in ["auto-1", "auto-2"] { observer.record(name, disk: 0) }
+        observer.pass(.seconds(5))
+        for name in ["s1", "s2", "auto-1", "auto-2"] { observer.record(name) }
+        #expect(observer.pass(.seconds(1)).isEmpty)
+        for voters in observer.pass(.seconds(2)) {
+            #expect(voters.isQuorum { ids("b1", "s1", "s2").contains($0.node) }, "\(voters)")
+        }
+        #expect(observer.names == ids("b1", "s1", "s2", "auto-1", "auto-2"))
+    }
+
+    @Test(arguments: 1...8)
+    func `a launched server does not get the casting vote`(number: Int) {
+        var observer = Observer(["b1", "b2", "auto-\(number)"])
+        observer.record("b2", .failed)
+        for voters in observer.pass(.seconds(2)) {
+            #expect(voters.isQuorum { ids("b1", "b2").contains($0.node) }, "\(voters)")
+        }
+        #expect(observer.names == ids("b1"))
+    }
+
     @Test func `a launched server keeps its vote while another voter is missing`() {
         var observer = Observer(["b1", "b2", "auto-1"])
         observer.record("b2", .failed)

@@ -95,8 +95,8 @@ package final class SimulatedNode {
         self.generator = generator
     }
 
-    /// Whether a scaler launched the node, according to its name.
-    package var isLaunched: Bool { modes == .server && LaunchedServer.isName(name) }
+    /// Whether a scaler launched the node.
+    package var isLaunched = false
 
     package var isUp: Bool { state == .up }
     /// Whether the node runs or is only paused.

@@ -33,6 +33,7 @@ extension World {
                     stored: Promises(disk: disk.id), now: .origin),
                 clock: clock, disk: disk, keyring: keyring, founders: founders,
                 generator: Randomness(seed: random.next())))
+        nodes[index].isLaunched = modes == .server && LaunchedServer.isName(name)
         indexOf[id] = index
         listening.append(nil)
         return index
@@ -40,8 +41,11 @@ extension World {
 
     /// Adds a server like one that a scaler launches.
     package mutating func addLaunched() -> Int {
-        addNode(
-            founders: 0, modes: .server, name: "\(LaunchedServer.namePrefix)\(nodes.count + 1)")
+        // Other nodes recognize a launched server only by its name.
+        let prefix = bug == .launchedVoters ? "unmarked-" : LaunchedServer.namePrefix
+        let index = addNode(founders: 0, modes: .server, name: "\(prefix)\(nodes.count + 1)")
+        nodes[index].isLaunched = true
+        return index
     }
 
     /// Replaces a node's state machines by empty ones, to measure how much memory they used.

@@ -22,7 +22,8 @@ struct VoterSelection {
             view.voters.members.contains(where: isMissing)
             ? nil : target.first { !view.voters.contains($0) && !view.voters.contains($0.node) }
         return view.voters.step(
-            adding: added, removing: removed.first(where: isGone) ?? removed.first)
+            adding: added, removing: removed.first(where: isGone) ?? removed.first,
+            avoiding: { evidence.isLaunched($0) })
     }
 
     /// The voters that the view should have: present members, and current voters that are not yet
@@ -42,12 +43,20 @@ struct VoterSelection {
                 unstable.append(voter)
             }
         }
-        let candidates = staying + stable
-        guard candidates.contains(where: { !evidence.isLaunched($0.node) }) else {
+        let others = (staying + stable).count { !evidence.isLaunched($0.node) }
+        guard others > 0 else {
             // Only servers that a scaler launched would remain. A member that is not stable yet is
             // a better voter than none.
-            let all = candidates + unstable
+            let all = staying + stable + unstable
             return best(Voters.count(among: all.count), of: all, current: view.voters)
+        }
+        // An offer of a launched server may count on members that have crashed since. Accept only
+        // as many offers as leave the other voters a majority.
+        var candidates = staying
+        var launched = staying.count { evidence.isLaunched($0.node) }
+        for voter in stable {
+            if evidence.isLaunched(voter.node) { launched += 1 }
+            if !evidence.isLaunched(voter.node) || launched < others { candidates.append(voter) }
         }
         // Keep voters that will be needed again as soon as a new member is stable.
         let kept = min(staying.count, Voters.count(among: candidates.count + unstable.count))

@@ -5,9 +5,10 @@ enum AtomicFile {
     /// Writes a new file, syncs it, renames it and syncs the folder. Pillai et al. explain why each
     /// step is needed ("All File Systems Are Not Created Equal", OSDI 2014, section 4).
     static func write(_ bytes: [UInt8], to path: String, mode: mode_t) throws(FileFailure) {
-        // The name contains the process id because several nodes on one machine may share a key
-        // file.
-        let temporary = "\(path).new.\(getpid())"
+        // The name is random because several nodes may share a key file, and in containers they
+        // have the same process id.
+        let temporary = "\(path).new.\(UInt64.random(in: 0...(.max)))"
+        defer { unlink(temporary) }
         try put(bytes, in: temporary, mode: mode)
         try check(rename(temporary, path))
         try syncFolder(of: path)

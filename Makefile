@@ -94,8 +94,9 @@ $(EXTERNAL_TESTS): FORCE
 	$@
 FORCE:
 
-# CI runs `make test`, the simulators, fuzzing, upgrades, and the package in a bare Debian. The simulators'
-# new seeds are derived from the commit, so you can try them first: `make simulate SIMULATE_COMMIT=HEAD`.
+# CI runs `make test`, the simulators, fuzzing, upgrades, the package in Debian 12 and the image (Debian 13).
+# The simulators' new seeds are derived from the commit, so you can try them first:
+# `make simulate SIMULATE_COMMIT=HEAD`.
 #
 # Two jobs run at a time, and the CPU-bound one has the lowest priority: first the debug tests beside the
 # optimised build, then the end-to-end tests beside the simulators. The package test measures times, so it
@@ -104,7 +105,8 @@ ci: test-dependencies package-dependencies lint
 	$(MAKE) --jobs=2 --output-sync=target debug optimised
 	BINARY=$(CURDIR)/$(BUILT)/hokmd $(MAKE) --jobs=2 --output-sync=target end-to-end-tests computing
 	BINARY=$(CURDIR)/$(BUILT)/hokmd $(MAKE) upgrades
-	$(call check-package,$(BUILT)/hokmd)
+	$(call check-package,$(BUILT)/hokmd,bookworm)
+	$(MAKE) ci-engines
 
 debug:
 	$(MAKE) build-tests
@@ -187,17 +189,53 @@ IMAGE = $(ARTIFACT).image.tar
 image: image-dependencies deb
 	packaging/make-image $(ARTIFACT).deb
 
+# Tests with real container engines; docs/deploying.md lists them. `make -o image …` uses the last image.
+ENGINE_CHECKS := check-image check-image-reproducible check-compose check-kubernetes check-kubernetes-cluster \
+	check-ecs check-nomad
+PROGRAM := $(OPTIMISED)/release/hokmd
+.PHONY: check-engines ci-engines $(ENGINE_CHECKS)
+check-engines: $(ENGINE_CHECKS)
+$(ENGINE_CHECKS): export BINARY = $(abspath $(PROGRAM))
+$(ENGINE_CHECKS): engines-dependencies image
+
+check-image check-compose check-nomad:
+	Tests/Engines/$(@:check-%=%)/run $(IMAGE)
+
+check-image-reproducible:
+	OUTPUT=.build/again/artifacts packaging/make-image $(ARTIFACT).deb
+	cmp $(IMAGE) .build/again/$(IMAGE)
+	cmp $(ARTIFACT).cdx.json .build/again/$(ARTIFACT).cdx.json
+
+check-kubernetes:
+	Tests/Engines/kubernetes/check
+	Tests/Engines/kubernetes/play $(IMAGE)
+
+check-kubernetes-cluster:
+	Tests/Engines/kubernetes/check --checkov
+	Tests/Engines/kubernetes/cluster $(IMAGE)
+
+check-ecs:
+	Tests/Engines/ecs/lint $(BINARY)
+	Tests/Engines/ecs/run $(IMAGE)
+
+# The part of these tests that CI has time for.
+ci-engines: engines-dependencies
+	packaging/make-image $(ARTIFACT).deb
+	$(MAKE) -o image PROGRAM=$(BUILT)/hokmd check-image check-kubernetes
+	Tests/Engines/compose/run $(IMAGE) --brief
+	Tests/Engines/ecs/lint $(abspath $(BUILT)/hokmd)
+
 # Builds Examples/Bot as a package that depends on hokmd's libraries by URL and version, and runs it.
 example: dependencies
 	Examples/check
 
-# Installs the package in a bare Debian and does there what its users do.
+# Installs the package in a bare Debian 12 and 13 and does there what its users do.
 define check-package
 	packaging/check-reproducible --packing $(1)
-	packaging/check-package artifacts
+	SUITES='$(2)' packaging/check-package artifacts
 endef
 check-package: package-dependencies deb
-	$(call check-package,$(OPTIMISED)/release/hokmd)
+	$(call check-package,$(PROGRAM),$(SUITES))
 
 # Runs the commands of the documents.
 check-docs: dependencies

@@ -1,0 +1,110 @@
+# A cluster on one machine: two balancers, a scaler that starts the servers, Prometheus and Grafana.
+# docs/deploying.md explains it. config/policy.yaml refers to the network and a volume by this name.
+name: hokmd
+
+x-restricted: &restricted
+  read_only: true
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+  restart: unless-stopped
+  logging: {driver: local}
+  depends_on:
+    setup: {condition: service_completed_successfully}
+
+x-node: &node
+  <<: *restricted
+  image: ${HOKMD_IMAGE}
+  stop_grace_period: 75s
+  environment:
+    HOKMD_CONFIG: /etc/hokmd/hokmd.yaml
+
+services:
+  # Creates the secrets that are missing, and ends.
+  setup:
+    image: ${HOKMD_IMAGE}
+    user: "0:0"
+    read_only: true
+    cap_drop: [ALL]
+    cap_add: [CHOWN, DAC_OVERRIDE, FOWNER]
+    network_mode: none
+    entrypoint: [/bin/sh, /compose/setup]
+    healthcheck: {disable: true}
+    tmpfs: [/var/lib/hokmd]
+    volumes: [".:/compose:ro", "secrets:/secrets"]
+
+  balancer-1:
+    <<: *node
+    command: [--mode, balancer, --name, balancer-1]
+    ports: ["${BALANCER_1}:8080"]
+    volumes: ["./config:/etc/hokmd:ro", "secrets:/secrets", "balancer-1:/var/lib/hokmd"]
+
+  balancer-2:
+    <<: *node
+    command: [--mode, balancer, --name, balancer-2]
+    ports: ["${BALANCER_2}:8080"]
+    volumes: ["./config:/etc/hokmd:ro", "secrets:/secrets", "balancer-2:/var/lib/hokmd"]
+
+  # The group of Docker's socket differs between machines. So the container starts as root, and
+  # becomes the user hokmd with that group.
+  scaler:
+    <<: *node
+    user: "0:10001"
+    cap_add: [SETGID, SETUID]
+    working_dir: /
+    # The scaler stops before the servers, so that it does not replace them.
+    depends_on:
+      setup: {condition: service_completed_successfully}
+      server: {condition: service_started}
+    entrypoint:
+      - /bin/sh
+      - -c
+      - exec setpriv --reuid hokmd --groups "$$(stat -c %g /var/run/docker.sock)" tini -- hokmd "$$@"
+      - scaler
+    command: [--mode, scaler, --name, scaler]
+    volumes:
+      - ./config:/etc/hokmd:ro
+      - secrets:/secrets
+      - scaler:/var/lib/hokmd
+      - ${DOCKER_SOCKET:-/var/run/docker.sock}:/var/run/docker.sock
+
+  # The scaler starts the containers of this service, as config/policy.yaml describes them.
+  server:
+    image: ${HOKMD_IMAGE}
+    deploy: {replicas: 0}
+    depends_on: [balancer-1, balancer-2]
+
+  prometheus:
+    <<: *restricted
+    image: prom/prometheus:v3.5.0
+    # This group may read the admin token.
+    group_add: ["10001"]
+    ports: ["127.0.0.1:9090:9090"]
+    volumes:
+      - ./prometheus.yml:/etc/prometheus/prometheus.yml:ro
+      - ../monitoring:/monitoring:ro
+      - secrets:/secrets:ro
+      - prometheus:/prometheus
+
+  grafana:
+    <<: *restricted
+    image: grafana/grafana:12.1.0
+    ports: ["127.0.0.1:3000:3000"]
+    environment:
+      GF_SECURITY_ADMIN_PASSWORD__FILE: /secrets/grafana.password
+      GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /monitoring/grafana-dashboard.json
+      GF_ANALYTICS_REPORTING_ENABLED: "false"
+    tmpfs: [/tmp]
+    volumes:
+      - ./grafana/datasource.yaml:/etc/grafana/provisioning/datasources/hokmd.yaml:ro
+      - ./grafana/dashboard.yaml:/etc/grafana/provisioning/dashboards/hokmd.yaml:ro
+      - ../monitoring:/monitoring:ro
+      - secrets:/secrets:ro
+      - grafana:/var/lib/grafana
+
+volumes:
+  secrets:
+  balancer-1:
+  balancer-2:
+  scaler:
+  prometheus:
+  grafana:

@@ -1,0 +1,3 @@
+apiVersion: 1
+providers:
+  - {name: hokmd, type: file, options: {path: /monitoring}}

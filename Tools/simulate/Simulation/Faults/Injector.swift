@@ -22,6 +22,8 @@ package struct Injector {
     private var keys = KeyRotation()
     /// The nodes whose state directory has a backup.
     private var backups: Set<Int> = []
+    /// The nodes that crash for good right after their start.
+    private var shortLived: Set<Int> = []
     /// How often each fault was injected.
     package private(set) var done: [FaultKind: Int] = [:]
 
@@ -193,6 +195,7 @@ package struct Injector {
             world.start(newcomer)
             newcomers.append(newcomer)
         }
+        shortLived.formUnion(newcomers)
         after(50...1_500, .abandon(newcomers), in: world)
         return true
     }
@@ -223,7 +226,10 @@ package struct Injector {
                 world.nodes.count(where: { $0.lifecycle == .staying }) > 3,
                 // The last node that no scaler launched can't hand its vote to another node.
                 world.nodes[index].isLaunched
-                    || world.nodes.count(where: { $0.lifecycle == .staying && !$0.isLaunched }) > 1,
+                    || world.nodes.contains(where: {
+                        $0.index != index && $0.lifecycle == .staying && !$0.isLaunched
+                            && !shortLived.contains($0.index)
+                    }),
                 kind == .drain || world.decidesNothing(index)
             else { return false }
             if kind == .drain { world.drain(index) } else { world.leave(index) }

@@ -3,6 +3,7 @@ import Gossip
 import Link
 import Policy
 import Testing
+import YAML
 
 @testable import Scaler
 
@@ -10,10 +11,11 @@ import Testing
     private let own = scaler(1)
     private var node: ScalerNode
 
-    init() throws {
-        let policy = try testPolicy()
-        node = try ScalerNode(
-            .init(id: own.id, cluster: "test", hasRooms: false, savesState: true),
+    init() throws { node = try Self.node(testPolicy()) }
+
+    private static func node(_ policy: ScalingPolicy) throws -> ScalerNode {
+        try ScalerNode(
+            .init(id: scaler(1).id, cluster: "test", hasRooms: false, savesState: true),
             machine: ScalerMachine(policy, at: monday),
             policy: PolicyStatus(policy, source: "p", loadedAt: monday))
     }
@@ -66,5 +68,15 @@ import Testing
         handle(.policyFile(.loaded(policy)))
         #expect(node.machine.policy.limits.min == 3)
         #expect(node.status.policy.refusals == 1 && node.status.provisioner == "process")
+    }
+
+    @Test mutating func `a reloaded image with a version as its tag allows rollbacks`() throws {
+        var policy = try testPolicy()
+        policy.provisioner.type = .docker
+        policy.provisioner.settings = try YAMLNode.parse("image: hokmd", file: "p")
+        node = try Self.node(policy)
+        policy.provisioner.settings = try YAMLNode.parse("image: hokmd:1.2.3", file: "p")
+        handle(.policyFile(.loaded(policy)))
+        #expect(node.machine.settings.choosesVersion)
     }
 }

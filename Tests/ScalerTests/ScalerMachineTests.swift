@@ -268,6 +268,7 @@ import Testing
         fixture.machine.reload(try testPolicy())
         fixture.run(60)
         #expect(fixture.takeActions() == [] && fixture.machine.report.mode == .dryRun)
+        #expect(fixture.machine.report.target == 2, "it reports what it would do")
     }
 
     @Test func `unknown instances of the provisioner are adopted or ended`() throws {

@@ -68,7 +68,8 @@ package struct ScalerMachine: Sendable {
     package var report: ScalerReport {
         ScalerReport(
             isActing: isActing, acting: leadership.activeName(in: cluster), mode: policy.mode,
-            target: engine.state.target,
+            // In a dry run the engine keeps no target, but an external autoscaler follows this one.
+            target: policy.mode == .dryRun ? decisions.latest?.target : engine.state.target,
             instances: state.instances.map { instance in
                 ScalerReport.InstanceLine(
                     id: instance.id, state: instance.phase, hasJoined: instance.hasJoined,

@@ -39,7 +39,7 @@ policy:
     collapse: {drop: 25%, within: 10m, freezeScaleIn: 45m}
     flap: {budget: 6, per: 1h, then: widen}
     # A pod may have to wait for a new machine.
-    failedAction: {readyWithin: 6m, then: rollback, backoff: 1m..15m}
+    failedAction: {readyWithin: 10m, then: rollback, backoff: 1m..15m}
   policies:
     thresholds:
       cooldown: {up: 5m, down: 15m}
@@ -52,14 +52,14 @@ policy:
         metric: players
         models: [persist, trend, holtWinters, daily, weekly]
         history: 28d
-        quantile: 0.999
-        quantileIn: 0.95
+        quantile: 0.9993
+        quantileIn: 0.995
         speaksAfter: 2h
         errorMax: 25%
-      lead: {out: start, in: 30m}
+      lead: {out: start, in: 20m}
       cushion: 0%
-      band: 2.5%
-      hold: 3m
+      band: 0%
+      hold: 1m
       settle: 35m
       floor: {buffer: {of: players, free: "max(2%, 20)"}}
       fallback: buffer

@@ -30,7 +30,7 @@ class Installation:
 
     def servers(self) -> list[dict[str, Any]]:
         members = json.loads(self.kubectl("exec hokmd-scaler-0 -- hokmd members --json"))["members"]
-        return [member for member in members if member["name"].startswith("auto-")
+        return [member for member in members if member["node"].startswith("auto-")
                 and (member["status"], member["state"]) == ("alive", "ready")]
 
     def pods(self) -> set[str]:
@@ -61,6 +61,11 @@ def fixed(count: int) -> str:
     return f"policy.policies.test.fixed={count}"
 
 
+def send(signal: str, pod: dict[str, Any]) -> None:
+    container = pod["status"]["containerStatuses"][0]["containerID"].removeprefix("containerd://")
+    run("ctr", "--namespace", "k8s.io", "tasks", "kill", "--all", "--signal", signal, container)
+
+
 def check_permissions(site: Installation) -> None:
     account = f"system:serviceaccount:{site.namespace}:hokmd-scaler"
     for request in ["get secrets", "create pods", "create pods --subresource exec", "patch deployments/hokmd-server",
@@ -72,6 +77,11 @@ def check_permissions(site: Installation) -> None:
 def scale_and_replace(site: Installation) -> None:
     site.helm(fixed(5))
     site.settle("a changed policy", 5)
+    pod = min(site.pods())
+    send("SIGKILL", site.get(f"pod/{pod}"))
+    wait("Kubernetes notices a killed server", lambda: pod not in site.pods()
+         or site.get(f"pod/{pod}")["status"]["containerStatuses"][0]["restartCount"])
+    site.settle("a killed server", 5)
     before = site.pods()
     site.helm(fixed(2))
     site.settle("scale-in", 2)
@@ -112,8 +122,7 @@ def lose_all_pods(site: Installation, count: int) -> None:
     site.play_briefly()
     # Stopped processes can't leave in order, as in a power cut.
     for pod in site.get("pods")["items"]:
-        container = pod["status"]["containerStatuses"][0]["containerID"].removeprefix("containerd://")
-        run("ctr", "--namespace", "k8s.io", "tasks", "kill", "--all", "--signal", "SIGSTOP", container)
+        send("SIGSTOP", pod)
     site.kubectl("delete pods --all --grace-period 1")
     site.settle("all pods killed", count)
     site.play_briefly()
@@ -128,7 +137,7 @@ def with_helm(site: Installation) -> None:
         scale_and_replace(site)
     with playing(site.address(), "--max-closed", "1000"):
         before = {pod["metadata"]["uid"] for pod in site.get("pods")["items"]}
-        site.helm("config.bots=easy")
+        site.helm("config.bots=easy", "scaler.replicas=2")
         site.settle("an upgrade of all pods", 2)
         assert not before & {pod["metadata"]["uid"] for pod in site.get("pods")["items"]}
         survive_broken_image(site)
@@ -143,12 +152,22 @@ def with_kustomize(site: Installation) -> None:
     site.kubectl("apply -k", KUSTOMIZE / "overlays/small")
     site.settle("applied again", 2)
     assert site.pods() == before
+    with subprocess.Popen(["kubectl", "-n", site.namespace, "port-forward", "service/hokmd", "8080:80"],
+                          stdout=subprocess.DEVNULL) as forward:
+        try:
+            wait("port-forward serves the page", lambda: "<html" in run("curl", "-fsS", "http://127.0.0.1:8080"))
+        finally:
+            forward.kill()
     lose_all_pods(site, 2)
 
     with tempfile.TemporaryDirectory() as backup:
         assert "cluster.key" in site.kubectl("get secret hokmd -o yaml")
-        wait("a backup has the history", lambda: [
-            site.kubectl(f"cp hokmd-scaler-0:/var/lib/hokmd/history {backup}"), *Path(backup).iterdir()][1:])
+
+        def copies_history() -> bool:
+            site.kubectl("cp hokmd-scaler-0:/var/lib/hokmd/history", backup)
+            return any(Path(backup).iterdir())
+
+        wait("a backup has the history", copies_history)
 
     site.kubectl("apply -f", KUSTOMIZE / "components/hpa/hpa.yaml")
     site.kubectl("delete pod", min(site.pods()))

@@ -22,7 +22,7 @@ def play(balancer: Pod, scaler: Pod, labelled: Pod, self_named: Pod) -> None:
 
     def zones() -> dict[str, str]:
         members = json.loads(scaler.podman("exec", "hokmd", "members", "--json"))["members"]
-        return {member["name"][:6]: member["zone"][:22] for member in members if member["name"].startswith("auto-")}
+        return {member["node"][:6]: member["zone"][:22] for member in members if member["node"].startswith("auto-")}
 
     wait("the servers have their names and zones",
          lambda: zones() == {"auto-7": "zone-a", "auto-1": "a-machine-with-a-name-"})
@@ -34,6 +34,7 @@ def play(balancer: Pod, scaler: Pod, labelled: Pod, self_named: Pod) -> None:
         scaler.sync_volumes()
         wait("a changed ConfigMap changes the metric for an HPA",
              lambda: value(scaler, "hokmd_scaler_target_instances") == 5)
+        wait("they play", lambda: sum(value(pod, "hokmd_commit_seconds_count") for pod in (labelled, self_named)) > 80)
 
         labelled.podman("exec", *labelled.container["lifecycle"]["preStop"]["exec"]["command"])
         wait("the preStop hook moves the players", lambda: value(self_named, "hokmd_players") >= 40)
@@ -56,6 +57,10 @@ def main(folder: Path) -> None:
     ]
     for pod in pods:
         pod.start()
+    # By default all pods together get the CPU time of one process, too little on a busy machine.
+    shares = Path("/sys/fs/cgroup/cpu/libpod_parent/cpu.shares")
+    if shares.exists():
+        shares.write_text("10240")
     try:
         play(*pods[1:])
     except Exception:

@@ -94,7 +94,7 @@ def playing(address: str, *flags: str) -> Iterator[None]:
             load.send_signal(signal.SIGINT)
             report = load.communicate(timeout=SECONDS_MAX)[0]
             assert load.returncode == 0, report
-            passed("; ".join(
-                " ".join(line.split()) for line in report.splitlines() if line.startswith(("moves", "lost", "closed"))))
+            totals = [line for line in report.splitlines() if line.startswith(("moves ", "lost ", "closed "))]
+            passed(" ".join("; ".join(totals).split()))
         finally:
             load.kill()

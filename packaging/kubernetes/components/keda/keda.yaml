@@ -21,7 +21,7 @@ spec:
   advanced:
     horizontalPodAutoscalerConfig:
       behavior:
-        # The policy has waited already. One pod at a time leaves each room a copy.
+        # The policy has no cooldowns in a dry run. One pod at a time leaves each room a copy.
         scaleDown:
-          stabilizationWindowSeconds: 30
+          stabilizationWindowSeconds: 300
           policies: [{type: Pods, value: 1, periodSeconds: 30}]

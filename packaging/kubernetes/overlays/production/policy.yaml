@@ -10,7 +10,7 @@ guards:
     within: 10m
   failedAction:
     backoff: 1m..15m
-    readyWithin: 6m
+    readyWithin: 10m
     then: rollback
   flap:
     budget: 6
@@ -29,7 +29,7 @@ policies:
     hold: 15m
     of: players
   predictive:
-    band: 2.5%
+    band: 0%
     cushion: 0%
     fallback: buffer
     floor:
@@ -46,12 +46,12 @@ policies:
       - holtWinters
       - daily
       - weekly
-      quantile: 0.999
-      quantileIn: 0.95
+      quantile: 0.9993
+      quantileIn: 0.995
       speaksAfter: 2h
-    hold: 3m
+    hold: 1m
     lead:
-      in: 30m
+      in: 20m
       out: start
     settle: 35m
   thresholds:

@@ -129,6 +129,8 @@ def restart_and_restore() -> None:
     documented("compose-restore")
     start()
     assert shell(key_file) == key, "the key was not restored"
+    audit = shell("docker compose exec -T --user hokmd scaler cat /var/lib/hokmd/audit.log")
+    assert "launch:auto-5" in audit, "the audit log was not restored"
 
 
 def main(work: Path, archive: str, tools: str, *flags: str) -> None:

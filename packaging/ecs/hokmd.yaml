@@ -274,10 +274,13 @@ Resources:
                 guards:
                   collapse: {drop: 25%, within: 10m, freezeScaleIn: 45m}
                   flap: {budget: 6, per: 1h}
-                  failedAction: {readyWithin: 5m}
+                  failedAction: {readyWithin: 10m}
                 policies:
                   buffer: {of: players, free: "max(20%, 60)", hold: 15m}
-                  predictive: {forecast: {metric: players, quantile: 0.999}, lead: {out: start, in: 30m}, fallback: buffer}
+                  predictive: {
+                    forecast: {metric: players, quantile: 0.9993, quantileIn: 0.995, speaksAfter: 2h},
+                    lead: {out: start, in: 20m}, cushion: 0%, band: 0%, hold: 1m, settle: 35m,
+                    floor: {buffer: {of: players, free: "max(2%, 20)"}}, fallback: buffer}
                 provisioner:
                   type: ecs
                   cluster: ${Cluster}

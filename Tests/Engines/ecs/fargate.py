@@ -7,6 +7,7 @@ for Cloud Map.
 
 import json
 import logging
+import re
 import sys
 import threading
 import time
@@ -172,7 +173,27 @@ class Fargate:
         port = self.template.properties("Targets")["Port"]
         return [(address, port) for task, address in list(self.services.values()) if task == "BalancerTask"]
 
+    def check_metrics(self) -> None:
+        """The scaler's log must have each field that the template's metric filters read."""
+        scaler = next(container for container, (task, _) in self.services.items() if task == "ScalerTask")
+
+        def reports() -> list[str]:
+            # The crashed server of the last step has raised an alarm.
+            return [line for line in run("docker", "logs", scaler).splitlines() if '"node_failed"' in line]
+
+        wait("a status in the scaler's log", reports)
+        paths = re.findall(r"\$\.([\w.\[*\]]+)", json.dumps(self.template.document["Resources"]))
+        assert paths
+        for path in paths:
+            value = json.loads(reports()[-1])
+            for key in re.findall(r"\w+|\*", path):
+                value = value[0 if key == "*" else key]
+            assert value is not None, path
+        print("ok: the log has the fields of all metrics")
+
 
 if __name__ == "__main__":
     IMAGE = load_image(sys.argv[1])
-    Lifecycle(Fargate(IMAGE), IMAGE).check()
+    FARGATE = Fargate(IMAGE)
+    Lifecycle(FARGATE, IMAGE).check()
+    FARGATE.check_metrics()

@@ -58,12 +58,12 @@ extension Failure {
         } else {
             printError(Hokmd.message(for: error))
         }
-        Glibc.exit(code.rawValue)
+        ProcessExit.now(code: code.rawValue)
     }
 
     private static func end(_ failure: Failure) -> Never {
         printError(failure.reason)
-        Glibc.exit(failure.code.rawValue)
+        ProcessExit.now(code: failure.code.rawValue)
     }
 
     private static func printError(_ reason: String) {

@@ -40,5 +40,6 @@ struct Hokmd: AsyncParsableCommand {
         } catch {
             Failure.exit(with: error)
         }
+        ProcessExit.now(code: 0)
     }
 }

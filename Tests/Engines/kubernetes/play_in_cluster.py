@@ -1,5 +1,6 @@
 """Operates hokmd in the Kubernetes of with-cluster, with the commands of docs/deploying.md."""
 
+import base64
 import json
 import subprocess
 import sys
@@ -7,7 +8,7 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
-from support import BINARY, CHART, KUSTOMIZE, passed, playing, refusal, run, wait
+from support import BINARY, CHART, KUSTOMIZE, metric, passed, playing, refusal, run, wait
 
 SERVERS = "app.kubernetes.io/component=server"
 
@@ -176,8 +177,14 @@ def with_kustomize(site: Installation) -> None:
 
 def with_hpa(site: Installation) -> None:
     """There is no adapter for the metric, so the HPA only keeps its minimum."""
-    site.helm("scaledBy=hpa")
+    site.helm("scaledBy=hpa", "policy.policy=test", fixed(4))
     site.settle("scaled by an HPA", 2)
+    address = site.get("pod/hokmd-scaler-0")["status"]["podIP"]
+    with tempfile.TemporaryDirectory() as secret:
+        for file, value in site.get("secret/hokmd")["data"].items():
+            Path(secret, file).write_bytes(base64.b64decode(value))
+        wait("the metric has the desired number",
+             lambda: metric(address, Path(secret), "hokmd_scaler_target_instances") == 4)
     lose_all_pods(site, 2)
 
 

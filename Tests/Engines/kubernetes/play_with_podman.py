@@ -5,6 +5,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+import yaml
 from podman_pod import NETWORK, SUBNET, Pod
 from support import KUSTOMIZE, kustomize, metric, parse, passed, playing, run, wait
 
@@ -48,6 +49,10 @@ def main(folder: Path) -> None:
     run("podman", "network", "create", "--subnet", f"{SUBNET}.0/24", NETWORK)
     secret = parse(run(KUSTOMIZE / "make-secret"))
     usual, with_hpa = kustomize("overlays/small") | secret, kustomize("overlays/small", "hpa") | secret
+    # A scaler needs a list before it decides. Beside an HPA the list from Kubernetes is empty too.
+    policy = with_hpa["ConfigMap/hokmd-policy"]["data"]
+    policy["policy.yaml"] = yaml.safe_dump(
+        yaml.safe_load(policy["policy.yaml"]) | {"provisioner": {"type": "command", "command": "/bin/true"}})
     pods = [
         Pod(usual, "StatefulSet/hokmd-balancer", folder),
         Pod(usual, "StatefulSet/hokmd-balancer", folder),

@@ -114,7 +114,7 @@ extension EndToEnd {
                     through: asFirstProcess + ["/bin/sh", "-c", script, "-"],
                     ["--players", "127.0.0.1:0", "--cluster", "read-only"])
                 add(node)
-                try await node.wait("view installed", "serving=2")
+                try await node.wait("view installed", "serving=3")
             }
         }
 

@@ -30,7 +30,8 @@ guards:
   # A figure that is missing is not zero: it may let the cluster grow, never shrink.
   missingMetrics: {staleAfter: 30s, quorum: 60%, then: holdIn}
   # Instances that are not ready in time are taken back; then wait, longer each time, and retry.
-  failedAction: {readyWithin: 60s, then: rollback, backoff: 1m..15m}
+  # That time is `readyWithin`: 60s by default, 10m with docker, kubernetes, ecs and nomad.
+  failedAction: {then: rollback, backoff: 1m..15m}
   # A version whose first servers do not become ready, or that fails more of its requests (and twice
   # as many as the version before), is drained, and the version before launched again.
   badRelease: {watch: 10m, errors: 5%, then: rollback}
@@ -64,7 +65,7 @@ policies:
   # Keeps room for so many more players. In `free` a share is of what `of` says.
   buffer: {of: players, free: max(20%, 60), hold: 15m}
 
-  # Looks ahead. The forecast is the model that did best lately, plus the error that it stays under
+  # Looks ahead. The forecast is a learned mix of the models, plus the error that it stays under
   # in `quantile` of all cases, over the largest demand within the lead time.
   predictive:
     forecast:
@@ -72,19 +73,20 @@ policies:
       models: [persist, trend, holtWinters, daily, weekly]
       history: 28d
       # How sure to be that instances are there in time, and that one that goes is not missed soon.
-      quantile: 0.999
-      quantileIn: 0.95
+      quantile: 0.9993
+      quantileIn: 0.995
       # It speaks only after so much history and while its mean error is within this share. On its
       # first day it takes its errors for up to twice as large as they were.
       speaksAfter: 2h
       errorMax: 25%
     # `start` is the start time. Out: how far to look for what is needed. In: for what is spared.
-    lead: {out: start, in: 30m}
+    lead: {out: start, in: 20m}
     # On top of the forecast.
     cushion: 0%
-    # So much less than would fill one instance fewer before one goes, and for so long.
-    band: 2.5%
-    hold: 3m
+    # So much less than would fill one instance fewer before one goes, and for so long. The band
+    # is on top of the margin that quantileIn gives.
+    band: 0%
+    hold: 1m
     # No instance goes within this of one that came.
     settle: 35m
     # Never below what this wants.
@@ -99,6 +101,6 @@ policies:
     - {id: weekend, schedule: {cron: "0 16 * * 5,6", duration: 8h, timezone: Asia/Tehran}, use: {buffer: {of: players, free: 30%}}}
     - {id: default, use: predictive}
 
-# How servers are made: process (on this machine), systemd ({type: systemd, unit: hokmd-server@}) or
-# command ({type: command, command: [/etc/hokmd/servers, eu-1], timeout: 60s}): docs/scaling.md.
+# How servers are started: process (on this machine), systemd, docker, kubernetes, ecs, nomad, or
+# command (a script of yours). docs/provisioners.md has their settings.
 provisioner: {type: process}

@@ -54,7 +54,9 @@ package struct PolicyEngine: Sendable {
             forecasters[index].setHorizon(
                 out: predictive.leadOut.reading(in: context).value ?? 0,
                 in: predictive.leadIn.reading(in: context).value ?? 0)
-            forecasters[index].observe(level, at: now, isCollapsed: state.isCollapsed(at: now))
+            forecasters[index].observe(
+                level, at: now, isCollapsed: state.isCollapsed(at: now),
+                holdTime: policy.guards.collapse?.freezeScaleIn)
             levels.append((index, level))
         }
         return levels

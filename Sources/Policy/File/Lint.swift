@@ -10,7 +10,18 @@ struct Lint {
         for named in policy.policies {
             found += warnings(of: named.body, at: named.mark, node: root["policies"]?[named.name])
         }
-        return found + budget + zones
+        return found + budget + zones + starts
+    }
+
+    private var starts: [PolicyWarning] {
+        let limit = policy.guards.failed.readyWithin
+        guard let start = policy.capacity.startTime, start >= limit else { return [] }
+        return [
+            PolicyWarning(
+                mark: root["capacity"]?["startTime"]?.mark ?? root.mark,
+                reason: "servers start in \(start.text), but are stopped if they are not ready "
+                    + "after \(limit.text): raise guards.failedAction.readyWithin")
+        ]
     }
 
     private var zones: [PolicyWarning] {

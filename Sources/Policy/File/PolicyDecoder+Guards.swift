@@ -1,7 +1,8 @@
 import YAML
 
 extension PolicyDecoder {
-    func guards(_ node: YAMLNode?) throws(YAMLError) -> Guards {
+    /// - Parameter readyWithin: the default of that key.
+    func guards(_ node: YAMLNode?, readyWithin: Duration) throws(YAMLError) -> Guards {
         _ = try node?.mapping(allowedKeys: [
             "collapse", "flap", "missingMetrics", "failedAction", "badRelease",
         ])
@@ -9,12 +10,12 @@ extension PolicyDecoder {
             collapse: nil, flap: nil,
             missing: Guards.Missing(staleAfter: .seconds(30), quorum: 0.6),
             failed: Guards.Failed(
-                readyWithin: .seconds(60), backoffFirst: .seconds(60), backoffMax: .seconds(900)),
+                readyWithin: readyWithin, backoffFirst: .seconds(60), backoffMax: .seconds(900)),
             release: nil)
         if let node = node?["collapse"] { guards.collapse = try collapse(node) }
         if let node = node?["flap"] { guards.flap = try flap(node) }
         if let node = node?["missingMetrics"] { guards.missing = try missing(node) }
-        if let node = node?["failedAction"] { guards.failed = try failed(node) }
+        if let node = node?["failedAction"] { guards.failed = try failed(node, readyWithin) }
         if let node = node?["badRelease"] { guards.release = try release(node) }
         return guards
     }
@@ -59,13 +60,15 @@ extension PolicyDecoder {
             quorum: try node["quorum"]?.share(in: 0.01...1) ?? 0.6)
     }
 
-    private func failed(_ node: YAMLNode) throws(YAMLError) -> Guards.Failed {
+    private func failed(_ node: YAMLNode, _ readyWithin: Duration) throws(YAMLError)
+        -> Guards.Failed
+    {
         _ = try node.mapping(allowedKeys: ["readyWithin", "then", "backoff"])
         if let then = node["then"], try then.string() != "rollback" {
             throw then.expected("rollback, the only reaction to a failed launch,")
         }
         var failed = Guards.Failed(
-            readyWithin: try node["readyWithin"]?.span(min: .seconds(1)) ?? .seconds(60),
+            readyWithin: try node["readyWithin"]?.span(min: .seconds(1)) ?? readyWithin,
             backoffFirst: .seconds(60), backoffMax: .seconds(900))
         if let backoff = node["backoff"] {
             let ends = try backoff.string().split(separator: ".", omittingEmptySubsequences: false)

@@ -78,11 +78,13 @@ struct PolicyDecoder {
             throw YAMLError(at: use.mark, "no policy \(quoted(use.name)); \(hint)")
         }
         try refuseCycles(policies)
+        let provisioner = try provisioner(root["provisioner"])
         return ScalingPolicy(
             active: active, mode: try root["mode"]?.choice() ?? .act, limits: limits,
             capacity: try capacity(root.required("capacity")), cost: try root["cost"].map(cost),
-            guards: try guards(root["guards"]), policies: policies,
-            provisioner: try provisioner(root["provisioner"]), missingZones: missingZones,
+            guards: try guards(root["guards"], readyWithin: provisioner.type.readyWithin),
+            policies: policies,
+            provisioner: provisioner, missingZones: missingZones,
             warnings: [])
     }
 

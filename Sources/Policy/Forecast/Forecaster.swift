@@ -4,17 +4,16 @@
 /// the highest demand before an instance that is launched now is ready (out), and the highest
 /// demand before an instance that is removed now could be replaced (in).
 package struct Forecaster: Equatable, Sendable {
-    private var history: MinuteHistory
-    private var winters = HoltWinters()
+    private var models: DemandModels
+    private var outage = OutageTracker()
     private var scaleOut: HorizonForecast
     private var scaleIn: HorizonForecast
     private var historyMinutesMin: Int64
     private var errorMax: Double
     /// The minute that is being recorded.
     private var open: Open?
-    /// The demand before the players collapsed, while the collapse guard is active. The players
-    /// will probably return, and the demand in between says nothing about other days.
-    private var demandBeforeCollapse: Double?
+    /// The last minute that was recorded as measured, without a held demand.
+    private var lastMeasured: Int64?
 
     private struct Open: Equatable, Sendable {
         let minute: Int64
@@ -22,8 +21,14 @@ package struct Forecaster: Equatable, Sendable {
         var count = 0.0
         var last = 0.0
         var largest = 0.0
+        /// The last value without the held demand.
+        var measured = 0.0
+        var isHeld = false
 
-        mutating func add(_ value: Double) {
+        mutating func add(_ measured: Double, held: Double?) {
+            let value = max(measured, held ?? 0)
+            self.measured = measured
+            isHeld = isHeld || held != nil
             sum += value
             count += 1
             last = value
@@ -38,13 +43,16 @@ package struct Forecaster: Equatable, Sendable {
     /// The number of minutes after which errors are trusted. At first they are assumed to be twice
     /// as large, and the extra part shrinks over one day.
     private static let learningMinutes = 1440.0
+    /// If samples are more minutes apart than this, their difference is not a sudden change.
+    private static let gapMinutes: Int64 = 10
 
     init(_ predictive: Predictive) {
-        history = MinuteHistory(minutes: Int(predictive.history.wholeMilliseconds / 60_000) + 30)
+        models = DemandModels(
+            predictive.models, historyMinutes: Int(predictive.history.wholeMilliseconds / 60_000))
         scaleOut = HorizonForecast(
-            minutes: 2, models: predictive.models, quantile: predictive.quantile)
+            minutes: 2, sources: models.sources, quantile: predictive.quantile)
         scaleIn = HorizonForecast(
-            minutes: 15, models: predictive.models, quantile: predictive.quantileIn)
+            minutes: 15, sources: models.sources, quantile: predictive.quantileIn)
         historyMinutesMin = predictive.historyMin.wholeMilliseconds / 60_000
         errorMax = predictive.errorMax
     }
@@ -52,42 +60,52 @@ package struct Forecaster: Equatable, Sendable {
     /// Sets how far to look ahead, in seconds, for scale-out and scale-in. The values are rounded
     /// up to minutes.
     mutating func setHorizon(out outSeconds: Double, in inSeconds: Double) {
-        scaleOut.setHorizon(minutes: Self.minutes(outSeconds))
-        scaleIn.setHorizon(minutes: Self.minutes(inSeconds))
+        scaleOut.minutes = Self.minutes(outSeconds)
+        scaleIn.minutes = Self.minutes(inSeconds)
     }
 
     private static func minutes(_ seconds: Double) -> Int {
         Int(min(max((seconds / 60).rounded(.up), 1), 1440))
     }
 
-    mutating func observe(_ value: Double, at moment: Moment, isCollapsed: Bool = false) {
-        demandBeforeCollapse =
-            isCollapsed ? demandBeforeCollapse ?? max(history.recentMost, open?.largest ?? 0) : nil
-        let value = max(value, demandBeforeCollapse ?? 0)
+    /// - Parameters:
+    ///   - isCollapsed: whether the collapse guard is active.
+    ///   - holdTime: how long that guard prevents scale-in; `nil` if the policy has no such guard.
+    mutating func observe(
+        _ value: Double, at moment: Moment, isCollapsed: Bool = false, holdTime: Duration? = nil
+    ) {
         let minute = floorDivide(moment.milliseconds, 60_000)
-        if let open, open.minute < minute { close(open) }
+        if let open, open.minute < minute {
+            close(open)
+            if minute - open.minute > Self.gapMinutes { outage.forgetLevels() }
+        }
+        outage.observe(value, at: moment, isCollapsed: isCollapsed, holdTime: holdTime)
         // If the clock was set back, minutes that are already recorded do not change.
-        if let last = history.last, minute <= last { return }
+        if let last = models.history.last, minute <= last { return }
         var current = open ?? Open(minute: minute)
         // If the clock was set back within the current minute, the minute continues.
-        current.add(value)
+        current.add(value, held: outage.heldDemand)
         open = current
     }
 
-    private mutating func close(_ minute: Open) {
-        if demandBeforeCollapse != nil {
+    private mutating func close(_ ended: Open) {
+        let minute = ended.minute
+        // The demand during an outage is no example for other days.
+        let isContinuous = !ended.isHeld && lastMeasured == models.history.last
+        if !isContinuous {
             scaleOut.forgetPending()
             scaleIn.forgetPending()
         }
-        let mean = minute.sum / minute.count
-        history.append(mean, minute: minute.minute)
-        winters.append(mean, minute: minute.minute)
-        scaleOut.close(
-            minute: minute.minute, level: minute.last, largest: minute.largest, history: history,
-            winters: winters)
-        scaleIn.close(
-            minute: minute.minute, level: minute.last, largest: minute.largest, history: history,
-            winters: winters)
+        let followsGap = minute - (models.history.last ?? minute) > Self.gapMinutes
+        if !ended.isHeld { lastMeasured = minute }
+        models.append(
+            mean: ended.sum / ended.count, last: ended.last, minute: minute,
+            isContinuous: isContinuous && !followsGap)
+        outage.close(
+            level: ended.measured, yesterday: models.history.value(around: minute - 1440),
+            recent: models.recent)
+        scaleOut.close(minute: minute, largest: ended.largest, models: models)
+        scaleIn.close(minute: minute, largest: ended.largest, models: models)
         open = nil
     }
 
@@ -101,14 +119,19 @@ package struct Forecaster: Equatable, Sendable {
 
     /// Returns the forecast for the current value of the metric.
     func forecast(from level: Double) -> Forecast {
-        let load = max(level, demandBeforeCollapse ?? 0)
+        let load = max(level, outage.heldDemand ?? 0)
         let most = load * Self.factorMax + Self.growthMin
-        let caution = max(0, 1 - Double(history.span) / Self.learningMinutes)
+        let caution = max(0, 1 - Double(models.history.span) / Self.learningMinutes)
         let error = max(scaleOut.meanError, scaleIn.meanError)
         let unusableReason: Forecast.UnusableReason? =
-            history.span < historyMinutesMin ? .shortHistory : error > errorMax ? .errors : nil
+            models.history.span < historyMinutesMin
+            ? .shortHistory : error > errorMax ? .errors : nil
+        // Surges are too rare for the weights to learn them, so a surge is assumed to continue.
+        let surge = models.recent.surge * Double(scaleOut.minutes)
+        let expected = min(scaleOut.demand(from: load, caution) + surge, most)
         return Forecast(
-            level: level, demandOut: min(max(scaleOut.demand(from: load, caution), load), most),
+            level: level,
+            demandOut: max(expected, outage.demand(from: load, after: scaleOut.minutes)),
             demandIn: min(max(scaleIn.demand(from: load, caution), load), most),
             modelOut: scaleOut.model,
             modelIn: scaleIn.model, error: error, unusableReason: unusableReason)

@@ -12,8 +12,6 @@ struct MinuteHistory: Equatable, Sendable {
     private var recent: [Double] = []
 
     static let smoothMinutes = 5
-    /// The number of minutes that the trend uses.
-    static let recentMax = 10
 
     init(minutes: Int) {
         smooth = Array(repeating: .nan, count: max(minutes, 60))
@@ -28,10 +26,9 @@ struct MinuteHistory: Equatable, Sendable {
             if skipped > 0 { recent.removeAll(keepingCapacity: true) }
             span += minute - last
         }
-        if recent.count == Self.recentMax { recent.removeFirst() }
+        if recent.count == Self.smoothMinutes { recent.removeFirst() }
         recent.append(mean)
-        let window = recent.suffix(Self.smoothMinutes)
-        smooth[slot(minute)] = Float(window.reduce(0, +) / Double(window.count))
+        smooth[slot(minute)] = Float(recent.reduce(0, +) / Double(recent.count))
         last = minute
     }
 
@@ -44,19 +41,6 @@ struct MinuteHistory: Equatable, Sendable {
         guard place > last - Int64(smooth.count) else { return nil }
         let value = smooth[slot(place)]
         return value.isNaN ? nil : Double(value)
-    }
-
-    /// The largest mean of the last minutes; 0 if there is none.
-    var recentMost: Double { recent.max() ?? 0 }
-
-    /// The change per minute over the last ten minutes, calculated from the difference between
-    /// their two halves.
-    var slope: Double? {
-        guard recent.count == Self.recentMax else { return nil }
-        let half = Self.recentMax / 2
-        let earlier = recent[..<half].reduce(0, +)
-        let later = recent[half...].reduce(0, +)
-        return (later - earlier) / Double(half * half)
     }
 
     private func slot(_ minute: Int64) -> Int {

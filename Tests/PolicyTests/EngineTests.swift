@@ -172,6 +172,17 @@ import YAML
         #expect(fixture.run(.seconds(3600), players: 300).target < size)
     }
 
+    @Test func `a lowered maximum raises an alert only if more servers are needed`() throws {
+        var policy = try shipped("buffer")
+        var fixture = EngineFixture(policy, ready: 5)
+        fixture.run(.seconds(15), players: 40)
+        policy.limits.max = 2
+        fixture.engine.reload(policy)
+        let lowered = fixture.run(.seconds(15), players: 40)
+        #expect(lowered.target == 2 && lowered.outcome.alerts.isEmpty)
+        #expect(fixture.run(.seconds(15), players: 400).outcome.alerts == [.atMaximum])
+    }
+
     @Test func `failed launches roll back, wait longer each time, and then go on`() throws {
         var fixture = EngineFixture(try shipped("buffer"), ready: 4)
         #expect(fixture.run(.seconds(15), players: 900).target == 7)

@@ -105,7 +105,10 @@ extension PolicyEvaluator {
         limit(.maxDown, bounded, max(bounded, floor))
         bounded = max(bounded, floor)
         if bounded > range.upperBound {
-            outcome.alerts.append(.atMaximum)
+            // After the maximum was lowered, a hold alone can exceed it. No server is missing then.
+            if max(outcome.wanted, outcome.urgent) > range.upperBound {
+                outcome.alerts.append(.atMaximum)
+            }
             limit(.max, bounded, range.upperBound)
             bounded = range.upperBound
         }

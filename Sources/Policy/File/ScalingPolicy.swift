@@ -40,7 +40,7 @@ package struct Capacity: Equatable, Sendable {
     /// The time from launch to readiness; `nil` if it is measured.
     package var startTime: Duration?
     /// The assumed time until enough launches were measured.
-    static let unlearnedStartTime = Duration.seconds(45)
+    package static let unlearnedStartTime = Duration.seconds(45)
 
     func startTime(learned: Duration?) -> Duration {
         startTime ?? learned ?? Self.unlearnedStartTime

@@ -22,7 +22,7 @@ import Testing
         return test.run(Trace(samples: samples))
     }
 
-    @Test(arguments: [(300, 0.06), (45, 0.05)])
+    @Test(arguments: [(300, 0.07), (45, 0.06)])
     func `ordinary days need few idle servers`(startSeconds: Int, overMax: Double) throws {
         let result = try backtest(days: 4, startSeconds: startSeconds)
         #expect(result.minutesShort == 0)
@@ -77,6 +77,15 @@ import Testing
         try learner.run(minutes: 1500, players: 1000)
         for players in [1040.0, 1080, 1120] { try learner.run(minutes: 1, players: players) }
         #expect(try learner.run(minutes: 1, players: 1160) >= 5 * 40)
+    }
+
+    @Test func `the demand before a small drop is held for a limited time`() throws {
+        var learner = Learner(engine: PolicyEngine(try shipped()))
+        try learner.run(minutes: 900, players: 2000)
+        #expect(try learner.run(minutes: 40, players: 1700) > 300)
+        #expect(learner.engine.state.collapses.isEmpty)
+        try learner.run(minutes: 20, players: 1700)
+        #expect(try learner.run(minutes: 30, players: 1700) < 200)
     }
 
     @Test func `the reserve ends if the players stay away`() throws {

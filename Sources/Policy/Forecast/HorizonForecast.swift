@@ -14,6 +14,7 @@ struct HorizonForecast: Equatable, Sendable {
     private let sources: [ForecastModel]
     /// Its inputs are the rise of each source, and last a constant.
     private var regression: LeastSquares
+    private var examples = 0.0
     private var errors = ErrorHistogram()
     /// The quantile of the errors.
     private var margin = 0.0
@@ -33,6 +34,8 @@ struct HorizonForecast: Equatable, Sendable {
         let volatility: Double
         let inputs: [Double]
         let rise: Double
+        /// How far the weights were trained, 0…1. Errors of untrained weights count less.
+        let maturity: Double
         var largest = 0.0
     }
 
@@ -44,6 +47,8 @@ struct HorizonForecast: Equatable, Sendable {
     private static let constant = 10.0
     /// An error above this multiple of the mean error moves the weights no further (Huber's loss).
     private static let outlier = 3.0
+    /// The weights count as trained once they have seen a whole day.
+    private static let trainingExamples = 1440.0
 
     init(minutes: Int, sources: [ForecastModel], quantile: Double) {
         self.minutes = minutes
@@ -90,7 +95,8 @@ struct HorizonForecast: Equatable, Sendable {
         let estimate = Estimate(
             lastMinute: minute + Int64(minutes), level: level, unit: unit,
             volatility: models.recent.volatility, inputs: inputs,
-            rise: regression.output(for: inputs))
+            rise: regression.output(for: inputs),
+            maturity: min((examples + 1) / Self.trainingExamples, 1))
         latest = estimate
         pending.append(estimate)
         model = strongestModel(inputs)
@@ -104,7 +110,8 @@ struct HorizonForecast: Equatable, Sendable {
         regression.add(
             past.inputs, output: rise, weight: weight / (past.volatility * past.volatility))
         // An error counts once per player. Otherwise quiet nights would hide the errors of crowds.
-        errors.add(error, count: max(past.level, RecentDemand.levelMin))
+        errors.add(error, count: max(past.level, RecentDemand.levelMin) * past.maturity)
+        examples += 1
         margin = errors.quantile(quantile)
     }
 

@@ -78,6 +78,7 @@ let sources: [Target] = [
     .system("CLZ4", pkgConfig: "liblz4", apt: "liblz4-dev"),
     .system("COpenSSL", pkgConfig: "openssl", apt: "libssl-dev"),
     .system("CYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
+    .system("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"),
     .target(name: "CKernel", path: "Sources/System/CKernel"),
 
     .module("Core", "Sources/Core", ["CSodium"], exclude: ["JSON", "SVG", "Text", "YAML"]),
@@ -100,8 +101,8 @@ let sources: [Target] = [
     .module("Link", "Sources/hokmd/Link", ["COpenSSL", "Gossip", "PlayerProtocol"] + io),
     .module("Rooms", "Sources/hokmd/Rooms", ["CLZ4", "Link", "DequeModule", "HeapModule"] + io),
     .module(
-        "Gateway", "Sources/hokmd/Gateway", ["CWebClient", "Link", "DequeModule", "NIOHTTP1"] + io,
-        exclude: ["Web"]),
+        "Gateway", "Sources/hokmd/Gateway",
+        ["CWebClient", "CZlib", "Link", "DequeModule", "NIOHTTP1"] + io, exclude: ["Web"]),
     .module(
         "Scaler", "Sources/hokmd/Scaler",
         ["CPolicy", "CSodium", "Link", "Policy", "NIOHTTP1"] + io, exclude: ["Default"]),

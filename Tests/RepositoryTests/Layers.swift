@@ -45,7 +45,7 @@ enum Layers {
             "Gateway", "Sources/hokmd/Gateway",
             [
                 "Game", "PlayerProtocol", "Gossip", "Link", "Core", "JSON", "CSodium", "COpenSSL",
-                "CWebClient",
+                "CWebClient", "CZlib",
             ],
             isShell: true),
         // Runs gossip and views on virtual time; nothing of the product imports it.
@@ -142,7 +142,7 @@ enum Layers {
     private static func isOurs(_ module: String) -> Bool {
         [
             "CSodium", "CLZ4", "COpenSSL", "CYAML", "CWebClient", "CDashboard", "CKernel",
-            "CPolicy",
+            "CPolicy", "CZlib",
         ].contains(module)
     }
 }

@@ -17,6 +17,8 @@ ARTIFACTS = HERE.parents[1] / "artifacts" / "browser"
 PATIENCE = float(os.environ.get("PATIENCE", "20"))
 DESKTOP = (1280, 800, False)
 PHONE = (360, 640, True)
+# A document of the same origin that runs no code. A tab prepares its storage there.
+BLANK = "/js/rules.js"
 
 
 class Failure(Exception):
@@ -49,7 +51,7 @@ class Page:
         if still:
             self.media("prefers-reduced-motion", "reduce")
         wanted = json.dumps({"speed": "instant", "language": language, **(settings or {})})
-        driver.get(url + "/js/rules.js")
+        driver.get(url + BLANK)
         self.run("""sessionStorage.clear(); localStorage.removeItem('hokm.seat');
             localStorage.setItem('hokm.settings', arguments[0]);
             localStorage.setItem('hokm.name', JSON.stringify(arguments[1]))""", wanted, name)
@@ -78,8 +80,8 @@ class Page:
         return self.driver.execute_script(script, *arguments)
 
     def see(self, expression):
-        """A value of the page's model `m`; `s` is the table."""
-        return self.run(f"const m = hokm.model, s = m.state; return {expression}")
+        """A value of the page's model `m`; `s` is the table. None while the page loads."""
+        return self.run(f"if (!globalThis.hokm) return null; const m = hokm.model, s = m.state; return {expression}")
 
     def until(self, expression, patience=PATIENCE):
         end = time.monotonic() + patience
@@ -90,6 +92,9 @@ class Page:
                 raise Failure(f"never came: {expression}\n{state}")
             time.sleep(0.015)
         return value
+
+    def wait_for_worker(self) -> None:
+        self.run("return navigator.serviceWorker.ready.then(() => true)")
 
     def find(self, css):
         return self.driver.find_element(By.CSS_SELECTOR, css)

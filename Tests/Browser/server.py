@@ -10,6 +10,7 @@ import urllib.request
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
+DEBUG_BINARY = str(ROOT / ".build" / "debug" / "hokmd")
 START_SECONDS = 20
 STOP_SECONDS = 10
 PLAYERS = re.compile(r"players?\b.*?127\.0\.0\.1:(\d+)")
@@ -43,10 +44,11 @@ class Server:
                 self.ready.set()
         self.ready.set()
 
-    def get(self, path):
+    def get(self, path, headers=None):
         """Status, headers and body; errors of HTTP are answers too."""
+        request = urllib.request.Request(self.url + path, headers=headers or {})
         try:
-            with urllib.request.urlopen(self.url + path, timeout=10) as answer:
+            with urllib.request.urlopen(request, timeout=10) as answer:
                 return answer.status, answer.headers, answer.read()
         except urllib.error.HTTPError as error:
             return error.code, error.headers, error.read()

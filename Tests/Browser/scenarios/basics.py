@@ -8,7 +8,7 @@ SOURCES = HERE.parents[1] / "Sources"
 CLIENT = SOURCES / "hokmd" / "Gateway" / "Web" / "client"
 TYPES = {
     ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml",
-    ".webmanifest": "application/manifest+json",
+    ".webmanifest": "application/manifest+json", ".png": "image/png", ".jpg": "image/jpeg",
 }
 
 
@@ -18,7 +18,8 @@ def files(server, driver, draw):
         name = "/" if path.name == "index.html" else "/" + path.relative_to(CLIENT).as_posix()
         status, headers, body = server.get(name)
         expect(status == 200, f"{name} is answered {status}: is it in web.c?")
-        expect(body == path.read_bytes(), f"{name} is not what lies in the source")
+        if name != "/":
+            expect(re.sub(rb"\?v=\w+", b"", body) == path.read_bytes(), f"{name} is not what lies in the source")
         expect(headers["Content-Type"].startswith(TYPES[path.suffix]), f"{name} is {headers['Content-Type']}")
     policy = server.get("/")[1]["Content-Security-Policy"] or ""
     expect("default-src 'self'" in policy and "unsafe" not in policy, f"the policy is {policy}")
@@ -26,23 +27,26 @@ def files(server, driver, draw):
         expect(server.get(path)[0] == 404, f"{path} is not 404")
 
 
-def preloads(server, driver, draw):
-    """The page names each module at once: on a slow line they would come one after the other."""
-    modules = {"/" + path.relative_to(CLIENT).as_posix() for path in CLIENT.rglob("*.js")}
-    page = (CLIENT / "index.html").read_text()
-    named = re.findall(r'<(?:link rel="modulepreload" href|script type="module" src)="([^"]+)"', page)
-    expect(sorted(named) == sorted(modules), f"index.html and js/ differ in {set(named) ^ modules or 'number'}")
+def linked(server, driver, draw):
+    """The page contains each module and style sheet, and no module has text that linking would change."""
+    page = server.get("/")[2].decode()
+    for path in (CLIENT / "css").iterdir():
+        expect(path.read_text() in page, f"index.html does not name {path.name}")
+    for path in (CLIENT / "js").rglob("*.js"):
+        expect(f'$modules["/{path.relative_to(CLIENT)}"] =' in page, f"no module imports {path.name}")
+        for line in path.read_text().splitlines():
+            expect(line.lstrip().startswith("//") or line.count("`") % 2 == 0,
+                   f"{path.name}: a template literal spans lines: {line}")
 
 
 def unloaded(server, driver, draw):
-    """Where a script does not come there is a word for it, and a way to try again."""
+    """Where the script does not run there is a word for it, and a way to try again."""
     page = Page(driver, server.url, PHONE)
-    page.cdp("Network.enable")
-    page.cdp("Network.setBlockedURLs", urls=["*/js/pacer.js"])
+    page.cdp("Emulation.setScriptExecutionDisabled", value=True)
     driver.refresh()
     expect("Opening the game" in page.text("main") and "باز کردن بازی" in page.text("main"), "the wait has words")
     page.shot("unloaded")
-    page.cdp("Network.setBlockedURLs", urls=[])
+    page.cdp("Emulation.setScriptExecutionDisabled", value=False)
     driver.get_log("browser")
     page.press(".loading a")
     page.until("m.screen === 'lobby'")
@@ -148,4 +152,4 @@ def languages(server, driver, draw):
     page.close()
 
 
-SCENARIOS = [files, preloads, unloaded, words, units, lobby, manners, languages]
+SCENARIOS = [files, linked, unloaded, words, units, lobby, manners, languages]

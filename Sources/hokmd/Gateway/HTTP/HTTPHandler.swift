@@ -157,7 +157,7 @@ extension HTTPHandler {
     }
 
     private func answer(_ head: HTTPRequestHead, last: Bool = false) {
-        switch routes.answer(head, isFromProxy: client.isProxy) {
+        switch routes.answer(head, isFromProxy: client.isProxy, isSecured: isSecured) {
         case .respond(var response):
             // The decoder stops after a request with an `Upgrade` header, so the connection must
             // close.

@@ -39,9 +39,13 @@ public struct Routes: Sendable {
         case refuse(HTTPResponse, GatewayCounters.Event)
     }
 
-    /// - Parameter isFromProxy: whether a trusted proxy sent the request. Only then is its
-    ///   `X-Forwarded-Host` used.
-    func answer(_ head: HTTPRequestHead, isFromProxy: Bool = false) -> Answer {
+    /// - Parameters:
+    ///   - isFromProxy: whether a trusted proxy sent the request. Only then are `X-Forwarded-Host`
+    ///     and `X-Forwarded-Proto` used.
+    ///   - isSecured: whether the connection uses TLS.
+    func answer(
+        _ head: HTTPRequestHead, isFromProxy: Bool = false, isSecured: Bool = false
+    ) -> Answer {
         let path = Self.path(of: head.uri)
         var hosts = head.headers["host"]
         // HAProxy's health check (`option httpchk`) sends `GET /readyz HTTP/1.1` without a `Host`
@@ -60,7 +64,7 @@ public struct Routes: Sendable {
         switch path {
         case "/v1/play": return upgrade(head, to: .play, hosts: hosts)
         case "/v1/echo" where echo:
-            guard let text = Self.room(in: head.uri) else {
+            guard let text = Self.parameter("room", in: head.uri) else {
                 return upgrade(head, to: .echo(nil), hosts: hosts)
             }
             guard let room = RoomCode(text) else {
@@ -78,9 +82,9 @@ public struct Routes: Sendable {
         guard head.method == .GET || head.method == .HEAD else {
             return .respond(Self.methodNotAllowed("GET, HEAD"))
         }
-        return .respond(
-            file.response(
-                ifNoneMatch: head.headers[canonicalForm: "if-none-match"], hosts: hosts))
+        let request = FileRequest(
+            head, hosts: hosts, isFromProxy: isFromProxy, isSecured: isSecured)
+        return .respond(file.response(to: request))
     }
 
     private func upgrade(
@@ -167,9 +171,10 @@ public struct Routes: Sendable {
         return path.isEmpty ? "/" : String(path)
     }
 
-    /// Returns the value of `room` in the query, or `nil` if there is none.
-    static func room(in target: String) -> Substring? {
+    /// Returns the value of a parameter in the query, or `nil` if there is none.
+    static func parameter(_ name: String, in target: String) -> Substring? {
         let query = target.drop { $0 != "?" }.dropFirst().prefix { $0 != "#" }
-        return query.split(separator: "&").first { $0.hasPrefix("room=") }?.dropFirst(5)
+        return query.split(separator: "&").first { $0.hasPrefix(name + "=") }?
+            .dropFirst(name.count + 1)
     }
 }

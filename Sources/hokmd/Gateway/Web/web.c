@@ -10,6 +10,8 @@
 #define SCRIPT "text/javascript; charset=utf-8"
 #define STYLE "text/css; charset=utf-8"
 #define PICTURE "image/svg+xml"
+#define PNG "image/png"
+#define JPEG "image/jpeg"
 #define MANIFEST "application/manifest+json"
 
 static const unsigned char index_html[] = {
@@ -20,6 +22,9 @@ static const unsigned char icon_svg[] = {
 };
 static const unsigned char manifest_webmanifest[] = {
 #embed "client/manifest.webmanifest"
+};
+static const unsigned char worker_js[] = {
+#embed "client/worker.js"
 };
 static const unsigned char css_base_css[] = {
 #embed "client/css/base.css"
@@ -41,6 +46,15 @@ static const unsigned char css_table_css[] = {
 };
 static const unsigned char img_girih_svg[] = {
 #embed "client/img/girih.svg"
+};
+static const unsigned char img_icon_192_png[] = {
+#embed "client/img/icon-192.png"
+};
+static const unsigned char img_icon_512_png[] = {
+#embed "client/img/icon-512.png"
+};
+static const unsigned char img_preview_jpg[] = {
+#embed "client/img/preview.jpg"
 };
 static const unsigned char js_announce_js[] = {
 #embed "client/js/announce.js"
@@ -166,6 +180,7 @@ static const struct web_client_file files[] = {
     ENTRY("/", HTML, index_html),
     ENTRY("/icon.svg", PICTURE, icon_svg),
     ENTRY("/manifest.webmanifest", MANIFEST, manifest_webmanifest),
+    ENTRY("/worker.js", SCRIPT, worker_js),
     ENTRY("/css/base.css", STYLE, css_base_css),
     ENTRY("/css/cards.css", STYLE, css_cards_css),
     ENTRY("/css/lobby.css", STYLE, css_lobby_css),
@@ -173,6 +188,9 @@ static const struct web_client_file files[] = {
     ENTRY("/css/seats.css", STYLE, css_seats_css),
     ENTRY("/css/table.css", STYLE, css_table_css),
     ENTRY("/img/girih.svg", PICTURE, img_girih_svg),
+    ENTRY("/img/icon-192.png", PNG, img_icon_192_png),
+    ENTRY("/img/icon-512.png", PNG, img_icon_512_png),
+    ENTRY("/img/preview.jpg", JPEG, img_preview_jpg),
     ENTRY("/js/announce.js", SCRIPT, js_announce_js),
     ENTRY("/js/app.js", SCRIPT, js_app_js),
     ENTRY("/js/backoff.js", SCRIPT, js_backoff_js),

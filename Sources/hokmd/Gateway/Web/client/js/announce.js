@@ -1,9 +1,9 @@
 // The texts that a screen reader speaks for events, and the live region that speaks them.
 
 import { cardName, isolate, playerName, t } from "./i18n.js";
-import { isMine, myTeam } from "./state.js";
+import { myTeam } from "./state.js";
 
-const nameOf = (state, seat) =>
+export const nameOf = (state, seat) =>
   seat === state.seat ? t("you") : isolate(playerName(state.seats[seat]));
 
 export function teamName(state, team) {
@@ -51,8 +51,6 @@ export const emoteText = (emote) => (EMOTES.includes(emote) ? t(`emote.${emote}`
 
 /// Returns the text for `event`. `state` is the state before a `left` event, and after any other.
 export const sentence = (state, event) => SENTENCES[event.type]?.(state, event) ?? "";
-
-export { isMine, nameOf };
 
 const KEPT = 6;
 

@@ -14,6 +14,9 @@ const TOAST_LASTS = 3500;
 // How long to wait for the reply to `leave`. A paused room replies only when it continues.
 const LEAVE_LASTS = 3000;
 
+// A device without a network still reaches a server that runs on it.
+const isLocal = () => ["localhost", "127.0.0.1", "[::1]"].includes(location.hostname);
+
 export class App {
   #connection = null;
   #way = null;
@@ -32,12 +35,13 @@ export class App {
     this.model = {
       screen: "lobby", state: initial, settings: storage.savedSettings(), status: { kind: "idle" },
       invitation: null, kept: null, busy: false, panel: null, toast: null, result: null,
-      pending: null, unread: 0, shown: 0, quick: false,
+      pending: null, unread: 0, shown: 0, quick: false, online: navigator.onLine || isLocal(),
     };
     this.#pacer = new Pacer({
       show: (item) => this.#show(item), speed: () => this.model.settings.speed,
     });
     addEventListener("popstate", () => this.#wentBack());
+    for (const type of ["online", "offline"]) addEventListener(type, () => this.set({ online: type === "online" }));
   }
 
   /// Starts with this tab's seat, with the invitation in the address, or in the lobby.

@@ -91,5 +91,6 @@ export const en = {
   "error.bad_json": "The table did not understand this. Please reload the page.",
   "error.unknown_type": "The table does not know this. Please reload the page.",
   "error.other": "That did not work ({code}).",
+  "no.network": "You are offline. A game needs a connection.",
   "ended": "The table was closed.",
 };

@@ -93,5 +93,6 @@ export const fa = {
   "error.unknown_type": "میز این را نمی‌شناسد. صفحه را دوباره باز کنید.",
   "error.other": "نشد ({code}).",
   "bot.Rostam": "رستم", "bot.Shirin": "شیرین", "bot.Farhad": "فرهاد", "bot.Tahmineh": "تهمینه",
+  "no.network": "آفلاین هستید. برای بازی باید به اینترنت وصل شوید.",
   "ended": "میز بسته شد.",
 };

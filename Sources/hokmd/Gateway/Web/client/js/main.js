@@ -35,6 +35,8 @@ document.body.append(region);
 render(app.model);
 listen(app);
 app.start({ code: roomInAddress(location) });
+// Browsers allow a service worker only over HTTPS and on localhost. The game works without it.
+navigator.serviceWorker?.register("/worker.js").catch(() => {});
 
 // For tests: gives access to the page's model.
 globalThis.hokm = { get model() { return app.model; }, drop: () => app.drop() };

@@ -37,7 +37,8 @@ export class Root {
     setAttribute(this.element, "data-status", model.status.kind);
   }
 
-  #trouble({ screen, busy, status, state }) {
+  #trouble({ screen, busy, status, state, online }) {
+    if (screen === "lobby" && !online) return t("no.network");
     if (screen === "lobby") return busy && status.kind === "reconnecting" ? t("connecting") : null;
     if (screen === "taken" || screen === "lost") return null;
     if (status.kind === "reconnecting") return t("reconnecting");

@@ -1,0 +1,94 @@
+public import NIOCore
+
+/// A file of the web client that the gateway serves.
+public struct WebFile: Sendable {
+    let contentType: String
+    /// A hash of the content.
+    let version: String
+    private let body: ByteBuffer
+    /// The text that precedes the request's origin and `body`. Only the page has one.
+    private var head: String?
+    private var compressedBody: GzipTail?
+    /// Additions to the content security policy.
+    private var directives: [String] = []
+
+    public init(contentType: String, body: ByteBuffer) {
+        self.contentType = contentType
+        self.body = body
+        version = ContentHash(Array(buffer: body)).version
+    }
+
+    init(_ page: WebPage) {
+        self.init(contentType: "text/html; charset=utf-8", body: ByteBuffer(string: page.tail))
+        head = page.head
+        compressedBody = GzipTail(Array(page.tail.utf8))
+        directives = page.directives
+    }
+
+    /// Returns the file, or a 304 response if the client already has this version.
+    func response(to request: FileRequest) -> HTTPResponse {
+        let policy = ([Self.contentSecurityPolicy(request.hosts)] + directives)
+            .joined(separator: "; ")
+        let start = head.map { $0 + (request.origin?.description ?? "") } ?? ""
+        let gzip = request.acceptsGzip ? compressedBody : nil
+        // Browsers cache the security policy together with the file, so the entity tag must change
+        // with the policy too.
+        let entityTag = "\"\(ContentHash("\(version) \(gzip != nil) \(policy) \(start)").version)\""
+        // During an upgrade, a URL may name another balancer's version. This content must not stay
+        // in a cache under that URL.
+        let isImmutable = request.version == version[...]
+        var headers = [
+            HTTPResponse.Header("ETag", entityTag),
+            HTTPResponse.Header(
+                "Cache-Control", isImmutable ? "max-age=31536000, immutable" : "no-cache"),
+        ]
+        if compressedBody != nil { headers.append(HTTPResponse.Header("Vary", "Accept-Encoding")) }
+        if request.hasCached(entityTag) { return HTTPResponse(.notModified, headers: headers) }
+
+        headers.append(HTTPResponse.Header("Content-Type", contentType))
+        headers.append(HTTPResponse.Header("Content-Security-Policy", policy))
+        headers += securityHeaders
+        if let gzip {
+            headers.append(HTTPResponse.Header("Content-Encoding", "gzip"))
+            return HTTPResponse(.ok, headers: headers, body: gzip.stream(after: Array(start.utf8)))
+        }
+        var content = ByteBuffer(string: start)
+        content.writeImmutableBuffer(body)
+        return HTTPResponse(.ok, headers: headers, body: content)
+    }
+}
+
+extension WebFile {
+    /// The page may load files and run scripts only from this server, and other pages cannot embed
+    /// it in a frame.
+    private static func contentSecurityPolicy(_ hosts: [String]) -> String {
+        "default-src 'self'; connect-src \(connectSources(hosts).joined(separator: " ")); "
+            + "img-src 'self' data:; object-src 'none'; base-uri 'none'; "
+            + "form-action 'none'; frame-ancestors 'none'"
+    }
+
+    /// Safari before version 16 does not include WebSockets to the page's own host in `'self'`, so
+    /// the policy must name them. A policy cannot name an IPv6 address.
+    private static func connectSources(_ hosts: [String]) -> [String] {
+        let schemes: [(String, WebOrigin.Scheme)] = [("ws", .http), ("wss", .https)]
+        let sockets = hosts.flatMap { host in
+            schemes.compactMap { name, scheme -> String? in
+                guard let origin = WebOrigin(scheme, authority: host), !origin.host.hasPrefix("[")
+                else { return nil }
+                return "\(name)://\(origin.authority)"
+            }
+        }
+        return ["'self'"] + sockets
+    }
+
+    private var securityHeaders: [HTTPResponse.Header] {
+        // Other sites show the images in their previews of a link.
+        let readers = contentType.hasPrefix("image/") ? "cross-origin" : "same-origin"
+        return [
+            HTTPResponse.Header("Referrer-Policy", "no-referrer"),
+            HTTPResponse.Header("Cross-Origin-Opener-Policy", "same-origin"),
+            HTTPResponse.Header("Cross-Origin-Resource-Policy", readers),
+            HTTPResponse.Header("X-Frame-Options", "DENY"),
+        ]
+    }
+}

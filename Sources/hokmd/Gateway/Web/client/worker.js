@@ -1,0 +1,36 @@
+// The service worker. It stores the latest copy of the page and uses it when the server does not
+// answer. The page contains all of its code, so a copy is always complete.
+
+const CACHE = "hokm";
+const PAGE = "/";
+// How long a player waits for the server before the copy is shown, in milliseconds.
+const ANSWER_WITHIN = 3000;
+
+// All invitation links share one URL in the browser's cache, so the usual answer is a 304.
+async function download(event) {
+  const response = await fetch(PAGE, { redirect: "manual" });
+  if (response.ok) {
+    const copy = response.clone();
+    // If the storage is full or forbidden, the page still works online.
+    event.waitUntil(caches.open(CACHE).then((cache) => cache.put(PAGE, copy)).catch(() => {}));
+  }
+  return response;
+}
+
+async function page(event) {
+  const fresh = download(event);
+  const usable = fresh.then((response) => (response.status < 500 ? response : null), () => null);
+  event.waitUntil(usable);
+  const late = new Promise((resolve) => setTimeout(resolve, ANSWER_WITHIN));
+  return await Promise.race([usable, late]) ?? await caches.match(PAGE).catch(() => null) ?? fresh;
+}
+
+addEventListener("install", (event) => {
+  skipWaiting();
+  event.waitUntil(download(event));
+});
+
+addEventListener("fetch", (event) => {
+  const { mode, method, url } = event.request;
+  if (mode === "navigate" && method === "GET" && new URL(url).pathname === PAGE) event.respondWith(page(event));
+});

@@ -152,6 +152,9 @@ static const unsigned char js_views_match_js[] = {
 static const unsigned char js_views_notices_js[] = {
 #embed "client/js/views/notices.js"
 };
+static const unsigned char js_views_ring_js[] = {
+#embed "client/js/views/ring.js"
+};
 static const unsigned char js_views_root_js[] = {
 #embed "client/js/views/root.js"
 };
@@ -223,6 +226,7 @@ static const struct web_client_file files[] = {
     ENTRY("/js/views/lobby.js", SCRIPT, js_views_lobby_js),
     ENTRY("/js/views/match.js", SCRIPT, js_views_match_js),
     ENTRY("/js/views/notices.js", SCRIPT, js_views_notices_js),
+    ENTRY("/js/views/ring.js", SCRIPT, js_views_ring_js),
     ENTRY("/js/views/root.js", SCRIPT, js_views_root_js),
     ENTRY("/js/views/scoreboard.js", SCRIPT, js_views_scoreboard_js),
     ENTRY("/js/views/seat.js", SCRIPT, js_views_seat_js),

@@ -21,7 +21,7 @@ export class Center {
     const key = [what, what === "waiting" && state.room, what === "trump" && [state.cards, model.pending],
       what === "hand" && state.hands.length, state.hakem, state.seats.map((seat) => seat?.name ?? null), result];
     const changed = keyed(this.element, key, () => this.#build(what, model));
-    this.element.hidden = what === null;
+    this.element.toggleAttribute("hidden", what === null);
     if (changed && what === "trump" && !isTyping()) this.element.querySelector("button")?.focus({ preventScroll: true });
   }
 

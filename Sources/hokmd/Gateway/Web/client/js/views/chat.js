@@ -35,7 +35,7 @@ export class Chat {
     if (opened && !this.opened) queueMicrotask(() => this.#first().focus({ preventScroll: true }));
     this.opened = opened;
     setAttribute(this.element, "data-open", opened ? "" : null);
-    this.say.hidden = state.spectator;
+    this.say.toggleAttribute("hidden", state.spectator);
     if (state.chat === this.chat) return;
     this.chat = state.chat;
     const changed = keyed(this.lines, state.chat, () => state.chat.length > 0

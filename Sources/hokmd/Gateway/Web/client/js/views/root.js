@@ -31,7 +31,7 @@ export class Root {
     this.dialogs.update(model);
     const trouble = this.#trouble(model);
     setText(this.banner, trouble ?? "");
-    this.banner.hidden = !trouble;
+    this.banner.toggleAttribute("hidden", !trouble);
     keyed(this.toast, model.toast ?? "", () => model.toast
       ? h("p", { class: `toast-text ${model.toast.kind}`, text: model.toast.text }) : null);
     setAttribute(this.element, "data-status", model.status.kind);

@@ -2,32 +2,25 @@
 // and the hakem's crown above it.
 
 import { emoteText, nameOf } from "../announce.js";
-import { h, keyed, prefersStill, s, setAttribute, setText } from "../dom.js";
+import { h, keyed, setAttribute, setText } from "../dom.js";
 import { icon } from "../faces/icons.js";
 import { picture } from "../faces/deck.js";
 import { playerName, t } from "../i18n.js";
 import { teamOf } from "../rules.js";
 import { isMine, placeOf } from "../state.js";
+import { Ring } from "./ring.js";
 
 const BUBBLE_LASTS = 5000;
-const HURRY = 0.75;
 
 // While the cards are drawn, the crown is hidden until the ace has been shown.
 const crowned = (state, seat) => state.hakem === seat && state.phase !== "waiting"
   && !(state.phase === "choosing_hakem" && state.draw.length > 0);
 
-function ring() {
-  const circle = s("circle", { cx: 32, cy: 32, r: 29, pathLength: 100, class: "ring-time" });
-  const element = s("svg", { class: "ring", viewBox: "0 0 64 64", "aria-hidden": "true" },
-    s("circle", { cx: 32, cy: 32, r: 29, class: "ring-track" }), circle);
-  return { element, circle };
-}
-
 export class SeatView {
   constructor(app, seat) {
     this.app = app;
     this.seat = seat;
-    this.ring = ring();
+    this.ring = new Ring();
     this.letter = h("span", { class: "letter", "aria-hidden": "true" });
     this.crown = h("span", { class: "crown", role: "img", "aria-label": t("hakem"), title: t("hakem") }, icon("crown"));
     this.name = h("span", { class: "seat-name" });
@@ -61,27 +54,8 @@ export class SeatView {
     const cards = place === "bottom" && !state.spectator ? 0 : state.counts[seat];
     setText(this.count, cards ? t("cards.left", { n: cards }) : "");
     keyed(this.fan, String(cards), () => Array.from({ length: cards }, () => picture(null)));
-    this.#clock(state);
+    this.ring.update(state.turn?.seat === seat ? state.turn : null);
     this.#bubble(state.said[seat]);
-  }
-
-  #clock({ turn }) {
-    const key = turn && turn.seat === this.seat && turn.endsAt !== null ? turn.endsAt : null;
-    if (key === this.clockKey) return;
-    this.clockKey = key;
-    this.running?.cancel();
-    this.running = null;
-    if (key === null) return;
-    const left = Math.max(0, turn.endsAt - Date.now());
-    this.running = this.ring.circle.animate(
-      [
-        { strokeDashoffset: 0, stroke: "var(--ring)" }, { stroke: "var(--ring)", offset: HURRY },
-        { strokeDashoffset: 100, stroke: "var(--danger)" },
-      ],
-      {
-        duration: turn.lasts, fill: "forwards", delay: left - turn.lasts,
-        easing: prefersStill() ? `steps(${Math.max(1, Math.round(turn.lasts / 1000))})` : "linear",
-      });
   }
 
   #bubble(line) {

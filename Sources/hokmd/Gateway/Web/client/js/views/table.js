@@ -60,8 +60,8 @@ export class TableView {
     this.chat.update(model);
     this.#trump(state);
     this.#prompt(model);
-    this.last.hidden = !state.lastTrick;
-    this.unread.hidden = model.unread === 0;
+    this.last.toggleAttribute("hidden", !state.lastTrick);
+    this.unread.toggleAttribute("hidden", model.unread === 0);
     this.element.classList.toggle("my-turn", isMyTurn(state));
     this.element.classList.toggle("spectating", state.spectator);
     this.element.classList.toggle("paused", state.paused !== null || model.status.kind !== "open");
@@ -69,7 +69,7 @@ export class TableView {
 
   #trump({ trump, phase }) {
     const shown = phase === "playing" || (phase === "over" && trump);
-    this.trump.hidden = !shown;
+    this.trump.toggleAttribute("hidden", !shown);
     keyed(this.trump, [trump, shown], () => shown && trump
       ? [h("span", { class: "trump-word", text: t("trump") }), suitSign(trump), h("span", { class: "sr", text: t(`suit.${trump}`) })]
       : null);

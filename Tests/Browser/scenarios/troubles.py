@@ -126,7 +126,7 @@ def covered(server, driver, draw):
 
 
 def step_back(server, driver, draw):
-    """Back closes a panel and not the game; one that was closed already costs no step."""
+    """Back closes a panel, and asks before it leaves a match. A panel that is closed costs no step."""
     page = at_table(driver, server, "fa", PHONE)
     steps = page.run("return history.length")
     for tool, panel in (("chat", "chat"), ("menu", "menu")):
@@ -137,15 +137,19 @@ def step_back(server, driver, draw):
     for close in (".chat-close", "[data-tool=chat]"):
         page.press("[data-tool=chat]")
         page.press(close)
-        page.until("m.panel === null && history.state === null")
+        page.until("m.panel === null && history.state?.depth === 1")
     page.press("[data-tool=chat]")
     driver.refresh()
-    page.until("m.status.kind === 'open' && history.state === null")
-    page.press("[data-tool=menu]")
-    page.press("[data-action=leave]")
+    page.until("m.status.kind === 'open' && history.state?.depth === 1")
+    driver.back()
+    page.until("m.panel === 'leave'")
+    page.press(".leave [data-first]")
+    page.until("m.panel === null && m.screen === 'table' && history.state?.depth === 1")
+    driver.back()
+    page.until("m.panel === 'leave'")
     page.press("[data-action=leave-now]")
     page.until("m.screen === 'lobby' && history.state === null && location.search === ''")
-    expect(page.run("return history.length") <= steps + 1, "no entry is left behind but the one ahead")
+    expect(page.run("return history.length") <= steps + 1, "no entry is left behind but those ahead")
     driver.back()
     expect("/js/" in driver.current_url, f"the next step leads out: {driver.current_url}")
     page.close()

@@ -83,6 +83,9 @@ static const unsigned char js_en_js[] = {
 static const unsigned char js_fa_js[] = {
 #embed "client/js/fa.js"
 };
+static const unsigned char js_history_js[] = {
+#embed "client/js/history.js"
+};
 static const unsigned char js_i18n_js[] = {
 #embed "client/js/i18n.js"
 };
@@ -203,6 +206,7 @@ static const struct web_client_file files[] = {
     ENTRY("/js/dom.js", SCRIPT, js_dom_js),
     ENTRY("/js/en.js", SCRIPT, js_en_js),
     ENTRY("/js/fa.js", SCRIPT, js_fa_js),
+    ENTRY("/js/history.js", SCRIPT, js_history_js),
     ENTRY("/js/i18n.js", SCRIPT, js_i18n_js),
     ENTRY("/js/keys.js", SCRIPT, js_keys_js),
     ENTRY("/js/links.js", SCRIPT, js_links_js),

@@ -3,11 +3,12 @@
 
 import { sentence } from "./announce.js";
 import { Connection } from "./connection.js";
+import { TabHistory } from "./history.js";
 import { has, isolate, t } from "./i18n.js";
 import { share } from "./links.js";
 import { Pacer } from "./pacer.js";
 import { sound } from "./sound.js";
-import { applyEvent, initial, isMyTurn, reduce } from "./state.js";
+import { applyEvent, initial, isInMatch, isMyTurn, reduce } from "./state.js";
 import * as storage from "./storage.js";
 
 const TOAST_LASTS = 3500;
@@ -25,8 +26,7 @@ export class App {
   #toastTimer = null;
   #wasLost = false;
   #options = null;
-  #address = null;
-  #isGoingBack = false;
+  #history = new TabHistory(() => this.#wentBack());
 
   constructor({ render, announce, now = Date.now }) {
     this.#render = render;
@@ -40,14 +40,11 @@ export class App {
     this.#pacer = new Pacer({
       show: (item) => this.#show(item), speed: () => this.model.settings.speed,
     });
-    addEventListener("popstate", () => this.#wentBack());
     for (const type of ["online", "offline"]) addEventListener(type, () => this.set({ online: type === "online" }));
   }
 
   /// Starts with this tab's seat, with the invitation in the address, or in the lobby.
   start({ code }) {
-    // A panel that was open before a reload is closed now.
-    this.#settle();
     const seat = storage.seatOfTab();
     const kept = storage.seatOfBrowser();
     if (seat?.token && (!code || code === seat.room)) {
@@ -60,7 +57,9 @@ export class App {
   set(changes) {
     this.model = { ...this.model, ...changes };
     this.#render(this.model);
-    if ("panel" in changes) this.#settle();
+    // A seat that is being resumed keeps the entries that it had before the reload.
+    if (this.#way?.token && this.model.screen === "lobby" && !("panel" in changes)) return;
+    this.#history.setDepth(Number(isInMatch(this.model)) + Number(this.model.panel !== null));
   }
 
   change(setting, value) {
@@ -85,32 +84,9 @@ export class App {
     this.open(how === "none" ? "link" : null);
   }
 
-  // MARK: Address and browser history
-
-  #go(address) {
-    this.#address = address;
-    this.#settle();
-  }
-
-  // An open panel has its own entry in the tab's history, so that Back closes the panel and not the
-  // game. If the panel is closed in another way, its entry is removed.
-  #settle() {
-    if (this.#isGoingBack) return;
-    const hasEntry = history.state?.panel === true;
-    if (hasEntry && this.model.panel === null) {
-      this.#isGoingBack = true;
-      history.back();
-      return;
-    }
-    if (!hasEntry && this.model.panel !== null) history.pushState({ panel: true }, "");
-    if (this.#address !== null) history.replaceState(history.state, "", this.#address);
-  }
-
+  // Back closes an open panel. Otherwise it asks before the player leaves a running match.
   #wentBack() {
-    const isOurs = this.#isGoingBack;
-    this.#isGoingBack = false;
-    if (isOurs || history.state?.panel) this.#settle();
-    else if (this.model.panel !== null) this.open(null);
+    this.open(this.model.panel === null && isInMatch(this.model) ? "leave" : null);
   }
 
   // MARK: Getting a seat
@@ -165,7 +141,7 @@ export class App {
     this.#disconnect();
     const kept = storage.seatOfBrowser();
     storage.forgetTab();
-    this.#go("/");
+    this.#history.setAddress("/");
     this.set({
       screen: "lobby", state: initial, status: { kind: "idle" }, busy: false, panel: null,
       result: null, pending: null, invitation: null, unread: 0, kept,
@@ -303,7 +279,7 @@ export class App {
   #lost() {
     this.#disconnect();
     storage.forgetTab();
-    this.#go("/");
+    this.#history.setAddress("/");
     this.toast(null);
     this.set({ screen: "lost", status: { kind: "idle" }, panel: null, result: null, pending: null });
     this.announce(t("lost.title"));
@@ -366,7 +342,7 @@ export class App {
       Object.assign(changes, { screen: "table", busy: false, invitation: null });
       // After a resume, a pending move stays pending. Its result follows.
       if (!frame.resumed) Object.assign(changes, { pending: null, result: state.phase === "over" ? "match" : null });
-      this.#go(`/?room=${encodeURIComponent(state.room)}`);
+      this.#history.setAddress(`/?room=${encodeURIComponent(state.room)}`);
     }
     if (frame.type === "queued") changes.screen = "queue";
     this.set(changes);
@@ -391,4 +367,3 @@ export class App {
     storage.keepSeat({ token: this.token, room: state.room, seat: state.seat, kept: { hands, chat, lastTrick, hand } });
   }
 }
-

@@ -7,7 +7,7 @@ export const en = {
   "bots": "Play with bots", "bots.about": "Start now, at your own pace",
   "create": "New table", "create.about": "Invite your friends",
   "join": "Join a table", "join.about": "With the code you were given",
-  "code": "Table code", "code.bad": "A code has six letters and digits.",
+  "code": "Table code or link", "code.bad": "A code has six letters and digits.",
   "sit": "Sit down", "watch": "Watch", "back": "Back", "close": "Close", "cancel": "Cancel",
   "start": "Open the table",
   "invited": "You are invited to table {code}",

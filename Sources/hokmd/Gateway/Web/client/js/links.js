@@ -7,7 +7,7 @@ const CODE = /^[0-9A-HJKMNP-TV-Z]{6}$/;
 
 /// Returns the room code that `text` contains, or null.
 export function readCode(text) {
-  const code = asciiDigits(String(text ?? "")).toUpperCase().replace(/[\s\u2066-\u2069-]/g, "")
+  const code = asciiDigits(String(text ?? "")).toUpperCase().replace(/[\s\u200e\u200f\u2066-\u2069-]/g, "")
     .replace(/O/g, "0").replace(/[IL]/g, "1");
   return CODE.test(code) ? code : null;
 }
@@ -22,6 +22,10 @@ export function roomInText(text) {
   const found = /[?&]room=([0-9A-Za-z]{6})\b/.exec(text);
   return found ? readCode(found[1]) : null;
 }
+
+/// Returns the room code in what a player typed or pasted: a code, a link, or a message with a link.
+export const roomInInput = (text) =>
+  readCode(text) ?? roomInText(text) ?? readCode(/\/#([0-9A-Za-z]{6})\b/.exec(text)?.[1]);
 
 /// Shares the link through the system's share dialog or copies it to the clipboard. Resolves to
 /// "shared", "copied", "cancelled" or "none". Browsers offer neither way over plain HTTP.

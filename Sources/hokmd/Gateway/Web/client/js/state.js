@@ -166,3 +166,7 @@ export const isMyTurn = (state) => state.turn !== null && state.turn.seat === st
 export const myTeam = (state) => teamOf(state.seat ?? 0);
 export const isMine = (state, seat) =>
   state.seat !== null && (seat === state.seat || seat === partnerOf(state.seat));
+
+/// Whether the page's model shows a running match in which the player has a seat.
+export const isInMatch = ({ screen, state }) =>
+  screen === "table" && state.seat !== null && ![null, "waiting", "over"].includes(state.phase);

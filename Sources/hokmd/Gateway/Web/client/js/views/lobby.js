@@ -4,7 +4,7 @@ import { h, keyed, setText } from "../dom.js";
 import { picture } from "../faces/deck.js";
 import { icon } from "../faces/icons.js";
 import { digits, leftToRight, t } from "../i18n.js";
-import { readCode } from "../links.js";
+import { roomInInput } from "../links.js";
 import { savedName } from "../storage.js";
 import { choice } from "./choice.js";
 
@@ -137,11 +137,14 @@ export class Lobby {
 
   #join() {
     const code = h("input", {
-      id: "code", class: "code", dir: "ltr", maxlength: 12, autocomplete: "off", autocapitalize: "characters",
+      id: "code", class: "code", dir: "ltr", autocomplete: "off", autocapitalize: "characters",
       spellcheck: "false", placeholder: "K7M2QX", enterkeyhint: "go",
+      oninput: ({ inputType }) => {
+        if (inputType === "insertFromPaste") code.value = roomInInput(code.value) ?? code.value;
+      },
     });
     const read = (go) => () => {
-      const room = readCode(code.value);
+      const room = roomInInput(code.value);
       setText(this.problem, room ? "" : t("code.bad"));
       if (room) go(room); else code.focus();
     };

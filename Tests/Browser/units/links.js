@@ -1,0 +1,14 @@
+const { roomInInput } = await import("/js/links.js");
+
+test("a code is found in what people paste", () => {
+  for (const text of [
+    "k7m-2qx", "\u200fK۷M۲QX ", "https://play.example/?room=K7M2QX", "play.example/#k7m2qx",
+    "Come and play: https://play.example/?from=chat&room=K7M2QX&x=1.",
+  ]) equal(roomInInput(text), "K7M2QX", text);
+});
+
+test("a link without a whole code gives none", () => {
+  for (const text of ["", "https://play.example/", "/?room=K7M2Q", "/?room=K7M2QXX", "/#K7M2QU"]) {
+    equal(roomInInput(text), null, text);
+  }
+});

@@ -50,7 +50,7 @@ class Page:
         self.cdp("Emulation.setTouchEmulationEnabled", enabled=view[2])
         if still:
             self.media("prefers-reduced-motion", "reduce")
-        wanted = json.dumps({"speed": "instant", "language": language, **(settings or {})})
+        wanted = json.dumps({"speed": "instant", "sound": False, "language": language, **(settings or {})})
         driver.get(url + BLANK)
         self.run("""sessionStorage.clear(); localStorage.removeItem('hokm.seat');
             localStorage.setItem('hokm.settings', arguments[0]);

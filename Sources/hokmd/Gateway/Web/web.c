@@ -62,11 +62,17 @@ static const unsigned char js_announce_js[] = {
 static const unsigned char js_app_js[] = {
 #embed "client/js/app.js"
 };
+static const unsigned char js_awake_js[] = {
+#embed "client/js/awake.js"
+};
 static const unsigned char js_backoff_js[] = {
 #embed "client/js/backoff.js"
 };
 static const unsigned char js_blake2b_js[] = {
 #embed "client/js/blake2b.js"
+};
+static const unsigned char js_call_js[] = {
+#embed "client/js/call.js"
 };
 static const unsigned char js_commitment_js[] = {
 #embed "client/js/commitment.js"
@@ -173,6 +179,9 @@ static const unsigned char js_views_settings_js[] = {
 static const unsigned char js_views_sheet_js[] = {
 #embed "client/js/views/sheet.js"
 };
+static const unsigned char js_views_switches_js[] = {
+#embed "client/js/views/switches.js"
+};
 static const unsigned char js_views_table_js[] = {
 #embed "client/js/views/table.js"
 };
@@ -199,8 +208,10 @@ static const struct web_client_file files[] = {
     ENTRY("/img/preview.jpg", JPEG, img_preview_jpg),
     ENTRY("/js/announce.js", SCRIPT, js_announce_js),
     ENTRY("/js/app.js", SCRIPT, js_app_js),
+    ENTRY("/js/awake.js", SCRIPT, js_awake_js),
     ENTRY("/js/backoff.js", SCRIPT, js_backoff_js),
     ENTRY("/js/blake2b.js", SCRIPT, js_blake2b_js),
+    ENTRY("/js/call.js", SCRIPT, js_call_js),
     ENTRY("/js/commitment.js", SCRIPT, js_commitment_js),
     ENTRY("/js/connection.js", SCRIPT, js_connection_js),
     ENTRY("/js/dom.js", SCRIPT, js_dom_js),
@@ -236,6 +247,7 @@ static const struct web_client_file files[] = {
     ENTRY("/js/views/seat.js", SCRIPT, js_views_seat_js),
     ENTRY("/js/views/settings.js", SCRIPT, js_views_settings_js),
     ENTRY("/js/views/sheet.js", SCRIPT, js_views_sheet_js),
+    ENTRY("/js/views/switches.js", SCRIPT, js_views_switches_js),
     ENTRY("/js/views/table.js", SCRIPT, js_views_table_js),
     ENTRY("/js/views/trick.js", SCRIPT, js_views_trick_js),
 };

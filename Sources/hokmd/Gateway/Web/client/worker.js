@@ -34,3 +34,16 @@ addEventListener("fetch", (event) => {
   const { mode, method, url } = event.request;
   if (mode === "navigate" && method === "GET" && new URL(url).pathname === PAGE) event.respondWith(page(event));
 });
+
+// A tap on "Your turn" shows the tab of that table. The notification's tag is the room code.
+async function showTable(room) {
+  const tabs = await clients.matchAll({ type: "window", includeUncontrolled: true });
+  // Some browsers report the address with which a tab was loaded, not its current one.
+  const tab = tabs.find(({ url }) => url.includes(room)) ?? tabs[0];
+  return tab ? tab.focus() : clients.openWindow(`/?room=${room}`);
+}
+
+addEventListener("notificationclick", (event) => {
+  event.notification.close();
+  event.waitUntil(showTable(event.notification.tag));
+});

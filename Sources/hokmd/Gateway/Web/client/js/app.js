@@ -332,7 +332,7 @@ export class App {
     if (heard && event.seat !== state.seat && this.model.panel !== "chat") changes.unread = this.model.unread + 1;
     this.set(changes);
     this.announce(sentence(event.type === "left" ? before : state, event));
-    if (this.model.settings.sound) sound(event, isMyTurn(state));
+    if (this.model.settings.sound) sound(event);
   }
 
   #showFrame(frame, at) {

@@ -50,7 +50,7 @@ export const en = {
   "sound": "Sound", "on": "On", "off": "Off",
   "speed": "Pace", "speed.calm": "Calm", "speed.quick": "Quick", "speed.instant": "Instant",
   "taps": "Playing a card", "taps.1": "One tap", "taps.2": "Two taps",
-  "keys": "Keys", "keys.about": "Arrows choose a card, Enter plays it; 1–9 and 0 go straight to a card. L shows the last trick, C opens the chat, S the score sheet.",
+  "keys": "Keys", "keys.about": "Arrows choose a card, Enter plays it; 1–9 and 0 go straight to a card. L shows the last trick, C opens the chat, S the score sheet. M mutes.",
   "hand.won.us": "This hand is ours", "hand.won.them": "This hand is theirs", "hand.won": "{team} won the hand",
   "points.1": "one point", "points.2": "two points", "points.3": "three points",
   "points.kot": "Kot: two points", "points.hakem_kot": "Hakem kot: three points",
@@ -92,5 +92,7 @@ export const en = {
   "error.unknown_type": "The table does not know this. Please reload the page.",
   "error.other": "That did not work ({code}).",
   "no.network": "You are offline. A game needs a connection.",
+  "call.trump": "Choose the trump", "say.time": "{n} seconds left", "vibration": "Vibration",
+  "remind": "Remind me of my turn", "remind.blocked": "Allow notifications for this site in your browser's settings.",
   "ended": "The table was closed.",
 };

@@ -19,7 +19,6 @@ export function setLanguage(name) {
   language = LANGUAGES[name] ? name : "fa";
   document.documentElement.lang = language;
   document.documentElement.dir = DIRECTION[language];
-  document.title = t("title");
 }
 
 /// Converts digits to those of the language.

@@ -4,7 +4,7 @@ import { asciiDigits } from "./i18n.js";
 
 const PANELS = { l: "last", c: "chat", s: "sheet" };
 // The characters that a Persian keyboard sends for the same keys.
-const PERSIAN = { "م": "l", "ز": "c", "س": "s" };
+const PERSIAN = { "م": "l", "ز": "c", "س": "s", "پ": "m", "ئ": "m" };
 
 const isTyping = (target) => target.closest?.("input, textarea, select, [contenteditable]");
 
@@ -14,6 +14,7 @@ export function listen(app) {
     if (event.key === "Escape" && app.model.panel) return app.open(null);
     if (isTyping(event.target) || document.querySelector("dialog[open]")) return;
     const key = PERSIAN[event.key] ?? event.key.toLowerCase();
+    if (key === "m") return app.change("sound", !app.model.settings.sound);
     if (PANELS[key]) {
       event.preventDefault();
       app.open(app.model.panel === PANELS[key] ? null : PANELS[key]);

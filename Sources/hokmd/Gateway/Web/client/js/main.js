@@ -2,11 +2,15 @@
 
 import { announcer } from "./announce.js";
 import { App } from "./app.js";
+import { ScreenLock } from "./awake.js";
+import { TurnCall } from "./call.js";
 import { h } from "./dom.js";
 import { installDeck } from "./faces/deck.js";
 import { setLanguage } from "./i18n.js";
 import { listen } from "./keys.js";
 import { roomInAddress } from "./links.js";
+import { unlockSound } from "./sound.js";
+import { isInMatch } from "./state.js";
 import { Root } from "./views/root.js";
 
 const region = h("div", { class: "spoken", role: "log", "aria-live": "polite", "aria-relevant": "additions" });
@@ -15,6 +19,8 @@ let root = null;
 let language = null;
 
 const app = new App({ announce: announcer(region), render });
+const call = new TurnCall(app.announce);
+const screenLock = new ScreenLock();
 
 function render(model) {
   const { settings } = model;
@@ -28,12 +34,15 @@ function render(model) {
   document.documentElement.dataset.theme = settings.theme;
   document.documentElement.dataset.deck = settings.deck;
   root.update(model);
+  call.update(model);
+  screenLock.update(isInMatch(model));
 }
 
 installDeck(document.body);
 document.body.append(region);
 render(app.model);
 listen(app);
+for (const type of ["click", "keyup"]) addEventListener(type, () => app.model.settings.sound && unlockSound());
 app.start({ code: roomInAddress(location) });
 // Browsers allow a service worker only over HTTPS and on localhost. The game works without it.
 navigator.serviceWorker?.register("/worker.js").catch(() => {});

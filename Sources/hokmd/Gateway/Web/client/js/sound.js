@@ -1,6 +1,12 @@
-// Sound effects, generated with Web Audio. They are off by default.
+// Sound effects, generated with Web Audio.
+
+const VOLUME = 0.3;
+// A running audio context uses the CPU even in silence, so it is suspended this many milliseconds
+// after the start of the last sound.
+const REST_AFTER = 1500;
 
 let context = null;
+let rest = null;
 
 function tone({ from, to = from, lasts, volume, type = "sine", after = 0 }) {
   const start = context.currentTime + after;
@@ -10,28 +16,46 @@ function tone({ from, to = from, lasts, volume, type = "sine", after = 0 }) {
   oscillator.frequency.setValueAtTime(from, start);
   oscillator.frequency.exponentialRampToValueAtTime(to, start + lasts);
   gain.gain.setValueAtTime(0.0001, start);
-  gain.gain.exponentialRampToValueAtTime(volume, start + 0.01);
+  gain.gain.exponentialRampToValueAtTime(volume * VOLUME, start + 0.01);
   gain.gain.exponentialRampToValueAtTime(0.0001, start + lasts);
   oscillator.connect(gain).connect(context.destination);
   oscillator.start(start);
   oscillator.stop(start + lasts);
 }
 
+const notes = (pitches, step, lasts) => pitches.forEach((from, i) => tone({ from, lasts, volume: 0.27, after: i * step }));
+const card = (volume, after = 0) => tone({ from: 420, to: 160, lasts: 0.09, volume, type: "triangle", after });
+
 const SOUNDS = {
-  played: () => tone({ from: 420, to: 160, lasts: 0.09, volume: 0.12, type: "triangle" }),
-  trick: () => tone({ from: 240, to: 520, lasts: 0.18, volume: 0.06 }),
-  turn: () => { tone({ from: 660, lasts: 0.16, volume: 0.08 }); tone({ from: 880, lasts: 0.22, volume: 0.08, after: 0.12 }); },
-  hand: () => [523, 659, 784].forEach((from, i) => tone({ from, lasts: 0.3, volume: 0.07, after: i * 0.1 })),
-  match: () => [523, 659, 784, 1047].forEach((from, i) => tone({ from, lasts: 0.5, volume: 0.08, after: i * 0.14 })),
+  seated: () => notes([587], 0, 0.25),
+  hakem: () => card(0.4),
+  deal: () => [0, 1, 2, 3, 4, 5].forEach((i) => card(0.15, i * 0.05)),
+  trump: () => tone({ from: 180, to: 70, lasts: 0.2, volume: 0.7 }),
+  played: () => card(0.4),
+  call: () => notes([660, 880], 0.12, 0.2),
+  trick: () => tone({ from: 240, to: 520, lasts: 0.18, volume: 0.2 }),
+  hand: ({ kot }) => notes([523, 659, 784, 1047, 1319].slice(0, kot === "none" ? 3 : 5), 0.1, 0.3),
+  match: () => notes([523, 659, 784, 1047], 0.14, 0.5),
 };
 
-/// Plays the sound of an event. `mine` is whether the event is this player's turn.
-export function sound(event, mine) {
-  const play = SOUNDS[event.type];
-  if (!play || (event.type === "turn" && !mine)) return;
+function wake() {
+  context.resume().catch(() => {});
+  clearTimeout(rest);
+  rest = setTimeout(() => context.suspend().catch(() => {}), REST_AFTER);
+}
+
+/// Makes sounds possible. Browsers allow this only in the handler of a tap or a key.
+export function unlockSound() {
+  if (context || navigator.userActivation?.hasBeenActive === false) return;
   try {
-    context ??= new AudioContext();
-    if (context.state === "suspended") context.resume();
-    play();
+    context = new AudioContext();
+    wake();
   } catch { /* No audio device: the game is silent. */ }
+}
+
+/// Plays the sound of an event, if it has one.
+export function sound(event) {
+  if (!context || !SOUNDS[event.type]) return;
+  wake();
+  SOUNDS[event.type](event);
 }

@@ -50,7 +50,7 @@ export const savedName = () => read(browser, NAME) ?? "";
 export const keepName = (name) => write(browser, NAME, name);
 
 const DEFAULTS = {
-  theme: "auto", deck: "two", sound: false, speed: "calm", taps: 1,
+  theme: "auto", deck: "two", sound: true, vibration: true, remind: false, speed: "calm", taps: 1,
 };
 
 export const savedSettings = () => ({ ...DEFAULTS, language: preferred(), ...read(browser, SETTINGS) });

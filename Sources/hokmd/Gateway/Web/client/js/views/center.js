@@ -8,6 +8,7 @@ import { icon } from "../faces/icons.js";
 import { digits, t } from "../i18n.js";
 import { SUITS, suitOf } from "../rules.js";
 import { isMyTurn, myTeam } from "../state.js";
+import { remindSwitch } from "./switches.js";
 
 export class Center {
   constructor(app) {
@@ -54,7 +55,8 @@ export class Center {
         h("button", { class: "button primary", type: "button", data: { action: "share" }, onclick: () => app.share() },
           icon("share"), t("share")),
         state.spectator ? null : h("button", { class: "button", type: "button", data: { action: "bots" }, onclick: () => app.bots() },
-          icon("robot"), t("fill"))));
+          icon("robot"), t("fill"))),
+      state.spectator ? null : remindSwitch(app));
   }
 
   #trump({ state, pending }) {

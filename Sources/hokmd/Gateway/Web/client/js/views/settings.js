@@ -3,6 +3,7 @@
 import { h } from "../dom.js";
 import { t } from "../i18n.js";
 import { choice } from "./choice.js";
+import { remindSwitch } from "./switches.js";
 
 export function settingsView(app, settings) {
   const of = (name, label, choices) =>
@@ -14,5 +15,7 @@ export function settingsView(app, settings) {
     of("speed", t("speed"), [["calm", t("speed.calm")], ["quick", t("speed.quick")], ["instant", t("speed.instant")]]),
     of("taps", t("taps"), [[1, t("taps.1")], [2, t("taps.2")]]),
     of("sound", t("sound"), [[false, t("off")], [true, t("on")]]),
+    navigator.vibrate && of("vibration", t("vibration"), [[false, t("off")], [true, t("on")]]),
+    remindSwitch(app),
     h("section", { class: "keys" }, h("h3", { text: t("keys") }), h("p", { class: "faint", text: t("keys.about") })));
 }

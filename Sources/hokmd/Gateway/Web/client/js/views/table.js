@@ -12,6 +12,7 @@ import { Chat } from "./chat.js";
 import { Hand } from "./hand.js";
 import { Scoreboard } from "./scoreboard.js";
 import { SeatView } from "./seat.js";
+import { SoundSwitch } from "./switches.js";
 import { TrickView } from "./trick.js";
 import { Center } from "./center.js";
 
@@ -24,6 +25,7 @@ export class TableView {
     this.center = new Center(app);
     this.hand = new Hand(app);
     this.chat = new Chat(app);
+    this.sound = new SoundSwitch(app);
     this.trump = h("div", { class: "trump-badge" });
     this.prompt = h("p", { class: "prompt" });
     this.unread = h("span", { class: "unread", hidden: true });
@@ -43,7 +45,7 @@ export class TableView {
         h("div", { class: "bar-side end" }, tool("sheet", "sheet"), this.chatTool)),
       h("main", { class: "felt", "aria-label": t("table") },
         h("div", { class: "cloth" },
-          ...this.seats.map((seat) => seat.element), this.trump, this.last, this.trick.element, this.center.element)),
+          ...this.seats.map((seat) => seat.element), this.trump, this.last, this.sound.element, this.trick.element, this.center.element)),
       h("section", { class: "tray", "aria-label": t("your.cards") }, this.prompt, this.hand.element),
       this.chat.element);
   }
@@ -58,6 +60,7 @@ export class TableView {
     this.center.update(model);
     this.hand.update(model);
     this.chat.update(model);
+    this.sound.update(model);
     this.#trump(state);
     this.#prompt(model);
     this.last.toggleAttribute("hidden", !state.lastTrick);

@@ -28,7 +28,7 @@ for (const control of scope.querySelectorAll("button, input, summary, a[href]"))
   const name = control.getAttribute("aria-label") ?? (control.innerText?.trim() || label?.innerText?.trim());
   if (!name) findings.push(`no name: ${describe(control)}`);
   const box = control.getBoundingClientRect();
-  if (!control.matches("summary") && (box.width < 40 || box.height < 40)) {
+  if (!control.matches("summary") && (box.width < 40 || box.height < 43.5)) {
     findings.push(`too small, ${Math.round(box.width)} by ${Math.round(box.height)}: ${describe(control)}`);
   }
 }

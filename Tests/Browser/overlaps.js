@@ -12,29 +12,19 @@ const seats = [...document.querySelectorAll(".seat")];
 const plain = seats.filter((seat) => !seat.classList.contains("is-hakem"));
 for (const seat of plain) seat.classList.add("is-hakem");
 
-const parts = [".bar", ".trump-badge", ".last-tool", ".prompt", ".hand"]
-  .map((css) => part(css, document.querySelector(css)));
+const parts = [".bar", ".bar button", ".score-side", ".trump-badge", ".last-tool", ".prompt", ".hand", ".cloth .played", ".slot", ".center-card"]
+  .flatMap((css) => [...document.querySelectorAll(css)].map((element) => part(css, element)));
 for (const seat of seats) {
   const place = /seat-(\w+)/.exec(seat.className)[1];
-  for (const css of [".avatar", ".crown", ".plate", ".fan"]) parts.push(part(`${place} ${css}`, seat.querySelector(css)));
+  for (const css of [".avatar", ".crown", ".plate"]) parts.push(part(`${place} ${css}`, seat.querySelector(css)));
 }
 const shown = parts.filter(isShown);
 shown.forEach((one, i) => {
   for (const other of shown.slice(i + 1)) {
-    const together = one.seat !== null && one.seat === other.seat;
+    const together = (one.seat !== null && one.seat === other.seat) || one.element.contains(other.element);
     if (!together && meet(one, other)) findings.push(`${one.name} and ${other.name} overlap`);
   }
 });
-
-// What lies in the middle leaves the players above and below it alone, a card at least their letters.
-for (const seat of document.querySelectorAll(".seat-top, .seat-bottom")) {
-  for (const [middle, css] of [[".cloth .played", ".letter"], [".center-card", ".avatar"], [".center-card", ".crown"]]) {
-    const own = part(`${seat.className} ${css}`, seat.querySelector(css));
-    for (const element of document.querySelectorAll(middle)) {
-      if (meet(part(middle, element), own)) findings.push(`${middle} covers ${own.name}`);
-    }
-  }
-}
 
 const pieces = [...document.querySelectorAll(".held, .center-card, .dialog[open], .chat, .table button")];
 for (const { name, box } of [...shown, ...pieces.map((element) => part(element.className, element)).filter(isShown)]) {

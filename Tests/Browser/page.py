@@ -109,11 +109,14 @@ class Page:
             if (!element) return "is not there";
             element.scrollIntoView({ block: "nearest" });
             const box = element.getBoundingClientRect();
-            const inset = Math.min(12, box.width / 2, box.height / 2);
-            for (const [x, y] of [[box.left + box.width / 2, box.top + box.height / 2],
-                [box.left + inset, box.top + inset], [box.left + inset, box.bottom - inset]]) {
-              const hit = document.elementFromPoint(x, y);
-              if (hit && (element === hit || element.contains(hit))) return [x, y];
+            // A point at the very edge could go to the neighbour, so its surroundings must hit too.
+            const hits = (x, y) => [[-4, -4], [4, -4], [-4, 4], [4, 4]]
+              .every(([dx, dy]) => element.contains(document.elementFromPoint(x + dx, y + dy)));
+            for (const across of [0.5, 0.25, 0.15]) {
+              for (const down of [0.5, 0.2, 0.8]) {
+                const x = box.left + box.width * across, y = box.top + box.height * down;
+                if (hits(x, y)) return [x, y];
+              }
             }
             return "is covered";""", css)
         if isinstance(found, str):

@@ -8,6 +8,7 @@ from server import Server
 
 CARDS = ["KS", "9S", "5S", "KD", "4D", "AC", "6C", "JH", "8H", "3H"]
 TRICK = [{"seat": 1, "card": "QD"}, {"seat": 2, "card": "AD"}, {"seat": 3, "card": "7D"}]
+PLAYS = [{"type": "played", **play} for play in TRICK]
 NAMING = {"phase": "choosing_trump", "hakem": 0, "trump": None, "turn": 0, "cards": ["KS", "9S", "5S", "KD", "AC"],
           "tricks": [0, 0], "counts": [5, 0, 0, 0]}
 # Keeps the player's moves from the room, which would refuse them.
@@ -29,6 +30,14 @@ def turn(seat: int, ply: int = 15, deadline_ms: int | None = None) -> dict[str, 
     return {"type": "turn", "seat": seat, "action": "play", "hand": 5, "ply": ply, "deadline_ms": deadline_ms}
 
 
+def joined(version: int, **changes: object) -> dict[str, object]:
+    """Returns a frame that replaces the table's state. By default, seat 1 leads the fourth trick."""
+    state = {"phase": "playing", "seats": seats("Mina", "Sara", "Omid", "Kian"), "target": 7, "score": [3, 2],
+             "hand": 5, "hakem": 1, "trump": "S", "cards": CARDS, "counts": [10] * 4, "trick": [],
+             "tricks": [2, 1], "turn": 1, **changes}
+    return {"type": "joined", "room": "K7M2QX", "seat": 0, "version": version, "state": state}
+
+
 class StagedPage(Page):
     """A page at seat 0. It starts in the waiting room."""
 
@@ -37,17 +46,12 @@ class StagedPage(Page):
         super().__init__(driver, server.url, view, language, "Mina", **options)
         self.version = 1000
         self.run(WIRE)
-        self.press("[data-way=create]")
-        self.press("[data-action=open]")
+        self.press("[data-way=friends]")
         self.until("s.phase === 'waiting'")
         self.run(RECORD)
 
     def stage(self, **changes: object) -> None:
-        """Replaces the table's state. By default, seat 1 leads the fourth trick."""
-        state = {"phase": "playing", "seats": seats("Mina", "Sara", "Omid", "Kian"), "target": 7, "score": [3, 2],
-                 "hand": 5, "hakem": 1, "trump": "S", "cards": CARDS, "counts": [10] * 4, "trick": [],
-                 "tricks": [2, 1], "turn": 1, **changes}
-        hear(self, {"type": "joined", "room": self.see("s.room"), "seat": 0, "version": self.version, "state": state})
+        hear(self, joined(self.version, **changes))
 
     def events(self, *events: dict[str, object]) -> None:
         self.version += 1

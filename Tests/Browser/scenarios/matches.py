@@ -5,6 +5,14 @@ from play import MINE, choose_trump, play_card, play_on
 from selenium.webdriver.common.keys import Keys
 
 FA_DIGITS = str.maketrans("0123456789", "۰۱۲۳۴۵۶۷۸۹")
+# Records moments that are too short for a test on a busy machine to look at.
+WATCH = """globalThis.seen = {};
+    new MutationObserver(() => {
+      const { phase, draw, lastTrick } = hokm.model.state, count = (css) => document.querySelectorAll(css).length;
+      if (phase === "choosing_hakem" && draw.length > 0) seen.crowns ??= count(".is-hakem");
+      if (lastTrick) seen.cards ??= count(".played");
+      seen.suit ||= count(".named-suit");
+    }).observe(document.body, { childList: true, subtree: true })"""
 
 
 def by_mouse(server, driver, draw):
@@ -105,10 +113,10 @@ def by_keys(server, driver, draw):
         stops.append(page.focused())
         if stops[-1] == "name":
             page.keys("Sara")
-        if stops[-1] == "Play with bots":
+        if stops[-1] == "Practise":
             break
     expect(stops[:4] == ["Settings", "How to play", "فارسی", "name"], f"Tab goes through the lobby in order: {stops}")
-    expect(stops[-1] == "Play with bots", f"and to the ways in: {stops}")
+    expect(stops[-1] == "Practise", f"and to the ways in: {stops}")
     page.keys(Keys.ENTER)
     page.until("s.turn !== null")
     spoken = set()
@@ -117,7 +125,7 @@ def by_keys(server, driver, draw):
         if what == "done":
             break
         if what == "trump":
-            page.keys(str(draw.randrange(1, 5)), Keys.ENTER)
+            page.keys(str(draw.randrange(1, 5)))
             page.until("s.trump !== null")
             continue
         cards = page.see("s.cards.length")
@@ -151,9 +159,10 @@ def at_ease(server, driver, draw):
     """With motion, and at the calm pace: the draw is seen, a full trick rests on the table."""
     page = Page(driver, server.url, DESKTOP, "fa", settings={"speed": "calm", "deck": "four"}, still=False)
     page.media("prefers-color-scheme", "dark")
+    page.run(WATCH)
     page.press("[data-way=bots]")
-    page.until("s.phase === 'choosing_hakem' && s.draw.length > 0")
-    expect(page.run("return document.querySelector('.is-hakem') === null"), "no crown before the ace")
+    page.until("'crowns' in seen")
+    expect(page.see("seen.crowns") == 0, "no crown before the ace")
     page.until("s.turn !== null && s.phase !== 'choosing_hakem'")
     expect(page.run("return document.querySelector('.is-hakem') !== null"), "then a crown")
     if page.see(MINE) and page.see("s.turn.action") == "trump":
@@ -163,9 +172,11 @@ def at_ease(server, driver, draw):
     page.until(f"({MINE}) && s.turn.action === 'play'")
     play_card(page, draw)
     page.until("s.lastTrick !== null")
-    cards = page.run("return document.querySelectorAll('.trick:not(.still) .played').length")
+    cards = page.see("seen.cards")
     expect(cards == 4, f"the trick that is over rests for a moment: {cards} cards")
     page.shot("trick-fa-wide-night")
+    expect(page.see("seen.suit"), "the trump is shown in the middle")
+    page.until(f"({MINE}) && document.querySelectorAll('.flight, .played').length === s.trick.length")
     page.close()
 
 

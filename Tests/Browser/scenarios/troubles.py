@@ -118,7 +118,7 @@ def covered(server, driver, draw):
     page.until("m.panel === 'sheet'")
     turn = {"type": "turn", "seat": page.see("s.seat"), "action": "play", "hand": 1, "ply": 0, "deadline_ms": None}
     hear(page, {"type": "events", "version": LAST, "events": [turn]})
-    expect(page.text("dialog[open] .spoken") == "Your turn", "the turn is spoken where screen readers are")
+    expect(page.text("dialog[open] .spoken").split(".")[0] == "Your turn", "the turn is spoken where screen readers are")
     page.press(".dialog-close")
     page.until("m.panel === null")
     expect(page.text("body > .spoken") == "", "and not again outside")

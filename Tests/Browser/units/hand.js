@@ -13,13 +13,13 @@ const boxes = (hand) => [...hand.element.children].map((button) => {
 async function withHand(body) {
   const place = document.createElement("div");
   place.className = "table";
-  place.style.cssText = "position: fixed; inset: 0; z-index: 99";
+  place.style.cssText = "position: fixed; inset: 0; display: block; padding-top: 40px; z-index: 99";
   const hand = new Hand({ play() {}, toast() {} });
   place.append(hand.element);
   document.body.append(place);
   const show = (cards, trump = "H") => hand.update({
     state: { ...initial, seat: 0, phase: "playing", trump, cards, turn: { seat: 0, action: "play" } },
-    pending: null, settings: { taps: 1 },
+    pending: null, status: { kind: "open" }, settings: { taps: 1 },
   });
   try {
     await body(hand, show);

@@ -1,5 +1,6 @@
 // The files of the web client, embedded in the program. Each file under client/ appears here twice:
 // once with its bytes and once in the table. `Tests/Browser/run` fails if one is missing.
+// Only the page of release 0.1.0 uses img/girih.svg.
 
 #include "CWebClient.h"
 
@@ -26,11 +27,17 @@ static const unsigned char manifest_webmanifest[] = {
 static const unsigned char worker_js[] = {
 #embed "client/worker.js"
 };
+static const unsigned char css_bar_css[] = {
+#embed "client/css/bar.css"
+};
 static const unsigned char css_base_css[] = {
 #embed "client/css/base.css"
 };
 static const unsigned char css_cards_css[] = {
 #embed "client/css/cards.css"
+};
+static const unsigned char css_center_css[] = {
+#embed "client/css/center.css"
 };
 static const unsigned char css_lobby_css[] = {
 #embed "client/css/lobby.css"
@@ -128,8 +135,14 @@ static const unsigned char js_faces_deck_js[] = {
 static const unsigned char js_faces_icons_js[] = {
 #embed "client/js/faces/icons.js"
 };
+static const unsigned char js_faces_medallion_js[] = {
+#embed "client/js/faces/medallion.js"
+};
 static const unsigned char js_faces_pips_js[] = {
 #embed "client/js/faces/pips.js"
+};
+static const unsigned char js_faces_portraits_js[] = {
+#embed "client/js/faces/portraits.js"
 };
 static const unsigned char js_faces_ranks_js[] = {
 #embed "client/js/faces/ranks.js"
@@ -149,6 +162,9 @@ static const unsigned char js_views_choice_js[] = {
 static const unsigned char js_views_dialogs_js[] = {
 #embed "client/js/views/dialogs.js"
 };
+static const unsigned char js_views_flights_js[] = {
+#embed "client/js/views/flights.js"
+};
 static const unsigned char js_views_hand_js[] = {
 #embed "client/js/views/hand.js"
 };
@@ -160,6 +176,12 @@ static const unsigned char js_views_match_js[] = {
 };
 static const unsigned char js_views_notices_js[] = {
 #embed "client/js/views/notices.js"
+};
+static const unsigned char js_views_prompt_js[] = {
+#embed "client/js/views/prompt.js"
+};
+static const unsigned char js_views_recap_js[] = {
+#embed "client/js/views/recap.js"
 };
 static const unsigned char js_views_ring_js[] = {
 #embed "client/js/views/ring.js"
@@ -196,8 +218,10 @@ static const struct web_client_file files[] = {
     ENTRY("/icon.svg", PICTURE, icon_svg),
     ENTRY("/manifest.webmanifest", MANIFEST, manifest_webmanifest),
     ENTRY("/worker.js", SCRIPT, worker_js),
+    ENTRY("/css/bar.css", STYLE, css_bar_css),
     ENTRY("/css/base.css", STYLE, css_base_css),
     ENTRY("/css/cards.css", STYLE, css_cards_css),
+    ENTRY("/css/center.css", STYLE, css_center_css),
     ENTRY("/css/lobby.css", STYLE, css_lobby_css),
     ENTRY("/css/panels.css", STYLE, css_panels_css),
     ENTRY("/css/seats.css", STYLE, css_seats_css),
@@ -230,17 +254,22 @@ static const struct web_client_file files[] = {
     ENTRY("/js/faces/courts.js", SCRIPT, js_faces_courts_js),
     ENTRY("/js/faces/deck.js", SCRIPT, js_faces_deck_js),
     ENTRY("/js/faces/icons.js", SCRIPT, js_faces_icons_js),
+    ENTRY("/js/faces/medallion.js", SCRIPT, js_faces_medallion_js),
     ENTRY("/js/faces/pips.js", SCRIPT, js_faces_pips_js),
+    ENTRY("/js/faces/portraits.js", SCRIPT, js_faces_portraits_js),
     ENTRY("/js/faces/ranks.js", SCRIPT, js_faces_ranks_js),
     ENTRY("/js/faces/suits.js", SCRIPT, js_faces_suits_js),
     ENTRY("/js/views/center.js", SCRIPT, js_views_center_js),
     ENTRY("/js/views/chat.js", SCRIPT, js_views_chat_js),
     ENTRY("/js/views/choice.js", SCRIPT, js_views_choice_js),
     ENTRY("/js/views/dialogs.js", SCRIPT, js_views_dialogs_js),
+    ENTRY("/js/views/flights.js", SCRIPT, js_views_flights_js),
     ENTRY("/js/views/hand.js", SCRIPT, js_views_hand_js),
     ENTRY("/js/views/lobby.js", SCRIPT, js_views_lobby_js),
     ENTRY("/js/views/match.js", SCRIPT, js_views_match_js),
     ENTRY("/js/views/notices.js", SCRIPT, js_views_notices_js),
+    ENTRY("/js/views/prompt.js", SCRIPT, js_views_prompt_js),
+    ENTRY("/js/views/recap.js", SCRIPT, js_views_recap_js),
     ENTRY("/js/views/ring.js", SCRIPT, js_views_ring_js),
     ENTRY("/js/views/root.js", SCRIPT, js_views_root_js),
     ENTRY("/js/views/scoreboard.js", SCRIPT, js_views_scoreboard_js),

@@ -1,6 +1,7 @@
 // The texts that a screen reader speaks for events, and the live region that speaks them.
 
 import { cardName, isolate, playerName, t } from "./i18n.js";
+import { suitOf, winning } from "./rules.js";
 import { myTeam } from "./state.js";
 
 export const nameOf = (state, seat) =>
@@ -42,8 +43,13 @@ const SENTENCES = {
   said: (state, { seat, text }) => t("say.said", { name: nameOf(state, seat), text: isolate(text) }),
   emoted: (state, { seat, emote }) =>
     t("say.said", { name: nameOf(state, seat), text: emoteText(emote) }),
-  turn: (state, { seat, action }) =>
-    seat === state.seat ? t(action === "trump" ? "say.turn.trump" : "say.turn") : "",
+  turn: (state, { seat, action }) => {
+    if (seat !== state.seat) return "";
+    const best = state.trick.find((play) => play.seat === winning(state.trick, state.trump));
+    if (!best) return t(action === "trump" ? "say.turn.trump" : "say.turn");
+    const suit = t(`suit.${suitOf(state.trick[0].card)}`);
+    return t("say.turn.trick", { suit, name: nameOf(state, best.seat), card: cardName(best.card) });
+  },
 };
 
 export const EMOTES = ["hello", "bravo", "thanks", "sorry", "wow", "laugh", "hurry", "bye"];

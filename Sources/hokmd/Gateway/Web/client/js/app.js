@@ -8,7 +8,7 @@ import { has, isolate, t } from "./i18n.js";
 import { share } from "./links.js";
 import { Pacer } from "./pacer.js";
 import { sound } from "./sound.js";
-import { applyEvent, initial, isInMatch, isMyTurn, reduce } from "./state.js";
+import { applyEvent, canPlay, earlyCard, initial, isInMatch, isMyTurn, reduce } from "./state.js";
 import * as storage from "./storage.js";
 
 const TOAST_LASTS = 3500;
@@ -17,6 +17,8 @@ const LEAVE_LASTS = 3000;
 
 // A device without a network still reaches a server that runs on it.
 const isLocal = () => ["localhost", "127.0.0.1", "[::1]"].includes(location.hostname);
+
+const errorText = ({ code }) => (has(`error.${code}`) ? t(`error.${code}`) : t("error.other", { code: isolate(String(code)) }));
 
 export class App {
   #connection = null;
@@ -34,7 +36,7 @@ export class App {
     this.now = now;
     this.model = {
       screen: "lobby", state: initial, settings: storage.savedSettings(), status: { kind: "idle" },
-      invitation: null, kept: null, busy: false, panel: null, toast: null, result: null,
+      invitation: null, kept: null, busy: false, panel: null, toast: null, result: null, refusal: null, early: null,
       pending: null, unread: 0, shown: 0, quick: false, online: navigator.onLine || isLocal(),
     };
     this.#pacer = new Pacer({
@@ -56,7 +58,9 @@ export class App {
 
   set(changes) {
     this.model = { ...this.model, ...changes };
+    this.model.early = earlyCard(this.model);
     this.#render(this.model);
+    if (this.model.early && canPlay(this.model)) this.play(this.model.early);
     // A seat that is being resumed keeps the entries that it had before the reload.
     if (this.#way?.token && this.model.screen === "lobby" && !("panel" in changes)) return;
     this.#history.setDepth(Number(isInMatch(this.model)) + Number(this.model.panel !== null));
@@ -105,14 +109,14 @@ export class App {
   resume({ token, room, seat, version = 0, kept = null }) {
     const state = kept ? { ...initial, ...kept, room, seat } : { ...initial, room, seat };
     this.#connect({ token, version });
-    this.set({ state, busy: true, kept: null });
+    this.set({ state, busy: true, refusal: null, kept: null });
   }
 
   #enter(first, joined) {
     if (first.name) storage.keepName(first.name);
     this.onJoined = joined ?? null;
     this.#connect({ first });
-    this.set({ state: initial, busy: true, result: null, panel: null, quick: first.type === "quick" });
+    this.set({ state: initial, busy: true, refusal: null, result: null, panel: null, quick: first.type === "quick" });
   }
 
   // Frames and status changes of a connection that was replaced are ignored.
@@ -155,12 +159,17 @@ export class App {
   async play(card) {
     const { turn } = this.model.state;
     if (this.model.pending || !isMyTurn(this.model.state) || turn.action !== "play") return;
-    this.set({ pending: card });
+    this.set({ pending: card, early: null });
     const reply = await this.#send({ type: "play", card, hand: turn.hand, ply: turn.ply });
     if (reply.type === "error") {
       this.set({ pending: null });
       this.#complain(reply);
     }
+  }
+
+  /// Chooses the card that is played as soon as the player's turn comes, or cancels that choice.
+  playEarly(card) {
+    if (!this.model.pending) this.set({ early: this.model.early === card ? null : card });
   }
 
   async trump(suit) {
@@ -184,10 +193,7 @@ export class App {
   async emote(emote) { this.#complain(await this.#send({ type: "emote", emote })); }
 
   /// Ends the current pause between two events.
-  skip() {
-    this.#pacer.skip();
-    if (this.model.result) this.set({ result: null });
-  }
+  skip() { this.#pacer.skip(); }
 
   /// Gives up the seat. If the room did not confirm that, the lobby offers the way back to the
   /// seat.
@@ -247,9 +253,7 @@ export class App {
   }
 
   #complain(reply) {
-    if (reply.type !== "error") return;
-    const key = `error.${reply.code}`;
-    this.toast(has(key) ? t(key) : t("error.other", { code: isolate(String(reply.code)) }), "bad");
+    if (reply.type === "error") this.toast(errorText(reply), "bad");
   }
 
   // MARK: Messages from the server
@@ -310,8 +314,7 @@ export class App {
     if (["bad_token", "no_such_room"].includes(frame.code)) storage.forgetSeat(this.token);
     const invitation = this.model.invitation;
     this.home();
-    this.set({ invitation });
-    this.#complain(frame);
+    this.set({ invitation, refusal: errorText(frame) });
   }
 
   #show({ event, frame, version, at }) {
@@ -341,7 +344,7 @@ export class App {
     if (frame.type === "joined") {
       Object.assign(changes, { screen: "table", busy: false, invitation: null });
       // After a resume, a pending move stays pending. Its result follows.
-      if (!frame.resumed) Object.assign(changes, { pending: null, result: state.phase === "over" ? "match" : null });
+      if (!frame.resumed) Object.assign(changes, { pending: null, early: null, result: state.phase === "over" ? "match" : null });
       this.#history.setAddress(`/?room=${encodeURIComponent(state.room)}`);
     }
     if (frame.type === "queued") changes.screen = "queue";

@@ -47,7 +47,7 @@ export class TurnCall {
     this.#key = key;
     clearTimeout(this.#warning);
     this.#withdraw();
-    if (isMine) this.#call();
+    if (isMine && !model.early) this.#call();
   }
 
   #call() {

@@ -22,6 +22,8 @@ export function listen(app) {
     }
     const digit = asciiDigits(key);
     const index = "1234567890-=".indexOf(digit);
+    const suit = digit.length === 1 && document.querySelectorAll(".trumps button")[index];
+    if (suit) return suit.click();
     if (digit.length === 1 && index >= 0) focusCard(index);
     if (key.startsWith("arrow") && alongSuits(event)) return;
     if (key.startsWith("arrow") && !event.target.closest("[role=group], [role=radiogroup]")) focusCard(null);

@@ -3,12 +3,18 @@
 // hidden.
 
 const PAUSES = {
-  played: 260, trick: 1100, hand: 2600, deal: 350, trump: 900, match: 0, hakem: 1000,
+  played: 220, trick: 1340, hand: 1800, deal: 350, trump: 900, match: 0, hakem: 700,
 };
-const PER_DRAWN_CARD = 240, DRAW_LASTS = 4200;
-const SPEEDS = { calm: 1, quick: 0.45, instant: 0 };
+const KOT_EXTRA = 800;
+const PER_DRAWN_CARD = 120, DRAW_LASTS = 4200;
+/// The factor for all pauses and movements, by the setting "speed".
+export const SPEEDS = { calm: 1, quick: 0.5, instant: 0 };
 /// If more events than this are waiting, they are shown without pauses.
 const BEHIND = 14;
+/// An event that has waited longer than this many milliseconds gets no pause. Results keep theirs,
+/// because the next event removes them from the table.
+const LATE = 2000;
+const RESULTS = new Set(["trick", "hand"]);
 
 /// The time between two cards while the first hakem is being drawn, in milliseconds.
 export const drawStep = (cards) => Math.min(PER_DRAWN_CARD, DRAW_LASTS / Math.max(1, cards));
@@ -16,7 +22,8 @@ export const drawStep = (cards) => Math.min(PER_DRAWN_CARD, DRAW_LASTS / Math.ma
 /// The pause after `event`, in milliseconds.
 export function pauseAfter(event, speed) {
   const drawn = event.type === "hakem" ? (event.draw?.length ?? 0) * drawStep(event.draw?.length ?? 0) : 0;
-  return ((PAUSES[event.type] ?? 0) + drawn) * (SPEEDS[speed] ?? 1);
+  const kot = event.type === "hand" && event.kot !== "none" ? KOT_EXTRA : 0;
+  return ((PAUSES[event.type] ?? 0) + drawn + kot) * (SPEEDS[speed] ?? 1);
 }
 
 export class Pacer {
@@ -64,13 +71,14 @@ export class Pacer {
     while (this.#queue.length > 0 && this.#timer === null) {
       const item = this.#queue.shift();
       this.show(item);
-      const pause = item.event ? this.#pause(item.event) : 0;
+      const pause = item.event ? this.#pause(item) : 0;
       if (pause > 0) this.#timer = setTimeout(() => this.#run(), pause);
     }
     this.#busy = false;
   }
 
-  #pause(event) {
+  #pause({ event, at }) {
+    if (Date.now() - at > LATE && !RESULTS.has(event.type)) return 0;
     if (this.hidden() || this.#queue.length > BEHIND) return 0;
     return pauseAfter(event, this.speed());
   }

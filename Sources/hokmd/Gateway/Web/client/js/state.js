@@ -2,7 +2,7 @@
 // state. A frame is a message from the server. `now` is the time in milliseconds, used only for
 // deadlines.
 
-import { partnerOf, plyOf, teamOf } from "./rules.js";
+import { legalCards, partnerOf, plyOf, teamOf } from "./rules.js";
 
 export const CHAT_KEPT = 100;
 
@@ -170,3 +170,17 @@ export const isMine = (state, seat) =>
 /// Whether the page's model shows a running match in which the player has a seat.
 export const isInMatch = ({ screen, state }) =>
   screen === "table" && state.seat !== null && ![null, "waiting", "over"].includes(state.phase);
+
+/// Returns the class name for the colour of a seat or a team.
+export const sideOf = (state, seat) => (teamOf(seat) === myTeam(state) ? "ours" : "theirs");
+
+const isMyCardDue = (state) => isMyTurn(state) && state.turn.action === "play";
+
+/// Whether the page's model lets the player play a card now.
+export const canPlay = ({ state, status }) => isMyCardDue(state) && status.kind === "open";
+
+/// Returns the card that the player chose before the turn, or null if that choice no longer holds.
+export function earlyCard({ state, early }) {
+  const cards = isMyCardDue(state) ? legalCards(state.cards, state.trick) : state.cards;
+  return state.phase === "playing" && cards.includes(early) ? early : null;
+}

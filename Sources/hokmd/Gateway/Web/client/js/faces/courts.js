@@ -2,7 +2,6 @@
 // an arch, repeated upside down. The robe has the colour of the suit (currentColor).
 
 import { s } from "../dom.js";
-import { SUIT_PATHS } from "./suits.js";
 
 const SKIN = "#f0cfae", INK = "#2b2430", GOLD = "#d8a23c", PALE = "#fdf6e6", ROSE = "#b5434a", TEAL = "#2f7f7c";
 
@@ -75,28 +74,17 @@ const jack = () => [
 
 const FIGURES = { K: king, Q: queen, J: jack };
 
-const ARCH = "M52 168V86C52 62 84 54 120 32C156 54 188 62 188 86V168Z";
+const ARCH = "M76 168V96C76 66 112 58 148 26C184 58 220 66 220 96V168Z";
 
-function half(rank, suit) {
-  return s("g", { "clip-path": "url(#court-half)" },
-    path(ARCH, "#f4e5c3"),
-    path("M60 168V88C60 70 90 62 120 42C150 62 180 70 180 88V168Z", "#fbf3df", GOLD, 1.6),
-    ...robe(), ...FIGURES[rank](),
-    s("path", { d: SUIT_PATHS[suit], transform: "translate(153 80) scale(.22)", fill: "currentColor" }));
-}
+const half = (rank) => s("g", { "clip-path": "url(#court-half)" },
+  path("M70 14H226V168H70Z", "#f6e9cb"), path(ARCH, "#fcf5e3", GOLD),
+  s("g", { transform: "translate(148 168) scale(1.06) translate(-120 -168)" }, ...robe(), ...FIGURES[rank]()));
 
 /// Returns the picture of a court card, for a card of 240 by 336.
-export function court(rank, suit) {
-  return s("g", { transform: "translate(12 0) scale(.9 1)" },
-    s("rect", { x: 52, y: 26, width: 136, height: 284, rx: 10, fill: "#efe0bd" }),
-    half(rank, suit),
-    s("g", { transform: "rotate(180 120 168)" }, half(rank, suit)),
-    s("rect", { x: 52, y: 161, width: 136, height: 14, fill: GOLD }),
-    path("M60 168l6-5l6 5l-6 5ZM84 168l6-5l6 5l-6 5ZM144 168l6-5l6 5l-6 5ZM168 168l6-5l6 5l-6 5Z", "currentColor"),
-    path("M120 156l3.500 8.500l8.500-3.500l-3.500 8.500l8.500 3.500l-8.500 3.500l3.500 8.500l-8.500-3.500l-3.500 8.500l-3.500-8.500l-8.500 3.500l3.500-8.500l-8.500-3.500l8.500-3.500l-3.500-8.500l8.500 3.500Z", PALE, INK, 1),
-    s("rect", { x: 52, y: 26, width: 136, height: 284, rx: 10, fill: "none", stroke: "currentColor", "stroke-width": 2.5 }));
-}
+export const court = (rank) => s("g", {},
+  half(rank), s("g", { transform: "rotate(180 120 168)" }, half(rank)),
+  path("M70 14H226V168H170V322H14V168H70Z", null, "currentColor", 2.6), path("M16 168H224", null, GOLD, 7));
 
 /// Returns the clip path that `court` uses for its halves. The page must contain it once.
 export const courtDefinitions = () =>
-  s("clipPath", { id: "court-half" }, s("rect", { x: 52, y: 26, width: 136, height: 142 }));
+  s("clipPath", { id: "court-half" }, s("rect", { x: 70, y: 14, width: 156, height: 154 }));

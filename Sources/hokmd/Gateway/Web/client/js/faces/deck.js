@@ -23,21 +23,21 @@ function index(rank, suit) {
   const turn = RANK_TURNED.has(rank) ? " rotate(180 18 26.500)" : "";
   return s("g", {},
     s("path", {
-      d: RANK_STROKES[rank], transform: `translate(12 17) scale(1.080)${turn}`, fill: "none",
-      stroke: "currentColor", "stroke-width": 7, "stroke-linecap": "round", "stroke-linejoin": "round",
+      d: RANK_STROKES[rank], transform: `translate(13 18) scale(1.3)${turn}`, fill: "none",
+      stroke: "currentColor", "stroke-width": 7.4, "stroke-linecap": "round", "stroke-linejoin": "round",
     }),
-    pip(suit, 31, 105, 38));
+    pip(suit, 37, 122, 46));
 }
 
 const star = (size) => [0, 45].map((angle) => s("rect", {
-  x: 120 - size, y: 168 - size, width: 2 * size, height: 2 * size, fill: "none", stroke: GOLD,
-  "stroke-width": 2, transform: `rotate(${angle} 120 168)`,
+  x: 138 - size, y: 180 - size, width: 2 * size, height: 2 * size, fill: "none", stroke: GOLD,
+  "stroke-width": 2, transform: `rotate(${angle} 138 180)`,
 }));
 
 function middle(rank, suit) {
-  if ("KQJ".includes(rank)) return [court(rank, suit)];
-  if (rank === "A") return [...star(62), pip(suit, 120, 168, 92)];
-  return PIPS[rank].map(([x, y]) => pip(suit, x, y, 46, y > HEIGHT / 2));
+  if ("KQJ".includes(rank)) return [court(rank), s("g", { transform: "rotate(180 120 168)" }, index(rank, suit))];
+  if (rank === "A") return [...star(62), pip(suit, 138, 180, 98)];
+  return PIPS[rank].map(([x, y]) => pip(suit, x, y, PIPS[rank].length > 8 ? 40 : 46, y > HEIGHT / 2));
 }
 
 const blank = () => s("rect", {
@@ -46,8 +46,7 @@ const blank = () => s("rect", {
 
 const face = (card) => s("symbol", { id: `card-${card}`, viewBox: `0 0 ${WIDTH} ${HEIGHT}` },
   blank(), ...middle(rankOf(card), suitOf(card)),
-  index(rankOf(card), suitOf(card)),
-  s("g", { transform: `rotate(180 ${WIDTH / 2} ${HEIGHT / 2})` }, index(rankOf(card), suitOf(card))));
+  index(rankOf(card), suitOf(card)));
 
 const lattice = () => s("pattern", { id: "lattice", width: 48, height: 48, patternUnits: "userSpaceOnUse", x: 0, y: 0 },
   s("rect", { width: 48, height: 48, fill: "#14504f" }),

@@ -5,9 +5,9 @@ import { nameOf, pointsText, teamName } from "../announce.js";
 import { h, isTyping, keyed } from "../dom.js";
 import { suitSign } from "../faces/deck.js";
 import { icon } from "../faces/icons.js";
-import { digits, t } from "../i18n.js";
-import { SUITS, suitOf } from "../rules.js";
-import { isMyTurn, myTeam } from "../state.js";
+import { rankName, t } from "../i18n.js";
+import { SUITS, rankOf, sortHand, suitOf } from "../rules.js";
+import { isMyTurn, myTeam, sideOf } from "../state.js";
 import { remindSwitch } from "./switches.js";
 
 export class Center {
@@ -60,16 +60,21 @@ export class Center {
   }
 
   #trump({ state, pending }) {
-    const held = (suit) => state.cards.filter((card) => suitOf(card) === suit).length;
-    return h("section", { class: "center-card" },
-      h("h2", { text: t("trump.choose") }),
-      h("p", { class: "faint", text: t("trump.choose.about") }),
-      h("div", { class: "trumps", role: "group", "aria-label": t("trump") }, ...SUITS.map((suit) =>
-        h("button", {
-          class: `trump-choice ${pending === suit ? "pending" : ""}`, type: "button", data: { suit },
-          "aria-label": `${t(`suit.${suit}`)} (${digits(held(suit))})`, onclick: () => this.app.trump(suit),
-        }, suitSign(suit), h("span", { class: "trump-name", text: t(`suit.${suit}`) }),
-        h("span", { class: "trump-count", text: "•".repeat(held(suit)) })))));
+    const choice = (suit) => {
+      const ranks = sortHand(state.cards, null).filter((card) => suitOf(card) === suit).map(rankOf);
+      const none = t("trump.held.none");
+      return h("button", {
+        class: `trump-choice ${pending === suit ? "pending" : ""}`, type: "button", data: { suit },
+        "aria-label": `${t(`suit.${suit}`)}: ${ranks.map((rank) => rankName(rank)).join(", ") || none}`,
+        onclick: () => this.app.trump(suit),
+      }, suitSign(suit),
+      h("span", { class: "trump-held" },
+        ranks.length > 0 ? h("b", { class: `suit-${suit}`, text: ranks.join(" ").replace("T", "10") }) : h("small", { text: none })),
+      h("span", { class: "trump-name", text: t(`suit.${suit}`) }));
+    };
+    return h("section", { class: "center-card trump-card" },
+      h("h2", { text: t("call.trump") }), h("p", { text: t("trump.choose.about") }),
+      h("div", { class: "trumps", role: "group", "aria-label": t("trump") }, SUITS.map(choice)));
   }
 
   #hand(state) {
@@ -77,7 +82,7 @@ export class Center {
     const mine = hand.winner === myTeam(state);
     const title = state.spectator ? t("hand.won", { team: teamName(state, hand.winner) })
       : t(mine ? "hand.won.us" : "hand.won.them");
-    return h("section", { class: `center-card hand-card ${state.spectator || mine ? "won" : "lost"} ${hand.kot}` },
+    return h("section", { class: `center-card hand-card ${sideOf(state, hand.winner)}` },
       h("h2", { text: title }), h("p", { class: "points", text: pointsText(hand) }));
   }
 }

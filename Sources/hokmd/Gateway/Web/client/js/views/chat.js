@@ -12,7 +12,7 @@ const TEXT_MOST = 200;
 export class Chat {
   constructor(app) {
     this.app = app;
-    this.lines = h("ol", { class: "lines" });
+    this.lines = h("ol", { class: "lines", tabindex: 0, "aria-label": t("chat") });
     this.field = h("input", {
       class: "chat-field", maxlength: TEXT_MOST, dir: "auto", autocomplete: "off", enterkeyhint: "send",
       "aria-label": t("chat.write"), placeholder: t("chat.write"),
@@ -33,8 +33,9 @@ export class Chat {
   update({ state, panel }) {
     const opened = panel === "chat";
     if (opened && !this.opened) queueMicrotask(() => this.#first().focus({ preventScroll: true }));
-    this.opened = opened;
     setAttribute(this.element, "data-open", opened ? "" : null);
+    if (opened && !this.opened) this.lines.scrollTop = this.lines.scrollHeight;
+    this.opened = opened;
     this.say.toggleAttribute("hidden", state.spectator);
     if (state.chat === this.chat) return;
     this.chat = state.chat;

@@ -2,7 +2,7 @@
 
 import { h, isTyping, keyed } from "../dom.js";
 import { icon } from "../faces/icons.js";
-import { t } from "../i18n.js";
+import { leftToRight, t } from "../i18n.js";
 import { linkTo } from "../links.js";
 import { matchView, nextTable } from "./match.js";
 import { settingsView } from "./settings.js";
@@ -92,6 +92,7 @@ export class Dialogs {
     const item = (picture, text, go, data = {}) =>
       h("button", { class: "item", type: "button", onclick: go, data }, icon(picture), h("span", { text }));
     return h("div", { class: "items" },
+      h("p", { class: "faint", text: `${leftToRight(state.room)} – ${t("score.of", { n: state.target })}` }),
       item("share", t("share"), () => app.share(), { action: "share" }),
       item("sheet", t("sheet"), () => app.open("sheet")),
       item("last", t("last.trick"), () => app.open("last")),

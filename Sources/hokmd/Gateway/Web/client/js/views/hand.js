@@ -3,12 +3,13 @@
 import { h, prefersStill, setAttribute } from "../dom.js";
 import { picture } from "../faces/deck.js";
 import { cardName, t } from "../i18n.js";
-import { legalCards, sortHand, suitOf } from "../rules.js";
-import { isMyTurn } from "../state.js";
+import { legalCards, sortHand } from "../rules.js";
+import { canPlay } from "../state.js";
 
 const RATIO = 336 / 240;
-const STRIP_LEAST = 34;
-const FULL = 13;
+/// The least visible width of a card in one row, in pixels: upright phones, and wider screens.
+const STRIP_NARROW = 44, STRIP_WIDE = 34;
+const FIRST_PACKET = 5, FULL = 13;
 /// How far the outermost cards of a fan extend to each side, as a fraction of a card's width.
 const LEAN = 0.16;
 const SLIDE = { duration: 220, easing: "cubic-bezier(.2, .8, .3, 1)" };
@@ -17,14 +18,15 @@ const SLIDE = { duration: 220, easing: "cubic-bezier(.2, .8, .3, 1)" };
 /// x, y, turn } and the total height.
 export function layOut(count, room, width) {
   const height = width * RATIO;
-  const wide = room > 560;
+  // Small cards mean a low screen, which has no height for a curved fan.
+  const wide = room > 560 && width > 80;
   const one = count < 2 ? width : (room - width * (wide ? 1 + 2 * LEAN : 1)) / (count - 1);
-  if (one >= STRIP_LEAST || count < 4) {
+  if (one >= (room < 480 ? STRIP_NARROW : STRIP_WIDE) || count < 4) {
     const step = Math.min(one, width * (wide ? 0.62 : 0.8));
     const start = (room - (step * (count - 1) + width)) / 2;
     const places = Array.from({ length: count }, (_, i) => {
       const off = i - (count - 1) / 2;
-      return { x: start + i * step, y: wide ? off * off * 0.75 : 0, turn: wide ? off * 1.1 : 0 };
+      return { x: start + i * step, y: wide ? off * off * 0.5 : 0, turn: wide ? off * 1.1 : 0 };
     });
     const deepest = count > 0 ? places[0].y : 0;
     return { places, height: height + deepest + 4 };
@@ -56,12 +58,13 @@ export class Hand {
     this.sizes.observe(this.element);
   }
 
-  update({ state, pending, settings }) {
-    const turn = isMyTurn(state) && state.turn.action === "play";
+  update(model) {
+    const { state, pending, early, settings } = model;
+    const turn = canPlay(model);
     const legal = new Set(turn ? legalCards(state.cards, state.trick) : state.cards);
     const order = this.#sorted(state);
     const changed = order.join() !== this.order.join();
-    if (!turn) this.raised = null;
+    if (changed || !legal.has(this.raised)) this.raised = null;
     if (changed) this.#set(order);
     for (const card of order) {
       const button = this.cards.get(card);
@@ -69,7 +72,7 @@ export class Hand {
       setAttribute(button, "aria-disabled", playable ? null : "true");
       button.classList.toggle("legal", playable);
       button.classList.toggle("illegal", turn && !legal.has(card));
-      button.classList.toggle("trump", suitOf(card) === state.trump);
+      setAttribute(button, "aria-pressed", early === card && "true");
       button.classList.toggle("pending", pending === card);
       button.classList.toggle("raised", this.raised === card);
     }
@@ -77,6 +80,16 @@ export class Hand {
     this.state = state;
     if (changed || this.phase !== state.phase) this.#place();
     this.phase = state.phase;
+    if (turn && !this.isTurn) this.#focusPlayable();
+    this.isTurn = turn;
+    this.early = early;
+  }
+
+  // The focus stays where it is if the player is using another part of the page.
+  #focusPlayable() {
+    const active = document.activeElement;
+    const isFree = active === document.body || (this.element.contains(active) && !active.matches(".legal"));
+    if (isFree) this.element.querySelector(".legal")?.focus({ preventScroll: true });
   }
 
   // The remaining cards keep their order during a hand. If they were sorted again, the player could
@@ -115,15 +128,16 @@ export class Hand {
   #button(card) {
     const button = h("button", {
       class: "held", type: "button", tabindex: -1, "aria-label": cardName(card), data: { card },
-      onclick: () => this.#choose(card),
+      onclick: ({ detail }) => this.#choose(card, detail),
     }, picture(card));
     this.sizes.observe(button);
     return button;
   }
 
-  #choose(card) {
+  #choose(card, clicks) {
     const button = this.cards.get(card);
-    if (!isMyTurn(this.state) || this.state.turn.action !== "play") return;
+    if (this.state.phase !== "playing") return;
+    if (this.early === card) return this.app.playEarly(card);
     if (button.classList.contains("illegal")) {
       this.app.toast(t("error.must_follow_suit"), "bad");
       button.animate([{ translate: "0" }, { translate: "-5px" }, { translate: "5px" }, { translate: "0" }], 220);
@@ -134,11 +148,16 @@ export class Hand {
       for (const [held, other] of this.cards) other.classList.toggle("raised", held === card);
       return;
     }
+    // The second half of a double click hits the card that took the played one's place.
+    const isIntended = clicks < 2 || this.raised === card;
     this.raised = null;
-    this.app.play(card);
+    if (this.isTurn) this.app.play(card);
+    else if (isIntended) this.app.playEarly(card);
   }
 
   #key(event) {
+    // A key that is held down must not go on to play the next card.
+    if (event.repeat && event.key === "Enter") return event.preventDefault();
     const at = this.order.indexOf(event.target.closest("button")?.dataset.card);
     if (at < 0) return;
     const last = this.order.length - 1;
@@ -165,7 +184,9 @@ export class Hand {
     const { places, height } = layOut(this.order.length, room, width);
     // The height stays that of a full hand until the last card, so that the table above does not
     // move.
-    const full = this.state.phase === "waiting" ? 0 : layOut(FULL, room, width).height;
+    const { phase } = this.state;
+    const most = phase === "choosing_trump" ? FIRST_PACKET : FULL;
+    const full = phase === "waiting" ? 0 : layOut(most, room, width).height;
     element.style.height = `${Math.ceil(full)}px`;
     this.order.forEach((card, i) => {
       const { x, turn } = places[i];

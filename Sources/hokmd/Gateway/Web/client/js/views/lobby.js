@@ -1,8 +1,10 @@
-// The lobby: the player's name, and four ways to a table.
+// The lobby: the player's name, and the ways to a table.
 
 import { h, keyed, setText } from "../dom.js";
 import { picture } from "../faces/deck.js";
 import { icon } from "../faces/icons.js";
+import { medallion } from "../faces/medallion.js";
+import { portrait, portraitsOf } from "../faces/portraits.js";
 import { digits, leftToRight, t } from "../i18n.js";
 import { roomInInput } from "../links.js";
 import { savedName } from "../storage.js";
@@ -16,7 +18,11 @@ const OPTIONS = { target: 7, turn_seconds: 30, bots_after: null, public: false }
 const isOnTheWay = ({ busy, status }) => busy && status.kind === "connecting";
 
 const hero = () => h("div", { class: "hero", "aria-hidden": "true" },
-  ...["KS", "AH", "QD", "JC"].map((card) => h("span", { class: "hero-card" }, picture(card))));
+  ...["AD", "JC", "QH", "KS"].map(picture));
+
+const way = (name, look, symbol, onclick, values) =>
+  h("button", { class: `way ${look}`, type: "button", onclick, data: { way: name } }, symbol && icon(symbol),
+    h("span", {}, t(name, values), look.includes("large") && h("small", { text: t(`${name}.about`, values) })));
 
 export class Lobby {
   constructor(app) {
@@ -26,21 +32,32 @@ export class Lobby {
     this.name = h("input", {
       id: "name", class: "name", maxlength: NAME_MOST, autocomplete: "nickname", dir: "auto",
       enterkeyhint: "done", placeholder: t("name.hint"), value: savedName(), spellcheck: "false",
+      oninput: () => this.#showPortrait(),
     });
+    this.portrait = h("span");
+    this.#showPortrait();
     this.body = h("div", { class: "lobby-body" });
     this.problem = h("p", { class: "problem", role: "alert" });
     this.element = h("main", { class: "lobby" },
-      h("div", { class: "lobby-top" },
-        h("div", {}, this.#tool("settings", "settings"), this.#tool("rules", "help")),
-        h("button", {
-          class: "button small", type: "button", lang: this.#other(), onclick: () => app.change("language", this.#other()),
-        }, icon("globe"), this.#other() === "fa" ? "فارسی" : "English")),
-      h("header", { class: "brand" }, hero(),
-        h("h1", { class: "wordmark", text: t("title") }),
+      h("header", { class: "brand" },
+        h("div", { class: "lobby-top" },
+          h("div", {}, this.#tool("settings", "settings"), this.#tool("rules", "help")),
+          h("button", {
+            class: "button small", type: "button", lang: this.#other(), onclick: () => app.change("language", this.#other()),
+          }, icon("globe"), this.#other() === "fa" ? "فارسی" : "English")),
+        medallion(), hero(),
+        h("h1", { class: "wordmark" }, ["en", "fa"].map((lang) => h("span", { lang, text: t("title", {}, lang) }))),
         h("p", { class: "tagline", text: t("tagline") })),
       h("div", { class: "lobby-main" },
-        h("label", { class: "name-label", for: "name" }, h("span", { text: t("your.name") }), this.name),
+        h("h2", { class: "welcome", text: t("welcome") }),
+        h("div", { class: "you" }, this.portrait,
+          h("label", { class: "name-label", for: "name" }, h("span", { text: t("your.name") }), this.name)),
         this.problem, this.body));
+  }
+
+  #showPortrait() {
+    const [name] = portraitsOf([{ name: this.name.value.trim() }]);
+    keyed(this.portrait, name, () => portrait(name));
   }
 
   #tool(panel, picture) {
@@ -54,6 +71,8 @@ export class Lobby {
 
   update(model) {
     this.element.classList.toggle("busy", isOnTheWay(model));
+    if (model.refusal !== this.refusal) setText(this.problem, model.refusal ?? "");
+    this.refusal = model.refusal;
     const key = [this.mode, model.invitation, model.kept?.room ?? null];
     keyed(this.body, key, () => this.#body(model));
   }
@@ -91,23 +110,19 @@ export class Lobby {
   }
 
   #back(kept) {
-    return h("button", { class: "way return", type: "button", onclick: () => this.app.resume(kept), data: { way: "return" } },
-      icon("door", "way-icon"),
-      h("span", { class: "way-name", text: t("return", { code: leftToRight(kept.room) }) }),
-      h("span", { class: "way-about", text: t("return.about") }));
+    return way("return", "large gold", "door", () => this.app.resume(kept), { code: leftToRight(kept.room) });
   }
 
   #ways({ kept }) {
     const { app } = this;
-    const way = (name, picture, go, more = "") => h("button", { class: `way ${more}`, type: "button", onclick: go, data: { way: name } },
-      icon(picture, "way-icon"),
-      h("span", { class: "way-name", text: t(name) }),
-      h("span", { class: "way-about", text: t(`${name}.about`) }));
-    return h("div", { class: "ways" }, kept && this.#back(kept),
-      way("quick", "bolt", this.#with((name) => app.quick(name)), "primary"),
-      way("bots", "robot", this.#with((name) => app.create(name, { ...OPTIONS }, { bots: true }))),
-      way("create", "people", () => this.#show("create")),
-      way("join", "door", () => this.#show("join")));
+    const quick = this.#with((name) => app.quick(name));
+    return h("div", { class: "ways" },
+      kept ? this.#back(kept) : way("quick", "large gold", "bolt", quick),
+      way("friends", "large teal", "people", this.#with((name) => app.create(name, { ...OPTIONS }))),
+      way("join", "outlined", "door", () => this.#show("join")),
+      way("bots", "outlined", "robot", this.#with((name) => app.create(name, { ...OPTIONS, turn_seconds: 0 }, { bots: true }))),
+      h("div", { class: "row" },
+        kept && way("quick", "plain", null, quick), way("create", "plain", null, () => this.#show("create"))));
   }
 
   #actions(...buttons) {

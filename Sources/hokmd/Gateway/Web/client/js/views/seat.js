@@ -1,40 +1,40 @@
-// One player at the table: a tile with the first letter of the name, the turn's clock around it,
-// and the hakem's crown above it.
+// One player at the table: a picture with the countdown around it and the hakem's crown above it.
 
 import { emoteText, nameOf } from "../announce.js";
 import { h, keyed, setAttribute, setText } from "../dom.js";
 import { icon } from "../faces/icons.js";
-import { picture } from "../faces/deck.js";
+import { portrait, portraitsOf } from "../faces/portraits.js";
 import { playerName, t } from "../i18n.js";
-import { teamOf } from "../rules.js";
-import { isMine, placeOf } from "../state.js";
+import { isMine, placeOf, sideOf } from "../state.js";
 import { Ring } from "./ring.js";
 
 const BUBBLE_LASTS = 5000;
+// A name with more letters is set in smaller type.
+const SHORT_NAME = 8;
 
 // While the cards are drawn, the crown is hidden until the ace has been shown.
 const crowned = (state, seat) => state.hakem === seat && state.phase !== "waiting"
   && !(state.phase === "choosing_hakem" && state.draw.length > 0);
 
 export class SeatView {
-  constructor(app, seat) {
-    this.app = app;
-    this.seat = seat;
+  /// `offset` counts the seats from the player's own, in the order of play.
+  constructor(offset) {
+    this.offset = offset;
     this.ring = new Ring();
-    this.letter = h("span", { class: "letter", "aria-hidden": "true" });
+    this.face = h("div");
     this.crown = h("span", { class: "crown", role: "img", "aria-label": t("hakem"), title: t("hakem") }, icon("crown"));
-    this.name = h("span", { class: "seat-name" });
+    this.name = h("bdi", { class: "seat-name" });
     this.note = h("span", { class: "seat-note" });
-    this.fan = h("span", { class: "fan", "aria-hidden": "true" });
+    this.plate = h("div", { class: "plate" }, this.name, this.note);
     this.count = h("span", { class: "sr" });
     this.bubble = h("div", { class: "bubble", "aria-hidden": "true" });
     this.element = h("div", { class: "seat", role: "group" },
-      h("div", { class: "avatar" }, this.ring.element, this.letter, this.crown),
-      h("div", { class: "plate" }, this.name, this.note), this.fan, this.count, this.bubble);
+      h("div", { class: "avatar" }, this.face, this.ring.element, this.crown),
+      this.plate, this.count, this.bubble);
   }
 
   update({ state, status }) {
-    const { seat } = this;
+    const seat = ((state.seat ?? 0) + this.offset) % 4;
     const player = state.seats[seat];
     const place = placeOf(state, seat);
     const mine = seat === state.seat;
@@ -42,18 +42,20 @@ export class SeatView {
     // `online`.
     const away = player && !(mine ? status.kind === "open" : player.online);
     setAttribute(this.element, "class", [
-      "seat", `seat-${place}`, `team-${isMine(state, seat) || (state.spectator && teamOf(seat) === 0) ? "ours" : "theirs"}`,
+      "seat", `seat-${place}`, sideOf(state, seat),
       player ? "" : "free", state.turn?.seat === seat ? "turn" : "",
       away ? "offline" : "", crowned(state, seat) ? "is-hakem" : "",
     ].filter(Boolean).join(" "));
-    setText(this.letter, player ? [...playerName(player).trim()][0]?.toUpperCase() ?? "" : "+");
+    const face = portraitsOf(state.seats)[seat];
+    keyed(this.face, [face], () => face && portrait(face));
     setText(this.name, player ? playerName(player) : t("seat.free"));
-    setAttribute(this.name, "dir", "auto");
-    setText(this.note, player ? [mine && t("you"), player.bot && t("bot"), away && t("offline")].filter(Boolean).join(" · ") : "");
+    this.name.classList.toggle("long", this.name.textContent.length > SHORT_NAME);
+    const role = crowned(state, seat) ? "hakem" : !mine && isMine(state, seat) && "partner";
+    const notes = away ? ["offline"] : [role, player?.bot && "bot"];
+    setText(this.note, notes.filter(Boolean).map((key) => t(key).toLowerCase()).join(" · "));
     setAttribute(this.element, "aria-label", player ? nameOf(state, seat) : t("seat.free"));
     const cards = place === "bottom" && !state.spectator ? 0 : state.counts[seat];
     setText(this.count, cards ? t("cards.left", { n: cards }) : "");
-    keyed(this.fan, String(cards), () => Array.from({ length: cards }, () => picture(null)));
     this.ring.update(state.turn?.seat === seat ? state.turn : null);
     this.#bubble(state.said[seat]);
   }

@@ -2,30 +2,45 @@
 // for a moment the finished trick, until it moves to its winner.
 
 import { nameOf } from "../announce.js";
-import { h, prefersStill } from "../dom.js";
-import { picture } from "../faces/deck.js";
+import { h, keyed, prefersStill, setAttribute } from "../dom.js";
+import { picture, suitSign } from "../faces/deck.js";
 import { cardName, t } from "../i18n.js";
-import { drawStep } from "../pacer.js";
-import { placeOf } from "../state.js";
-import { winning } from "../rules.js";
+import { SPEEDS, drawStep } from "../pacer.js";
+import { placeOf, sideOf } from "../state.js";
+import { suitOf, winning } from "../rules.js";
+import { towards } from "./flights.js";
 
-const REST = 1050, SWEEP = 320;
+// A finished trick rests, slides under the winning card, and flies to its side's marks. Milliseconds.
+const REST = 900, SLIDE = 180, FLY = 260;
 
 export class TrickView {
   constructor() {
     this.element = h("ul", { class: "trick", "aria-label": t("trick.now") });
+    this.slot = h("div", { hidden: true });
     this.cards = new Map();
     this.taken = null;
   }
 
   update({ state, settings }) {
-    if (state.phase === "choosing_hakem" && state.draw.length > 0) return this.#draw(state, settings);
+    this.pace = SPEEDS[settings.speed] ?? 1;
+    this.#markNext(state);
+    if (state.phase === "choosing_hakem" && state.draw.length > 0) return this.#draw(state);
     if (this.drawn) {
       this.drawn = null;
       this.#clear();
     }
     if (state.lastTrick !== this.last) this.#over(state, settings);
     if (state.trick.length > 0 || !this.taken) this.#show(state.trick, state);
+  }
+
+  // Marks the place of the next card, with the suit that was led.
+  #markNext(state) {
+    const { turn, trick } = state;
+    this.slot.toggleAttribute("hidden", turn?.action !== "play");
+    if (this.slot.hidden) return;
+    setAttribute(this.slot, "class", `slot at-${placeOf(state, turn.seat)} ${sideOf(state, turn.seat)}`);
+    const led = trick[0] && suitOf(trick[0].card);
+    keyed(this.slot, [led], () => led && suitSign(led));
   }
 
   // Shows exactly the cards of `plays`. Cards that are already shown stay unchanged.
@@ -37,11 +52,10 @@ export class TrickView {
       element.remove();
       this.cards.delete(key);
     }
-    plays.forEach(({ seat, card }, i) => {
+    plays.forEach(({ seat, card }) => {
       const key = `${seat}${card}`;
       if (this.cards.has(key)) return;
       const element = this.#card(seat, card, state);
-      element.style.zIndex = String(i + 1);
       this.cards.set(key, element);
       this.element.append(element);
     });
@@ -52,7 +66,7 @@ export class TrickView {
   }
 
   #card(seat, card, state) {
-    return h("li", { class: `played at-${placeOf(state, seat)}`, data: { card, seat } },
+    return h("li", { class: `played at-${placeOf(state, seat)} ${sideOf(state, seat)}`, data: { card, seat } },
       picture(card), h("span", { class: "sr", text: `${nameOf(state, seat)}: ${cardName(card)}` }));
   }
 
@@ -68,19 +82,26 @@ export class TrickView {
     const { cards, winner } = state.lastTrick;
     this.taken = null;
     this.#show(cards, state);
-    this.taken = placeOf(state, winner);
-    this.timer = setTimeout(() => this.#gather(), settings.speed === "quick" ? REST / 2 : REST);
+    this.taken = sideOf(state, winner);
+    this.timer = setTimeout(() => this.#gather(), REST * this.pace);
   }
 
   #gather() {
     clearTimeout(this.timer);
-    const place = this.taken;
+    const marks = document.querySelector(`.score-side.${this.taken} .marks`);
+    const cards = [...this.cards.values()];
+    const best = cards.find((card) => card.classList.contains("winning"));
     this.taken = null;
-    for (const [key, element] of this.cards) {
-      this.cards.delete(key);
-      element.classList.add(`to-${place}`);
-      if (prefersStill()) element.remove();
-      else setTimeout(() => element.remove(), SWEEP);
+    this.cards.clear();
+    for (const card of cards) {
+      if (prefersStill() || document.hidden || !marks || !best) {
+        card.remove();
+        continue;
+      }
+      card.animate([
+        { transform: towards(card, best), opacity: 1, offset: SLIDE / (SLIDE + FLY), easing: "ease-in" },
+        { transform: `${towards(card, marks)} scale(.15)`, opacity: 0 },
+      ], { duration: (SLIDE + FLY) * this.pace, fill: "forwards" }).onfinish = () => card.remove();
     }
   }
 
@@ -92,16 +113,15 @@ export class TrickView {
   }
 
   // Deals one card after another to each seat until the first ace.
-  #draw(state, settings) {
+  #draw(state) {
     if (this.drawn === state.draw) return;
     this.#clear();
     this.drawn = state.draw;
-    const step = prefersStill() || settings.speed === "instant" ? 0 : drawStep(state.draw.length);
+    const step = prefersStill() ? 0 : drawStep(state.draw.length);
     state.draw.forEach(({ seat, card }, i) => {
       const element = this.#card(seat, card, state);
-      element.style.animationDelay = `${i * step * (settings.speed === "quick" ? 0.45 : 1)}ms`;
-      element.classList.add("drawn");
-      if (i === state.draw.length - 1) element.classList.add("ace");
+      element.style.animationDelay = `${i * step * this.pace}ms`;
+      if (i === state.draw.length - 1) element.classList.add("winning");
       this.element.append(element);
     });
   }
@@ -113,7 +133,7 @@ export function lastTrick(state) {
   if (!last) return h("p", { class: "faint", text: t("last.trick.none") });
   return h("div", { class: "last-trick" },
     h("ul", { class: "trick still" }, ...last.cards.map(({ seat, card }) =>
-      h("li", { class: `played at-${placeOf(state, seat)} ${seat === last.winner ? "winning" : ""}` },
+      h("li", { class: `played at-${placeOf(state, seat)} ${sideOf(state, seat)} ${seat === last.winner ? "winning" : ""}` },
         picture(card), h("span", { class: "sr", text: `${nameOf(state, seat)}: ${cardName(card)}` })))),
     h("p", { class: "last-winner", text: nameOf(state, last.winner) }));
 }

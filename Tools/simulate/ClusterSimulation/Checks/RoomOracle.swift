@@ -172,13 +172,16 @@ final class RoomOracle {
     }
 
     /// Checks R2 after a takeover: the room has every version that a session has received.
-    func check(_ roomStatuses: [RoomStatus], at server: ServerInstance, hasTakenOver: Bool) {
+    func check(
+        _ roomStatuses: [RoomStatus], at server: ServerInstance,
+        wasTakenOver: (RoomStatus) -> Bool
+    ) {
         for status in roomStatuses {
             if histories[status.instance] == nil {
                 histories[status.instance] = RoomHistory(code: status.code)
             }
             let history = histories[status.instance]
-            if hasTakenOver, let history {
+            if wasTakenOver(status), let history {
                 expect(
                     status.version >= history.acknowledged, .acknowledgedStays,
                     """

@@ -22,6 +22,7 @@ final class RoomsActor {
     /// Whether the server had an effect since the oracle last checked its rooms.
     private var needsCheck = false
     private var checkedTakeovers = 0
+    private var checkedRooms: [RoomStatus] = []
 
     init(instance: ServerInstance, clients: SimulatedPlayers, seed: UInt64) {
         self.clients = clients
@@ -184,9 +185,15 @@ final class RoomsActor {
 
     private func checkRooms() {
         needsCheck = false
-        clients.oracle.check(
-            read { $0.host.roomStatuses }, at: server.instance,
-            hasTakenOver: takeovers > checkedTakeovers)
+        let rooms = read { $0.host.roomStatuses }
+        let hasTakenOver = takeovers > checkedTakeovers
+        // A server that is cut off may take one room over while it still holds an outdated other
+        // one, for which it can commit nothing.
+        clients.oracle.check(rooms, at: server.instance) { room in
+            hasTakenOver
+                && !checkedRooms.contains { $0.instance == room.instance && $0.epoch == room.epoch }
+        }
+        checkedRooms = rooms
         checkedTakeovers = takeovers
     }
 }

@@ -31,9 +31,12 @@ package struct ScalerState: Equatable, Sendable {
         failedAt = failedAt.map(map)
     }
 
-    /// The 95th percentile of the measured start times; nil until there are enough.
+    /// The 95th percentile of the measured start times; nil until there are enough. A start that
+    /// is slower than the policy assumes counts at once, so that the next server is not late.
     var startTime: Duration? {
-        guard starts.count >= ScalerLimits.startsMin else { return nil }
+        guard starts.count >= ScalerLimits.startsMin else {
+            return starts.filter { $0 > Capacity.unlearnedStartTime }.max()
+        }
         return starts.sorted()[(starts.count * 95 + 99) / 100 - 1]
     }
 }

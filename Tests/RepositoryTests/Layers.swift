@@ -52,7 +52,8 @@ enum Layers {
         Row("Simulation", "Tools/simulate/Simulation", ["Gossip", "Core", "CSodium"]),
         Row(
             "Scaler", "Sources/hokmd/Scaler",
-            ["Policy", "Gossip", "Link", "JSON", "Core", "YAML", "CPolicy", "CSodium"], isShell: true),
+            ["Policy", "Gossip", "Link", "JSON", "Core", "YAML", "CPolicy", "CSodium"],
+            isShell: true),
         // Simulates rooms, gateways, players and scalers with the state machines of the targets
         // above. The referee judges what the players receive.
         Row(

@@ -65,7 +65,8 @@ extension EndToEnd {
             let signals = try #require(ignored.flatMap { UInt64($0, radix: 16) })
             #expect(signals & 1 << (SIGPIPE - 1) != 0 && signals & 1 << (SIGCHLD - 1) == 0)
             node.send(SIGTERM)
-            #expect(try await node.ended() == .exit(0))
+            let ending = try await node.ended()
+            #expect(ending == .exit(0))
         }
 
         @Test func `a node without its cluster says what it waits for, and ends when told to`()

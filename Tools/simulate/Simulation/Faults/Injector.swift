@@ -188,7 +188,7 @@ package struct Injector {
     }
 
     private mutating func crashNewcomers(in world: inout World) -> Bool {
-        guard world.nodes.count < 60, world.viewCheck.latest != nil else { return false }
+        guard world.nodes.count < 60, world.hasStayingVoter() else { return false }
         var newcomers: [Int] = []
         for _ in 0..<random.pick(1...4) {
             let newcomer = world.addNode(founders: 0, modes: .server)
@@ -230,6 +230,8 @@ package struct Injector {
                         $0.index != index && $0.lifecycle == .staying && !$0.isLaunched
                             && !shortLived.contains($0.index)
                     }),
+                world.hasStayingVoter(besides: index)
+                    || !shortLived.contains(where: { world.nodes[$0].isAlive }),
                 kind == .drain || world.decidesNothing(index)
             else { return false }
             if kind == .drain { world.drain(index) } else { world.leave(index) }

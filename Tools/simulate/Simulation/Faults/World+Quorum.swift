@@ -60,6 +60,16 @@ extension World {
         return viewCheck.latest?.voters.isQuorum(intact.contains) ?? true
     }
 
+    /// Whether a voter of the latest view is not leaving. The last voter that leaves may give its
+    /// vote to a new node, so that node must not be one that crashes for good
+    /// (docs/decisions/voters.md).
+    func hasStayingVoter(besides index: Int? = nil) -> Bool {
+        guard let voters = viewCheck.latest?.voters else { return false }
+        return nodes.contains {
+            $0.index != index && $0.lifecycle == .staying && voters.contains($0.id)
+        }
+    }
+
     /// Whether no view that any node knows lists this node as a voter.
     func decidesNothing(_ index: Int) -> Bool {
         nodes.allSatisfy { node in

@@ -16,6 +16,8 @@ package final class VirtualNetwork {
 
     /// A prefix for the names of interfaces and namespaces, so that several runs do not collide.
     private let tag: String
+    /// The first three numbers of all addresses.
+    private var subnet = ""
     private var namespaces: [String: Namespace] = [:]
     private static let count = Atomic<Int>(0)
 
@@ -23,9 +25,20 @@ package final class VirtualNetwork {
     package init() async throws {
         let count = Self.count.add(1, ordering: .relaxed).newValue
         tag = "h\(getpid() % 10_000)x\(count % 100)"
+        subnet = try await freeSubnet()
         try await run("ip", "link", "add", bridge, "type", "bridge")
-        try await run("ip", "address", "add", "10.99.77.254/24", "dev", bridge)
+        try await run("ip", "address", "add", "\(subnet).254/24", "dev", bridge)
         try await run("ip", "link", "set", bridge, "up")
+    }
+
+    /// A subnet without a route. The bridge of another run, or of one that was killed, would
+    /// otherwise get the players' packets.
+    private func freeSubnet() async throws -> String {
+        for number in 77...254 {
+            let check = "test -z \"$(ip route show 10.99.\(number).0/24)\""
+            if (try? await run("sh", "-c", check)) != nil { return "10.99.\(number)" }
+        }
+        throw ConditionNotMet(what: "a free subnet in 10.99.0.0/16")
     }
 
     /// Whether this machine allows to create such a network.
@@ -44,7 +57,7 @@ package final class VirtualNetwork {
     func namespace(of node: String) async throws -> Namespace {
         if let namespace = namespaces[node] { return namespace }
         let space = "\(tag)\(node)"
-        let host = "10.99.77.\(namespaces.count + 1)"
+        let host = "\(subnet).\(namespaces.count + 1)"
         let inside = ["ip", "-n", space]
         try await run("ip", "netns", "add", space)
         let namespace = Namespace(host: host, commandPrefix: ["ip", "netns", "exec", space])

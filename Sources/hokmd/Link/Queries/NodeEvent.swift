@@ -1,0 +1,36 @@
+/// An event that a node sends to the scalers, which store the cluster's timeline.
+package struct NodeEvent: Equatable, Sendable {
+    /// The numbers are part of the link protocol.
+    package enum Kind: UInt8, CaseIterable, Sendable {
+        /// Gossip declared `node` failed.
+        case failed = 1
+        /// `node` started. Fields: `version`.
+        case started = 2
+        /// An operator's action on the admin port of `node` was carried out. Fields: `action`, and
+        /// optionally `subject`, `by` and `claimed`.
+        case action = 3
+        /// `node` lost or regained the majority of the voters.
+        case majorityLost = 4
+        case majorityRegained = 5
+    }
+
+    /// Identifies the event. Several nodes report the same failure, and a node repeats an event
+    /// until it is acknowledged, so a scaler stores only the first event with each key.
+    package var key: String
+    /// The time since 1970, by the sender's clock.
+    package var milliseconds: Int64
+    package var kind: Kind
+    /// The name of the node that the event is about.
+    package var node: String
+    package var fields: [String: String]
+
+    package init(
+        key: String, milliseconds: Int64, kind: Kind, node: String, fields: [String: String] = [:]
+    ) {
+        self.key = key
+        self.milliseconds = milliseconds
+        self.kind = kind
+        self.node = node
+        self.fields = fields
+    }
+}

@@ -1,0 +1,25 @@
+/// A request to an admin port that another node may have to answer.
+package struct NodeQuery: Hashable, Sendable {
+    /// The numbers are part of the link protocol.
+    package enum Topic: UInt8, CaseIterable, Sendable {
+        /// The cluster's load over time, from a scaler.
+        case history = 1
+        case events = 2
+        case costs = 3
+        case policies = 4
+        /// The instances and decisions of a scaler.
+        case scaling = 5
+        /// The only topic that changes something. Only the acting scaler receives it.
+        case switchPolicy = 6
+        /// The figures of the node that receives the query.
+        case nodeHistory = 7
+    }
+
+    package var topic: Topic
+    package var parameters: [String: String]
+
+    package init(_ topic: Topic, _ parameters: [String: String] = [:]) {
+        self.topic = topic
+        self.parameters = parameters
+    }
+}

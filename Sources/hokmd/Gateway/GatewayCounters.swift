@@ -27,6 +27,31 @@ public final class GatewayCounters: Sendable {
         case idle
         case heldTooLong
         case lossNotices
+        case refusedRoomLimit
+        case refusedTryLimit
+        case namesRefused
+        case chatRefused
+        case namesReported
+        case resumesOk
+        /// The seat or its room no longer exists, which is normal after a match.
+        case resumesBadToken
+        case resumesUnavailable
+        /// Each browser counts once a day.
+        case visitors
+        case visitorsNew
+        case visitorsBackIn1Day
+        /// Includes the visitors who came back after one day.
+        case visitorsBackIn7Days
+
+        /// Whether the event measures how players use the service, and is no refusal.
+        public var isUsage: Bool {
+            switch self {
+            case .namesReported, .resumesOk, .resumesBadToken, .resumesUnavailable, .visitors,
+                .visitorsNew, .visitorsBackIn1Day, .visitorsBackIn7Days:
+                true
+            default: false
+            }
+        }
 
         /// The event's name within a metric's name, such as `refused_origin`.
         public var name: String {
@@ -39,6 +64,7 @@ public final class GatewayCounters: Sendable {
     /// The capacity of `values`. A test checks that all events fit.
     static let slots = 64
     private let values: InlineArray<64, Atomic<UInt64>>
+    private let stayHistogram = Mutex(StayHistogram())
 
     public init() {
         values = InlineArray { _ in Atomic(0) }
@@ -46,6 +72,13 @@ public final class GatewayCounters: Sendable {
 
     public subscript(event: Event) -> UInt64 {
         values[event.rawValue].load(ordering: .relaxed)
+    }
+
+    public var stays: StayHistogram { stayHistogram.withLock { $0 } }
+
+    /// Counts a closed connection that was in a room for this long.
+    public func count(stay: Duration) {
+        stayHistogram.withLock { $0.record(stay) }
     }
 
     /// Adds to a counter. Only the owning event loop may call this, because it uses a load and a

@@ -84,6 +84,9 @@ public final class PlayerListener: Sendable {
         ports.reduce(0) { $0 + $1.counters[event] }
     }
 
+    /// The lengths of stay over all loops.
+    public var stays: StayHistogram { ports.reduce(StayHistogram()) { $0 + $1.counters.stays } }
+
     /// The number of open connections, which `GatewayLimits.connectionsMax` limits.
     public var connections: Int { admission.connections }
 

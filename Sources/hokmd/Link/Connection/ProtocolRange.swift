@@ -9,7 +9,10 @@ public struct ProtocolRange: Equatable, Sendable, CustomStringConvertible {
     }
 
     /// The versions that this build supports.
-    public static let ours = ProtocolRange(1...1)
+    public static let ours = ProtocolRange(1...extended)
+    /// The first version whose nodes read the frames and room records of the players' level 2.
+    /// Release 0.1.0 has version 1.
+    public static let extended: UInt16 = 2
 
     /// Returns the newest version that both nodes support.
     public func common(with other: ProtocolRange) -> UInt16? {

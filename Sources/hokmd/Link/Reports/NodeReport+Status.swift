@@ -14,14 +14,20 @@ extension NodeReport {
         public var scaler: ScalerDigest?
         /// The current problems of the node.
         public var alarms: [AlarmDigest]
+        /// Nil if the node, or the server that forwarded its status, runs version 0.1.0.
+        public var figures: NodeFigures?
+        /// Nil unless the node has the active scaler.
+        public var cluster: ClusterFigures?
 
         static let alarmsMax = 16
 
         public init(
             connections: Int, cpuPermille: Int? = nil, memoryBytes: Int,
             scaler: ScalerDigest? = nil,
-            alarms: [AlarmDigest] = []
+            alarms: [AlarmDigest] = [], figures: NodeFigures? = nil, cluster: ClusterFigures? = nil
         ) {
+            self.figures = figures
+            self.cluster = cluster
             self.connections = connections
             self.cpuPermille = cpuPermille
             self.memoryBytes = memoryBytes

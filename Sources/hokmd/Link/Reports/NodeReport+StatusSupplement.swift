@@ -20,6 +20,9 @@ extension NodeReport.Status {
             }
             writer.byte(scaler?.policy == nil ? 0 : 1)
             scaler?.policy?.encode(to: &writer)
+            // Each has its own length, so that it can get more fields. An absent one is empty.
+            writer.run { figures?.encode(to: &$0) }
+            writer.run { cluster?.encode(to: &$0) }
         }
     }
 
@@ -34,9 +37,17 @@ extension NodeReport.Status {
             let age = try fields.count(max: Self.ageSecondsMax + 1)
             alarms[index].ageSeconds = age == 0 ? nil : age - 1
         }
-        guard fields.remaining > 0, try fields.count(max: 1) == 1 else { return }
-        let policy = try PolicyDigest(from: &fields)
-        guard scaler != nil else { throw .badValue }
-        scaler?.policy = policy
+        if fields.remaining > 0, try fields.count(max: 1) == 1 {
+            let policy = try PolicyDigest(from: &fields)
+            guard scaler != nil else { throw .badValue }
+            scaler?.policy = policy
+        }
+        guard fields.remaining > 0 else { return }
+        let ofNode = try fields.bytes(max: Self.supplementBytesMax)
+        var nodeFields = WireReader(ofNode.span.bytes)
+        if !ofNode.isEmpty { figures = try NodeFigures(from: &nodeFields) }
+        let ofCluster = try fields.bytes(max: Self.supplementBytesMax)
+        var clusterFields = WireReader(ofCluster.span.bytes)
+        if !ofCluster.isEmpty { cluster = try ClusterFigures(from: &clusterFields) }
     }
 }

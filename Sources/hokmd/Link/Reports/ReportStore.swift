@@ -18,6 +18,7 @@ public final class ReportStore: Sendable {
 
     private struct State {
         var own: NodeReport?
+        var hasCriticalAlarm = false
         var loads: [NodeID: (load: NodeReport.Load, at: ContinuousClock.Instant)] = [:]
         var statuses: [NodeID: NodeReport.Status] = [:]
         var scalerHandler: (@Sendable (ScalerInput) -> Void)?
@@ -56,6 +57,12 @@ public final class ReportStore: Sendable {
     /// The latest status of a node of any mode.
     public func status(of node: NodeID) -> NodeReport.Status? {
         state.withLock { $0.statuses[node] }
+    }
+
+    /// Whether a critical alarm is active in the cluster. Optional work waits until it ends.
+    public var hasCriticalAlarm: Bool {
+        get { state.withLock { $0.hasCriticalAlarm } }
+        set { state.withLock { $0.hasCriticalAlarm = newValue } }
     }
 
     // MARK: The scaler of this node

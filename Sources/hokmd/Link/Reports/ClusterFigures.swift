@@ -1,0 +1,105 @@
+internal import Core
+
+/// Figures of the whole cluster that only the active scaler has. It sends them to all nodes.
+public struct ClusterFigures: Equatable, Sendable {
+    /// The cost of servers on this day (UTC).
+    public struct Cost: Equatable, Sendable {
+        /// Empty if the policy names none.
+        public var currency: String
+        public var today: Double
+        /// The expected cost of the whole day.
+        public var forecast: Double?
+        public var budget: Double?
+        public var revenuePerMatch: Double?
+
+        public init(
+            currency: String, today: Double, forecast: Double? = nil, budget: Double? = nil,
+            revenuePerMatch: Double? = nil
+        ) {
+            self.currency = currency
+            self.today = today
+            self.forecast = forecast
+            self.budget = budget
+            self.revenuePerMatch = revenuePerMatch
+        }
+    }
+
+    /// A policy that an operator selected in place of the one that the file selects.
+    public struct Override: Equatable, Sendable {
+        public var policy: String
+        public var by: String?
+        /// In milliseconds since 1970.
+        public var since: Int64
+        public var until: Int64?
+
+        public init(policy: String, by: String?, since: Int64, until: Int64?) {
+            self.policy = policy
+            self.by = by
+            self.since = since
+            self.until = until
+        }
+    }
+
+    /// The policy's `playersPerInstance`.
+    public var seatsPerServer: Int
+    /// Numbers of servers, including those that were started by hand.
+    public var wanted = 0
+    public var starting = 0
+    public var min = 0
+    public var max = 0
+    /// For how long seats were short, since the scaler's process started.
+    public var shortSeconds = 0
+    /// The cluster's counts since midnight UTC.
+    public var today = ActivityCounts()
+    /// Nil if the policy has no price.
+    public var cost: Cost?
+    public var override: Override?
+
+    public init(seatsPerServer: Int) {
+        self.seatsPerServer = seatsPerServer
+    }
+
+    func encode(to writer: inout WireWriter) {
+        for figure in [seatsPerServer, wanted, starting, min, max, shortSeconds] {
+            writer.figure(figure)
+        }
+        today.encode(to: &writer)
+        writer.byte(cost == nil ? 0 : 1)
+        if let cost {
+            writer.text(DigestText.cut(cost.currency))
+            for amount in [cost.today, cost.forecast, cost.budget, cost.revenuePerMatch] {
+                writer.amount(amount)
+            }
+        }
+        writer.byte(override == nil ? 0 : 1)
+        if let override {
+            writer.text(DigestText.cut(override.policy))
+            writer.text(DigestText.cut(override.by ?? ""))
+            writer.time(override.since)
+            writer.time(override.until ?? 0)
+        }
+    }
+
+    @_lifetime(reader: copy reader)
+    init(from reader: inout WireReader) throws(WireError) {
+        seatsPerServer = try reader.figure()
+        (wanted, starting) = (try reader.figure(), try reader.figure())
+        (min, max) = (try reader.figure(), try reader.figure())
+        shortSeconds = try reader.figure()
+        today = try ActivityCounts(from: &reader)
+        if try reader.count(max: 1) == 1 {
+            cost = Cost(
+                currency: try reader.text(maxBytes: DigestText.bytesMax),
+                today: try reader.amount() ?? 0, forecast: try reader.amount(),
+                budget: try reader.amount(), revenuePerMatch: try reader.amount())
+        }
+        if try reader.count(max: 1) == 1 {
+            let policy = try reader.text(maxBytes: DigestText.bytesMax)
+            let by = try reader.text(maxBytes: DigestText.bytesMax)
+            let (since, until) = (try reader.time(), try reader.time())
+            override = Override(
+                policy: policy, by: by.isEmpty ? nil : by, since: since,
+                until: until == 0 ? nil : until)
+        }
+    }
+}

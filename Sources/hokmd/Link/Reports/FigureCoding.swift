@@ -1,0 +1,42 @@
+internal import Core
+
+/// The limits of the numbers in reports. A writer keeps each number within them, so that a wrong
+/// measurement can't make a report unreadable and end a link.
+private enum FigureCoding {
+    /// Small enough to be summed over all nodes.
+    static let figureMax = 1 << 40
+    /// Amounts of time and money are sent in millionths.
+    static let amountScale = 1e6
+    static let scaledAmountMax = 1 << 50
+}
+
+extension WireWriter {
+    mutating func figure(_ value: Int) { count(min(max(value, 0), FigureCoding.figureMax)) }
+
+    /// - Parameter milliseconds: since 1970.
+    mutating func time(_ milliseconds: Int64) {
+        count(Int(min(max(milliseconds, 0), DigestText.times.upperBound)))
+    }
+
+    mutating func amount(_ value: Double?) {
+        guard let value, value.isFinite else { return count(0) }
+        let scaled = (max(value, 0) * FigureCoding.amountScale).rounded()
+        count(Int(min(scaled, Double(FigureCoding.scaledAmountMax))) + 1)
+    }
+}
+
+extension WireReader {
+    @_lifetime(self: copy self)
+    mutating func figure() throws(WireError) -> Int { try count(max: FigureCoding.figureMax) }
+
+    @_lifetime(self: copy self)
+    mutating func time() throws(WireError) -> Int64 {
+        Int64(try count(max: Int(DigestText.times.upperBound)))
+    }
+
+    @_lifetime(self: copy self)
+    mutating func amount() throws(WireError) -> Double? {
+        let scaled = try count(max: FigureCoding.scaledAmountMax + 1)
+        return scaled == 0 ? nil : Double(scaled - 1) / FigureCoding.amountScale
+    }
+}

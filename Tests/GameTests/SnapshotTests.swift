@@ -101,8 +101,8 @@ import Testing
 
     @Test func `an unknown format is reported with its number`() throws {
         var bytes = try tables(seed: 1)[0].snapshot(at: 0)
-        bytes[0] = 2
-        #expect(throws: SnapshotError.unknownFormat(2)) { try Table(snapshot: bytes, at: 0) }
+        bytes[0] = 3
+        #expect(throws: SnapshotError.unknownFormat(3)) { try Table(snapshot: bytes, at: 0) }
     }
 
     @Test func `fields that a newer node adds at the end are skipped`() throws {

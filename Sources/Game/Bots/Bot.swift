@@ -14,7 +14,7 @@ public struct Bot: Sendable {
     ///
     /// - Parameter isCancelled: a strong bot calls it a few hundred times during a move. When it
     ///   returns `true`, the bot stops and returns the best move so far, which is legal.
-    /// - Returns: a legal `trump` or `play`, or `nil` if it is not the turn of the view's seat.
+    /// - Returns: a legal move, or `nil` if it is not the turn of the view's seat.
     public func choose(
         _ view: TableView, using generator: inout some RandomNumberGenerator,
         isCancelled: () -> Bool = { false }
@@ -22,16 +22,38 @@ public struct Bot: Sendable {
         guard case .seat(let seat) = view.viewer, let turn = view.turn, turn.seat == seat else {
             return nil
         }
+        if let move = HouseChoice.move(on: turn.kind, in: view) { return .house(move) }
         switch (turn.kind, strength) {
+        case (.discard, _), (.draw, _): return nil
         case (.trump, .easy):
             return RandomPlay.trump(from: view.cards, using: &generator).map { .trump($0) }
         case (.trump, .normal), (.trump, .strong):
             return .trump(TrumpChoice.suit(from: view.cards))
+        case (.play, _) where view.house.rules.players < 4 || view.trump == nil:
+            return houseCard(view, of: seat, using: &generator, isCancelled: isCancelled).map {
+                .play($0)
+            }
         case (.play, _):
             return Situation(view, of: seat).flatMap {
                 play($0, after: view.plays, using: &generator, isCancelled: isCancelled)
             }
         }
+    }
+
+    private func houseCard(
+        _ view: TableView, of seat: Seat, using generator: inout some RandomNumberGenerator,
+        isCancelled: () -> Bool
+    ) -> Card? {
+        let situation = HouseSituation(view, of: seat)
+        let card =
+            switch strength {
+            case .easy: RandomPlay.card(from: situation.legalPlays, using: &generator)
+            case .normal: situation.usualCard
+            case .strong:
+                HouseSearch(situation: situation, counts: view.counts).card(
+                    using: &generator, isCancelled: isCancelled)
+            }
+        return card.map((view.house.noTrump ?? .saras).equivalent)
     }
 
     private func play(

@@ -26,6 +26,7 @@ public struct Card: Hashable, Sendable {
     public var suit: Suit { Suit(rawValue: rawValue / 13).unsafelyUnwrapped }
 
     public static let aceRank = 12
+    static let tenRank = 8
 }
 
 extension Card: CustomStringConvertible {

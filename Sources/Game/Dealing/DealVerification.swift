@@ -2,6 +2,7 @@
 public struct DealVerification: Equatable, Sendable {
     /// The cards in the order in which they were dealt.
     public let deck: [Card]
+    private let seed: Seed
 
     /// Why the check failed.
     public enum Mismatch: Error, Equatable, Sendable {
@@ -18,18 +19,14 @@ public struct DealVerification: Equatable, Sendable {
         guard Commitment(seed: seed, room: room, hand: hand).bytes == commitment else {
             throw .commitment
         }
+        self.seed = seed
         deck = Shuffle.deck(from: seed)
     }
 
-    /// The thirteen cards that `seat` was dealt when `hakem` was the hakem.
-    public func cards(of seat: Seat, hakem: Seat, variant: Variant = .standard) -> CardSet {
-        let place = (seat.index - hakem.index + Seat.all.count) % Seat.all.count
-        var (cards, start) = (CardSet(), 0)
-        for packet in variant.packets {
-            let first = start + place * packet
-            for card in deck[first..<first + packet] { cards.insert(card) }
-            start += packet * Seat.all.count
-        }
-        return cards
+    /// The cards that `seat` was dealt when `hakem` was the hakem.
+    public func cards(
+        of seat: Seat, hakem: Seat, variant: Variant = .standard, isRedeal: Bool = false
+    ) -> CardSet {
+        Deal(seed: seed, hakem: hakem, variant: variant, isRedeal: isRedeal).held[seat.index]
     }
 }

@@ -8,8 +8,17 @@ public enum Shuffle {
     /// are `randombytes_buf_deterministic` of the seed (ChaCha20), used in order. For position i
     /// from 51 down to 1, a byte b below the largest multiple of i + 1 that fits in 256 gives j = b
     /// mod (i + 1). Other bytes are skipped, so that every j is equally likely.
-    public static func deck(from seed: Seed) -> [Card] {
+    ///
+    /// - Parameter isRedeal: gives the second shuffle of the same stream of bytes.
+    public static func deck(from seed: Seed, variant: Variant = .standard, isRedeal: Bool = false)
+        -> [Card]
+    {
         var source = DeterministicBytes(seed: seed)
+        if isRedeal { _ = shuffled(with: &source) }
+        return shuffled(with: &source).filter(variant.pack.contains)
+    }
+
+    private static func shuffled(with source: inout DeterministicBytes) -> [Card] {
         var deck = (0..<52).map { Card(index: $0) }
         for position in stride(from: 51, to: 0, by: -1) {
             deck.swapAt(position, source.below(position + 1))
@@ -19,12 +28,12 @@ public enum Shuffle {
 
     /// The draw for the first hakem. Starting at a random seat, each seat gets one card until the
     /// first ace appears; that seat becomes hakem.
-    public static func hakemDraw(from seed: Seed) -> [PlayedCard] {
+    public static func hakemDraw(from seed: Seed, variant: Variant = .standard) -> [PlayedCard] {
         var source = DeterministicBytes(seed: seed.subkey(1))
-        let start = Seat.all[source.below(4)]
+        let start = Seat.all[source.below(variant.players)]
         var draw: [PlayedCard] = []
-        for (turn, card) in deck(from: seed).enumerated() {
-            draw.append(PlayedCard(seat: start.advanced(by: turn), card: card))
+        for (turn, card) in deck(from: seed, variant: variant).enumerated() {
+            draw.append(PlayedCard(seat: variant.seat(after: start, by: turn), card: card))
             if card.rank == Card.aceRank { break }
         }
         return draw

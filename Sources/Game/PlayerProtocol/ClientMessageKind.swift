@@ -3,6 +3,7 @@ internal import JSON
 /// The message types of the protocol.
 enum ClientMessageKind: CaseIterable {
     case create, join, quick, resume, watch, bots, trump, play, say, emote, leave, ping
+    case noTrump, redeal, discard, draw
 
     var name: StaticString {
         switch self {
@@ -14,6 +15,10 @@ enum ClientMessageKind: CaseIterable {
         case .bots: "bots"
         case .trump: "trump"
         case .play: "play"
+        case .noTrump: "no_trump"
+        case .redeal: "redeal"
+        case .discard: "discard"
+        case .draw: "draw"
         case .say: "say"
         case .emote: "emote"
         case .leave: "leave"

@@ -25,6 +25,7 @@ public enum ErrorCode: String, Error, CaseIterable, Sendable {
     case rateLimited = "rate_limited"
     case overloaded
     case unavailable
+    case notAllowed = "not_allowed"
 
     /// The `message` of the `error`: the reason in English.
     public var text: String {
@@ -45,6 +46,7 @@ public enum ErrorCode: String, Error, CaseIterable, Sendable {
         case .cardNotInHand: "you do not hold this card"
         case .stale: "it is too late for this"
         case .mustFollowSuit: "you have a card of the suit led and must play one"
+        case .notAllowed: "the rules of this table do not allow this"
         case .badCard: "a card is a rank (2-9, T, J, Q, K, A) and a suit (S, H, D, C)"
         case .badSuit: "a suit is S, H, D or C"
         case .matchOver: "the match is over"
@@ -67,6 +69,7 @@ public enum ErrorCode: String, Error, CaseIterable, Sendable {
             case .notTheHakem: .notTheHakem
             case .cardNotInHand: .cardNotInHand
             case .mustFollowSuit: .mustFollowSuit
+            case .notAllowed: .notAllowed
             case .matchOver: .matchOver
             }
     }

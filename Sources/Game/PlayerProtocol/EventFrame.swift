@@ -66,6 +66,7 @@ extension JSONWriter {
             head("played", seat)
             key("card")
             card(playedCard)
+        case .house(let seat, let event): members(of: event, by: seat)
         case .trick(let winner, let tricks):
             type("trick")
             seat("winner", winner)
@@ -100,7 +101,7 @@ extension JSONWriter {
         endArray()
     }
 
-    private mutating func head(_ name: StaticString, _ actor: Seat) {
+    mutating func head(_ name: StaticString, _ actor: Seat) {
         type(name)
         seat("seat", actor)
     }
@@ -108,7 +109,7 @@ extension JSONWriter {
     private mutating func write(_ turn: Turn, _ running: RunningTurn?) {
         head("turn", turn.seat)
         key("action")
-        string(turn.kind == .trump ? "trump" : "play")
+        string(turn.kind.rawValue)
         key("hand")
         int(turn.mark.hand)
         key("ply")

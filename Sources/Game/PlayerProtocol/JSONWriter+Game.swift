@@ -18,6 +18,7 @@ extension JSONWriter {
         beginArray()
         int(counts.even)
         int(counts.odd)
+        if let third = counts.third { int(third) }
         endArray()
     }
 

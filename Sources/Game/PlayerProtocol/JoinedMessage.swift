@@ -57,9 +57,10 @@ public struct JoinedMessage {
         writer.beginObject()
         writer.key("phase")
         writer.string(name(of: state.phase))
+        let seats = Variant(state.house.rules).seats
         writer.key("seats")
         writer.beginArray()
-        for seat in Seat.all { write(state.seats[seat.index], to: &writer) }
+        for seat in seats { write(state.seats[seat.index], to: &writer) }
         writer.endArray()
         writer.key("target")
         writer.int(state.target)
@@ -68,10 +69,11 @@ public struct JoinedMessage {
         writer.int(state.handNumber)
         writer.seat("hakem", state.hakem)
         writer.suit("trump", state.trump)
+        writer.members(of: state.house, turn: state.turn)
         writer.cards("cards", state.cards)
         writer.key("counts")
         writer.beginArray()
-        for seat in Seat.all { writer.int(state.counts[seat.index]) }
+        for seat in seats { writer.int(state.counts[seat.index]) }
         writer.endArray()
         writer.seat("turn", state.turn?.seat)
         writer.key("deadline_ms")

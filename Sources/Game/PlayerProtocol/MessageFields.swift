@@ -16,6 +16,7 @@ struct MessageFields {
     private var hasSymbol = false
     private var hand: Int?
     private var ply: Int?
+    private var house = HouseMoveFields()
     private var options = TableOptions()
 
     /// Reads the fields that belong to this message type and skips all others.
@@ -35,8 +36,10 @@ struct MessageFields {
                 if scanner.key(is: "suit") { try readSymbol(&scanner) }
             case .play:
                 if scanner.key(is: "card") { try readSymbol(&scanner) }
-                if scanner.key(is: "hand") { hand = try scanner.int(in: 0...Int(Int32.max)) }
-                if scanner.key(is: "ply") { ply = try scanner.int(in: 0...51) }
+                try readMark(&scanner)
+            case .noTrump, .redeal, .discard, .draw:
+                try house.read(&scanner)
+                try readMark(&scanner)
             case .say:
                 if scanner.key(is: "text") { text = try scanner.string() }
             case .emote:
@@ -53,6 +56,11 @@ struct MessageFields {
         if scanner.key(is: "room") { room = try scanner.string() }
         if scanner.key(is: "seat") { seat = try scanner.int(in: 0...3) }
         if scanner.key(is: "options"), kind == .create { try readOptions(&scanner) }
+    }
+
+    private mutating func readMark(_ scanner: inout JSONScanner) throws(JSONError) {
+        if scanner.key(is: "hand") { hand = try scanner.int(in: 0...Int(Int32.max)) }
+        if scanner.key(is: "ply") { ply = try scanner.int(in: 0...51) }
     }
 
     private mutating func readSymbol(_ scanner: inout JSONScanner) throws(JSONError) {
@@ -73,6 +81,8 @@ struct MessageFields {
                     in: TableOptions.botsAfterSecondsRange)
             } else if scanner.key(is: "public") {
                 options.isPublic = try scanner.bool()
+            } else {
+                try options.houseRules.read(&scanner)
             }
         }
     }
@@ -88,6 +98,10 @@ struct MessageFields {
         case .bots: .input(.bots)
         case .trump: .input(.trump(try suit()))
         case .play: .input(try play())
+        case .noTrump: .input(.house(try house.noTrump(), try mark()))
+        case .redeal: .input(.house(.redeal, try mark()))
+        case .discard: .input(.house(try house.discard(), try mark()))
+        case .draw: .input(.house(try house.draw(), try mark()))
         case .say: .input(.say(try chat(text)))
         case .emote: .input(.emote(try checkedEmote()))
         case .leave: .input(.leave)
@@ -125,10 +139,14 @@ struct MessageFields {
         guard let symbol, symbol <= 0x7F7F,
             let card = Card(rank: UInt8(symbol & 0xFF), suit: UInt8(symbol >> 8))
         else { throw .badCard }
-        // `hand` and `ply` identify the turn only together.
+        return .play(card, try mark())
+    }
+
+    /// `hand` and `ply` identify the turn only together.
+    private func mark() throws(ErrorCode) -> TurnMark? {
         switch (hand, ply) {
-        case (let hand?, let ply?): return .play(card, TurnMark(hand: hand, ply: ply))
-        case (nil, nil): return .play(card, nil)
+        case (let hand?, let ply?): return TurnMark(hand: hand, ply: ply)
+        case (nil, nil): return nil
         default: throw .badMessage
         }
     }

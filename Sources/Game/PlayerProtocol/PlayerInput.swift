@@ -5,6 +5,7 @@ public enum PlayerInput: Equatable, Sendable {
     case bots
     case trump(Suit)
     case play(Card, TurnMark?)
+    case house(HouseMove, TurnMark?)
     case say(String)
     case emote(String)
     case leave

@@ -6,10 +6,11 @@ public enum Action: Hashable, Sendable {
     case sitBot
     /// The player of the seat lost the connection or came back.
     case presence(online: Bool)
-    /// Draws the first hakem and deals the first hand. All four seats must be taken.
+    /// Draws the first hakem and deals the first hand. All seats must be taken.
     case start
     case trump(Suit)
     case play(Card)
+    case house(HouseMove)
     case say(String)
     case emote(String)
     /// The player gives up the seat. A bot takes it in a running match; otherwise it becomes free.

@@ -1,4 +1,4 @@
-/// Something that happened at a table, as players are told. Only `cards` is private to one seat;
+/// Something that happened at a table, as players are told. Some events are private to one seat;
 /// `visible(to:)` enforces that.
 public enum Event: Hashable, Sendable {
     case seated(Seat, name: String, isBot: Bool)
@@ -13,6 +13,7 @@ public enum Event: Hashable, Sendable {
     case turn(Turn)
     case trump(Seat, Suit)
     case played(Seat, Card)
+    case house(Seat, HouseEvent)
     case trick(winner: Seat, tricks: TeamCounts)
     case hand(HandResult)
     case match(winner: Team, score: TeamCounts)

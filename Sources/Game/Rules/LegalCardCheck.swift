@@ -2,7 +2,7 @@ extension Hand {
     /// Checks a card against the rules: whose turn it is, that the seat holds it, and that it
     /// follows suit.
     public func check(_ card: Card, by seat: Seat) throws(RuleViolation) {
-        guard seat == turn else { throw .notYourTurn }
+        guard seat == turn, turnKind == .play else { throw .notYourTurn }
         guard held[seat.index].contains(card) else { throw .cardNotInHand }
         guard legalPlays(of: seat).contains(card) else { throw .mustFollowSuit }
     }

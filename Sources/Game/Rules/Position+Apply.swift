@@ -16,6 +16,8 @@ extension Position {
             try name(trump: suit, by: seat, identity)
         case .play(let card):
             try play(card, by: seat, identity)
+        case .house(let move):
+            try make(move, by: seat, identity)
         case .say(let text):
             try ifOccupied(seat, [.said(seat, text)])
         case .emote(let name):
@@ -33,7 +35,7 @@ extension Position {
     private mutating func sit(
         _ occupant: Occupant, on seat: Seat
     ) throws(RuleViolation) -> [Event] {
-        guard seats[seat.index] == nil else {
+        guard seat.index < seatCount, seats[seat.index] == nil else {
             throw freeSeats.isEmpty ? .roomFull : .seatTaken
         }
         seats[seat.index] = occupant
@@ -60,7 +62,7 @@ extension Position {
     private mutating func start(_ identity: TableIdentity) throws(RuleViolation) -> [Event] {
         guard case .waiting = phase else { throw .stale }
         guard freeSeats.isEmpty else { throw .notStarted }
-        let draw = Shuffle.hakemDraw(from: identity.secret.subkey(0))
+        let draw = Shuffle.hakemDraw(from: identity.secret.subkey(0), variant: identity.variant)
         let first = draw[draw.count - 1].seat
         return deal(to: first, draw: draw, identity)
     }
@@ -96,13 +98,19 @@ extension Position {
             guard seat == hand.hakem else { throw .notTheHakem }
             hand.name(trump: suit)
             phase = .playing(hand)
-            var events: [Event] = [.trump(seat, suit)]
-            for offset in 0..<4 {
-                let dealt = hand.hakem.advanced(by: offset)
-                events.append(.cards(dealt, hand.visibleCards(of: dealt)))
-            }
-            return events + turnEvent(identity)
+            return [.trump(seat, suit)] + hand.cardsEvents + turnEvent(identity)
         }
+    }
+
+    private mutating func make(
+        _ move: HouseMove, by seat: Seat, _ identity: TableIdentity
+    ) throws(RuleViolation) -> [Event] {
+        if case .over = phase { throw .matchOver }
+        guard var hand else { throw .notStarted }
+        var events = try hand.apply(move, by: seat)
+        phase = hand.turnKind == .trump ? .choosingTrump(hand) : .playing(hand)
+        if let offer = hand.offer { events.append(.house(hand.turn, .offer(offer))) }
+        return events + turnEvent(identity)
     }
 
     private mutating func play(
@@ -119,7 +127,7 @@ extension Position {
             var events: [Event] = [.played(seat, card)]
             if let winner {
                 events.append(.trick(winner: winner, tricks: hand.tricks))
-                if let team = hand.winner(in: identity.variant) {
+                if let team = hand.winner {
                     return events + end(hand, wonBy: team, identity)
                 }
             }
@@ -131,7 +139,7 @@ extension Position {
         _ hand: Hand, wonBy team: Team, _ identity: TableIdentity
     ) -> [Event] {
         let (kot, points) = identity.variant.outcome(
-            winner: team, hakem: hand.hakem, losersTricks: hand.tricks[team.other])
+            winner: team, hakem: hand.hakem, losersTricks: hand.tricks.total - hand.tricks[team])
         score[team] += points
         lastPlays = hand.plays
         let result = Event.hand(

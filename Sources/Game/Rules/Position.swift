@@ -13,7 +13,7 @@ public struct Position: Sendable {
 
     public internal(set) var seats: InlineArray<4, Occupant?> = InlineArray(repeating: nil)
     public internal(set) var phase = Phase.waiting
-    public internal(set) var score = TeamCounts()
+    public internal(set) var score: TeamCounts
     /// The hakem of the current hand, or of the last one.
     public internal(set) var hakem: Seat?
     /// The number of the current hand, or of the last one; 0 before the first.
@@ -22,9 +22,15 @@ public struct Position: Sendable {
     /// again.
     public internal(set) var lastPlays = Plays()
 
-    public init() {}
+    /// The number of `seats` that are in use; the others stay empty.
+    public internal(set) var seatCount: Int
 
-    public var freeSeats: [Seat] { Seat.all.filter { seats[$0.index] == nil } }
+    public init(variant: Variant = .standard) {
+        seatCount = variant.players
+        score = variant.emptyCounts
+    }
+
+    public var freeSeats: [Seat] { Seat.all.prefix(seatCount).filter { seats[$0.index] == nil } }
 
     /// The hand in progress.
     public var hand: Hand? {
@@ -44,13 +50,12 @@ public struct Position: Sendable {
     /// The seat that must act now, if any.
     public func turn(limitMilliseconds: Int?) -> Turn? {
         switch phase {
-        case .choosingTrump(let hand):
+        case .choosingTrump(let hand), .playing(let hand):
             Turn(
-                seat: hand.hakem, kind: .trump, mark: TurnMark(hand: hand.number, ply: 0),
-                limitMilliseconds: limitMilliseconds)
-        case .playing(let hand):
-            Turn(
-                seat: hand.turn, kind: .play, mark: TurnMark(hand: hand.number, ply: hand.ply),
+                seat: hand.turn, kind: hand.turnKind,
+                mark: TurnMark(
+                    hand: hand.number,
+                    ply: hand.turnKind == .play ? hand.ply : hand.houseMoves.count),
                 limitMilliseconds: limitMilliseconds)
         case .waiting, .over: nil
         }

@@ -11,5 +11,7 @@ public enum RuleViolation: Error, Hashable, Sendable {
     case notTheHakem
     case cardNotInHand
     case mustFollowSuit
+    /// The table's house rules do not allow it.
+    case notAllowed
     case matchOver
 }

@@ -6,7 +6,6 @@ public struct Trick: Sendable {
 
     public init() {}
 
-    public var isComplete: Bool { count == 4 }
     public var led: Suit? { count == 0 ? nil : cards[0].card.suit }
 
     public subscript(index: Int) -> PlayedCard {
@@ -22,10 +21,14 @@ public struct Trick: Sendable {
 
     /// The card that wins the trick so far: the highest trump, otherwise the highest card of the
     /// suit led.
-    public func winner(trump: Suit?) -> PlayedCard? {
+    public func winner(trump: Suit?, noTrump: NoTrumpCall? = nil) -> PlayedCard? {
         guard count > 0 else { return nil }
+        let order = noTrump ?? .saras
         var best = cards[0]
-        for index in 1..<max(count, 1) where cards[index].card.beats(best.card, trump: trump) {
+        for index in 1..<max(count, 1)
+        where order.equivalent(of: cards[index].card).beats(
+            order.equivalent(of: best.card), trump: trump)
+        {
             best = cards[index]
         }
         return best

@@ -1,6 +1,6 @@
-/// The turn of one seat: to name the trump or to play a card.
+/// The turn of one seat, and what it must do.
 public struct Turn: Hashable, Sendable {
-    public enum Kind: Hashable, Sendable { case trump, play }
+    public enum Kind: String, Sendable { case trump, play, discard, draw }
 
     public var seat: Seat
     public var kind: Kind

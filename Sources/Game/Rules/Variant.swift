@@ -1,37 +1,70 @@
-/// The numbers in which variants of Hokm differ: cards per deal, tricks to win, points.
+/// What follows from a table's rules: seats and teams, the deal, who wins a hand, and its points.
 ///
-/// Source: <https://www.pagat.com/whist/hokm.html> and Persian practice. No other code holds these
-/// numbers, so another variant is another value.
+/// Source: <https://www.pagat.com/whist/hokm.html> and Persian practice.
 public struct Variant: Hashable, Sendable {
-    /// The number of cards that a seat gets in each round of the deal. The hakem names the trump
-    /// after the first round.
-    public var packets: [Int]
-    /// Tricks that win a hand. The remaining cards are not played.
-    public var tricksToWin: Int
-    /// Points for a hand won with the losers taking at least one trick.
-    public var pointsForHand: Int
-    /// Points for a *kot*: the losers took no trick.
-    public var pointsForKot: Int
-    /// Points for a *hakem kot*: the hakem's team took no trick.
-    public var pointsForHakemKot: Int
+    public let rules: HouseRules
+
+    public init(_ rules: HouseRules) {
+        self.rules = rules
+    }
 
     /// The standard game of four in two partnerships.
-    public static let standard = Variant(
-        packets: [5, 4, 4], tricksToWin: 7, pointsForHand: 1, pointsForKot: 2,
-        pointsForHakemKot: 3)
+    public static let standard = Variant(HouseRules())
 
-    /// Cards a seat holds after the whole deal.
-    public var cardsPerSeat: Int { packets.reduce(0, +) }
+    public var players: Int { rules.players }
+    public var seats: [Seat] { players == 4 ? Seat.all : Array(Seat.all.prefix(players)) }
+    public var teams: [Team] { players == 3 ? [.even, .odd, .third] : [.even, .odd] }
+    /// Zero for each team.
+    public var emptyCounts: TeamCounts { TeamCounts(third: players == 3 ? 0 : nil) }
+
+    public func team(of seat: Seat) -> Team { players == 3 && seat.index == 2 ? .third : seat.team }
+
+    /// The seat `count` turns after `seat`.
+    public func seat(after seat: Seat, by count: Int = 1) -> Seat {
+        Seat(wrapping: UInt8((seat.index + count) % players))
+    }
+
+    /// The cards in the game. Three players leave one out, so that each gets as many.
+    public var pack: CardSet {
+        players == 3 ? CardSet.full.subtracting(CardSet([Card(.clubs, rank: 0)])) : .full
+    }
+
+    /// The number of cards that a seat gets in each round of the deal. The hakem names the trump
+    /// after the first round.
+    public var packets: [Int] {
+        switch players {
+        case 2: [5]
+        case 3: [5, 4, 4, 4]
+        default: [5, 4, 4]
+        }
+    }
+
+    /// The cards that a seat holds when the first is played.
+    public var cardsPerSeat: Int { players == 3 ? 17 : 13 }
+    /// Tricks that win a hand of two teams, and any hand if they are the first.
+    public var tricksToWin: Int { 7 }
+
+    /// The team that has won a hand with these tricks, if any. The remaining cards are not played.
+    public func winner(tricks: TeamCounts) -> Team? {
+        guard tricks.highest >= tricksToWin || tricks.total == cardsPerSeat else { return nil }
+        let ranked = teams.sorted { tricks[$0] > tricks[$1] }
+        let remaining = cardsPerSeat - tricks.total
+        if tricks.highest == tricks.total || tricks.highest > tricks[ranked[1]] + remaining {
+            return ranked[0]
+        }
+        // Two of three players share the most tricks.
+        return remaining == 0 ? ranked.last : nil
+    }
 
     /// The points of the winning team, and whether the hand was a kot.
     public func outcome(winner: Team, hakem: Seat, losersTricks: Int) -> (Kot, points: Int) {
-        guard losersTricks == 0 else { return (.none, pointsForHand) }
-        return hakem.team == winner ? (.kot, pointsForKot) : (.hakemKot, pointsForHakemKot)
+        guard losersTricks == 0 else { return (.none, 1) }
+        return team(of: hakem) == winner ? (.kot, 2) : (.hakemKot, 3)
     }
 
     /// The hakem of the next hand: the same player while that team wins, otherwise the player to
     /// the right.
     public func nextHakem(after hakem: Seat, winner: Team) -> Seat {
-        hakem.team == winner ? hakem : hakem.next
+        team(of: hakem) == winner ? hakem : seat(after: hakem)
     }
 }

@@ -11,11 +11,13 @@ enum EntryCode {
     private static let leave: UInt8 = 76
     private static let say: UInt8 = 80
     private static let emote: UInt8 = 84
+    private static let house: UInt8 = 192
 
     static func encode(_ action: Action, by seat: Seat) -> (UInt8, text: String?) {
         switch action {
         case .play(let card): (card.rawValue, nil)
         case .trump(let suit): (trump + suit.rawValue, nil)
+        case .house(let move): (house + move.rawValue, nil)
         case .start: (start, nil)
         case .presence(let isOnline): ((isOnline ? online : offline) + seat.rawValue, nil)
         case .sit(let name): (sit + seat.rawValue, name)
@@ -37,6 +39,7 @@ enum EntryCode {
         switch code {
         case 0..<trump: return Card(rawValue: code).flatMap { play(.play($0), turn) }
         case trump..<start: return Suit(rawValue: code - trump).flatMap { play(.trump($0), turn) }
+        case house...: return HouseMove(rawValue: code - house).flatMap { play(.house($0), turn) }
         case start: return (.start, Seat.all[0])
         case online..<emote + 4:
             let seat = Seat.all[Int(code & 3)]

@@ -6,6 +6,8 @@ extension Position {
         static let choosingTrump: UInt8 = 1
         static let playing: UInt8 = 2
         static let over: UInt8 = 3
+        /// A hand with moves of house rules, before or after the hakem has chosen.
+        static let houseHand: UInt8 = 4
     }
 
     private enum SeatFlag {
@@ -15,7 +17,7 @@ extension Position {
     }
 
     func encode(into writer: inout WireWriter) {
-        for seat in Seat.all {
+        for seat in Seat.all.prefix(seatCount) {
             guard let occupant = seats[seat.index] else {
                 writer.byte(0)
                 continue
@@ -27,10 +29,18 @@ extension Position {
         }
         writer.count(score.even)
         writer.count(score.odd)
+        if let third = score.third { writer.count(third) }
         writer.count(handNumber)
         switch phase {
         case .waiting:
             writer.byte(Code.waiting)
+        case .choosingTrump(let hand) where !hand.houseMoves.isEmpty,
+            .playing(let hand) where !hand.houseMoves.isEmpty:
+            writer.byte(Code.houseHand)
+            writer.byte(hand.hakem.rawValue)
+            writer.byte(hand.trump?.rawValue ?? .max)
+            writer.bytes(hand.houseMoves.map(\.rawValue))
+            writer.bytes((0..<hand.plays.count).map { hand.plays[$0].card.rawValue })
         case .choosingTrump(let hand):
             writer.byte(Code.choosingTrump)
             writer.byte(hand.hakem.rawValue)
@@ -46,10 +56,11 @@ extension Position {
     }
 
     init(from reader: inout WireReader, of identity: TableIdentity) throws(WireError) {
-        self.init()
-        for seat in Seat.all { seats[seat.index] = try Self.occupant(seat, from: &reader) }
-        score.even = try reader.count(max: Self.scoreMax)
-        score.odd = try reader.count(max: Self.scoreMax)
+        self.init(variant: identity.variant)
+        for seat in identity.options.seats {
+            seats[seat.index] = try Self.occupant(seat, from: &reader)
+        }
+        for team in identity.variant.teams { score[team] = try reader.count(max: Self.scoreMax) }
         handNumber = try reader.count(max: Self.handNumberMax)
         switch try reader.byte() {
         case Code.waiting:
@@ -61,11 +72,21 @@ extension Position {
             guard let trump = Suit(rawValue: packed >> 2) else { throw .badValue }
             var hand = try hand(hakem: packed & 3, identity)
             hand.name(trump: trump)
-            for card in try reader.bytes(max: 51) { try Self.play(card, in: &hand, identity) }
+            for card in try reader.bytes(max: 51) { try Self.play(card, in: &hand) }
             phase = .playing(hand)
+        case Code.houseHand:
+            var hand = try hand(hakem: try reader.byte(), identity)
+            let trump = Suit(rawValue: try reader.byte())
+            let codes = try reader.bytes(max: HouseMove.perHandMax)
+            let moves = codes.compactMap(HouseMove.init)
+            guard !moves.isEmpty, moves.count == codes.count,
+                (try? hand.restore(trump: trump, houseMoves: moves)) != nil
+            else { throw .badValue }
+            for card in try reader.bytes(max: 51) { try Self.play(card, in: &hand) }
+            phase = hand.turnKind == .trump ? .choosingTrump(hand) : .playing(hand)
         case Code.over:
             guard let winner = Team(rawValue: try reader.byte()),
-                let seat = Seat(Int(try reader.byte()))
+                identity.variant.teams.contains(winner), let seat = Seat(Int(try reader.byte()))
             else { throw .badValue }
             phase = .over(winner: winner)
             hakem = seat
@@ -75,8 +96,8 @@ extension Position {
 
     /// The target is at most 25, and the last hand can add 3 points to a score of 24.
     private static let scoreMax = 27
-    /// The longest match: both teams get to 24 in hands of one point, then one hand decides.
-    private static let handNumberMax = 49
+    /// The longest match: three players get to 24 in hands of one point, then one hand decides.
+    private static let handNumberMax = 73
 
     private static func occupant(
         _ seat: Seat, from reader: inout WireReader
@@ -94,7 +115,7 @@ extension Position {
         hakem index: UInt8, _ identity: TableIdentity
     ) throws(WireError) -> Hand {
         guard let seat = Seat(Int(index)), handNumber > 0, freeSeats.isEmpty,
-            max(score.even, score.odd) < identity.options.target
+            seat.index < seatCount, score.highest < identity.options.target
         else { throw .badValue }
         hakem = seat
         return Hand(
@@ -103,11 +124,11 @@ extension Position {
     }
 
     private static func play(
-        _ code: UInt8, in hand: inout Hand, _ identity: TableIdentity
+        _ code: UInt8, in hand: inout Hand
     ) throws(WireError) {
-        guard let card = Card(rawValue: code), hand.legalPlays(of: hand.turn).contains(card)
+        guard let card = Card(rawValue: code), (try? hand.check(card, by: hand.turn)) != nil
         else { throw .badValue }
         _ = hand.play(card)
-        guard hand.winner(in: identity.variant) == nil else { throw .badValue }
+        guard hand.winner == nil else { throw .badValue }
     }
 }

@@ -10,14 +10,21 @@ internal import Core
 /// The body has the identity, the base of the history, its entries and texts, and the time left for
 /// the current turn. The current position is not stored, since replaying the entries gives it.
 /// Fields that a newer version adds at the end of the body are skipped.
+///
+/// Format 2 is for tables with house rules only, which release 0.1.0 could not continue. Its body
+/// begins with `HouseRules.rawValue`.
 extension Table {
     static let snapshotFormat: UInt8 = 1
+    static let houseRulesFormat: UInt8 = 2
+    private static let knownFormats = snapshotFormat...houseRulesFormat
     /// About three times the size of the largest history with the longest names and texts.
     public static let snapshotBytesMax = 16_384
 
     /// - Parameter now: the time on the same clock as `deadline`.
     public func snapshot(at now: Milliseconds) -> [UInt8] {
         var body = WireWriter(reserving: 384)
+        let rules = identity.options.houseRules
+        if !rules.isStandard { body.byte(rules.rawValue) }
         identity.encode(into: &body)
         body.varint(history.baseVersion)
         history.base.encode(into: &body)
@@ -26,7 +33,7 @@ extension Table {
         body.varint(remaining(at: now).map { UInt64($0) + 1 } ?? 0)
 
         var whole = WireWriter(reserving: body.bytes.count + 8)
-        whole.byte(Self.snapshotFormat)
+        whole.byte(rules.isStandard ? Self.snapshotFormat : Self.houseRulesFormat)
         whole.fixed(snapshotChecksum(body.bytes))
         whole.bytes(body.bytes)
         return whole.bytes
@@ -39,10 +46,10 @@ extension Table {
         do throws(WireError) {
             body = try Self.body(of: snapshot)
         } catch { throw error == .badValue ? .damaged : .wire(error) }
-        guard snapshot[0] == Self.snapshotFormat else { throw .unknownFormat(snapshot[0]) }
+        guard Self.knownFormats.contains(snapshot[0]) else { throw .unknownFormat(snapshot[0]) }
         let parts: SnapshotParts
         do throws(WireError) {
-            parts = try SnapshotParts(body)
+            parts = try SnapshotParts(body, format: snapshot[0])
         } catch { throw .wire(error) }
         guard let (history, position) = parts.history.replay(parts.identity, each: { _ in })
         else { throw .impossible }
@@ -57,7 +64,7 @@ extension Table {
         let checksum = try reader.fixed(UInt32.self)
         let body = try reader.bytes(max: snapshotBytesMax)
         try reader.finish()
-        guard format != snapshotFormat || checksum == snapshotChecksum(body) else {
+        guard !knownFormats.contains(format) || checksum == snapshotChecksum(body) else {
             throw .badValue
         }
         return body
@@ -70,9 +77,13 @@ private struct SnapshotParts {
     let history: TableHistory
     let remaining: Milliseconds?
 
-    init(_ body: [UInt8]) throws(WireError) {
+    init(_ body: [UInt8], format: UInt8) throws(WireError) {
         var reader = WireReader(body.span.bytes)
-        identity = try TableIdentity(from: &reader)
+        let hasRules = format == Table.houseRulesFormat
+        guard let rules = HouseRules(rawValue: hasRules ? try reader.byte() : 0),
+            rules.isStandard != hasRules
+        else { throw .badValue }
+        identity = try TableIdentity(from: &reader, houseRules: rules)
         let version = try reader.varint()
         guard version < UInt64(Int64.max) else { throw .badValue }
         let base = try Position(from: &reader, of: identity)

@@ -12,7 +12,7 @@ public struct Table: Sendable {
 
     public init(identity: TableIdentity) {
         self.identity = identity
-        position = Position()
+        position = Position(variant: identity.variant)
         history = TableHistory(base: position, version: 0)
     }
 

@@ -10,9 +10,10 @@ extension TableIdentity {
         writer.raw(secret.bytes)
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout WireReader, houseRules: HouseRules) throws(WireError) {
         guard let room = RoomCode(number: try reader.fixed()) else { throw .badValue }
         var options = TableOptions()
+        options.houseRules = houseRules
         options.target = Int(try reader.byte())
         options.turnSeconds = try reader.count(max: TableOptions.turnSecondsRange.upperBound)
         let botsAfter = try reader.count(max: TableOptions.botsAfterSecondsRange.upperBound + 1)

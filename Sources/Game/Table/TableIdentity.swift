@@ -1,17 +1,17 @@
-/// The properties of a table that never change: room, options, variant and secret.
+/// The properties of a table that never change: room, options and secret.
 public struct TableIdentity: Hashable, Sendable {
     public let room: RoomCode
     public let options: TableOptions
-    public let variant: Variant
     /// All deals of the match are derived from it with `Seed.subkey`.
     public let secret: Seed
 
-    public init(room: RoomCode, options: TableOptions, variant: Variant = .standard, secret: Seed) {
+    public init(room: RoomCode, options: TableOptions, secret: Seed) {
         self.room = room
         self.options = options
-        self.variant = variant
         self.secret = secret
     }
+
+    public var variant: Variant { Variant(options.houseRules) }
 
     /// The time limit of a turn; `nil` without one.
     public var turnMilliseconds: Int? {

@@ -2,6 +2,7 @@
 public struct TableOptions: Hashable, Sendable {
     /// The score that wins the match, 1–25.
     public var target = 7
+    public var houseRules = HouseRules()
     /// The time limit of a turn in seconds, 0–300; 0 is no limit.
     public var turnSeconds = 30
     /// After how many seconds bots take the free seats, 0–3,600; `nil` is never.
@@ -14,4 +15,7 @@ public struct TableOptions: Hashable, Sendable {
     public static let botsAfterSecondsRange = 0...3_600
 
     public init() {}
+
+    /// The seats of the table.
+    public var seats: [Seat] { Variant(houseRules).seats }
 }

@@ -10,6 +10,7 @@ public struct TableView: Sendable {
     public var handNumber: Int
     public var hakem: Seat?
     public var trump: Suit?
+    public var house: HouseView
     /// The viewer's own cards; none for a spectator.
     public var cards: CardSet
     /// The number of cards that each seat holds.
@@ -42,8 +43,9 @@ extension Table {
             viewer: viewer, phase: viewPhase, seats: position.seats,
             target: identity.options.target, score: position.score,
             handNumber: position.handNumber, hakem: position.hakem, trump: hand?.trump,
+            house: HouseView(rules: identity.options.houseRules, hand: hand, viewer: viewer),
             cards: own, counts: counts, turn: turn, trick: hand?.trick ?? Trick(),
-            tricks: hand?.tricks ?? TeamCounts(), plays: hand?.plays ?? Plays(),
+            tricks: hand?.tricks ?? identity.variant.emptyCounts, plays: hand?.plays ?? Plays(),
             commitment: hand?.commitment)
     }
 

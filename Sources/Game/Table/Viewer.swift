@@ -10,6 +10,7 @@ extension Event {
     public func visible(to viewer: Viewer) -> Event? {
         switch self {
         case .cards(let seat, _): viewer == .seat(seat) ? self : nil
+        case .house(let seat, let event): !event.isPrivate || viewer == .seat(seat) ? self : nil
         case .seated, .presence, .left, .hakem, .deal, .turn, .trump, .played, .trick, .hand,
             .match, .said, .emoted:
             self

@@ -58,7 +58,7 @@ import Testing
         let deals = 200
         for _ in 0..<deals {
             let start = try Table.started(target: 1, using: &generator)
-            for team in Team.allCases {
+            for team in Variant.standard.teams {
                 var table = start
                 while let turn = table.turn {
                     let view = table.view(for: .seat(turn.seat))

@@ -30,7 +30,7 @@ struct Duel {
         var outcome = Outcome()
         for deal in 0..<deals {
             var wins = 0
-            for firstTeam in Team.allCases {
+            for firstTeam in Variant.standard.teams {
                 let result = hand(seed: seed &+ UInt64(deal) &* 0x1_0000_0001, firstTeam: firstTeam)
                 if result.winner == firstTeam { wins += 1 }
                 outcome.points += result.winner == firstTeam ? result.points : -result.points

@@ -143,9 +143,23 @@ extension Attach {
     }
 }
 
+extension TurnMark {
+    fileprivate func write(to writer: inout WireWriter) {
+        writer.count(hand)
+        writer.count(ply)
+    }
+
+    @_lifetime(reader: copy reader)
+    fileprivate init(from reader: inout WireReader) throws(WireError) {
+        self.init(hand: try reader.count(max: Int(Int32.max)), ply: try reader.count(max: 51))
+    }
+}
+
 extension PlayerInput {
     private enum Kind: UInt8 {
         case bots, trump, play, markedPlay, say, emote, leave
+        case house = 64
+        case markedHouse
     }
 
     fileprivate func write(to writer: inout WireWriter) {
@@ -157,9 +171,11 @@ extension PlayerInput {
         case .play(let card, let mark):
             writer.byte(mark == nil ? Kind.play.rawValue : Kind.markedPlay.rawValue)
             writer.byte(card.rawValue)
-            guard let mark else { return }
-            writer.count(mark.hand)
-            writer.count(mark.ply)
+            mark?.write(to: &writer)
+        case .house(let move, let mark):
+            writer.byte(mark == nil ? Kind.house.rawValue : Kind.markedHouse.rawValue)
+            writer.byte(move.rawValue)
+            mark?.write(to: &writer)
         case .say(let text):
             writer.byte(Kind.say.rawValue)
             writer.text(text)
@@ -179,11 +195,10 @@ extension PlayerInput {
             guard let suit = Suit(rawValue: try reader.byte()) else { throw .badValue }
             self = .trump(suit)
         case .play: self = .play(try Self.card(from: &reader), nil)
-        case .markedPlay:
-            self = .play(
-                try Self.card(from: &reader),
-                TurnMark(
-                    hand: try reader.count(max: Int(Int32.max)), ply: try reader.count(max: 51)))
+        case .markedPlay: self = .play(try Self.card(from: &reader), try TurnMark(from: &reader))
+        case .house, .markedHouse:
+            guard let move = HouseMove(rawValue: try reader.byte()) else { throw .badValue }
+            self = .house(move, kind == .house ? nil : try TurnMark(from: &reader))
         case .say: self = .say(try reader.text(maxBytes: SessionLimits.chatBytesMax))
         case .emote: self = .emote(try reader.name())
         case .leave: self = .leave

@@ -30,6 +30,7 @@ extension Action {
     fileprivate func suits(_ kind: Turn.Kind) -> Bool {
         switch (self, kind) {
         case (.trump, .trump), (.play, .play): true
+        case (.house(let move), _): move.turnKind == kind
         default: false
         }
     }

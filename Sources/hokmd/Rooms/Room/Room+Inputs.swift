@@ -57,6 +57,7 @@ extension Room {
             case .bots: try fillWithBots(now: now)
             case .trump(let suit): try name(trump: suit, by: seat, now: now)
             case .play(let card, let mark): try play(card, at: mark, by: seat, now: now)
+            case .house(let move, let mark): try make(move, at: mark, by: seat, now: now)
             case .say(let text): try commit(.say(text), by: seat, now: now)
             case .emote(let name): try commit(.emote(name), by: seat, now: now)
             case .leave:
@@ -84,6 +85,16 @@ extension Room {
             return
         }
         try commit(.trump(suit), by: seat, now: now)
+    }
+
+    private mutating func make(
+        _ move: HouseMove, at mark: TurnMark?, by seat: Seat, now: Milliseconds
+    ) throws(RuleViolation) {
+        if let mark, let wasMade = table.position.hand?.wasMade(move, by: seat, at: mark) {
+            if wasMade { return }
+            throw .stale
+        }
+        try commit(.house(move), by: seat, now: now)
     }
 
     private mutating func play(

@@ -107,8 +107,7 @@ struct Room {
 extension Event {
     /// Whether only this seat may see the event.
     fileprivate func isPrivate(to seat: Seat) -> Bool {
-        if case .cards(seat, _) = self { return true }
-        return false
+        visible(to: .spectator) == nil && visible(to: .seat(seat)) != nil
     }
 }
 

@@ -1,0 +1,46 @@
+/// The strong bot's search in a `HouseSituation`: it plays each legal card in the same random deals,
+/// and chooses the one that wins most often.
+struct HouseSearch {
+    let situation: HouseSituation
+    /// The number of cards that each seat holds.
+    let counts: InlineArray<4, Int>
+
+    /// Few enough that 17 cards take milliseconds.
+    private static let worlds = 80
+
+    func card(using generator: inout some RandomNumberGenerator, isCancelled: () -> Bool) -> Card? {
+        guard var best = situation.usualCard else { return nil }
+        let team = situation.variant.team(of: situation.turn)
+        var wins = InlineArray<52, Int>(repeating: 0)
+        for _ in 0..<Self.worlds where situation.legalPlays.count > 1 && !isCancelled() {
+            let world = world(using: &generator)
+            for card in situation.legalPlays {
+                var playout = world
+                playout.play(card)
+                if playout.finish() == team { wins[card.index] += 1 }
+            }
+        }
+        for card in situation.legalPlays where wins[card.index] > wins[best.index] { best = card }
+        return best
+    }
+
+    /// Deals the unseen cards, first to the seat with the least choice. A seat gets a suit that it
+    /// did not follow only if no other cards are left.
+    private func world(using generator: inout some RandomNumberGenerator) -> HouseSituation {
+        var (world, rest) = (situation, situation.unseen)
+        let others = situation.variant.seats.filter { $0 != situation.turn }
+        for seat in others.sorted(by: { possible(for: $0).count < possible(for: $1).count }) {
+            var fitting = rest.intersection(possible(for: seat))
+            let cards = WorldSampler.draw(counts[seat.index], from: &fitting, using: &generator)
+            rest = rest.subtracting(cards)
+            let missing = counts[seat.index] - cards.count
+            world.held[seat.index] = cards.union(
+                WorldSampler.draw(missing, from: &rest, using: &generator))
+        }
+        return world
+    }
+
+    private func possible(for seat: Seat) -> CardSet {
+        CardSet(situation.unseen.lazy.filter { !situation.voids.contains($0.suit, of: seat) })
+    }
+}

@@ -1,0 +1,43 @@
+internal import Game
+internal import JSON
+
+/// The raw fields of the messages that only house rules have.
+struct HouseMoveFields {
+    private var call: String?
+    private var card: String?
+    private var keep: Bool?
+
+    /// Reads the member at which the scanner stands, if it is one of these fields.
+    mutating func read(_ scanner: inout JSONScanner) throws(JSONError) {
+        if scanner.key(is: "call") { call = try scanner.string() }
+        if scanner.key(is: "card") { card = try scanner.string() }
+        if scanner.key(is: "keep") { keep = try scanner.bool() }
+    }
+
+    func noTrump() throws(ErrorCode) -> HouseMove {
+        guard let known = NoTrumpCall.allCases.first(where: { $0.name == call }) else {
+            throw .badMessage
+        }
+        return .noTrump(known)
+    }
+
+    func discard() throws(ErrorCode) -> HouseMove {
+        guard let card else { throw .badMessage }
+        guard let known = Card(card) else { throw .badCard }
+        return .discard(known)
+    }
+
+    func draw() throws(ErrorCode) -> HouseMove {
+        guard let keep else { throw .badMessage }
+        return .draw(keep: keep)
+    }
+}
+
+extension HouseRules {
+    /// Reads the member of `options` at which the scanner stands, if it is a house rule.
+    mutating func read(_ scanner: inout JSONScanner) throws(JSONError) {
+        if scanner.key(is: "players") { players = try scanner.int(in: Self.playersRange) }
+        if scanner.key(is: "no_trump") { allowsNoTrump = try scanner.bool() }
+        if scanner.key(is: "redeal") { allowsRedeal = try scanner.bool() }
+    }
+}

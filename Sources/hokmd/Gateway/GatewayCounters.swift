@@ -32,6 +32,8 @@ public final class GatewayCounters: Sendable {
         case namesRefused
         case chatRefused
         case namesReported
+        /// Every `error` message to a player, also those of rooms.
+        case errorsSent
         case resumesOk
         /// The seat or its room no longer exists, which is normal after a match.
         case resumesBadToken
@@ -47,7 +49,7 @@ public final class GatewayCounters: Sendable {
         public var isUsage: Bool {
             switch self {
             case .namesReported, .resumesOk, .resumesBadToken, .resumesUnavailable, .visitors,
-                .visitorsNew, .visitorsBackIn1Day, .visitorsBackIn7Days:
+                .visitorsNew, .visitorsBackIn1Day, .visitorsBackIn7Days, .errorsSent:
                 true
             default: false
             }

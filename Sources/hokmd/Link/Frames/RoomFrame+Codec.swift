@@ -8,7 +8,8 @@ extension RoomFrame: BatchedFrame {
 
         var flags: UInt8 {
             switch self {
-            case .attached, .paused, .output, .acknowledged, .queued, .matched, .echoed:
+            case .attached: FrameHead.first | FrameHead.second
+            case .paused, .output, .acknowledged, .queued, .matched, .echoed:
                 FrameHead.first
             case .refused, .moved, .lost, .codeTaken, .close: 0
             }
@@ -35,7 +36,7 @@ extension RoomFrame: BatchedFrame {
     public func write(to writer: inout WireWriter) {
         switch self {
         case .attached(let session, let attached, let message):
-            writer.byte(FrameHead(Kind.attached.rawValue, message != nil).byte)
+            writer.byte(FrameHead(Kind.attached.rawValue, message != nil, attached.level > 1).byte)
             writer.session(session)
             writer.room(attached.room)
             writer.seat(attached.seat)
@@ -107,7 +108,8 @@ extension RoomFrame: BatchedFrame {
         case .attached:
             let attached = Attached(
                 room: try reader.room(), seat: try reader.seat(),
-                roomInstance: try reader.fixed(), version: try reader.varint())
+                roomInstance: try reader.fixed(), version: try reader.varint(),
+                level: head.hasSecond ? 2 : 1)
             self = .attached(
                 session, attached, message: head.hasFirst ? try reader.message() : nil)
         case .refused: self = .refused(session, try reader.error())

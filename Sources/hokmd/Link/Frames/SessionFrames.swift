@@ -96,8 +96,13 @@ public struct Attached: Equatable, Sendable {
     /// The version of the state in the answer, or the version that the following frames continue
     /// from.
     public var version: UInt64
+    /// The level of the player protocol that the room granted: 1 or 2.
+    public var level: Int
 
-    public init(room: RoomCode, seat: Seat?, roomInstance: UInt64, version: UInt64) {
+    public init(
+        room: RoomCode, seat: Seat?, roomInstance: UInt64, version: UInt64, level: Int = 1
+    ) {
+        self.level = level
         self.room = room
         self.seat = seat
         self.roomInstance = roomInstance

@@ -20,4 +20,6 @@ public enum RoomEffect: Equatable, Sendable {
     case vacancy(RoomCode, freeSeats: Int)
     /// The lobby need not keep a seat for this player any longer: he has one here, or gave it up.
     case arrived(SessionID)
+    /// A player reported this name to the operator.
+    case reported(RoomCode, name: String)
 }

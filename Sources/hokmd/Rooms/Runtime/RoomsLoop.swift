@@ -22,6 +22,7 @@ final class RoomsLoop {
     private var timer: (task: Scheduled<Void>, deadline: Milliseconds)?
     private var reporting: RepeatedTask?
     private var drainWaiters: [EventLoopPromise<Bool>] = []
+    private var reportedNames = LogThrottle(interval: .seconds(60))
 
     /// After a failure thousands of players may return at once, and each needs the missed events.
     /// A turn that handled all of them would leave the links silent until they time out.
@@ -205,11 +206,20 @@ final class RoomsLoop {
                 ])
         case .peerOverflowed(let node):
             logger.error("peer sent too many frames at once", metadata: ["peer": "\(node)"])
+        case .nameReported(let name, let room): logReport(of: name, in: room, now: now)
         case .committed(let time, let endsPause):
             observer.commit(.milliseconds(time))
             if endsPause { observer.pause(.milliseconds(time)) }
         case .failedOver(let time): observer.failover(.milliseconds(time))
         }
+    }
+
+    private func logReport(of name: String, in room: RoomCode, now: Milliseconds) {
+        let time = Instant.origin.advanced(by: .milliseconds(now))
+        guard let suppressed = reportedNames.admit(name, now: time) else { return }
+        logger.warning(
+            "name reported",
+            metadata: ["name": "\(name)", "room": "\(room)", "suppressed": "\(suppressed)"])
     }
 
     private func send(_ type: FrameType, _ batch: FrameBatch<some BatchedFrame>, on link: LinkID) {

@@ -299,6 +299,7 @@ public struct RoomServer {
         case .cancelBotMove(let room): effects.append(.cancelBotMove(room))
         case .vacancy(let room, let free): sendToLobby(.vacancy(room, freeSeats: free))
         case .arrived(let session): sendToLobby(.arrived(session))
+        case .reported(let room, let name): effects.append(.nameReported(name, in: room))
         }
     }
 

@@ -19,7 +19,13 @@ struct BotsBenchmark: ParsableCommand {
     @Option(help: "The seed of the deals.")
     var seed: UInt64 = 1
 
+    @Option(help: "The number of seats: 2, 3 or 4.")
+    var seats: Int = 4
+
     func validate() throws {
+        guard HouseRules.playersRange.contains(seats) else {
+            throw ValidationError("a table has 2, 3 or 4 seats")
+        }
         guard [0, 2].contains(players.count) else { throw ValidationError("name two players") }
     }
 
@@ -29,7 +35,8 @@ struct BotsBenchmark: ParsableCommand {
         for (first, second) in players.isEmpty ? usual : [(players[0], players[1])] {
             let start = ContinuousClock.now
             let duel = Duel(
-                first: moves(of: first, stopwatch), second: moves(of: second, stopwatch))
+                first: moves(of: first, stopwatch), second: moves(of: second, stopwatch),
+                variant: Variant(HouseRules(players: seats)))
             let outcome = duel.run(deals: deals, seed: seed)
             printLine(
                 "\(first) against \(second): \(twoDecimals(outcome.share * 100)) %",

@@ -7,6 +7,9 @@ enum RandomPlayer {
         switch view.turn?.kind {
         case .trump: Suit.allCases.randomElement(using: &generator).map { .trump($0) }
         case .play: card(view).randomElement(using: &generator).map { .play($0) }
+        case .discard:
+            Array(view.cards).randomElement(using: &generator).map { .house(.discard($0)) }
+        case .draw: .house(.draw(keep: .random(using: &generator)))
         case nil: nil
         }
     }

@@ -134,6 +134,8 @@ extension RoomHost {
 
     /// Ends a room: its copies are dropped everywhere, and the players who wait for it are told.
     private mutating func giveUp(_ code: RoomCode, _ takeover: Takeover, epoch: UInt64) {
+        countLostMatch(
+            in: takeover.offers.values + [copies[code]?.offer(of: code)].compactMap { $0 })
         rooms.recordEnd(of: code, epoch: epoch, at: turn.now)
         copies[code] = nil
         takeovers.pending[code] = nil

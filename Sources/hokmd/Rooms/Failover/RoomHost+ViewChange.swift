@@ -46,6 +46,8 @@ extension RoomHost {
         let holders = map.holders(of: code)
         let current = running.replication
         guard missedNone, holders.first == instance else {
+            // The next owner waits for this server's newest state, committed or not.
+            if missedNone { running.matches.commit(through: .max, into: &turn.counters) }
             copies[code] = rooms.stop(running, validated: previous, in: &turn)
             return
         }

@@ -26,6 +26,18 @@ public struct RoomCounters: Equatable, Sendable {
     public internal(set) var roomsWithStaleCopies = 0
     /// Pauses that players were told of.
     public internal(set) var pauses = 0
+    /// Rooms of which no copy was left when their players returned.
+    public internal(set) var roomsVanished = 0
+    public internal(set) var matchesStarted = 0
+    /// Matches that a team has won.
+    public internal(set) var matchesCompleted = 0
+    /// Matches whose room ended first, because all players had left.
+    public internal(set) var matchesAbandoned = 0
+    /// Matches whose room was lost with its servers.
+    public internal(set) var matchesLost = 0
+
+    /// Rooms that could not continue on this server.
+    public var roomsLost: Int { roomsWithStaleCopies + recordsUnusable + roomsVanished }
 
     public init() {}
 }

@@ -59,6 +59,7 @@ extension RoomHost {
             case .rejoin(let rejoin):
                 guard rooms[code]?.room.instance == rejoin.roomInstance else {
                     let isGone = rooms[code] != nil || canConfirmAbsence(code)
+                    if isGone { countVanished(code, roomInstance: rejoin.roomInstance) }
                     return turn.send(
                         isGone ? .lost(arrival.session) : .moved(arrival.session),
                         to: arrival.gateway)

@@ -28,6 +28,8 @@ public struct RoomHost {
     var takeovers = Takeovers()
     var history: ViewHistory
     var deferred = DeferredFrames()
+    /// The instance numbers of the rooms that `roomsVanished` has counted.
+    var vanished: Set<UInt64> = []
 
     /// - Parameters:
     ///   - instance: this server in its cluster; nil outside of one.
@@ -61,6 +63,12 @@ public struct RoomHost {
         rooms.all.values.count { !$0.replication.hasSuccessor }
     }
     public var pausedCount: Int { rooms.all.values.count(where: \.isPauseAnnounced) }
+    public var pausedPlayerCount: Int {
+        rooms.all.values.reduce(0) { $0 + ($1.isPauseAnnounced ? $1.room.playerCount : 0) }
+    }
+    public var spectatorCount: Int {
+        rooms.all.values.reduce(0) { $0 + $1.room.members.count { $0.seat == nil } }
+    }
     /// Whether this server can stop without taking a room or a copy along.
     public var holdsNothing: Bool { rooms.all.isEmpty && copies.isEmpty }
     /// Seats that players can take before the server is full.

@@ -85,6 +85,8 @@ struct RunningRooms {
         running.room.outbox.release(through: .max, into: &turn.effects)
         remove(code)
         turn.counters.roomsEnded += 1
+        running.matches.commit(through: .max, into: &turn.counters)
+        if running.room.metrics().isInMatch { turn.counters.matchesAbandoned += 1 }
         guard isClustered else { return }
         let epoch = running.replication.epoch
         recordEnd(of: code, epoch: epoch, at: turn.now)
@@ -131,10 +133,14 @@ struct RunningRooms {
     private mutating func finishChange(
         of running: ReplicatedRoom, since before: RoomMetrics?, in turn: inout HostTurn
     ) {
+        let wasInMatch = (before ?? running.room.metrics()).isInMatch
         running.room.updateAfterChange(now: turn.now, using: &generator, effects: &turn.effects)
         let after = running.room.metrics()
         turn.counters.commits += before.map { after.version - $0.version } ?? 0
         turn.counters.players += after.players - (before?.players ?? 0)
+        if after.isInMatch != wasInMatch {
+            running.matches.record(isStart: after.isInMatch, in: running.room.revision + 1)
+        }
         if running.room.hasEnded {
             end(running, in: &turn)
         } else {

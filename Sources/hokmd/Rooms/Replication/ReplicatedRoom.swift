@@ -14,6 +14,7 @@ final class ReplicatedRoom {
     var ownerLostAt: Milliseconds?
     /// Whether the room is in the list of rooms to replicate at the end of the turn.
     var isMarkedChanged = false
+    var matches = MatchTally()
 
     init(_ room: Room, _ replication: RoomReplication) {
         self.room = room
@@ -63,6 +64,7 @@ final class ReplicatedRoom {
     /// former holders are told to drop their copies.
     private func releaseCommitted(in turn: inout HostTurn) {
         room.outbox.release(through: replication.committed, into: &turn.effects)
+        matches.commit(through: replication.committed, into: &turn.counters)
         guard replication.isSafe else { return }
         if let lost = ownerLostAt {
             ownerLostAt = nil
@@ -114,13 +116,20 @@ final class ReplicatedRoom {
 struct RoomMetrics {
     var players: Int
     var version: UInt64
+    var isInMatch: Bool
 }
 
 // These methods change nothing. They are `mutating` so that Swift reads the room in place instead
 // of copying it.
 extension Room {
     mutating func metrics() -> RoomMetrics {
-        RoomMetrics(players: hasEnded ? 0 : playerCount, version: table.version)
+        let isInMatch =
+            switch table.position.phase {
+            case .waiting, .over: false
+            case .choosingTrump, .playing: true
+            }
+        return RoomMetrics(
+            players: hasEnded ? 0 : playerCount, version: table.version, isInMatch: isInMatch)
     }
 
     fileprivate mutating func ownDeadline() -> Milliseconds? { nextDeadline }

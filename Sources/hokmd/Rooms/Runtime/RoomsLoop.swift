@@ -75,7 +75,8 @@ final class RoomsLoop {
             counters: host.counters, rooms: host.roomCount,
             unreplicatedRooms: host.unreplicatedCount, pausedRooms: host.pausedCount,
             copies: host.copyCount, capacity: server.reporter.capacity,
-            queueLength: server.queueLength, links: hub.counters, missingLinks: missingLinks)
+            queueLength: server.queueLength, links: hub.counters, missingLinks: missingLinks,
+            spectators: host.spectatorCount, pausedPlayers: host.pausedPlayerCount)
     }
 
     var listing: [RoomListing] { server.host.listing }

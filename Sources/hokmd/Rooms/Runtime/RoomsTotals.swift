@@ -16,12 +16,18 @@ public struct RoomsTotals: Sendable {
     public var links: LinkCounters
     /// What a server that is still joining waits for.
     public var missingLinks: [MissingLink]
+    public var spectators: Int
+    /// Players whose room is paused.
+    public var pausedPlayers: Int
 
     public init(
         counters: RoomCounters = RoomCounters(), rooms: Int = 0, unreplicatedRooms: Int = 0,
         pausedRooms: Int = 0, copies: Int = 0, capacity: Int, queueLength: Int = 0,
-        links: LinkCounters = LinkCounters(), missingLinks: [MissingLink] = []
+        links: LinkCounters = LinkCounters(), missingLinks: [MissingLink] = [],
+        spectators: Int = 0, pausedPlayers: Int = 0
     ) {
+        self.spectators = spectators
+        self.pausedPlayers = pausedPlayers
         self.counters = counters
         self.rooms = rooms
         self.unreplicatedRooms = unreplicatedRooms

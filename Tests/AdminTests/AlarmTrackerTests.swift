@@ -21,8 +21,8 @@ import Testing
         var standing = AlarmTracker()
         let cause = AlarmTracker.Cause(.noScaler, "none")
         #expect(standing.update([cause], uptime: .seconds(1)) == [])
-        #expect(standing.update([cause], uptime: .seconds(15)) == [])
-        #expect(standing.update([cause], uptime: .seconds(16)).first?.ageSeconds == 15)
+        #expect(standing.update([cause], uptime: .seconds(30)) == [])
+        #expect(standing.update([cause], uptime: .seconds(31)).first?.ageSeconds == 30)
     }
 
     @Test func `other nodes' alarms keep their age, or have one where the node does not tell it`() {

@@ -36,9 +36,9 @@ import Testing
         }
     }
 
-    /// The supplement's length, the number of alarms, an age of two bytes, an unknown age, and no
-    /// policy.
-    private let supplementBytesCount = 6
+    /// The supplement's length, the number of alarms, an age of two bytes, an unknown age, no
+    /// policy, and no figures of the node or the cluster.
+    private let supplementBytesCount = 8
 
     @Test func `reports and loads of version 0.1.0, which end before the supplement, are read`()
         throws

@@ -36,7 +36,7 @@ import Testing
             snapshot: snapshot, load: ClusterLoad(of: [], on: ReportStore()),
             scaler: ScalerPresence(snapshot: snapshot, acting: acting), founders: 0
         ).all
-        return Dictionary(uniqueKeysWithValues: causes.map { ($0.name, $0.text) })
+        return Dictionary(uniqueKeysWithValues: causes.map { ($0.alarm.name, $0.alarm.text) })
     }
 
     @Test func `a cluster in order has no alarm`() {

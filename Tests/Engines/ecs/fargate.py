@@ -179,7 +179,8 @@ class Fargate:
 
         def reports() -> list[str]:
             # The crashed server of the last step has raised an alarm.
-            return [line for line in run("docker", "logs", scaler).splitlines() if '"node_failed"' in line]
+            return [line for line in run("docker", "logs", scaler).splitlines()
+                    if '"node_failed"' in line or '"server_replaced"' in line]
 
         wait("a status in the scaler's log", reports)
         paths = re.findall(r"\$\.([\w.\[*\]]+)", json.dumps(self.template.document["Resources"]))

@@ -15,6 +15,10 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case foundedApart = "founded_apart"
     case roomsUnreplicated = "rooms_unreplicated"
     case roomsPaused = "rooms_paused"
+    case playersLockedOut = "players_locked_out"
+    case answersSlow = "answers_slow"
+    case serverReplaced = "server_replaced"
+    case policyOverridden = "policy_overridden"
     // Alarms of one node, which reports them to the others.
     case auditNotWritable = "audit_not_writable"
     case keyFileNotWritten = "key_file_not_written"
@@ -36,19 +40,23 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case scalerFlapping = "scaler_flapping"
     case scalerMetricsMissing = "scaler_metrics_missing"
 
+    /// The answer time above which `answersSlow` has a cause. Players begin to notice it.
+    package static let slowAnswerSeconds = 0.2
+
     package var severity: Alarm.Severity {
         switch self {
         case .isolated, .nameTaken, .refused, .unlinked, .noCluster, .noQuorum, .noServers,
             .roomsPaused, .auditNotWritable,
             .keyFileNotWritten, .scalerLaunchesFail, .scalerProvisionerSilent, .scalerAuditFails,
-            .scalerPlayersCollapsed:
+            .scalerPlayersCollapsed, .noScaler, .scalerAtMaximum, .playersLockedOut:
             .critical
-        case .noScaler, .nodeFailed, .votingDisabled, .foundedApart, .roomsUnreplicated,
+        case .answersSlow, .nodeFailed, .votingDisabled, .foundedApart, .roomsUnreplicated,
             .policyRefused,
             .scalerNotSaved, .scalerTerminationsFail, .scalerDrainSlow, .scalerBadRelease,
             .scalerForeignInstances, .scalerBudgetSpent, .scalerBudgetBelowMinimum,
-            .scalerAtMaximum, .scalerFlapping, .scalerMetricsMissing:
+            .scalerFlapping, .scalerMetricsMissing:
             .warning
+        case .serverReplaced, .policyOverridden: .info
         }
     }
 
@@ -56,7 +64,9 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     package var raisedAfter: Duration {
         switch self {
         // An upgrade restarts the scaler, and another one takes over within seconds.
-        case .noScaler: .seconds(15)
+        case .noScaler: .seconds(30)
+        // A failover causes both for a few seconds.
+        case .playersLockedOut, .answersSlow: .seconds(60)
         // A server has links to all others within a second of its start.
         case .unlinked: .seconds(5)
         default: .zero

@@ -3,9 +3,7 @@
 package struct AlarmTracker: Sendable {
     /// A problem that exists now.
     package struct Cause: Equatable, Sendable {
-        package var name: String
-        package var severity: Alarm.Severity
-        package var text: String
+        package var alarm: Alarm
         /// The node that reported it; nil if this node detected it.
         package var node: String?
         /// How long the problem has lasted, if its source reports that.
@@ -13,14 +11,28 @@ package struct AlarmTracker: Sendable {
         package var raisedAfter: Duration
 
         package init(_ kind: AlarmKind, _ text: String, age: Duration? = nil) {
-            (name, severity, raisedAfter) = (kind.rawValue, kind.severity, kind.raisedAfter)
-            (self.text, self.age) = (text, age)
+            alarm = Alarm(kind.rawValue, kind.severity, text)
+            (self.age, raisedAfter) = (age, kind.raisedAfter)
+        }
+
+        /// A cause whose text ends with what to do.
+        ///
+        /// - Parameter nodes: the nodes that have the problem.
+        package static func advising(
+            _ kind: AlarmKind, _ summary: String, todo: String? = nil, about nodes: [String] = []
+        ) -> Cause {
+            let todo = todo ?? kind.todo
+            var cause = Cause(kind, "\(summary) \(todo)")
+            (cause.alarm.summary, cause.alarm.todo) = (summary, todo)
+            cause.alarm.node = nodes.count == 1 ? nodes[0] : nil
+            return cause
         }
 
         /// An alarm that another node has already raised.
         package init(_ alarm: Alarm, on node: String) {
-            (name, severity, raisedAfter) = (alarm.name, alarm.severity, .zero)
-            (self.text, self.node) = ("\(node): \(alarm.text)", node)
+            self.alarm = Alarm(alarm.name, alarm.severity, "\(node): \(alarm.text)")
+            self.alarm.node = node
+            (self.node, raisedAfter) = (node, .zero)
             age = alarm.ageSeconds.map { .seconds($0) }
         }
     }
@@ -45,13 +57,14 @@ package struct AlarmTracker: Sendable {
         let former = firstSeen
         firstSeen.removeAll(keepingCapacity: true)
         return causes.compactMap { cause in
-            let key = Key(name: cause.name, node: cause.node)
+            let key = Key(name: cause.alarm.name, node: cause.node)
             let seen = former[key] ?? uptime
             firstSeen[key] = seen
             let age = cause.age ?? (uptime - seen)
             guard age >= cause.raisedAfter else { return nil }
-            return Alarm(
-                cause.name, cause.severity, cause.text, ageSeconds: Int(age / .seconds(1)))
+            var alarm = cause.alarm
+            alarm.ageSeconds = Int(age / .seconds(1))
+            return alarm
         }
     }
 }

@@ -32,6 +32,9 @@ package final class GaugeCell: Sendable {
     package func add(_ number: Double) {
         bits.add(number)
     }
+
+    /// Returns the value and sets it to zero.
+    func take() -> Double { Double(bitPattern: bits.exchange(0, ordering: .relaxed)) }
 }
 
 /// A histogram metric: counts values in buckets with fixed bounds.
@@ -78,16 +81,23 @@ package final class HistogramCell: Sendable {
     /// The samples: cumulative buckets, the sum and the count. The count is that of the last
     /// bucket, so that the two agree even while other threads record values.
     func samples(labels: [MetricFamily.Label]) -> [MetricFamily.Sample] {
+        Self.samples(
+            bounds: bounds, counts: counts,
+            sum: Double(bitPattern: sumBits.load(ordering: .relaxed)), labels: labels)
+    }
+
+    static func samples(
+        bounds: [Double], counts: [UInt64], sum total: Double, labels: [MetricFamily.Label] = []
+    ) -> [MetricFamily.Sample] {
         var samples: [MetricFamily.Sample] = []
         var sum: UInt64 = 0
         for slot in 0...bounds.count {
-            sum += counters[slot].load(ordering: .relaxed)
+            sum += counts[slot]
             let bound = slot < bounds.count ? bounds[slot] : .infinity
             let label = MetricFamily.Label("le", Exposition.number(bound))
             samples.append(
                 MetricFamily.Sample(Double(sum), labels: labels + [label], suffix: "_bucket"))
         }
-        let total = Double(bitPattern: sumBits.load(ordering: .relaxed))
         samples.append(MetricFamily.Sample(total, labels: labels, suffix: "_sum"))
         samples.append(MetricFamily.Sample(Double(sum), labels: labels, suffix: "_count"))
         return samples

@@ -14,7 +14,7 @@ package enum Collectors {
         let flow: Set<GatewayCounters.Event> = [
             .connections, .requests, .upgrades, .messages, .lost, .lossNotices,
         ]
-        let refusals = GatewayCounters.Event.allCases.filter { !flow.contains($0) }
+        let refusals = GatewayCounters.Event.allCases.filter { !flow.contains($0) && !$0.isUsage }
         return [
             MetricFamily(
                 "hokmd_gateway_connections", .gauge, "Open connections to the player port.",
@@ -42,7 +42,7 @@ package enum Collectors {
                 "hokmd_gateway_refusals_total", .counter,
                 "Connections and messages that the player port refused, by reason.", by: "reason",
                 refusals.map { ($0.name, total($0)) }),
-        ]
+        ] + UsageCollectors.players(loops)
     }
 
     /// Metrics of this node's rooms and of their replication.
@@ -50,6 +50,7 @@ package enum Collectors {
         let counters = rooms.counters
         let gauges: [(String, String, Int)] = [
             ("hokmd_players", "Human players with a seat.", counters.players),
+            ("hokmd_spectators", "People who watch a room.", rooms.spectators),
             ("hokmd_players_max", "The player capacity of this server.", rooms.capacity),
             ("hokmd_queue_players", "Players who wait for a table.", rooms.queueLength),
             ("hokmd_rooms", "Rooms that this node owns.", rooms.rooms),
@@ -104,7 +105,7 @@ package enum Collectors {
         ]
         return gauges.map { MetricFamily($0.0, .gauge, $0.1, Double($0.2)) }
             + totals.map { MetricFamily("hokmd_\($0.0)_total", .counter, $0.1, Double($0.2)) }
-            + links(rooms.links)
+            + links(rooms.links) + UsageCollectors.matches(counters)
     }
 
     /// Metrics of the links between the rooms of this node and other nodes.
@@ -211,6 +212,6 @@ package enum Collectors {
                             MetricFamily.Label("mode", status.mode),
                         ])
                 ]),
-        ]
+        ] + UsageCollectors.cluster(status)
     }
 }

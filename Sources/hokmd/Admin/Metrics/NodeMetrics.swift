@@ -12,6 +12,8 @@ package struct NodeMetrics: Sendable {
     package let scalingFailures: CounterCell
     /// Scaler actions whose outcome is unknown.
     package let scalingsUnknown: CounterCell
+    /// In seconds. Only the event loop of the rooms raises it.
+    private let longestPause = GaugeCell()
     private let registry: MetricsRegistry
 
     /// In seconds, for interruptions that players notice: 50 ms to a minute.
@@ -38,6 +40,15 @@ package struct NodeMetrics: Sendable {
         scalingFailures = scaling("failed")
         scalingsUnknown = scaling("unknown")
     }
+
+    /// Records an interruption of a room in `pauses` or `failovers`.
+    package func record(pause: Duration, in histogram: HistogramCell) {
+        histogram.record(pause)
+        longestPause.set(max(longestPause.value, pause / .seconds(1)))
+    }
+
+    /// Returns the longest interruption of a room since the previous call.
+    package func takeLongestPause() -> Duration { .seconds(longestPause.take()) }
 
     /// Sets the expiry time of the players' certificate, in seconds since 1970. Without a
     /// certificate the metric does not exist, so no alert on it can fire.

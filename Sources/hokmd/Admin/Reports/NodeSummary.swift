@@ -1,7 +1,29 @@
 package import JSON
+package import Link
 
 /// One node, as a row of the status table.
 package struct NodeSummary: AdminReport {
+    /// The last report of a node that does not answer.
+    package struct LastReport: AdminReport {
+        var ageSeconds: Int
+        var rooms: Int
+        var players: Int
+        var connections: Int
+
+        package init(ageSeconds: Int, rooms: Int, players: Int, connections: Int) {
+            (self.ageSeconds, self.rooms) = (ageSeconds, rooms)
+            (self.players, self.connections) = (players, connections)
+        }
+
+        package func write(to writer: inout JSONWriter) {
+            writer.beginObject()
+            writer.member("rooms", rooms)
+            writer.member("players", players)
+            writer.member("connections", connections)
+            writer.endObject()
+        }
+    }
+
     package var node: String
     package var status: MemberReport.Status
     package var state: MemberReport.State
@@ -15,6 +37,8 @@ package struct NodeSummary: AdminReport {
     /// unknown.
     package var cpu: Double?
     package var memoryBytes: Int?
+    package var figures: NodeFigures?
+    package var before: LastReport?
 
     package init(
         node: String, status: MemberReport.Status, state: MemberReport.State, modes: [String],
@@ -48,6 +72,15 @@ package struct NodeSummary: AdminReport {
         writer.key("cpu")
         if let cpu { writer.double(cpu) } else { writer.null() }
         writer.member("memory_bytes", memoryBytes)
+        writer.member("uptime_seconds", figures?.uptimeSeconds)
+        writer.member("commit_p99_seconds", measured: figures?.commitP99Seconds)
+        writer.member("network_in", figures?.network?.read)
+        writer.member("network_out", figures?.network?.written)
+        writer.member("disk_read", figures?.disk?.read)
+        writer.member("disk_write", figures?.disk?.written)
+        writer.member("connections_max", figures?.connectionsMax)
+        writer.member("silent_seconds", before?.ageSeconds)
+        writer.member("before", report: before)
         writer.endObject()
     }
 }

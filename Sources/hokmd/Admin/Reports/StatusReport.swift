@@ -27,6 +27,10 @@ package struct StatusReport: AdminReport {
     /// configured.
     package var addresses: Addresses
     package var alarms: [Alarm] = []
+    package var lastAlarm: EndedAlarm?
+    package var overview = OverviewSummary()
+    /// When the report was made, in nanoseconds since 1970.
+    package var now: Int64?
 
     package init(
         cluster: String, node: String, version: String, mode: String, uptimeSeconds: Int,
@@ -62,6 +66,9 @@ package struct StatusReport: AdminReport {
         writer.member("scaler", report: scaler)
         writer.member("addresses", report: addresses)
         writer.member("alarms", reports: alarms)
+        writer.member("last_alarm", report: lastAlarm)
+        writer.member("now", now.map { RFC3339.text(nanoseconds: $0) })
+        overview.writeMembers(to: &writer)
         writer.endObject()
     }
 }

@@ -73,7 +73,8 @@ struct AdminService: Service {
         let auditor = audit.map(ClusterAuditor.init)
         let subscription = gossip.subscribe { auditor?.record($0.events) }
         let measuring = try await NodeSampler.start(
-            node, gossip: gossip, alarms: source.alarms, on: group.next())
+            node, gossip: gossip, alarms: source.alarms,
+            connectionsMax: source.settings.connectionsMax, on: group.next())
         try? await gracefulShutdown()
         measuring.cancel()
         subscription.cancel()

@@ -35,7 +35,7 @@ extension GatewayCounters.Event {
     fileprivate var isRefusal: Bool {
         switch self {
         case .connections, .requests, .upgrades, .messages, .lost: false
-        default: true
+        default: !isUsage
         }
     }
 }

@@ -6,11 +6,15 @@ import Scaler
 
 /// Creates the summary of this node that every other node receives.
 extension LocalNode {
+    /// Nil unless this node has the active scaler.
+    var clusterFigures: ClusterFigures? { nil }
+
     /// - Parameters:
     ///   - cpu: the share of the available CPU time, from 0 to 1; nil if it was not measured.
     ///   - alarms: alarms about this node, which the others can't detect themselves.
     func reportedStatus(
-        cpu: Double?, process: ProcessMetrics = .current, alarms: [Alarm] = []
+        cpu: Double?, process: ProcessMetrics = .current, alarms: [Alarm] = [],
+        figures: NodeFigures? = nil
     ) -> NodeReport.Status {
         NodeReport.Status(
             connections: game?.listener?.connections ?? 0,
@@ -20,7 +24,7 @@ extension LocalNode {
                 AlarmDigest(
                     name: $0.name, isCritical: $0.severity == .critical, text: $0.text,
                     ageSeconds: $0.ageSeconds)
-            })
+            }, figures: figures, cluster: clusterFigures)
     }
 }
 

@@ -40,6 +40,7 @@ final class LocalNode: Sendable {
     private let certificates = Mutex<[PlayerTLS]>([])
     private let scalerService = Mutex<ScalerService?>(nil)
     let drains = Mutex(DrainOrders())
+    let history = Mutex(LocalHistory())
 
     init(name: String) {
         self.name = name
@@ -106,7 +107,7 @@ final class LocalNode: Sendable {
         let counted = counted
         return RoomsService.Observer(
             commit: { counted.commits.record($0) },
-            pause: { counted.pauses.record($0) },
-            failover: { counted.failovers.record($0) })
+            pause: { counted.record(pause: $0, in: counted.pauses) },
+            failover: { counted.record(pause: $0, in: counted.failovers) })
     }
 }

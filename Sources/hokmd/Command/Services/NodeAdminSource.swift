@@ -8,6 +8,7 @@ import NIOCore
 import Policy
 import Rooms
 import Scaler
+import Synchronization
 import YAML
 
 /// Provides the reports of the admin port about this node and its cluster.
@@ -39,7 +40,8 @@ struct NodeAdminSource: AdminSource {
         await refreshOwnLoad()
         status.nodes = snapshot.members.map(summary)
         let ours = snapshot.present.filter { !snapshot.isOfOtherCluster($0) }
-        let load = ClusterLoad(of: ours, on: node.reports)
+        let reading = ClusterReading(snapshot, node.reports)
+        let load = reading.load
         status.rooms = RoomsSummary(
             total: load.rooms, replicated: load.rooms - load.unreplicatedRooms,
             unreplicated: load.unreplicatedRooms, paused: load.pausedRooms)
@@ -47,7 +49,10 @@ struct NodeAdminSource: AdminSource {
         status.connections = ours.reduce(0) { $0 + (reportedStatus(of: $1)?.connections ?? 0) }
         status.queue = load.queue
         status.scaler = scaler(in: snapshot)
-        status.alarms = alarms.update(await ownTotals()).all
+        let alarms = alarms.update(await ownTotals())
+        (status.alarms, status.lastAlarm) = (alarms.all, alarms.lastEnded)
+        status.overview = node.history.withLock { $0.overview(reading) }
+        status.now = SystemClock.nanoseconds
         return status
     }
 
@@ -78,6 +83,8 @@ struct NodeAdminSource: AdminSource {
         var families = Collectors.cluster(await status())
         families += Collectors.gossip(gossip.counters)
         families += node.scaler?.status?.families ?? []
+        families += node.clusterFigures.map(UsageCollectors.scaler) ?? []
+        families += TrafficTotals.current.families
         guard let game = node.game else { return families }
         if let listener = game.listener {
             families += Collectors.gateway(
@@ -131,20 +138,23 @@ struct NodeAdminSource: AdminSource {
         guard member.name == node.name else {
             return member.status.isPresent ? node.reports.status(of: member.id) : nil
         }
-        var reportedStatus = node.reportedStatus(cpu: nil)
+        var reportedStatus = node.reportedStatus(
+            cpu: nil, figures: node.reports.own?.status.figures)
         reportedStatus.cpuPermille = node.reports.own?.status.cpuPermille
         return reportedStatus
     }
 
     private func summary(of member: ClusterMember) -> NodeSummary {
-        let (load, reportedStatus) = (load(of: member), reportedStatus(of: member))
-        return NodeSummary(
-            node: member.name, status: member.status.report, state: member.state.report,
-            modes: member.modes.names, zone: member.zone, version: member.version,
-            rooms: load?.rooms ?? 0, players: load?.players ?? 0,
-            connections: reportedStatus?.connections ?? 0,
-            cpu: reportedStatus?.cpuPermille.map { Double($0) / 1_000 },
-            memoryBytes: reportedStatus?.memoryBytes)
+        var summary = NodeSummary(
+            member, load: load(of: member), status: reportedStatus(of: member))
+        if [.suspect, .failed].contains(member.status), let age = node.reports.age(of: member.id) {
+            let load = node.reports.load(of: member.id)
+            summary.before = NodeSummary.LastReport(
+                ageSeconds: Int(age / .seconds(1)), rooms: load?.rooms ?? 0,
+                players: load?.players ?? 0,
+                connections: node.reports.status(of: member.id)?.connections ?? 0)
+        }
+        return summary
     }
 
     private func report(of member: ClusterMember) -> MemberReport {
@@ -178,6 +188,18 @@ struct NodeAdminSource: AdminSource {
         return Addresses(
             players: node.game?.playerPort?.address.text, gossip: own.address.description,
             link: own.linkAddress?.description, admin: node.admin?.text)
+    }
+}
+
+extension NodeSummary {
+    init(_ member: ClusterMember, load: NodeReport.Load?, status: NodeReport.Status?) {
+        self.init(
+            node: member.name, status: member.status.report, state: member.state.report,
+            modes: member.modes.names, zone: member.zone, version: member.version,
+            rooms: load?.rooms ?? 0, players: load?.players ?? 0,
+            connections: status?.connections ?? 0,
+            cpu: status?.cpuPermille.map { Double($0) / 1_000 }, memoryBytes: status?.memoryBytes)
+        figures = status?.figures
     }
 }
 

@@ -20,7 +20,7 @@ public final class ReportStore: Sendable {
         var own: NodeReport?
         var hasCriticalAlarm = false
         var loads: [NodeID: (load: NodeReport.Load, at: ContinuousClock.Instant)] = [:]
-        var statuses: [NodeID: NodeReport.Status] = [:]
+        var statuses: [NodeID: (status: NodeReport.Status, at: ContinuousClock.Instant)] = [:]
         var scalerHandler: (@Sendable (ScalerInput) -> Void)?
         var weightHandler: (@Sendable (UInt32) -> Void)?
     }
@@ -43,7 +43,7 @@ public final class ReportStore: Sendable {
         let now = ContinuousClock.now
         state.withLock { state in
             state.loads[server] = (load, now)
-            state.statuses.merge(load.statuses) { $1 }
+            for (node, status) in load.statuses { state.statuses[node] = (status, now) }
         }
     }
 
@@ -56,7 +56,25 @@ public final class ReportStore: Sendable {
 
     /// The latest status of a node of any mode.
     public func status(of node: NodeID) -> NodeReport.Status? {
-        state.withLock { $0.statuses[node] }
+        state.withLock { $0.statuses[node]?.status }
+    }
+
+    /// The time since the latest status of a node arrived.
+    public func age(of node: NodeID) -> Duration? {
+        state.withLock { $0.statuses[node] }.map { ContinuousClock.now - $0.at }
+    }
+
+    /// Removes the reports of former members. Launched servers never reuse a name.
+    ///
+    /// - Parameter ageMin: newer reports stay, because one can arrive before gossip has the member.
+    public func removeAll(olderThan ageMin: Duration, except members: Set<NodeID>) {
+        let limit = ContinuousClock.now - ageMin
+        state.withLock { state in
+            state.loads = state.loads.filter { members.contains($0.key) || $0.value.at > limit }
+            state.statuses = state.statuses.filter {
+                members.contains($0.key) || $0.value.at > limit
+            }
+        }
     }
 
     /// Whether a critical alarm is active in the cluster. Optional work waits until it ends.

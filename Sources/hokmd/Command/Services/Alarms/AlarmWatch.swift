@@ -1,4 +1,5 @@
 import Admin
+internal import Core
 import Gossip
 import Link
 import Rooms
@@ -18,20 +19,32 @@ final class AlarmWatch: Sendable {
         var ofNode: [Alarm]
         /// Alarms that other nodes reported about themselves.
         var elsewhere: [Alarm]
+        var lastEnded: EndedAlarm?
 
-        var all: [Alarm] { ofCluster + ofNode + elsewhere }
+        /// The most severe alarms come first.
+        var all: [Alarm] {
+            let all = ofCluster + ofNode + elsewhere
+            return Alarm.Severity.allCases.reversed().flatMap { severity in
+                all.filter { $0.severity == severity }
+            }
+        }
     }
 
     private struct Trackers {
         var ofCluster = AlarmTracker()
         var ofNode = AlarmTracker()
         var elsewhere = AlarmTracker()
+        var previous = Alarms(ofCluster: [], ofNode: [], elsewhere: [])
     }
 
     private let node: LocalNode
     private let gossip: GossipService
     private let founders: Int
     private let trackers = Mutex(Trackers())
+    private let replaced = Mutex<Set<NodeID>>([])
+
+    /// Every node starts without a cluster. An alarm that ends this early is not kept as the last.
+    private static let startTime = Duration.seconds(5)
 
     /// - Parameter founders: how many nodes found the cluster together; 0 if this node only joins
     ///   one.
@@ -47,21 +60,51 @@ final class AlarmWatch: Sendable {
     func update(_ totals: RoomsTotals?) -> Alarms {
         let snapshot = gossip.snapshot
         let members = snapshot.present.filter { !snapshot.isOfOtherCluster($0) }
+        let (reading, now) = (ClusterReading(snapshot, node.reports), SystemClock.nanoseconds)
         let cluster = ClusterCauses(
-            snapshot: snapshot, load: ClusterLoad(of: members, on: node.reports),
+            snapshot: snapshot, load: reading.load,
             scaler: ScalerPresence(snapshot: snapshot, acting: acting(among: members)),
-            founders: founders
+            founders: founders, replaced: replacedServers(snapshot, reading)
+        ).all
+        let service = ServiceCauses(
+            resumes: node.history.withLock { $0.activity.resumes }, slowest: reading.slowest,
+            override: reading.scaling?.override, now: now / 1_000_000
         ).all
         var own = node.causes
         if let unlinked = UnlinkedServer(snapshot, totals) {
             own.append(.init(.unlinked, unlinked.reason))
         }
-        let (others, uptime) = (causesElsewhere(snapshot), node.uptime)
-        return trackers.withLock { [own] trackers in
-            Alarms(
-                ofCluster: trackers.ofCluster.update(cluster, uptime: uptime),
+        for index in own.indices { own[index].alarm.node = node.name }
+        let others = causesElsewhere(snapshot)
+        let alarms = trackers.withLock { [own] trackers in
+            let (uptime, previous) = (node.uptime, trackers.previous)
+            var alarms = Alarms(
+                ofCluster: trackers.ofCluster.update(cluster + service, uptime: uptime),
                 ofNode: trackers.ofNode.update(own, uptime: uptime),
                 elsewhere: trackers.elsewhere.update(others, uptime: uptime))
+            if uptime > Self.startTime {
+                alarms.lastEnded =
+                    EndedAlarm(before: previous.all, after: alarms.all, now: now)
+                    ?? previous.lastEnded
+            }
+            trackers.previous = alarms
+            return alarms
+        }
+        node.reports.hasCriticalAlarm = alarms.all.first?.severity == .critical
+        return alarms
+    }
+
+    /// A launched server that failed is replaced once as many servers are ready as the policy
+    /// needs. It stays so when the policy needs more later.
+    private func replacedServers(
+        _ snapshot: ClusterSnapshot, _ reading: ClusterReading
+    ) -> Set<NodeID> {
+        let failed = Set(
+            snapshot.members.filter { $0.status == .failed && $0.isLaunched }.map(\.id))
+        let hasEnough = reading.scaling.map { reading.readyServers >= max(1, $0.wanted) } ?? false
+        return replaced.withLock { replaced in
+            replaced = hasEnough ? failed : replaced.intersection(failed)
+            return replaced
         }
     }
 

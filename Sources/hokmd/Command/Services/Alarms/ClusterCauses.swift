@@ -1,4 +1,5 @@
 import Admin
+internal import Core
 import Gossip
 
 /// Finds the problems of a cluster, as one of its nodes sees it.
@@ -8,15 +9,18 @@ struct ClusterCauses {
     let scaler: ScalerPresence
     /// How many nodes found the cluster together; 0 if this node only joins one.
     let founders: Int
+    /// Failed servers whose places the scaler has filled.
+    var replaced: Set<NodeID> = []
 
     var all: [AlarmTracker.Cause] {
-        membership + disks + rooms
+        membership + FailedNodes(snapshot: snapshot, replaced: replaced).causes + disks + rooms
     }
 
     private var membership: [AlarmTracker.Cause] {
         var causes: [AlarmTracker.Cause] = []
         if snapshot.isIsolated {
-            causes.append(.init(.isolated, "No other node answers this one: check its network."))
+            causes.append(
+                .advising(.isolated, "No other node answers this one.", about: [snapshot.own.name]))
         }
         if let reason = snapshot.refusal {
             causes.append(
@@ -26,50 +30,33 @@ struct ClusterCauses {
         } else if let reason = snapshot.noClusterReason(founders: founders) {
             causes.append(.init(.noCluster, "There is no cluster yet: \(reason)."))
         } else if !snapshot.seesMajority {
-            causes.append(.init(.noQuorum, missingVoters))
+            causes.append(noQuorum)
         }
         if snapshot.view != nil, !snapshot.hasServers, snapshot.refusal == nil {
-            let remedy =
-                snapshot.seesMajority
-                ? "start one" : "bring back those that are gone"
-            causes.append(.init(.noServers, "No server takes players: \(remedy)."))
+            let todo = snapshot.seesMajority ? nil : "Bring back those that are gone."
+            causes.append(.advising(.noServers, "No server takes players.", todo: todo))
         }
-        if let lack = scaler.lack { causes.append(.init(.noScaler, lack)) }
-        if let failures { causes.append(.init(.nodeFailed, failures)) }
+        if let lack = scaler.lack { causes.append(lack) }
         return causes
     }
 
-    private var missingVoters: String {
+    private var noQuorum: AlarmTracker.Cause {
         let voters = snapshot.view?.voters.members.map(\.node) ?? []
         let missing = voters.filter { !(snapshot[$0]?.status.isPresent ?? false) }
         let names = missing.map { snapshot[$0]?.name ?? "\($0)" }.sorted().joined(separator: ", ")
-        return "Too few voters are reachable"
-            + (missing.isEmpty
-                ? "" : " (\(missing.count) of \(voters.count) are missing: \(names))")
-            + ", so no server is added or replaced."
-    }
-
-    /// The alarm about failed nodes. It excludes nodes that left in order, and failed ones that an
-    /// operator has removed with `hokmd forget`.
-    private var failures: String? {
-        let failed = snapshot.members.filter { $0.status == .failed }
-        let started = failed.filter { !$0.isLaunched }.map(\.name)
-        let launched = failed.filter(\.isLaunched).map(\.name)
-        var sentences: [String] = []
-        if !started.isEmpty {
-            let forgetting = started.count == 1 ? started[0] : "NODE"
-            sentences.append(
-                "\(Quantities.counted(started.count, "node")) failed: "
-                    + "\(started.joined(separator: ", ")). Restart each one, or remove it with "
-                    + "`hokmd forget \(forgetting)`.")
+        var cause = AlarmTracker.Cause(
+            .noQuorum,
+            "Too few voters are reachable"
+                + (missing.isEmpty
+                    ? "" : " (\(missing.count) of \(voters.count) are missing: \(names))")
+                + ", so no server is added or replaced.")
+        if !missing.isEmpty {
+            // This many are enough whichever voter counts twice.
+            let needed = max(1, voters.count / 2 + 1 - (voters.count - missing.count))
+            cause.alarm.todo =
+                "Bring back \(needed < missing.count ? "\(needed) of " : "")\(names)."
         }
-        if !launched.isEmpty {
-            sentences.append(
-                "\(Quantities.counted(launched.count, "server")) that the scaler launched failed: "
-                    + "\(launched.joined(separator: ", ")). The scaler launches others, and "
-                    + "forgets the failed ones after an hour.")
-        }
-        return sentences.isEmpty ? nil : sentences.joined(separator: " ")
+        return cause
     }
 
     private var disks: [AlarmTracker.Cause] {
@@ -79,18 +66,18 @@ struct ClusterCauses {
             \.name)
         if !withoutDisk.isEmpty {
             causes.append(
-                .init(
+                .advising(
                     .votingDisabled,
-                    "\(withoutDisk.joined(separator: ", ")) cannot write to its state-dir and no longer votes: "
-                        + "repair the disk and start the node again."))
+                    "\(withoutDisk.joined(separator: ", ")) cannot write to its state-dir and no longer votes.",
+                    about: withoutDisk))
         }
         let apart = snapshot.present.filter(snapshot.isOfOtherCluster).map(\.name)
         if !apart.isEmpty {
             causes.append(
-                .init(
+                .advising(
                     .foundedApart,
-                    "\(apart.joined(separator: ", ")) belongs to a cluster that was founded separately: "
-                        + "to move it to this one, start it with an empty state-dir and join."))
+                    "\(apart.joined(separator: ", ")) belongs to a cluster that was founded separately.",
+                    about: apart))
         }
         return causes
     }
@@ -99,14 +86,14 @@ struct ClusterCauses {
         var causes: [AlarmTracker.Cause] = []
         if load.unreplicatedRooms > 0 {
             causes.append(
-                .init(
+                .advising(
                     .roomsUnreplicated,
                     "\(Quantities.counted(load.unreplicatedRooms, "room")) without a copy on another "
-                        + "server: they end if theirs fails. Start another server."))
+                        + "server: they end if theirs fails."))
         }
         if load.pausedRooms > 0 {
             causes.append(
-                .init(
+                .advising(
                     .roomsPaused,
                     "\(Quantities.counted(load.pausedRooms, "room")) cannot continue: the server with "
                         + "their copy is out of reach."))

@@ -1,3 +1,4 @@
+import Admin
 import Gossip
 
 /// Determines whether a cluster that needs a scaler has an active one.
@@ -11,7 +12,7 @@ struct ScalerPresence {
     /// A cluster needs a scaler if a member runs one, or ran one until it failed, or if there are
     /// servers that a scaler launched. A cluster whose servers were all started by people needs
     /// none.
-    var lack: String? {
+    var lack: AlarmTracker.Cause? {
         guard acting == nil else { return nil }
         let scalers = snapshot.members.filter { $0.modes.contains(.scaler) && $0.status != .left }
         let present = scalers.filter { $0.status.isPresent && !snapshot.isOfOtherCluster($0) }
@@ -24,15 +25,21 @@ struct ScalerPresence {
                 return nil
             }
             let names = present.map(\.name).joined(separator: ", ")
-            return snapshot.seesMajority
-                ? "\(consequence): the log of \(names) has the reason."
-                : "\(consequence) until a majority of the voters is back."
+            return .advising(
+                .noScaler, "\(consequence).",
+                todo: snapshot.seesMajority
+                    ? "The log of \(names) has the reason." : "Bring a majority of the voters back."
+            )
         }
         if !scalers.isEmpty {
-            return "\(consequence): \(scalers.map(\.name).joined(separator: ", ")) failed. "
-                + "Start it again, or another node with --mode scaler."
+            let names = scalers.map(\.name)
+            return .advising(
+                .noScaler, "\(consequence): \(names.joined(separator: ", ")) failed.",
+                todo: "Start it again, or another node with --mode scaler.", about: names)
         }
-        return "\(consequence): \(launched.map(\.name).joined(separator: ", ")) run without the "
-            + "scaler that launched them. Start it again."
+        return .advising(
+            .noScaler,
+            "\(consequence): \(launched.map(\.name).joined(separator: ", ")) run without the "
+                + "scaler that launched them.", todo: "Start it again.")
     }
 }

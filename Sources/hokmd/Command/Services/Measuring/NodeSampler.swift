@@ -7,6 +7,7 @@ import NIOCore
 import NIOPosix
 import Policy
 import Rooms
+import Synchronization
 
 /// Measures this node's load once a second and publishes it for the scalers. Must be used on its
 /// event loop only.
@@ -15,12 +16,15 @@ final class NodeSampler {
     private let gossip: GossipService
     private let alarms: AlarmWatch
     private let groups = ControlGroups()
+    private let connectionsMax: Int
+    private var window = FiguresWindow()
     private var latency: LatencyWindow
     private var last: (at: ContinuousClock.Instant, cpu: Double, threads: [String: UInt64])?
 
     private static let interval = TimeAmount.seconds(1)
 
-    private init(node: LocalNode, gossip: GossipService, alarms: AlarmWatch) {
+    private init(node: LocalNode, gossip: GossipService, alarms: AlarmWatch, connectionsMax: Int) {
+        self.connectionsMax = connectionsMax
         self.node = node
         self.gossip = gossip
         self.alarms = alarms
@@ -29,10 +33,14 @@ final class NodeSampler {
 
     /// Starts to measure. Cancelling the returned task stops it.
     static func start(
-        _ node: LocalNode, gossip: GossipService, alarms: AlarmWatch, on loop: any EventLoop
+        _ node: LocalNode, gossip: GossipService, alarms: AlarmWatch, connectionsMax: Int,
+        on loop: any EventLoop
     ) async throws -> RepeatedTask {
         let sampler = try await loop.submit {
-            NIOLoopBound(NodeSampler(node: node, gossip: gossip, alarms: alarms), eventLoop: loop)
+            NIOLoopBound(
+                NodeSampler(
+                    node: node, gossip: gossip, alarms: alarms, connectionsMax: connectionsMax),
+                eventLoop: loop)
         }.get()
         return loop.scheduleRepeatedAsyncTask(initialDelay: .zero, delay: interval) { _ in
             sampler.value.rooms(on: loop).map { sampler.value.measure($0) }
@@ -56,26 +64,49 @@ final class NodeSampler {
         if let memory = machine.memoryBytes {
             values[.memory] = Double(process.residentBytes) / memory
         }
-        if let disk = MachineMetrics.DiskTraffic.current {
+        let traffic = TrafficTotals.current
+        if let disk = traffic.disk {
             values[.diskRead] = disk.read
             values[.diskWrite] = disk.written
         }
-        let network = TrafficMeter.totals
-        values[.networkIn] = Double(network.received)
-        values[.networkOut] = Double(network.sent)
+        values[.networkIn] = traffic.received
+        values[.networkOut] = traffic.sent
         values[.responseTime] = latency.add(node.counted.commits.counts)
         let connections = node.game?.listener?.connections
         values[.connections] =
             connections.map(Double.init) ?? rooms.map { Double($0.counters.players) }
         if let rooms { measure(rooms, into: &values) }
-        let own = gossip.snapshot.own
+        let snapshot = gossip.snapshot
+        let own = snapshot.own
+        let figures = figures(of: own, rooms, traffic, commitP99: values[.responseTime])
         node.reports.storeOwn(
             NodeReport(
                 node: own.name, instance: own.instance,
                 values: Dictionary(
                     values.map { ($0.key.rawValue, $0.value) }, uniquingKeysWith: { $1 }),
                 status: node.reportedStatus(
-                    cpu: values[.cpu], process: process, alarms: alarms.update(rooms).ofNode)))
+                    cpu: values[.cpu], process: process, alarms: alarms.update(rooms).ofNode,
+                    figures: figures)))
+        node.reports.removeAll(olderThan: .seconds(60), except: Set(snapshot.members.map(\.id)))
+        let (node, now) = (node, Int(SystemClock.nanoseconds / 1_000_000_000))
+        node.history.withLock { $0.record(snapshot, node.reports, uptime: node.uptime, at: now) }
+    }
+
+    /// - Parameter commitP99: in seconds; 0 if there was no commit.
+    private func figures(
+        of own: ClusterMember, _ rooms: RoomsTotals?, _ traffic: TrafficTotals, commitP99: Double?
+    ) -> NodeFigures {
+        let listener = node.game?.listener
+        var figures = NodeFigures(
+            instance: own.instance, uptimeSeconds: Int(node.uptime / .seconds(1)),
+            totals: ActivityCounts(rooms: rooms?.counters ?? RoomCounters(), gateway: listener))
+        figures.commitP99Seconds = commitP99 == 0 ? nil : commitP99
+        figures.spectators = rooms?.spectators ?? 0
+        figures.pausedPlayers = rooms?.pausedPlayers ?? 0
+        figures.connectionsMax = listener == nil ? 0 : connectionsMax
+        window.add(
+            traffic, pause: node.counted.takeLongestPause(), uptime: node.uptime, to: &figures)
+        return figures
     }
 
     /// Calculates the CPU metric: the used share of all cores, or the share of one core that the

@@ -1,0 +1,41 @@
+extension AlarmKind {
+    /// What the operator should do, unless the cause has more specific advice.
+    package var todo: String {
+        switch self {
+        case .isolated: "Check its network: UDP and TCP, both ways."
+        case .nameTaken: "Stop one of the two nodes."
+        case .refused: "Correct the option that the reason names."
+        case .noCluster: "Check join, bootstrap-expect, and the cluster's name and key."
+        case .noQuorum: "Bring the missing voters back."
+        case .noServers: "Start a server."
+        case .noScaler: "Start a node with --mode scaler."
+        case .nodeFailed: "Restart the node, or remove it with `hokmd forget`."
+        case .serverReplaced: "Look for the reason in the log of each failed server."
+        case .votingDisabled: "Repair the disk and start the node again."
+        case .foundedApart: "To move it to this one, start it with an empty state-dir and join."
+        case .roomsUnreplicated: "Start another server."
+        case .roomsPaused: "Bring that server back. The rooms then continue by themselves."
+        case .playersLockedOut: "Bring failed servers back, and check the balancers' links to them."
+        case .answersSlow: "Check the CPU of the servers and the network between them."
+        case .policyOverridden: "To keep this policy, select it in the policy file."
+        case .auditNotWritable, .scalerAuditFails:
+            "Free the disk of the audit log, or correct its permissions."
+        case .keyFileNotWritten: "Write the key into the key-file, then reload."
+        case .unlinked: "Open the link ports between the two servers."
+        case .policyRefused: "Correct that line of the policy file."
+        case .scalerNotSaved: "Free the disk of the state-dir."
+        case .scalerLaunchesFail: "Check the provisioner, and the logs of the launched servers."
+        case .scalerProvisionerSilent: "Check the provisioner's command and its permissions."
+        case .scalerTerminationsFail: "End the server by hand."
+        case .scalerDrainSlow: "Look at its rooms with `hokmd rooms`."
+        case .scalerBadRelease: "Look at the logs of the servers of that version."
+        case .scalerForeignInstances: "Let the provisioner list only the scaler's servers."
+        case .scalerBudgetSpent: "Raise budgetPerDay, or wait for midnight UTC."
+        case .scalerBudgetBelowMinimum: "Raise budgetPerDay, or lower limits.min."
+        case .scalerAtMaximum: "Raise limits.max in the policy."
+        case .scalerPlayersCollapsed: "Check the network, the proxies and the latest release."
+        case .scalerFlapping: "Widen hold, band or cooldown in the policy."
+        case .scalerMetricsMissing: "Check the links between the servers and the scaler."
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package import Link
+
+/// Sums up the cluster's activity as this node saw it: for today, and for the last half minute.
+package struct RecentActivity: Sendable {
+    /// Since midnight UTC, or since the node's start if that was later.
+    package private(set) var today = ActivityCounts()
+    private var day = 0
+    private var recent: [(uptime: Duration, activity: ActivityCounts)] = []
+
+    /// Shorter than the delay of `players_locked_out`, so that one burst does not raise it.
+    private static let window = Duration.seconds(30)
+
+    package init() {}
+
+    /// - Parameter seconds: the time in seconds since 1970.
+    package mutating func add(_ activity: ActivityCounts, uptime: Duration, at seconds: Int) {
+        if seconds / 86_400 != day { (day, today) = (seconds / 86_400, ActivityCounts()) }
+        today += activity
+        recent.removeAll { uptime - $0.uptime >= Self.window }
+        recent.append((uptime, activity))
+    }
+
+    /// The resumes of the last half minute.
+    package var resumes: (done: Int, failed: Int) {
+        recent.reduce((0, 0)) {
+            ($0.0 + $1.activity[.resumesDone], $0.1 + $1.activity[.resumesFailed])
+        }
+    }
+}

@@ -1,0 +1,55 @@
+import Admin
+internal import Core
+import Gossip
+
+/// Finds the alarms about failed nodes. They exclude nodes that left in order, and failed ones that
+/// an operator has removed with `hokmd forget`.
+struct FailedNodes {
+    let snapshot: ClusterSnapshot
+    /// Failed servers whose places the scaler has filled.
+    let replaced: Set<NodeID>
+
+    var causes: [AlarmTracker.Cause] {
+        let failed = snapshot.members.filter { $0.status == .failed }
+        return [
+            missing(failed.filter { !replaced.contains($0.id) }),
+            notice(failed.filter { replaced.contains($0.id) }.map(\.name)),
+        ].compactMap { $0 }
+    }
+
+    private func missing(_ failed: [ClusterMember]) -> AlarmTracker.Cause? {
+        guard let zone = failed.first?.zone else { return nil }
+        let started = failed.filter { !$0.isLaunched }.map(\.name)
+        let launched = failed.filter(\.isLaunched).map(\.name)
+        var (facts, advice): ([String], [String]) = ([], [])
+        if failed.count > 1, !zone.isEmpty, failed.allSatisfy({ $0.zone == zone }),
+            !snapshot.present.contains(where: { $0.zone == zone })
+        {
+            advice.append("No node of zone \(zone) answers: check its network first.")
+        }
+        if !started.isEmpty {
+            facts.append(
+                "\(Quantities.counted(started.count, "node")) failed: "
+                    + "\(started.joined(separator: ", ")).")
+            let name = started.count == 1 ? started[0] : "NODE"
+            advice.append("Restart each one, or remove it with `hokmd forget \(name)`.")
+        }
+        if !launched.isEmpty {
+            facts.append(
+                "\(Quantities.counted(launched.count, "server")) that the scaler launched failed: "
+                    + "\(launched.joined(separator: ", ")).")
+            advice.append("The scaler replaces the servers that it launched.")
+        }
+        return .advising(
+            .nodeFailed, facts.joined(separator: " "), todo: advice.joined(separator: " "),
+            about: started + launched)
+    }
+
+    private func notice(_ names: [String]) -> AlarmTracker.Cause? {
+        guard !names.isEmpty else { return nil }
+        return .advising(
+            .serverReplaced,
+            "\(names.joined(separator: ", ")) failed, and the cluster has enough servers again.",
+            about: names)
+    }
+}

@@ -1,0 +1,47 @@
+import Admin
+import Link
+
+/// Finds the alarms that follow from the figures in the nodes' reports.
+///
+/// Each node detects them itself. So they are never sent to a node of version 0.1.0, which would
+/// show the severity `info` as a warning.
+struct ServiceCauses {
+    /// The resumes of the last half minute.
+    var resumes = (done: 0, failed: 0)
+    var slowest: (node: String, seconds: Double)?
+    var override: ClusterFigures.Override?
+    /// In milliseconds since 1970.
+    var now: Int64
+
+    private static let failedShareMax = 0.05
+
+    var all: [AlarmTracker.Cause] { [lockedOut, slow, overridden].compactMap { $0 } }
+
+    private var lockedOut: AlarmTracker.Cause? {
+        let total = resumes.done + resumes.failed
+        guard Double(resumes.failed) > Double(total) * Self.failedShareMax else { return nil }
+        return .advising(
+            .playersLockedOut,
+            "Players cannot return to their seats: \(resumes.failed) of \(total) attempts failed "
+                + "in the last 30 s.")
+    }
+
+    private var slow: AlarmTracker.Cause? {
+        guard let slowest, slowest.seconds > AlarmKind.slowAnswerSeconds else { return nil }
+        return .advising(
+            .answersSlow,
+            "One move in a hundred on \(slowest.node) takes \(Int(slowest.seconds * 1_000)) ms "
+                + "or longer.", about: [slowest.node])
+    }
+
+    private var overridden: AlarmTracker.Cause? {
+        guard let override else { return nil }
+        let end = override.until.map { RFC3339.text(nanoseconds: $0 * 1_000_000).prefix(16) }
+            .map { "\($0.prefix(10)) \($0.suffix(5)) UTC" }
+        return AlarmTracker.Cause(
+            .policyOverridden,
+            "\(override.by ?? "An operator") switched the policy to \(override.policy), until "
+                + "\(end ?? "the policy file changes").",
+            age: .milliseconds(max(0, now - override.since)))
+    }
+}

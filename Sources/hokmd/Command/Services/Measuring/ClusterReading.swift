@@ -1,0 +1,54 @@
+import Admin
+import Gossip
+import Link
+
+/// The latest reports of all members that are present and belong to this node's cluster.
+struct ClusterReading {
+    let load: ClusterLoad
+    let statuses: [(member: ClusterMember, status: NodeReport.Status)]
+    /// Servers that take players.
+    let readyServers: Int
+    let readyCapacity: Int
+
+    init(_ snapshot: ClusterSnapshot, _ reports: ReportStore) {
+        let members = snapshot.present.filter { !snapshot.isOfOtherCluster($0) }
+        load = ClusterLoad(of: members, on: reports)
+        statuses = members.compactMap { member in
+            let isOwn = member.id == snapshot.own.id
+            return (isOwn ? reports.own?.status : reports.status(of: member.id)).map {
+                (member, $0)
+            }
+        }
+        let ready = members.filter { snapshot.view?.server($0.id)?.state == .serving }
+        readyServers = ready.count
+        readyCapacity = ClusterLoad(of: ready, on: reports).capacity
+    }
+
+    var figures: [NodeFigures] { statuses.compactMap(\.status.figures) }
+    /// The figures of the active scaler.
+    var scaling: ClusterFigures? { statuses.compactMap(\.status.cluster).first }
+
+    /// The server with the longest answer time, and that time.
+    var slowest: (node: String, seconds: Double)? {
+        statuses.compactMap { member, status in
+            status.figures?.commitP99Seconds.map { (node: member.name, seconds: $0) }
+        }.max { $0.seconds < $1.seconds }
+    }
+
+    /// - Parameter perServer: the policy's `playersPerInstance`, if it is known.
+    func seats(perServer: Int?) -> Int {
+        (scaling?.seatsPerServer ?? perServer).map { $0 * readyServers } ?? readyCapacity
+    }
+
+    func sample(seatsPerServer: Int?) -> LiveHistory.Sample {
+        var sample = LiveHistory.Sample()
+        (sample.players, sample.waiting, sample.rooms) = (load.players, load.queue, load.rooms)
+        (sample.servers, sample.seats) = (readyServers, seats(perServer: seatsPerServer))
+        sample.connections = statuses.reduce(0) { $0 + $1.status.connections }
+        sample.cpu = statuses.filter { $0.member.modes.contains(.server) }
+            .compactMap(\.status.cpuPermille).map { Double($0) / 1_000 }
+        sample.commitP99Seconds = slowest?.seconds
+        sample.longestPauseSeconds = figures.map(\.longestPauseSeconds).max() ?? 0
+        return sample
+    }
+}

@@ -1,0 +1,52 @@
+import Admin
+import Gossip
+import Link
+
+/// What a node keeps in memory about its own past and that of its cluster.
+struct LocalHistory {
+    private(set) var live = LiveHistory()
+    private(set) var own = NodeHistory()
+    private(set) var activity = RecentActivity()
+    private var meter = ActivityMeter()
+    /// From the last active scaler, so that the seats do not jump while no scaler acts.
+    private var seatsPerServer: Int?
+    private var lastUptime = Duration.zero
+
+    /// Adds a sample. Called once a second.
+    ///
+    /// - Parameter seconds: the time in seconds since 1970.
+    mutating func record(
+        _ snapshot: ClusterSnapshot, _ reports: ReportStore, uptime: Duration, at seconds: Int
+    ) {
+        defer { lastUptime = uptime }
+        let summary = NodeSummary(
+            snapshot.own, load: reports.load(of: snapshot.own.id), status: reports.own?.status)
+        own.add(summary, uptime: uptime)
+        let reading = ClusterReading(snapshot, reports)
+        seatsPerServer = reading.scaling?.seatsPerServer ?? seatsPerServer
+        var sample = reading.sample(seatsPerServer: seatsPerServer)
+        sample.seconds = (uptime - lastUptime) / .seconds(1)
+        // Includes members that are gone: their last report may not be counted yet.
+        for member in snapshot.members {
+            let isOwn = member.id == snapshot.own.id
+            let figures = isOwn ? summary.figures : reports.status(of: member.id)?.figures
+            if let figures { sample.activity += meter.increase(figures, of: member.id, at: uptime) }
+        }
+        activity.add(sample.activity, uptime: uptime, at: seconds)
+        // A node that receives no reports leaves a gap, because zero would be wrong.
+        guard snapshot.view != nil, reading.load.capacity > 0 else { return }
+        live.add(sample, uptime: uptime)
+    }
+
+    func overview(_ reading: ClusterReading) -> OverviewSummary {
+        var overview = OverviewSummary()
+        overview.readyServers = reading.readyServers
+        overview.seats = reading.seats(perServer: seatsPerServer)
+        overview.spectators = reading.figures.reduce(0) { $0 + $1.spectators }
+        overview.pausedPlayers = reading.figures.reduce(0) { $0 + $1.pausedPlayers }
+        overview.commitP99Seconds = reading.slowest?.seconds
+        overview.scaling = reading.scaling
+        overview.today = overview.scaling?.today ?? activity.today
+        return overview
+    }
+}

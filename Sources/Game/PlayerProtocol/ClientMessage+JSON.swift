@@ -13,20 +13,24 @@ extension ClientMessage {
             throw ClientMessageError(id: head.id, code: error.isSyntax ? .badJSON : .badMessage)
         }
         do throws(ErrorCode) {
-            let body = try Self.body(head.type, bytes)
-            self.init(id: head.id, body: body)
+            self = try Self.message(head, bytes)
         } catch {
             throw ClientMessageError(id: head.id, code: error)
         }
     }
 
-    private static func body(_ type: UInt64?, _ bytes: RawSpan) throws(ErrorCode) -> Body {
-        guard let type, let kind = ClientMessageKind(word: type) else { throw .unknownType }
+    private static func message(_ head: MessageHead, _ bytes: RawSpan) throws(ErrorCode) -> Self {
+        guard let type = head.type, let kind = ClientMessageKind(word: type) else {
+            throw .unknownType
+        }
         var fields = MessageFields()
+        var profile = ClientProfile()
         do throws(JSONError) {
+            if kind.entersRoom { profile = try ClientProfile(json: bytes) }
+            fields.level = profile.level
             try fields.read(try JSONScanner(bytes), for: kind)
         } catch { throw .badMessage }
-        return try fields.body(kind)
+        return Self(id: head.id, body: try fields.body(kind), profile: profile)
     }
 }
 

@@ -4,6 +4,7 @@ internal import JSON
 enum ClientMessageKind: CaseIterable {
     case create, join, quick, resume, watch, bots, trump, play, say, emote, leave, ping
     case noTrump, redeal, discard, draw
+    case sit, arrange, remove, options, start, again, back, replay, report, visit
 
     var name: StaticString {
         switch self {
@@ -23,7 +24,21 @@ enum ClientMessageKind: CaseIterable {
         case .emote: "emote"
         case .leave: "leave"
         case .ping: "ping"
+        case .sit: "sit"
+        case .arrange: "arrange"
+        case .remove: "remove"
+        case .options: "options"
+        case .start: "start"
+        case .again: "again"
+        case .back: "back"
+        case .replay: "replay"
+        case .report: "report"
+        case .visit: "visit"
         }
+    }
+
+    var entersRoom: Bool {
+        self == .create || self == .join || self == .quick || self == .resume || self == .watch
     }
 
     /// - Parameter word: the type's name as `JSONScanner.shortASCII` returns it.

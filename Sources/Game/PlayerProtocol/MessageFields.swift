@@ -3,6 +3,11 @@ internal import JSON
 
 /// The raw fields of a message of any type. `body` checks their values and builds the message.
 struct MessageFields {
+    /// The client's level, which decides whether `create` has the options of level 2.
+    var level = 1
+    private var request = TableRequestFields()
+    private var visit = VisitFields()
+    private var hasOptions = false
     private var name: String?
     private var room: String?
     private var seat: Int?
@@ -29,6 +34,11 @@ struct MessageFields {
             if scanner.null() { continue }
             switch kind {
             case .create, .join, .quick, .watch: try readJoinFields(&scanner, kind)
+            case .sit, .remove, .report, .options:
+                try request.read(&scanner, for: kind)
+                try readJoinFields(&scanner, kind)
+            case .arrange, .again, .replay, .start, .back: try request.read(&scanner, for: kind)
+            case .visit: try visit.read(&scanner)
             case .resume:
                 if scanner.key(is: "token") { token = try scanner.string() }
                 if scanner.key(is: "version") { version = try scanner.int() }
@@ -55,7 +65,10 @@ struct MessageFields {
         if scanner.key(is: "name") { name = try scanner.string() }
         if scanner.key(is: "room") { room = try scanner.string() }
         if scanner.key(is: "seat") { seat = try scanner.int(in: 0...3) }
-        if scanner.key(is: "options"), kind == .create { try readOptions(&scanner) }
+        if scanner.key(is: "options"), kind == .create || kind == .options {
+            hasOptions = true
+            try readOptions(&scanner)
+        }
     }
 
     private mutating func readMark(_ scanner: inout JSONScanner) throws(JSONError) {
@@ -74,6 +87,10 @@ struct MessageFields {
             if scanner.null() { continue }
             if scanner.key(is: "target") {
                 options.target = try scanner.int(in: TableOptions.targetRange)
+            } else if level > 1, scanner.key(is: "hosted") {
+                options.isHosted = try scanner.bool()
+            } else if level > 1, scanner.key(is: "stand_in") {
+                options.hasStandIn = try scanner.bool()
             } else if scanner.key(is: "turn_seconds") {
                 options.turnSeconds = try scanner.int(in: TableOptions.turnSecondsRange)
             } else if scanner.key(is: "bots_after") {
@@ -95,6 +112,16 @@ struct MessageFields {
         case .quick: .quick(name: try checkedName())
         case .watch: .watch(try checkedRoom())
         case .resume: try resume()
+        case .sit: .input(.table(try sit()))
+        case .arrange: .input(.table(.arrange(try required(request.order))))
+        case .remove: .input(.table(.remove(try required(seat.flatMap { Seat($0) }))))
+        case .options: .input(.table(.options(try required(hasOptions ? options : nil))))
+        case .start: .input(.table(.start))
+        case .again: .input(.table(.again(isReady: request.isReady)))
+        case .back: .input(.table(.back))
+        case .replay: .input(.table(.replay(hand: try required(request.hand))))
+        case .report: .input(.table(.report(try required(seat.flatMap { Seat($0) }))))
+        case .visit: try visit.body()
         case .bots: .input(.bots)
         case .trump: .input(.trump(try suit()))
         case .play: .input(try play())
@@ -113,6 +140,17 @@ struct MessageFields {
         guard let name else { throw .badMessage }
         guard let checked = PlayerText.checkedName(name) else { throw .badName }
         return checked
+    }
+
+    private func required<Value>(_ field: Value?) throws(ErrorCode) -> Value {
+        guard let field else { throw .badMessage }
+        return field
+    }
+
+    private func sit() throws(ErrorCode) -> TableRequest {
+        .sit(
+            seat.flatMap { Seat($0) }, name: name == nil ? nil : try checkedName(),
+            picture: request.picture)
     }
 
     private func checkedRoom() throws(ErrorCode) -> RoomCode {

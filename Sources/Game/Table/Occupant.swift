@@ -4,6 +4,9 @@ public struct Occupant: Hashable, Sendable {
     public var isBot: Bool
     public var isOnline: Bool
 
+    /// The pictures among which a person chooses.
+    public static let pictureRange = 0...6
+
     public init(name: String, isBot: Bool, isOnline: Bool = true) {
         self.name = name
         self.isBot = isBot

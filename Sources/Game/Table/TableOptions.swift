@@ -7,8 +7,15 @@ public struct TableOptions: Hashable, Sendable {
     public var turnSeconds = 30
     /// After how many seconds bots take the free seats, 0–3,600; `nil` is never.
     public var botsAfterSeconds: Int?
+    /// Whether a host arranges the seats and starts the match.
+    public var isHosted = false
+    /// Whether bots stand in for absent persons, and watchers may take seats during a match.
+    public var hasStandIn = false
     /// Whether players who ask for any free seat (`quick`) may get one here.
     public var isPublic = false
+
+    /// Whether the room follows level 2 of the protocol.
+    public var isLevel2: Bool { isHosted || hasStandIn }
 
     public static let targetRange = 1...25
     public static let turnSecondsRange = 0...300

@@ -54,6 +54,7 @@ extension Room {
         }
         do throws(RuleViolation) {
             switch input {
+            case .table: throw .stale
             case .bots: try fillWithBots(now: now)
             case .trump(let suit): try name(trump: suit, by: seat, now: now)
             case .play(let card, let mark): try play(card, at: mark, by: seat, now: now)

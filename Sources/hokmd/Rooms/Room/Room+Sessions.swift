@@ -10,6 +10,7 @@ extension Room {
         var id: Int64?
         /// Seconds since 1970, for the token's expiry.
         var wallClock: UInt64
+        var profile = ClientProfile()
     }
 
     /// Gives a player a free seat.

@@ -1,0 +1,25 @@
+public import Core
+
+// All options as bytes. `TableIdentity` stores only those that a table of level 1 has.
+extension TableOptions {
+    public func encodeWhole(into writer: inout WireWriter) {
+        writer.count(target)
+        writer.count(turnSeconds)
+        writer.count(botsAfterSeconds.map { $0 + 1 } ?? 0)
+        writer.flags([isPublic, isHosted, hasStandIn])
+        writer.byte(houseRules.rawValue)
+    }
+
+    public init(whole reader: inout WireReader) throws(WireError) {
+        self.init()
+        target = try reader.count(max: Self.targetRange.upperBound)
+        guard Self.targetRange.contains(target) else { throw .badValue }
+        turnSeconds = try reader.count(max: Self.turnSecondsRange.upperBound)
+        let botsAfter = try reader.count(max: Self.botsAfterSecondsRange.upperBound + 1)
+        botsAfterSeconds = botsAfter == 0 ? nil : botsAfter - 1
+        let flags = try reader.flags(count: 3)
+        (isPublic, isHosted, hasStandIn) = (flags[0], flags[1], flags[2])
+        guard let rules = HouseRules(rawValue: try reader.byte()) else { throw .badValue }
+        houseRules = rules
+    }
+}

@@ -1,0 +1,29 @@
+public import Core
+
+// Fields that several binary formats of level 2 have.
+extension WireWriter {
+    /// Writes up to seven flags as one byte, the first one as the lowest bit.
+    public mutating func flags(_ flags: [Bool]) {
+        byte(flags.reversed().reduce(0) { $0 << 1 | ($1 ? 1 : 0) })
+    }
+}
+
+extension WireReader {
+    @_lifetime(self: copy self)
+    public mutating func flags(count: Int) throws(WireError) -> [Bool] {
+        let bits = try byte()
+        guard bits >> count == 0 else { throw .badValue }
+        return (0..<count).map { bits >> $0 & 1 == 1 }
+    }
+
+    @_lifetime(self: copy self)
+    public mutating func picture() throws(WireError) -> UInt8 {
+        UInt8(try count(max: Occupant.pictureRange.upperBound))
+    }
+}
+
+extension Seat {
+    public init(from reader: inout WireReader) throws(WireError) {
+        self = Self.all[try reader.count(max: Self.all.count - 1)]
+    }
+}

@@ -1,0 +1,27 @@
+internal import Game
+internal import JSON
+
+extension ClientProfile {
+    /// The largest integer that JavaScript represents exactly.
+    private static let keyMax = (1 << 53) - 1
+
+    /// Reads the profile from a message that enters a room. Without `level`, the other fields are
+    /// unknown fields of level 1, and so may have any value.
+    init(json bytes: RawSpan) throws(JSONError) {
+        self.init()
+        var scanner = try JSONScanner(bytes)
+        try scanner.enterObject()
+        var second = copy scanner
+        while scanner.nextMember() {
+            if scanner.key(is: "level"), let asked = try? scanner.int(), asked > 1 { level = 2 }
+        }
+        while level > 1, second.nextMember() {
+            if second.null() { continue }
+            if second.key(is: "picture") {
+                picture = UInt8(try second.int(in: Occupant.pictureRange))
+            } else if second.key(is: "key") {
+                key = UInt64(try second.int(in: 1...Self.keyMax))
+            }
+        }
+    }
+}

@@ -1,0 +1,30 @@
+public import Core
+internal import Game
+
+/// What a client sends about itself when it enters a room.
+public struct ClientProfile: Equatable, Sendable {
+    /// The level of the protocol that the client understands: 1 or 2.
+    public var level: Int
+    public var picture: UInt8?
+    /// A random number above 0 that the client keeps, by which a room recognises its person.
+    public var key: UInt64?
+
+    public init(level: Int = 1, picture: UInt8? = nil, key: UInt64? = nil) {
+        self.level = level
+        self.picture = picture
+        self.key = key
+    }
+
+    public func encode(into writer: inout WireWriter) {
+        writer.flags([level > 1, picture != nil, key != nil])
+        if let picture { writer.byte(picture) }
+        if let key { writer.fixed(key) }
+    }
+
+    public init(from reader: inout WireReader) throws(WireError) {
+        let flags = try reader.flags(count: 3)
+        level = flags[0] ? 2 : 1
+        if flags[1] { picture = try reader.picture() }
+        if flags[2] { key = try reader.fixed(UInt64.self) }
+    }
+}

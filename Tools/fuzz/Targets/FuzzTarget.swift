@@ -9,6 +9,8 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
     case websocket
     /// The header `Origin` of a browser, and the entries of the option `allow-origin`.
     case origin
+    /// A word list, and the players' texts that it filters.
+    case words
     case json
     /// A table's snapshot.
     case snapshot
@@ -31,6 +33,7 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
         case .view: ViewFuzz.decode(bytes)
         case .websocket: WebSocketFuzz.parse(bytes)
         case .origin: OriginFuzz.parse(bytes)
+        case .words: WordFilterFuzz.filter(bytes)
         case .json: JSONFuzz.scan(bytes)
         case .snapshot: SnapshotFuzz.decode(bytes)
         case .figures: ReportFuzz.decode(bytes)

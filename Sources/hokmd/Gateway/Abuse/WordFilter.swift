@@ -1,0 +1,76 @@
+/// The words that an operator does not accept in names and chat.
+///
+/// The entries form a trie, so the time for a text does not grow with the length of the list.
+public struct WordFilter: Sendable {
+    public enum Scope: String, CaseIterable, Sendable {
+        case names, chat
+    }
+
+    struct Entry {
+        /// A space at either end requires the boundary of a word there.
+        var runs: [LetterRun]
+        var isException: Bool
+        var scopes: [Scope]
+
+        func matches(_ text: ArraySlice<LetterRun>) -> Bool {
+            zip(runs.indices, text).allSatisfy { index, run in
+                // Next to a `*`, further letters belong to the rest of the word.
+                index == 0 || index == runs.count - 1
+                    ? run.count >= runs[index].count : run.matches(runs[index])
+            }
+        }
+    }
+
+    private struct Edge: Hashable {
+        let node: Int
+        let scalar: Unicode.Scalar
+    }
+
+    /// The root is node 0.
+    private var children: [Edge: Int] = [:]
+    private var entries: [Int: [Entry]] = [:]
+    /// The number of entries, including exceptions.
+    public private(set) var count = 0
+
+    /// A filter that accepts everything.
+    public init() {}
+
+    mutating func add(_ entry: Entry) {
+        var node = 0
+        for run in entry.runs {
+            let edge = Edge(node: node, scalar: run.scalar)
+            node = children[edge] ?? children.count + 1
+            children[edge] = node
+        }
+        entries[node, default: []].append(entry)
+        count += 1
+    }
+
+    public func refuses(_ text: String, in scope: Scope) -> Bool {
+        count > 0 && FoldedText(text).readings.contains { refuses(LetterRun.runs(of: $0), scope) }
+    }
+
+    /// Whether an entry matches at a place that no exception covers.
+    private func refuses(_ runs: [LetterRun], _ scope: Scope) -> Bool {
+        var exceptedThrough = -1
+        for start in runs.indices {
+            var (node, refusedThrough) = (0, -1)
+            for end in start..<runs.count {
+                guard let child = children[Edge(node: node, scalar: runs[end].scalar)] else {
+                    break
+                }
+                node = child
+                for entry in entries[node] ?? []
+                where entry.scopes.contains(scope) && entry.matches(runs[start...end]) {
+                    if entry.isException {
+                        exceptedThrough = max(exceptedThrough, end)
+                    } else {
+                        refusedThrough = end
+                    }
+                }
+            }
+            if refusedThrough > exceptedThrough { return true }
+        }
+        return false
+    }
+}

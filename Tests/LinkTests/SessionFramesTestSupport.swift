@@ -39,7 +39,16 @@ struct FrameDraw {
         options.turnSeconds = number(TableOptions.turnSecondsRange)
         options.botsAfterSeconds = coin() ? number(TableOptions.botsAfterSecondsRange) : nil
         options.isPublic = coin()
+        guard coin() else { return options }
+        options.isHosted = coin()
+        options.hasStandIn = coin()
+        options.houseRules = HouseRules(players: number(2...4), allowsRedeal: coin())
         return options
+    }
+
+    mutating func profile() -> ClientProfile {
+        guard coin() else { return ClientProfile() }
+        return ClientProfile(level: 2, picture: UInt8(number(0...6)), key: coin() ? word() : nil)
     }
 
     mutating func attach(to room: RoomCode) -> Attach {
@@ -62,7 +71,7 @@ struct FrameDraw {
     }
 
     mutating func input() -> PlayerInput {
-        switch number(0...5) {
+        switch number(0...7) {
         case 0: .bots
         case 1: .trump(Suit.allCases[number(0...3)])
         case 2:
@@ -71,6 +80,8 @@ struct FrameDraw {
                 coin() ? TurnMark(hand: number(0...Int(Int32.max)), ply: number(0...51)) : nil)
         case 3: .say(name())
         case 4: .emote(name())
+        case 5: .table(.sit(seat(), name: name(), picture: UInt8(number(0...6))))
+        case 6: .table(.options(options()))
         default: .leave
         }
     }
@@ -80,7 +91,7 @@ struct FrameDraw {
         case 6: return .withdraw(session(), room())
         case 0:
             let room = room()
-            return .attach(session(), id: id(), room, attach(to: room))
+            return .attach(session(), id: id(), room, attach(to: room), profile())
         case 1: return .input(session(), id: id(), room(), index: word(), input())
         case 2: return .detach(session(), room())
         case 3: return .seek(session(), id: id(), name: name(), wasFull: coin())
@@ -93,7 +104,8 @@ struct FrameDraw {
         switch number(0...11) {
         case 0:
             let attached = Attached(
-                room: room(), seat: seat(), roomInstance: word(), version: word())
+                room: room(), seat: seat(), roomInstance: word(), version: word(),
+                level: number(1...2))
             return .attached(session(), attached, message: coin() ? bytes() : nil)
         case 1: return .refused(session(), ErrorCode.allCases.randomElement(using: &generator)!)
         case 2: return .moved(session())

@@ -35,6 +35,11 @@ public struct GatewayLimits: Sendable {
     /// household or a café but not for an attack. Behind a proxy that is not in `proxies`, all
     /// clients share the proxy's address.
     public var connectionsPerAddressMax = 256
+    /// The rooms that one address may open in a minute; 0 for no limit. `nil` follows
+    /// `connectionsPerAddressMax`.
+    public var roomsPerAddressMax: Int?
+    /// The same for tries of room codes that do not exist.
+    public var wrongCodesPerAddressMax: Int?
     /// Whether loopback counts as an address. Such connections come from a proxy on the same
     /// machine or from tests.
     public var countsLoopback = false

@@ -115,7 +115,7 @@ import Testing
     ) throws {
         var bench = TableBench()
         let first = bench.player(text.replacing("ROOM", with: "\(bench.room)"))
-        guard case .to(let node, .attach(_, _, let room, _)) = try #require(first.first) else {
+        guard case .to(let node, .attach(_, _, let room, _, _)) = try #require(first.first) else {
             Issue.record("\(first)")
             return
         }
@@ -164,7 +164,7 @@ import Testing
     private func asked(_ events: some Collection<TableBench.Event>) -> (
         node: NodeID, room: RoomCode
     )? {
-        guard case .to(let node, .attach(_, _, let room, .create)) = events.first else {
+        guard case .to(let node, .attach(_, _, let room, .create, _)) = events.first else {
             return nil
         }
         return (node, room)

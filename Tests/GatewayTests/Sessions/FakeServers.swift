@@ -141,7 +141,7 @@ struct FakeServers {
 
     private mutating func receive(_ frame: GatewayFrame, on node: NodeID) {
         switch frame {
-        case .attach(let session, let id, let code, let attach):
+        case .attach(let session, let id, let code, let attach, _):
             takeOver(code, on: node)
             guard let view = servers[node]?.view, owner(of: code, in: view) == node,
                 rooms[code].map({ $0.holder == node }) ?? true

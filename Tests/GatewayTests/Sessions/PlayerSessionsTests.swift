@@ -20,7 +20,7 @@ import Testing
                 switch frame {
                 case .echo(let session, _, let isBinary, let payload):
                     return .echoed(session, isBinary: isBinary, payload)
-                case .attach(let session, _, let room, _):
+                case .attach(let session, _, let room, _, _):
                     let attached = Attached(
                         room: room, seat: Seat(0), roomInstance: 1, version: 1)
                     return .attached(
@@ -40,7 +40,7 @@ import Testing
         private var waiting: (count: Int, promise: EventLoopPromise<Void>)?
 
         func send(_ frames: [GatewayFrame], to node: NodeID) {
-            for case .attach(let session, _, let room, _) in frames {
+            for case .attach(let session, _, let room, _, _) in frames {
                 let attached = Attached(room: room, seat: Seat(0), roomInstance: 1, version: 1)
                 sessions?.receive(
                     [.attached(session, attached, message: Array("joined".utf8))], from: node)

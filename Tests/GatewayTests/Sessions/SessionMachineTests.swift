@@ -34,7 +34,7 @@ private struct Bench {
         machine.received(
             bytes.span.bytes, now: now, wallClock: 1_234, router: &router, using: &generator,
             effects: &effects)
-        return effects
+        return effects.filter { !$0.countsAnswer }
     }
 
     mutating func rooms(_ frame: RoomFrame) -> [SessionEffect] {
@@ -42,13 +42,13 @@ private struct Bench {
         machine.received(
             frame, from: Self.node, now: now, router: &router, using: &generator,
             effects: &effects)
-        return effects
+        return effects.filter { !$0.countsAnswer }
     }
 
     mutating func tick() -> [SessionEffect] {
         var effects: [SessionEffect] = []
         machine.tick(now: now, router: router, effects: &effects)
-        return effects
+        return effects.filter { !$0.countsAnswer }
     }
 
     mutating func join() {

@@ -21,6 +21,11 @@ func view(
         }, voters: Voters([]))
 }
 
+extension SessionEffect {
+    /// Transcripts leave these effects out. `SessionMonitorTests` checks them.
+    var countsAnswer: Bool { if case .countAnswer = self { true } else { false } }
+}
+
 /// The sessions of one event loop between two servers, on time that the test advances. Each call
 /// returns the effects of its input, so a test reads like a transcript.
 struct TableBench {
@@ -78,7 +83,7 @@ struct TableBench {
         }
         let effects = table.effects.compactMap { effect -> Event? in
             guard case .session(let id, let effect) = effect, id == self.id else { return nil }
-            return .player(effect)
+            return effect.countsAnswer ? nil : .player(effect)
         }
         drop()
         return frames + effects

@@ -9,20 +9,24 @@ struct FilesCheck {
     let settings: Settings
 
     var findings: [CheckFinding] {
-        [keyFile, stateDirectory] + policy + auditLog + adminPort + certificate
+        [keyFile, stateDirectory] + policy + auditLog + adminPort + certificate + wordFilter
     }
 
-    /// Throws if the admin port or a certificate would prevent the node from starting. Called
-    /// before gossip starts: otherwise the node would join or found a cluster, or launch servers,
-    /// only to leave at once.
+    /// Throws if the admin port, the word filter or a certificate would prevent the node from
+    /// starting. Called before gossip starts: otherwise the node would join or found a cluster, or
+    /// launch servers, only to leave at once.
     func requireUsable() throws(Failure) {
-        if let wrong = adminPort.first(where: { $0.outcome == .error }) {
+        if let wrong = (adminPort + wordFilter).first(where: { $0.outcome == .error }) {
             throw Failure(.badConfiguration, "\(wrong.subject): \(wrong.text)")
         }
         guard let files = try settings.certificate() else { return }
         do throws(TLSError) {
             _ = try files.validity()
         } catch { throw Failure(.badConfiguration, error.description) }
+    }
+
+    private var wordFilter: [CheckFinding] {
+        settings.wordFilterPath.map { [WordFilterFile.finding(for: $0)] } ?? []
     }
 
     private var keyFile: CheckFinding {

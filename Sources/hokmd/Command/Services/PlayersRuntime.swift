@@ -19,12 +19,15 @@ struct PlayersRuntime {
     private let report: CounterReport
     private let reporting: RepeatedTask
     private let refreshing: RepeatedTask?
+    private let moderating: RepeatedTask
     private let live: LiveLoops
     private let rooms: RoomsService?
     private let numbers: GatewayNumbers
 
     /// How often refusals are logged.
     private static let reportInterval = TimeAmount.seconds(60)
+    /// How often the word filter's file is read.
+    private static let moderationInterval = Duration.seconds(2)
 
     /// - Parameter rooms: the rooms of this process; nil if it hosts none.
     static func start(
@@ -42,6 +45,10 @@ struct PlayersRuntime {
                     log: log)
             }
             if let tls { node.register(tls) }
+            let moderation = Moderation(limits: settings.gatewayLimits)
+            let words = try settings.wordFilterPath.map {
+                try WordFilterFile(path: $0, moderation: moderation, log: log)
+            }
             let listener = try await PlayerListener.start(
                 host: players.host, port: players.port, group: group,
                 limits: settings.gatewayLimits,
@@ -58,7 +65,8 @@ struct PlayersRuntime {
                     eventLoop: loop.eventLoop, identity: identity, keyring: keyring,
                     gossip: gossip, reports: node.reports, local: local, logger: log)
                 let sessions = PlayerSessions(
-                    loop: loop, servers: links, tokens: tokens, hold: loop.limits.holdTimeMax)
+                    loop: loop, servers: links, tokens: tokens, hold: loop.limits.holdTimeMax,
+                    moderation: moderation)
                 rooms?.register(number, sessions.port(of: links.own))
                 links.start(sessions)
                 loops.add(links, on: loop.eventLoop)
@@ -75,11 +83,17 @@ struct PlayersRuntime {
             let reporting = group.next().scheduleRepeatedTask(
                 initialDelay: reportInterval, delay: reportInterval
             ) { _ in report.log() }
+            let moderating = group.next().scheduleRepeatedTask(
+                initialDelay: .zero, delay: gossip.timeScale.amount(moderationInterval)
+            ) { _ in
+                moderation.expire(now: gossip.timeScale.instant(.now()))
+                if let words { NIOThreadPool.singleton.submit { _ in words.reloadIfChanged() } }
+            }
             node.loops.add(group)
             return PlayersRuntime(
                 listener: listener, address: address, group: group, links: loops, report: report,
                 reporting: reporting, refreshing: tls?.startReloading(gossip, on: group.next()),
-                live: node.loops, rooms: rooms, numbers: numbers)
+                moderating: moderating, live: node.loops, rooms: rooms, numbers: numbers)
         } catch {
             try? await group.shutdownGracefully()
             throw error
@@ -90,6 +104,7 @@ struct PlayersRuntime {
     /// connections are closed.
     func stop(spread: Duration) async {
         reporting.cancel()
+        moderating.cancel()
         refreshing?.cancel()
         await listener.closeAll(.serviceRestart, spread: spread)
         report.log()

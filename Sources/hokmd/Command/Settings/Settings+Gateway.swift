@@ -25,6 +25,9 @@ extension Settings {
         }
     }
 
+    /// The file of the word filter; nil if there is none, or if this node has no player port.
+    var wordFilterPath: String? { playersAddress == nil ? nil : wordFilter?.text }
+
     /// How long a stop takes to close the players' sockets, one after the other. In mode `all` a
     /// node must stop within 5 s altogether.
     var playersSpread: Duration { mode == .all ? min(drainSpread, .seconds(1)) : drainSpread }
@@ -43,6 +46,8 @@ extension Settings {
         var limits = GatewayLimits()
         limits.connectionsMax = connectionsMax
         limits.connectionsPerAddressMax = connectionsPerAddressMax
+        limits.roomsPerAddressMax = roomsPerAddressMax.perMinute
+        limits.wrongCodesPerAddressMax = wrongCodesPerAddressMax.perMinute
         limits.holdTimeMax = hold
         limits.proxies = proxyProtocolFrom
         limits.proxyProtocol = proxyProtocol

@@ -33,6 +33,9 @@ struct Settings: Sendable, Equatable {
     var weight = 100
     var connectionsMax = 20_000
     var connectionsPerAddressMax = 256
+    var roomsPerAddressMax = QuotaSetting.auto
+    var wrongCodesPerAddressMax = QuotaSetting.auto
+    var wordFilter: FilePath?
     var origins: [Origin] = []
     var proxyProtocolFrom: [AddressNetwork] = []
     var proxyProtocol = ProxyProtocolUse.optional
@@ -108,7 +111,7 @@ struct Settings: Sendable, Equatable {
         ),
         Setting(
             "admin-token-file", optional: \.adminTokenFile, absent: "no token",
-            "A file with the admin port's token on one line, protected like the key file. Clients must send the token as `Authorization: Bearer …`."
+            "A file with the admin port's token on one line, or with a line `NAME:ROLE:TOKEN` for each operator, protected like the key file. Clients must send the token as `Authorization: Bearer …`."
         ),
         Setting(
             "audit-log", optional: \.auditLog, absent: "none",
@@ -163,6 +166,18 @@ struct Settings: Sendable, Equatable {
         Setting(
             "connections-per-address-max", \.connectionsPerAddressMax, in: 1...1_000_000,
             "The maximum number of player connections from one IPv4 address or one IPv6 /64; loopback is not counted. Behind a proxy that `proxy-protocol-from` does not name, all players have the proxy's address."
+        ),
+        Setting(
+            "rooms-per-address-max", \.roomsPerAddressMax,
+            "How many rooms one address may open in a minute, with `create` or `quick`; one that its player leaves is not counted. `auto`: 256, or `connections-per-address-max` if that is higher."
+        ),
+        Setting(
+            "wrong-codes-per-address-max", \.wrongCodesPerAddressMax,
+            "How many invitations to rooms that do not exist one address may try in a minute. `auto`: 64, or a quarter of `connections-per-address-max` if that is higher."
+        ),
+        Setting(
+            "word-filter", optional: \.wordFilter, absent: "no filter",
+            "A file with the words that are refused in names and chat, one per line. An edit takes effect within seconds; an empty file switches the filter off."
         ),
         Setting(
             "allow-origin", list: \.origins, absent: "the same host only",

@@ -111,6 +111,8 @@ extension Admission {
 
     static func origin(of address: Address?, limits: GatewayLimits) -> Origin? {
         guard let address, !address.isLoopback || limits.countsLoopback else { return nil }
+        // The address of a proxy is not counted, because all of its clients share it.
+        guard !limits.isProxy(address) else { return nil }
         return address.isIPv4
             ? Origin(isIPv6: false, bits: UInt64(UInt32(truncatingIfNeeded: address.low)))
             : Origin(isIPv6: true, bits: address.high)

@@ -24,9 +24,7 @@ final class ClientAdmission {
         self.limits = limits
         self.counters = counters
         address = socketAddress.flatMap { Address($0) }
-        // The address of a proxy is not counted, because all of its clients share it.
-        let isProxy = address.map { limits.isProxy($0) } ?? false
-        origin = isProxy ? nil : Admission.origin(of: address, limits: limits)
+        origin = Admission.origin(of: address, limits: limits)
         decision = admission.admit(origin)
         if decision == .admitted { counters.count(.connections) }
         countRefusal()
@@ -43,8 +41,7 @@ final class ClientAdmission {
     /// Replaces the address by the one that the proxy named.
     func identify(as address: Address) {
         self.address = address
-        let next =
-            limits.isProxy(address) ? nil : Admission.origin(of: address, limits: limits)
+        let next = Admission.origin(of: address, limits: limits)
         let before = decision
         decision = admission.reassign(decision, from: origin, to: next)
         origin = next
@@ -76,7 +73,7 @@ final class ClientAdmission {
 }
 
 extension GatewayLimits {
-    fileprivate func isProxy(_ address: Address) -> Bool {
+    func isProxy(_ address: Address) -> Bool {
         proxies.contains { $0.contains(address) }
     }
 }

@@ -9,8 +9,10 @@ public final class PlayerSession: WebSocketSession {
     let id: SessionID
     private let sessions: PlayerSessions
     private var connection: WebSocketConnection?
+    var monitor: SessionMonitor
 
-    init(id: SessionID, sessions: PlayerSessions) {
+    init(id: SessionID, sessions: PlayerSessions, monitor: SessionMonitor) {
+        self.monitor = monitor
         self.id = id
         self.sessions = sessions
     }
@@ -40,18 +42,28 @@ public final class PlayerSession: WebSocketSession {
 
     public func closed(_ ending: WebSocketMachine.Ending, now: Instant) {
         connection = nil
+        monitor.closed(now: now)
         sessions.closed(id)
     }
 }
 
 extension PlayerSession: SessionSocket {
+    /// Rooms send their answers as finished JSON, which always begins with the type.
+    private static let errorPrefix = Array(#"{"type":"error""#.utf8)
+
     func wake(at time: Instant) {
         connection?.wake(at: time)
     }
 
     func perform(_ effect: SessionEffect) {
         switch effect {
-        case .send(let message): connection?.send(text: message.span.bytes)
+        case .send(let message):
+            if message.starts(with: Self.errorPrefix) {
+                connection?.loop.counters.count(.errorsSent)
+            }
+            connection?.send(text: message.span.bytes)
+        case .countAnswer(let refusal):
+            if let connection { monitor.answered(refusal, now: connection.loop.now) }
         case .close(let code):
             connection?.close(WebSocketCloseCode(rawValue: code.rawValue), reason: code.reason)
         case .pauseReading: connection?.pauseReading()

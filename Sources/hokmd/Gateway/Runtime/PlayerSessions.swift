@@ -10,6 +10,7 @@ public import PlayerProtocol
 public final class PlayerSessions: SessionSource {
     private let loop: ConnectionLoop
     private let servers: any ServerPort
+    private let moderation: Moderation
     private var gateway: GatewayServer
     private var sockets: [SessionID: any SessionSocket] = [:]
     private var generator = SystemRandomNumberGenerator()
@@ -18,9 +19,12 @@ public final class PlayerSessions: SessionSource {
     /// - Parameters:
     ///   - servers: sends frames to all servers; used by this loop only.
     ///   - hold: how long a player's socket is kept open while the room is unreachable.
+    ///   - moderation: shared by all loops; `nil` gives this loop its own.
     public init(
-        loop: ConnectionLoop, servers: any ServerPort, tokens: SeatTokens, hold: Duration
+        loop: ConnectionLoop, servers: any ServerPort, tokens: SeatTokens, hold: Duration,
+        moderation: Moderation? = nil
     ) {
+        self.moderation = moderation ?? Moderation(limits: loop.limits)
         self.loop = loop
         self.servers = servers
         gateway = GatewayServer(
@@ -28,7 +32,10 @@ public final class PlayerSessions: SessionSource {
     }
 
     public func session(for address: SocketAddress?, now: Instant) -> PlayerSession {
-        PlayerSession(id: gateway.sessions.newID(), sessions: self)
+        let monitor = SessionMonitor(
+            origin: Admission.origin(of: address, limits: loop.limits), moderation: moderation,
+            counters: loop.counters)
+        return PlayerSession(id: gateway.sessions.newID(), sessions: self, monitor: monitor)
     }
 
     public func echo(_ room: RoomCode, now: Instant) -> RoomEchoSession {
@@ -72,7 +79,8 @@ extension PlayerSessions {
     func received(_ text: RawSpan, from session: PlayerSession, now: Instant) {
         gateway.sessions.received(
             text, from: session.id, now: now, wallClock: WallClock.milliseconds,
-            using: &generator)
+            using: &generator
+        ) { session.monitor.screen($0, now: now) }
         performEffects()
     }
 
@@ -113,8 +121,8 @@ extension PlayerSessions {
         performEffects()
     }
 
-    public func linkUp(_ node: NodeID) {
-        gateway.linkUp(node, now: loop.now)
+    public func linkUp(_ node: NodeID, version: UInt16 = ProtocolRange.ours.newest) {
+        gateway.linkUp(node, version: version, now: loop.now)
         performEffects()
     }
 

@@ -28,4 +28,6 @@ public enum SessionEffect: Equatable, Sendable {
     case countHeldTooLong
     /// Counts a notice to a player that the room is lost.
     case countLossNotice
+    /// Counts the answer to a request for a place in a room.
+    case countAnswer(refusal: ErrorCode?)
 }

@@ -62,10 +62,7 @@ extension SessionMachine {
             }
             state = .attaching(attaching)
             guard let node else { return }
-            effects.append(
-                .toServer(
-                    node,
-                    .attach(id, id: attaching.reply.id, attaching.room, attaching.attach)))
+            send(attaching, to: node, router, now: now, effects: &effects)
         case .queued(var queued):
             queued.reroute(id, router, isNewView: isNewView, now: now, effects: &effects)
             state = .queued(queued)
@@ -77,6 +74,20 @@ extension SessionMachine {
             requestRejoin(rejoining, router, isNewView: isNewView, now: now, effects: &effects)
         case .fresh, .closed: return
         }
+    }
+
+    /// Sends the request for a place, in the form that this server can read.
+    private mutating func send(
+        _ attaching: AttachRequest, to node: NodeID, _ router: Router, now: Instant,
+        effects: inout [SessionEffect]
+    ) {
+        let readsLevel2 = router.readsLevel2(node)
+        guard let attach = readsLevel2 ? attaching.attach : attaching.attach.atLevel1 else {
+            return refused(.notSupported, attaching, now: now, router: router, effects: &effects)
+        }
+        let profile = readsLevel2 ? profile : ClientProfile()
+        effects.append(
+            .toServer(node, .attach(id, id: attaching.reply.id, attaching.room, attach, profile)))
     }
 
     /// Asks for another new room if the server that was asked first is out of reach.
@@ -128,11 +139,17 @@ extension SessionMachine {
         now: Instant, effects: inout [SessionEffect]
     ) {
         var rejoining = rejoining
-        let membership = rejoining.membership
-        let route = router.route(to: membership.room)
+        let route = router.route(to: rejoining.membership.room)
         let node = rejoining.attempt.follow(route, isNewView: isNewView, now: now)
+        if let node {
+            guard rejoining.membership.level == 1 || router.readsLevel2(node) else {
+                // The room continues at level 1. The client learns that when it resumes.
+                return close(.restart, effects: &effects)
+            }
+            rejoining.membership.sendRejoin(
+                as: profile, to: node, router, reading: &reading, effects: &effects)
+        }
         state = .rejoining(rejoining)
-        if let node { membership.sendRejoin(to: node, effects: &effects) }
     }
 
     // MARK: Timeouts
@@ -153,8 +170,7 @@ extension SessionMachine {
     ) {
         guard attaching.reply != .given else { return closeAfterHold(effects: &effects) }
         attaching.release(id, effects: &effects)
-        becomeFresh(now: now, effects: &effects)
-        refuse(attaching.reply.id, .unavailable, effects: &effects)
+        refusePlace(attaching.reply.id, .unavailable, now: now, effects: &effects)
         for held in attaching.pending.inputs { refuse(held.id, .notJoined, effects: &effects) }
     }
 
@@ -163,8 +179,7 @@ extension SessionMachine {
         _ queued: LobbyRequest, now: Instant, effects: inout [SessionEffect]
     ) {
         guard queued.reply != .given else { return closeAfterHold(effects: &effects) }
-        becomeFresh(now: now, effects: &effects)
-        refuse(queued.reply.id, .unavailable, effects: &effects)
+        refusePlace(queued.reply.id, .unavailable, now: now, effects: &effects)
     }
 
     /// Closes the socket of a player whose room was unreachable for longer than `hold`.

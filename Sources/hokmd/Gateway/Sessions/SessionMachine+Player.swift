@@ -8,17 +8,23 @@ internal import PlayerProtocol
 extension SessionMachine {
     mutating func handle(
         _ message: ClientMessage, now: Instant, wallClock: Int64, router: inout Router,
-        using generator: inout some RandomNumberGenerator, effects: inout [SessionEffect]
+        using generator: inout some RandomNumberGenerator, effects: inout [SessionEffect],
+        screen: (ClientMessage.Body) -> ErrorCode?
     ) {
+        switch (message.body, state) {
+        case (.ping, _), (.visit, _), (.input, _), (_, .fresh): break
+        default: return refuse(message.id, .alreadyJoined, effects: &effects)
+        }
+        if let code = screen(message.body) { return refuse(message.id, code, effects: &effects) }
         switch message.body {
+        case .visit:
+            if let id = message.id { effects.append(.send(ServerMessage.ok(re: id, version: 0))) }
         case .ping:
             effects.append(.send(ServerMessage.pong(re: message.id, time: wallClock)))
         case .input(let input):
             submit(input, id: message.id, effects: &effects)
         case .create, .join, .quick, .resume, .watch:
-            guard case .fresh = state else {
-                return refuse(message.id, .alreadyJoined, effects: &effects)
-            }
+            profile = message.profile
             requestSeat(message, now: now, router: &router, using: &generator, effects: &effects)
         }
     }
@@ -42,16 +48,16 @@ extension SessionMachine {
             guard let claim = tokens.open(token) else {
                 // This node may have yet to receive the key of a valid token. The answer
                 // `unavailable` keeps the client from discarding the token.
-                return refuse(
-                    message.id, tokens.mayOpenLater(token) ? .unavailable : .badToken,
+                return refusePlace(
+                    message.id, tokens.mayOpenLater(token) ? .unavailable : .badToken, now: now,
                     effects: &effects)
             }
             (room, attach) = (claim.room, .resume(claim, version: version))
         case .quick(let name):
             return seek(
                 name, .owed(id: message.id), now: now, router: router, effects: &effects)
-        case .ping, .input:
-            preconditionFailure("pings and inputs are not requests for a seat")
+        case .ping, .visit, .input:
+            preconditionFailure("this message is no request for a seat")
         }
         self.attach(
             to: room, attach, .owed(id: message.id), now: now, router: router, effects: &effects)

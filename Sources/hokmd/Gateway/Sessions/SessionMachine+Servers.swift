@@ -55,10 +55,11 @@ extension SessionMachine {
         var attaching = attaching
         switch frame {
         case .attached(_, let attached, let message):
+            effects.append(.countAnswer(refusal: nil))
             if let message { effects.append(.send(message)) }
-            let membership = RoomMembership(attached, session: id, pending: attaching.pending)
+            var membership = RoomMembership(attached, session: id, pending: attaching.pending)
+            membership.sendPendingInputs(to: node, router, reading: &reading, effects: &effects)
             state = .joined(SessionState.Joined(membership: membership, node: node))
-            membership.sendPendingInputs(to: node, effects: &effects)
         case .refused(_, let code):
             guard code == .overloaded, case .create = attaching.attach else {
                 return refused(code, attaching, now: now, router: router, effects: &effects)
@@ -92,8 +93,7 @@ extension SessionMachine {
         effects: inout [SessionEffect]
     ) {
         guard case .quick(let name, _) = attaching.attach else {
-            becomeFresh(now: now, effects: &effects)
-            refuse(attaching.reply.id, code, effects: &effects)
+            refusePlace(attaching.reply.id, code, now: now, effects: &effects)
             for held in attaching.pending.inputs { refuse(held.id, .notJoined, effects: &effects) }
             return
         }
@@ -123,7 +123,11 @@ extension SessionMachine {
     ) {
         var rejoining = rejoining
         switch frame {
-        case .attached:
+        case .attached(_, let attached, _):
+            // The level drops if a server of release 0.1.0 ran the room in between.
+            guard attached.level == rejoining.membership.level else {
+                return close(.restart, effects: &effects)
+            }
             if let notice = rejoining.membership.pause.attached() { effects.append(.send(notice)) }
             state = .joined(
                 SessionState.Joined(membership: rejoining.membership, node: node))
@@ -169,8 +173,7 @@ extension SessionMachine {
             queued.reply = .given
             queued.position = position
         case .refused(_, let code):
-            becomeFresh(now: now, effects: &effects)
-            return refuse(queued.reply.id, code, effects: &effects)
+            return refusePlace(queued.reply.id, code, now: now, effects: &effects)
         case .matched(_, let room, let isNew):
             return attach(
                 to: room, .quick(name: queued.name, isNew: isNew), queued.reply,

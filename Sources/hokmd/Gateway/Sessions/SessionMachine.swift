@@ -19,6 +19,8 @@ public struct SessionMachine {
     /// How long the socket is kept open while the room is unreachable.
     let hold: Duration
     var state: SessionState
+    /// What the client sent about itself with its latest request for a place.
+    var profile = ClientProfile()
     private var rate: RateLimit
     var reading = ReadGate()
 
@@ -62,9 +64,11 @@ public struct SessionMachine {
     /// - Parameters:
     ///   - wallClock: milliseconds since 1970, for `pong`.
     ///   - generator: draws the codes of new rooms.
+    ///   - screen: called before a message is carried out; returns an error to refuse it.
     public mutating func received(
         _ text: RawSpan, now: Instant, wallClock: Int64, router: inout Router,
-        using generator: inout some RandomNumberGenerator, effects: inout [SessionEffect]
+        using generator: inout some RandomNumberGenerator, effects: inout [SessionEffect],
+        screen: (ClientMessage.Body) -> ErrorCode? = { _ in nil }
     ) {
         if case .closed = state { return }
         let verdict = rate.count(at: now)
@@ -81,7 +85,7 @@ public struct SessionMachine {
             }
             handle(
                 message, now: now, wallClock: wallClock, router: &router, using: &generator,
-                effects: &effects)
+                effects: &effects, screen: screen)
         } catch {
             if verdict == .refused { effects.append(.countRateLimited) }
             refuse(error.id, verdict == .refused ? .rateLimited : error.code, effects: &effects)
@@ -128,9 +132,14 @@ public struct SessionMachine {
         effects.append(.send(ServerMessage.error(re: id, code)))
     }
 
-    mutating func becomeFresh(now: Instant, effects: inout [SessionEffect]) {
+    /// Ends a request for a place in a room with an error. The client may send another.
+    mutating func refusePlace(
+        _ id: Int64?, _ code: ErrorCode, now: Instant, effects: inout [SessionEffect]
+    ) {
         state = .fresh(until: now.advanced(by: Self.idleMax))
         reading.resume(effects: &effects)
+        effects.append(.countAnswer(refusal: code))
+        refuse(id, code, effects: &effects)
     }
 
     mutating func close(_ code: CloseCode, effects: inout [SessionEffect]) {

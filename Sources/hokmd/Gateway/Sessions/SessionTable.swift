@@ -95,11 +95,12 @@ extension SessionTable {
     /// Handles a text frame from a player.
     public mutating func received(
         _ text: RawSpan, from id: SessionID, now: Instant, wallClock: Int64,
-        using generator: inout some RandomNumberGenerator
+        using generator: inout some RandomNumberGenerator,
+        screen: (ClientMessage.Body) -> ErrorCode? = { _ in nil }
     ) {
         sessions[id]?.machine.received(
             text, now: now, wallClock: wallClock, router: &router, using: &generator,
-            effects: &sessionEffects)
+            effects: &sessionEffects, screen: screen)
         finish(id)
     }
 
@@ -130,7 +131,7 @@ extension SessionTable {
         for effect in sessionEffects {
             switch effect {
             case .toServer(let node, let frame):
-                if case .attach(_, _, let room, _) = frame { withdrawals.forget(id, room) }
+                if case .attach(_, _, let room, _, _) = frame { withdrawals.forget(id, room) }
                 send(frame, to: node)
             case .withdraw(let room):
                 if let (node, frame) = withdrawals.add(id, room, router) { send(frame, to: node) }
@@ -189,11 +190,13 @@ extension SessionTable {
         finish(id)
     }
 
-    public mutating func linkUp(_ node: NodeID, now: Instant) {
+    public mutating func linkUp(
+        _ node: NodeID, version: UInt16 = ProtocolRange.ours.newest, now: Instant
+    ) {
         // If a new link replaces one whose end was not reported, frames on the old link may be
         // lost.
         if router.isReachable(node) { linkDown(node, now: now) }
-        router.linkUp(node)
+        router.linkUp(node, version: version)
         reroute(now: now)
     }
 

@@ -8,9 +8,9 @@ extension GatewayFrame: BatchedFrame {
 
         var flags: UInt8 {
             switch self {
-            case .attach, .input: FrameHead.first
+            case .input: FrameHead.first
             case .detach, .abandon, .withdraw: 0
-            case .seek, .echo: FrameHead.first | FrameHead.second
+            case .attach, .seek, .echo: FrameHead.first | FrameHead.second
             }
         }
     }
@@ -19,12 +19,14 @@ extension GatewayFrame: BatchedFrame {
 
     public func write(to writer: inout WireWriter) {
         switch self {
-        case .attach(let session, let id, let room, let attach):
-            writer.byte(FrameHead(Kind.attach.rawValue, id != nil).byte)
+        case .attach(let session, let id, let room, let attach, let profile):
+            let hasProfile = profile.level > 1
+            writer.byte(FrameHead(Kind.attach.rawValue, id != nil, hasProfile).byte)
             writer.session(session)
             writer.id(id)
             writer.room(room)
             attach.write(room: room, to: &writer)
+            if hasProfile { profile.encode(into: &writer) }
         case .input(let session, let id, let room, let index, let input):
             writer.byte(FrameHead(Kind.input.rawValue, id != nil).byte)
             writer.session(session)
@@ -66,7 +68,9 @@ extension GatewayFrame: BatchedFrame {
         case .attach:
             let id = try reader.id(if: head.hasFirst)
             let room = try reader.room()
-            self = .attach(session, id: id, room, try Attach(room: room, from: &reader))
+            self = .attach(
+                session, id: id, room, try Attach(room: room, from: &reader),
+                head.hasSecond ? try ClientProfile(from: &reader) : ClientProfile())
         case .input:
             self = .input(
                 session, id: try reader.id(if: head.hasFirst), try reader.room(),
@@ -92,12 +96,18 @@ extension GatewayFrame: BatchedFrame {
 extension Attach {
     private enum Kind: UInt8 {
         case create, join, quick, resume, watch, rejoin, quickNew
+        /// `create` with options that version 1 of the link protocol does not have.
+        case createExtended
     }
 
     /// - Parameter room: the room of the frame. A claim to a seat is for the same room, so its code
     ///   is not repeated.
     fileprivate func write(room: RoomCode, to writer: inout WireWriter) {
         switch self {
+        case .create(let name, let options) where self != atLevel1:
+            writer.byte(Kind.createExtended.rawValue)
+            writer.text(name)
+            options.encodeWhole(into: &writer)
         case .create(let name, let options):
             writer.byte(Kind.create.rawValue)
             writer.text(name)
@@ -129,6 +139,8 @@ extension Attach {
         guard let kind = Kind(rawValue: try reader.byte()) else { throw .badValue }
         switch kind {
         case .create: self = .create(name: try reader.name(), try reader.options())
+        case .createExtended:
+            self = .create(name: try reader.name(), try TableOptions(whole: &reader))
         case .join: self = .join(name: try reader.name(), try reader.seat())
         case .quick, .quickNew: self = .quick(name: try reader.name(), isNew: kind == .quickNew)
         case .resume:
@@ -157,7 +169,7 @@ extension TurnMark {
 
 extension PlayerInput {
     private enum Kind: UInt8 {
-        case bots, trump, play, markedPlay, say, emote, leave
+        case bots, trump, play, markedPlay, say, emote, leave, table
         case house = 64
         case markedHouse
     }
@@ -182,6 +194,9 @@ extension PlayerInput {
         case .emote(let name):
             writer.byte(Kind.emote.rawValue)
             writer.text(name)
+        case .table(let request):
+            writer.byte(Kind.table.rawValue)
+            request.encode(into: &writer)
         case .leave: writer.byte(Kind.leave.rawValue)
         }
     }
@@ -201,6 +216,7 @@ extension PlayerInput {
             self = .house(move, kind == .house ? nil : try TurnMark(from: &reader))
         case .say: self = .say(try reader.text(maxBytes: SessionLimits.chatBytesMax))
         case .emote: self = .emote(try reader.name())
+        case .table: self = .table(try TableRequest(from: &reader))
         case .leave: self = .leave
         }
     }

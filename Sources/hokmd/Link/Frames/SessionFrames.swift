@@ -26,7 +26,7 @@ public enum GatewayFrame: Equatable, Sendable {
     /// The session asks for a place in a room.
     ///
     /// - Parameter id: the `id` of the client's message, which the answer must repeat.
-    case attach(SessionID, id: Int64?, RoomCode, Attach)
+    case attach(SessionID, id: Int64?, RoomCode, Attach, ClientProfile = ClientProfile())
     /// An input of the player.
     ///
     /// - Parameter index: numbers the session's inputs from 1.
@@ -48,7 +48,7 @@ public enum GatewayFrame: Equatable, Sendable {
 
     public var session: SessionID {
         switch self {
-        case .attach(let session, _, _, _), .input(let session, _, _, _, _),
+        case .attach(let session, _, _, _, _), .input(let session, _, _, _, _),
             .detach(let session, _), .withdraw(let session, _), .seek(let session, _, _, _),
             .abandon(let session),
             .echo(let session, _, _, _):

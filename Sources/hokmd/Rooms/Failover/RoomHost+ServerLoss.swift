@@ -18,8 +18,14 @@ extension RoomHost {
 
     /// Handles a new connection to another server. Everything that the server may have missed is
     /// sent again.
-    public mutating func reached(_ peer: ServerInstance, now: Milliseconds) {
+    public mutating func reached(
+        _ peer: ServerInstance, version: UInt16 = ProtocolRange.ours.newest, now: Milliseconds
+    ) {
         turn.advance(to: now)
+        if version < ProtocolRange.extended {
+            peers.levelOne.insert(peer)
+            endUnreadableRooms()
+        }
         if let lost = peers.connect(peer) { dropEndedRooms(since: lost, at: peer) }
         for code in rooms.sortedCodes {
             guard let running = rooms[code], running.replication.holders.contains(peer) else {

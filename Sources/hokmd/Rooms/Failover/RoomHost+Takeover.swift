@@ -114,6 +114,7 @@ extension RoomHost {
         takeovers.pending[code] = nil
         rooms.takeOver(running, in: &turn)
         handle(takeover.waiting)
+        endIfUnreadable(code)
     }
 
     private mutating func handle(_ waiting: [Takeover.WaitingFrame]) {

@@ -23,6 +23,8 @@ extension RoomHost {
         peers.forgetOldLosses(now: turn.now)
         history.installed(map, after: before, now: turn.now)
         replicationState.forget(before: map.remembered.lowerBound)
+        peers.levelOne = peers.levelOne.filter { peers.isConnected($0) || map.contains($0) }
+        endUnreadableRooms()
         // A server that missed a view cannot know who held its rooms in it.
         let missedNone = wasInView && map.contains(instance) && previous + 1 == view.number
         for code in rooms.sortedCodes { reassignRoom(code, from: previous, missedNone) }
@@ -93,7 +95,7 @@ extension RoomHost {
     private mutating func handleAgain(_ waiting: Takeover.WaitingFrame, for code: RoomCode) {
         if isOwner(of: code) {
             handle(waiting.frame, from: waiting.gateway)
-        } else if case .attach(let session, _, _, _) = waiting.frame {
+        } else if case .attach(let session, _, _, _, _) = waiting.frame {
             turn.send(.moved(session), to: waiting.gateway)
         }
     }

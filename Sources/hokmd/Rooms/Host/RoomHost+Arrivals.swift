@@ -7,7 +7,7 @@ extension RoomHost {
     mutating func handle(_ attach: Attach, of arrival: Room.Arrival, in code: RoomCode) {
         let now = turn.now
         do throws(ErrorCode) {
-            switch attach {
+            switch try supportedForm(of: attach, by: arrival.profile, in: code) {
             case .create(let name, let options):
                 if let running = rooms[code] {
                     // The session made the room already if the answer was lost with the previous
@@ -29,7 +29,9 @@ extension RoomHost {
                 } else {
                     // The room was open on another server. Opening it here would make a second one.
                     guard isNew else { throw .roomFull }
-                    open(code, Self.quickOptions)
+                    var options = Self.quickOptions
+                    options.hasStandIn = arrival.profile.level > 1 && !hasLevelOneServers
+                    open(code, options)
                 }
                 try join(arrival, code, name, nil)
                 rooms.change(code, in: &turn) { room, _ in

@@ -144,19 +144,26 @@ public struct RoomHost {
     mutating func handle(_ frame: GatewayFrame, from gateway: GatewayID) {
         let now = turn.now
         switch frame {
-        case .attach(let session, let id, let code, let attach):
+        case .attach(let session, let id, let code, let attach, let profile):
             guard isOwner(of: code) else { return turn.send(.moved(session), to: gateway) }
             guard rooms[code] != nil || knowsAllCopies(of: code) else {
                 return waitForTakeover(frame, from: gateway, of: code)
             }
             let arrival = Room.Arrival(
-                gateway: gateway, session: session, id: id, wallClock: turn.wallClock)
+                gateway: gateway, session: session, id: id, wallClock: turn.wallClock,
+                profile: profile)
             handle(attach, of: arrival, in: code)
         case .input(let session, let id, let code, let index, let input):
             guard let member = rooms[code]?.room.member(gateway, session) else {
                 return handleInputWithoutMember(frame, from: gateway)
             }
             turn.counters.inputs += 1
+            guard isSupported(input) else {
+                let error = ServerMessage.error(re: id, .notSupported)
+                return rooms.change(code, in: &turn) { room, _ in
+                    room.put(.acknowledged(session, index: index, message: error), to: gateway)
+                }
+            }
             rooms.change(code, in: &turn) { room, _ in
                 room.handle(input, id: id, index: index, of: member, now: now)
             }

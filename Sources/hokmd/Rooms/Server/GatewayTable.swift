@@ -9,6 +9,8 @@ struct GatewayTable {
     }
 
     private var connected: Set<GatewayID> = []
+    /// The gateways that read only level 1 of the player protocol.
+    private var levelOne: Set<GatewayID> = []
     /// The events that no turn has handled yet, in order.
     private var backlog: Deque<Event> = []
     /// Whether a `processBacklog` effect has yet to be carried out.
@@ -17,10 +19,14 @@ struct GatewayTable {
 
     var sorted: [GatewayID] { connected.sorted { $0.rawValue < $1.rawValue } }
 
-    mutating func add(_ gateway: GatewayID) { connected.insert(gateway) }
+    mutating func add(_ gateway: GatewayID, version: UInt16) {
+        connected.insert(gateway)
+        if version < ProtocolRange.extended { levelOne.insert(gateway) }
+    }
 
     mutating func remove(_ gateway: GatewayID) {
         connected.remove(gateway)
+        levelOne.remove(gateway)
         backlog.append(.loss(of: gateway))
     }
 
@@ -60,6 +66,7 @@ struct GatewayTable {
     /// Sends the frames of this turn, as one batch per gateway.
     mutating func flush(view: UInt64, effects: inout Deque<RoomServerEffect>) {
         for (gateway, frames) in outgoing.groups {
+            let frames = levelOne.contains(gateway) ? frames.map(\.atLevel1) : frames
             let batch = FrameBatch(view: view, frames: frames)
             effects.append(.sendToGateway(batch, route(to: gateway)))
         }

@@ -132,12 +132,12 @@ public struct RoomServer {
 
     public mutating func linkUp(_ link: ServerLink, now: Milliseconds) {
         switch link.purpose {
-        case .gateway: register(GatewayID(link: link.id))
+        case .gateway: register(GatewayID(link: link.id), version: link.version)
         case .scaler: reporter.addScaler(link.id)
         default:
             if let replaced = peers.connectedServer(link.peer.id) { lost(replaced, now: now) }
             guard let earlyBatches = peers.add(link) else { return }
-            host.reached(link.peer, now: now)
+            host.reached(link.peer, version: link.version, now: now)
             host.announceVacancies()
             finishTurn(now)
             announceIfReady()
@@ -213,8 +213,9 @@ public struct RoomServer {
     // MARK: Gateways
 
     /// Adds an event loop of a gateway, and sends it this server's load.
-    public mutating func register(_ gateway: GatewayID) {
-        gateways.add(gateway)
+    public mutating func register(_ gateway: GatewayID, version: UInt16 = ProtocolRange.ours.newest)
+    {
+        gateways.add(gateway, version: version)
         send(load, to: gateway)
     }
 

@@ -12,19 +12,21 @@ final class GatewayBugs {
         case .inputDroppedAtReattach:
             var again: Set<SessionID> = []
             return frames.filter { frame in
-                if case .attach(let session, _, _, .rejoin) = frame { again.insert(session) }
+                if case .attach(let session, _, _, .rejoin, _) = frame { again.insert(session) }
                 if case .input = frame { return !again.contains(frame.session) }
                 return true
             }
         case .versionRunsAhead:
             return frames.map { frame in
-                guard case .attach(let session, let id, let room, .rejoin(var rejoin)) = frame
+                guard
+                    case .attach(let session, let id, let room, .rejoin(var rejoin), let profile) =
+                        frame
                 else { return frame }
                 rejoin.version += 1
-                return .attach(session, id: id, room, .rejoin(rejoin))
+                return .attach(session, id: id, room, .rejoin(rejoin), profile)
             }
         case .outputSentTwice:
-            for case .attach(let session, _, _, .rejoin) in frames { rejoined.insert(session) }
+            for case .attach(let session, _, _, .rejoin, _) in frames { rejoined.insert(session) }
             return frames
         default: return frames
         }

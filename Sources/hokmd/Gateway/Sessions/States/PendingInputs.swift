@@ -54,7 +54,7 @@ extension PlayerInput {
     fileprivate var cost: Int {
         switch self {
         case .say(let text), .emote(let text): 64 + text.utf8.count
-        case .bots, .trump, .play, .house, .leave: 64
+        case .bots, .trump, .play, .house, .leave, .table: 64
         }
     }
 }

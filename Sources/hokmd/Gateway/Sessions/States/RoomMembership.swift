@@ -7,7 +7,10 @@ internal import PlayerProtocol
 struct RoomMembership {
     let session: SessionID
     let room: RoomCode
+    /// The session's first place. At level 2 seats change, and the room finds them by the session.
     let viewer: Viewer
+    /// The level of the player protocol that the room granted.
+    let level: Int
     let roomInstance: UInt64
     /// The latest version of the room that was sent to the player.
     var version: UInt64
@@ -16,12 +19,15 @@ struct RoomMembership {
     /// Whether the room has acknowledged the player's leave. Only the socket remains to be
     /// closed.
     var hasLeft = false
+    /// Whether the server that was asked last reads the inputs of level 2.
+    private var serverReadsLevel2 = true
 
     init(_ attached: Attached, session: SessionID, pending: PendingInputs) {
         self.session = session
         room = attached.room
         viewer = attached.seat.map { .seat($0) } ?? .spectator
         roomInstance = attached.roomInstance
+        level = attached.level
         version = attached.version
         self.pending = pending
     }
@@ -35,23 +41,39 @@ struct RoomMembership {
         effects: inout [SessionEffect]
     ) {
         let numbered = pending.add(input, id: id)
-        if let node { effects.append(.toServer(node, frame(numbered))) }
+        if let node { send(numbered, to: node, effects: &effects) }
         if pending.isFull { reading.pause(effects: &effects) }
     }
 
     /// Asks a server for the events after `version`, and resends the unacknowledged inputs.
-    func sendRejoin(to node: NodeID, effects: inout [SessionEffect]) {
+    mutating func sendRejoin(
+        as profile: ClientProfile, to node: NodeID, _ router: Router, reading: inout ReadGate,
+        effects: inout [SessionEffect]
+    ) {
         let rejoin = Rejoin(viewer: viewer, roomInstance: roomInstance, version: version)
-        effects.append(.toServer(node, .attach(session, id: nil, room, .rejoin(rejoin))))
-        sendPendingInputs(to: node, effects: &effects)
+        let profile = level > 1 ? profile : ClientProfile()
+        effects.append(.toServer(node, .attach(session, id: nil, room, .rejoin(rejoin), profile)))
+        sendPendingInputs(to: node, router, reading: &reading, effects: &effects)
     }
 
-    func sendPendingInputs(to node: NodeID, effects: inout [SessionEffect]) {
-        for input in pending.inputs { effects.append(.toServer(node, frame(input))) }
+    mutating func sendPendingInputs(
+        to node: NodeID, _ router: Router, reading: inout ReadGate, effects: inout [SessionEffect]
+    ) {
+        serverReadsLevel2 = router.readsLevel2(node)
+        for input in pending.inputs { send(input, to: node, effects: &effects) }
+        if pending.mayResumeReading { reading.resume(effects: &effects) }
     }
 
-    private func frame(_ input: PendingInputs.Input) -> GatewayFrame {
-        .input(session, id: input.id, room, index: input.index, input.input)
+    /// Sends an input, or refuses it if the server would close the link because of it.
+    private mutating func send(
+        _ input: PendingInputs.Input, to node: NodeID, effects: inout [SessionEffect]
+    ) {
+        guard serverReadsLevel2 || input.input.isOfLevel1 else {
+            _ = pending.acknowledge(input.index)
+            return effects.append(.send(ServerMessage.error(re: input.id, .needsLevel2)))
+        }
+        effects.append(
+            .toServer(node, .input(session, id: input.id, room, index: input.index, input.input)))
     }
 
     /// Forwards a room's frame to a player in that room.

@@ -1,0 +1,44 @@
+internal import Core
+
+/// Limits how often each address may do something in a minute. An address may use a whole minute's
+/// quota at once, and regains it evenly.
+struct AddressQuota {
+    /// The time in which an address regains one use; zero without a limit.
+    private let interval: Duration
+    /// When each address has its whole quota again. The limit on the count keeps this under 4 MB.
+    private var restoredAt = RecentValues<Admission.Origin, Instant>(
+        lifetime: debtMax, countMax: 49_000)
+
+    private static let period = Duration.seconds(60)
+    /// Uses that are counted after their answer can exceed the quota. The address then waits longer.
+    private static let debtMax = period * 5
+
+    /// - Parameter perMinute: 0 for no limit.
+    init(perMinute: Int) {
+        interval = perMinute > 0 ? .microseconds(60_000_000 / perMinute) : .zero
+    }
+
+    mutating func allows(_ origin: Admission.Origin, now: Instant) -> Bool {
+        debt(of: origin, now: now) + interval <= Self.period
+    }
+
+    /// Counts uses, or returns them if `uses` is negative.
+    mutating func count(_ uses: Int, of origin: Admission.Origin, now: Instant) {
+        guard interval > .zero else { return }
+        let debt = min(max(.zero, debt(of: origin, now: now) + interval * uses), Self.debtMax)
+        restoredAt.set(now.advanced(by: debt), for: origin, now: now)
+    }
+
+    /// Counts a use if the quota allows it.
+    mutating func take(_ origin: Admission.Origin, now: Instant) -> Bool {
+        guard allows(origin, now: now) else { return false }
+        count(1, of: origin, now: now)
+        return true
+    }
+
+    mutating func expire(now: Instant) { restoredAt.expire(now: now) }
+
+    private mutating func debt(of origin: Admission.Origin, now: Instant) -> Duration {
+        now.duration(to: max(now, restoredAt.value(for: origin, now: now) ?? now))
+    }
+}

@@ -1,0 +1,125 @@
+internal import Core
+internal import PlayerProtocol
+internal import Synchronization
+
+/// Applies the word filter and the quotas to one player's connection, and counts how it is used.
+struct SessionMonitor {
+    private enum Request {
+        /// `create` or `quick`, which has used the address's quota of rooms.
+        case newRoom
+        case byCode
+        case resume
+    }
+
+    private enum Phase {
+        case outside
+        case asking(Request, since: Instant)
+        case inRoom(Request, since: Instant)
+    }
+
+    /// `nil` if the client's address is not limited.
+    private let origin: Admission.Origin?
+    private let moderation: Moderation
+    private let counters: GatewayCounters
+    private var phase = Phase.outside
+
+    /// A resume counts as failed if its client gives up after waiting this long.
+    private static let resumeWaitMax = Duration.seconds(3)
+
+    init(origin: Admission.Origin?, moderation: Moderation, counters: GatewayCounters) {
+        self.origin = origin
+        self.moderation = moderation
+        self.counters = counters
+    }
+
+    /// Checks a message that the session is about to carry out.
+    ///
+    /// - Returns: the error with which the session must refuse it, if any.
+    mutating func screen(_ body: ClientMessage.Body, now: Instant) -> ErrorCode? {
+        switch body {
+        case .create(let name, _), .quick(let name):
+            return screen(name: name) ?? begin(.newRoom, now: now)
+        case .join(_, let name, _): return screen(name: name) ?? begin(.byCode, now: now)
+        case .watch: return begin(.byCode, now: now)
+        case .resume: return begin(.resume, now: now)
+        case .input(.table(.sit(_, let name?, _))): return screen(name: name)
+        case .input(.say(let text)), .input(.emote(let text)):
+            guard moderation.filter.refuses(text, in: .chat) else { return nil }
+            counters.count(.chatRefused)
+            return .textRefused
+        case .input(.table(.report)):
+            guard case .inRoom = phase else { return .notJoined }
+            guard withQuotas({ $0.reports.take($1, now: now) }) ?? true else {
+                counters.count(.rateLimited)
+                return .rateLimited
+            }
+            counters.count(.namesReported)
+        case .input(.leave):
+            // A player who leaves keeps no room open.
+            guard case .inRoom(.newRoom, let since) = phase else { return nil }
+            withQuotas { $0.rooms.count(-1, of: $1, now: now) }
+            phase = .inRoom(.byCode, since: since)
+        case .visit(let id, let days):
+            guard withQuotas({ $0.visits.take($1, now: now) }) ?? true else { return nil }
+            let events = moderation.visitors.withLock {
+                $0.count(id, daysSinceLast: days, now: now)
+            }
+            for event in events { counters.count(event) }
+        case .input, .ping: break
+        }
+        return nil
+    }
+
+    /// Handles the answer to the request for a place in a room.
+    mutating func answered(_ refusal: ErrorCode?, now: Instant) {
+        guard case .asking(let request, _) = phase else { return }
+        phase = refusal == nil ? .inRoom(request, since: now) : .outside
+        switch (request, refusal) {
+        case (.resume, nil): counters.count(.resumesOk)
+        case (.resume, .unavailable): counters.count(.resumesUnavailable)
+        case (.resume, _): counters.count(.resumesBadToken)
+        case (.byCode, .noSuchRoom): withQuotas { $0.wrongCodes.count(1, of: $1, now: now) }
+        case (.newRoom, .some): withQuotas { $0.rooms.count(-1, of: $1, now: now) }
+        case (.byCode, _), (.newRoom, nil): break
+        }
+    }
+
+    mutating func closed(now: Instant) {
+        switch phase {
+        case .inRoom(_, let since): counters.count(stay: since.duration(to: now))
+        case .asking(.resume, let since) where since.duration(to: now) < Self.resumeWaitMax: break
+        case .asking: answered(.unavailable, now: now)
+        case .outside: break
+        }
+        phase = .outside
+    }
+
+    private func screen(name: String) -> ErrorCode? {
+        guard moderation.filter.refuses(name, in: .names) else { return nil }
+        counters.count(.namesRefused)
+        return .nameRefused
+    }
+
+    private mutating func begin(_ request: Request, now: Instant) -> ErrorCode? {
+        if request == .newRoom, withQuotas({ $0.rooms.take($1, now: now) }) == false {
+            counters.count(.refusedRoomLimit)
+            return .tooManyRooms
+        }
+        // A right code is refused as well. Otherwise the limit would not slow down guessing.
+        if request == .byCode, withQuotas({ $0.wrongCodes.allows($1, now: now) }) == false {
+            counters.count(.refusedTryLimit)
+            return .tooManyTries
+        }
+        phase = .asking(request, since: now)
+        return nil
+    }
+
+    /// - Returns: `nil` if the address is not limited.
+    @discardableResult
+    private func withQuotas<Result: Sendable>(
+        _ body: (inout Moderation.Quotas, Admission.Origin) -> Result
+    ) -> Result? {
+        guard let origin else { return nil }
+        return moderation.quotas.withLock { body(&$0, origin) }
+    }
+}

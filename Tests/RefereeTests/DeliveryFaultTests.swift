@@ -212,7 +212,11 @@ import Testing
             .leak,
             .followSuit, .notInHand, .cardTwice,
         ]
-        #expect(delivery.union(rules) == Set(Fault.Requirement.allCases))
+        // In `HouseRuleFaultTests` and `TableFaultTests`.
+        let levelTwo: Set<Fault.Requirement> = [
+            .houseRule, .stock, .seatsLocked, .ownSeat, .twoHands, .host, .rematch, .replay, .level,
+        ]
+        #expect(delivery.union(rules).union(levelTwo) == Set(Fault.Requirement.allCases))
     }
 
     @Test func `a text that is not JSON is a fault`() {
@@ -232,9 +236,9 @@ import Testing
         for _ in 0..<5 { _ = referee.addViewer() }
         for step in transcript(seed: 2, target: 25) { referee.handle(step) }
         #expect(referee.faults.isEmpty && referee.isOver)
-        #expect(referee.past.count <= MatchReferee.pastMax)
+        #expect(referee.histories[0].past.count <= LevelHistory.pastMax)
         #expect(referee.dealt.count <= 3)
-        #expect(referee.pendingStates.isEmpty && referee.uncheckedStatesTotal == 0)
+        #expect(referee.histories[0].pendingStates.isEmpty && referee.uncheckedStatesTotal == 0)
         #expect(referee.viewers.allSatisfy { $0.backlog.isEmpty && $0.requests.isEmpty })
     }
 

@@ -19,7 +19,7 @@ public struct Fault: Equatable, Sendable, CustomStringConvertible {
         case privateCards
         /// A card is in a field that must not have one.
         case leak
-        /// The hakem did not get five cards first, or a player did not get thirteen after the
+        /// The hakem did not get five cards first, or a player did not get the rest after the
         /// trump.
         case dealing
         /// A player who holds a card of the suit led played another suit.
@@ -45,9 +45,28 @@ public struct Fault: Equatable, Sendable, CustomStringConvertible {
         /// The time for a turn is longer than the protocol allows.
         case deadline
         case trump
+        /// A call without a trump or a new deal that the table's rules do not allow.
+        case houseRule
+        /// With two players: a discard or a draw moved the wrong cards, or the stock is miscounted.
+        case stock
         case commitment
         case reveal
         case seating
+        /// Seats or options changed although they are locked.
+        case seatsLocked
+        /// The seat that a viewer was given is not the one where the events show that person.
+        case ownSeat
+        /// A viewer got the cards of two seats in one match.
+        case twoHands
+        /// The host is no person, or a request that only the host may make was accepted from another
+        /// viewer.
+        case host
+        /// A rematch came at the wrong time, or has the wrong number.
+        case rematch
+        /// A replay differs from the hand that was played.
+        case replay
+        /// A client of level 1 got an event or a field of level 2.
+        case level
         /// The state in a `joined` contradicts the events so far.
         case stateDiffers
         /// A `joined` has wrong or missing fields, or came at the wrong time.

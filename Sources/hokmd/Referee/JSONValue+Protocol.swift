@@ -1,12 +1,49 @@
 import JSON
 
 extension JSONValue {
-    func seat(_ key: String) -> Int? {
-        self[key]?.int.flatMap { (0..<4).contains($0) ? $0 : nil }
+    /// Whether this is an event that only one seat gets.
+    var isPrivateEvent: Bool {
+        switch self["type"]?.string {
+        case "cards", "burned", "offer": true
+        default: false
+        }
+    }
+
+    /// Whether this is an event that a client of level 1 must not get.
+    var needsLevelTwo: Bool {
+        switch self["type"]?.string {
+        case "host", "moved", "options", "ready", "rematch", "paused": true
+        case "seated": self["picture"] != .none
+        case "presence": self["stand_in"] != .none || self["open"] != .none
+        default: false
+        }
+    }
+
+    /// Whether this is an event about the people at the table, and not a move or a chat line.
+    var isSeatingEvent: Bool {
+        switch self["type"]?.string {
+        case "seated", "presence", "left": true
+        default: needsLevelTwo
+        }
+    }
+
+    func seat(_ key: String, _ rules: RefereeRules = RefereeRules()) -> Int? {
+        self[key]?.int.flatMap { (0..<rules.players).contains($0) ? $0 : nil }
     }
 
     func card(_ key: String) -> RefereeCard? {
         self[key]?.string.flatMap(RefereeCard.init)
+    }
+
+    /// A list of different cards; nil if it is anything else.
+    func cards(_ key: String) -> [RefereeCard]? {
+        guard let texts = self[key]?.array else { return nil }
+        let cards = texts.compactMap { $0.string.flatMap(RefereeCard.init) }
+        return Set(cards).count == texts.count ? cards : nil
+    }
+
+    func call(_ key: String) -> RefereeCall? {
+        self[key]?.string.flatMap(RefereeCall.init)
     }
 
     func suit(_ key: String) -> RefereeSuit? {
@@ -20,18 +57,21 @@ extension JSONValue {
         self[key]?.int.flatMap { (0...1_000_000).contains($0) ? $0 : nil }
     }
 
-    /// Two numbers, one for each team.
-    func pair(_ key: String) -> [Int]? {
-        guard let numbers = self[key]?.array?.compactMap(\.int), numbers.count == 2,
+    func numbers(_ key: String) -> [Int] { self[key]?.array?.compactMap(\.int) ?? [] }
+
+    /// One number for each team.
+    func perTeam(_ key: String, _ rules: RefereeRules) -> [Int]? {
+        guard let numbers = self[key]?.array?.compactMap(\.int),
+            numbers.count == rules.zeroForEachTeam.count,
             numbers.allSatisfy((0...1_000).contains)
         else { return nil }
         return numbers
     }
 
     /// How many cards each seat holds.
-    var counts: [Int]? {
-        guard let counts = self["counts"]?.array?.compactMap(\.int), counts.count == 4,
-            counts.allSatisfy((0...13).contains)
+    func counts(_ rules: RefereeRules) -> [Int]? {
+        guard let counts = self["counts"]?.array?.compactMap(\.int), counts.count == rules.players,
+            counts.allSatisfy((0...rules.fullHand).contains)
         else { return nil }
         return counts
     }

@@ -18,12 +18,19 @@ extension MatchReferee {
             return
         }
         viewers[index].version = version
+        if hasLevelTwo, version <= viewers[index].confirmedVersion {
+            report(.okBeforeFrame, "an ok at \(viewers[index].confirmedVersion) came first", index)
+        }
         for event in events { checkLeak(event, by: index) }
+        if !viewers[index].hasLevelTwo, let event = events.first(where: \.needsLevelTwo) {
+            report(.level, "\(event)", index)
+        }
         if version > viewers[index].viewVersion {
             viewers[index].viewVersion = version
             let findings = viewers[index].view.apply(frame: events)
             report(findings, index)
             checkDealtCards(by: index)
+            viewers[index].allowRequestsIfHost()
         }
         let frame = PublicFrame(version: version, events: events)
         if frame.events.isEmpty {
@@ -39,7 +46,9 @@ extension MatchReferee {
     /// Compares a frame with what the other viewers got. If this viewer is the first to get this
     /// version, the events are checked against the rules.
     private mutating func compare(_ frame: PublicFrame, by index: Int) {
-        guard let log, frame.version > log.floor else { return }
+        guard let log = histories[viewers[index].history].log, frame.version > log.floor else {
+            return
+        }
         var next = viewers[index].next
         var missed: [Int] = []
         while next < log.entries.count, log.entries[next].version < frame.version {
@@ -64,23 +73,31 @@ extension MatchReferee {
 
     /// Applies a frame that no viewer has got before, and adds it to the log.
     private mutating func extend(_ frame: PublicFrame, by index: Int) {
-        resolveStates { $0 < frame.version }
-        let findings = match.apply(frame: frame.events)
+        let history = viewers[index].history
+        let before = histories[history].version
+        resolveStates(in: history) { $0 < frame.version }
+        var findings = histories[history].append(frame)
+        if viewers[index].hasLevelTwo { findings += playedHands.apply(frame.events) }
+        if let other = histories[1 - history].log,
+            histories[history].log?.agrees(with: other, after: before) == false
+        {
+            findings.append(Finding(.differingEvents, "the levels differ up to \(frame.events)"))
+        }
         report(findings, index, version: frame.version)
-        log?.append(version: frame.version, digest: frame.digest)
-        viewers[index].next = log?.entries.count ?? 0
-        storeState(at: frame.version)
-        resolveStates { $0 <= frame.version }
+        viewers[index].next = histories[history].log?.entries.count ?? 0
+        resolveStates(in: history) { $0 <= frame.version }
     }
 
     /// Compares the stored frames of viewers who joined at a later version than the log had, once
     /// the log has reached that version.
     mutating func catchUp() {
         var progressed = true
-        while progressed, let log {
+        while progressed {
             progressed = false
-            for index in viewers.indices
-            where viewers[index].isAhead && viewers[index].base <= log.version {
+            for index in viewers.indices where viewers[index].isAhead {
+                guard let log = histories[viewers[index].history].log,
+                    viewers[index].base <= log.version
+                else { continue }
                 viewers[index].isAhead = false
                 viewers[index].next = log.index(after: viewers[index].base)
                 let backlog = viewers[index].backlog
@@ -91,26 +108,25 @@ extension MatchReferee {
         }
     }
 
-    mutating func storeState(at version: Int) {
-        if past.count >= Self.pastMax { past.removeFirst(Self.pastMax / 2) }
-        past.append((version, match))
-    }
-
     /// Checks that no card was dealt to two seats.
     private mutating func checkDealtCards(by index: Int) {
         let view = viewers[index].view
-        guard let seat = view.seat, let hand = view.hand, let cards = view.dealt,
-            dealt[hand]?[seat] != cards
+        guard let seat = view.seat, let commitment = view.commitment, let cards = view.dealt
         else { return }
-        if dealt.count > 2 { dealt = dealt.filter { $0.key >= hand - 1 } }
-        for (other, others) in dealt[hand, default: [:]] {
+        if !dealt.contains(where: { $0.commitment == commitment }) {
+            dealt = dealt.suffix(2) + [(commitment, [:])]
+        }
+        guard let hand = dealt.lastIndex(where: { $0.commitment == commitment }),
+            dealt[hand].cards[seat] != cards
+        else { return }
+        for (other, others) in dealt[hand].cards {
             let shared = cards.intersection(others)
             if other == seat || !shared.isEmpty {
                 let text = "\(seat) and \(other) were dealt \(shared.map(\.description).sorted())"
                 report(.privateCards, text, index)
             }
         }
-        dealt[hand, default: [:]][seat] = cards
+        dealt[hand].cards[seat] = cards
     }
 
     /// Checks that an event has cards only in the fields that the protocol defines for them.
@@ -118,6 +134,7 @@ extension MatchReferee {
         for member in event.members ?? [] {
             switch (event["type"]?.string, member.key) {
             case ("played", "card"), ("hakem", "draw"), ("cards", "cards"), ("hand", "reveal"),
+                ("redeal", "cards"), ("burned", "card"), ("offer", "card"),
                 ("said", "text"), ("emoted", "emote"), ("seated", "name"), (_, "type"):
                 break
             default:

@@ -2,6 +2,8 @@ import JSON
 
 /// Checks `joined`: the seat, the token, and that the state agrees with the events so far.
 extension MatchReferee {
+    private typealias PendingState = LevelHistory.PendingState
+
     mutating func receivedJoined(_ message: JSONValue, by index: Int) {
         let request = matchRequest(message, by: index)?.message
         guard let room = message["room"]?.string, let version = message["version"]?.int,
@@ -10,7 +12,11 @@ extension MatchReferee {
             report(.joining, "no room, version or resumed: \(message)", index)
             return
         }
-        if viewers[index].isJoined { report(.joining, "joined twice: \(message)", index) }
+        if viewers[index].isJoined, request?["type"] != "sit" {
+            report(.joining, "joined twice: \(message)", index)
+        }
+        viewers[index].history = message["level"] == 2 ? 1 : 0
+        viewers[index].backlog = []
         let seat = message.seat("seat")
         checkSeat(seat, message, request: request, by: index)
         if let known = viewers.compactMap(\.room).first, known != room {
@@ -18,7 +24,7 @@ extension MatchReferee {
         }
         viewers[index].room = room
         viewers[index].isJoined = true
-        viewers[index].view.seat = seat
+        viewers[index].view.place.take(seat)
         viewers[index].version = version
         if resumed {
             resume(message, at: version, by: index)
@@ -26,8 +32,20 @@ extension MatchReferee {
             start(message, at: version, by: index)
         }
         viewers[index].resumeVersion = nil
-        restartIfNoReferenceIsLeft()
+        viewers[index].allowRequestsIfHost()
+        restartIfNoReferenceIsLeft(in: viewers[index].history)
         catchUp()
+    }
+
+    /// Handles the frame `seat`. `OwnPlace` compares it with the events that follow.
+    mutating func receivedSeat(_ message: JSONValue, by index: Int) {
+        let (seat, token) = (message.seat("seat"), message["token"]?.string)
+        if !viewers[index].hasLevelTwo { report(.level, "\(message)", index) }
+        if (seat == nil) != (token == nil) {
+            report(.ownSeat, "only one of seat and token is set: \(message)", index)
+        }
+        viewers[index].token = token
+        viewers[index].view.place.take(seat)
     }
 
     private mutating func checkSeat(
@@ -40,7 +58,7 @@ extension MatchReferee {
         if (seat == nil) != (token?.isEmpty != false) {
             report(.joining, "only one of seat and token is set: \(message)", index)
         }
-        if let known = viewers[index].view.seat, seat != known {
+        if let known = viewers[index].view.seat, seat != known, !viewers[index].hasLevelTwo {
             report(.joining, "seat \(seat.map(String.init) ?? "none"), expected \(known)", index)
         }
         if let requested = request?["seat"]?.int, seat != requested {
@@ -49,7 +67,8 @@ extension MatchReferee {
         if request?["type"]?.string == "watch", seat != nil {
             report(.joining, "a spectator got a seat: \(message)", index)
         }
-        if let seat,
+        // At level 2, the other viewer may not have got the frame that ends its seat yet.
+        if let seat, !hasLevelTwo,
             viewers.indices.contains(where: {
                 $0 != index && viewers[$0].isConnected && viewers[$0].isJoined
                     && viewers[$0].view.seat == seat
@@ -84,12 +103,16 @@ extension MatchReferee {
         viewers[index].viewVersion = version
         let findings = viewers[index].view.adopt(state: state)
         report(findings, index)
-        if log == nil { restart(from: state, at: version, by: index) }
+        if histories[viewers[index].history].log == nil {
+            restart(from: state, at: version, by: index)
+        }
         attach(at: version, by: index)
-        check(PendingState(version: version, viewer: index, state: state))
+        let seat = viewers[index].view.seat
+        check(PendingState(version: version, viewer: index, seat: seat, state: state))
     }
 
     private mutating func attach(at version: Int, by index: Int) {
+        let log = histories[viewers[index].history].log
         viewers[index].base = version
         viewers[index].isAhead = log.map { version > $0.version } ?? true
         viewers[index].next = log?.index(after: version) ?? 0
@@ -98,28 +121,32 @@ extension MatchReferee {
     /// Compares a state with the events up to its version, at once or when another viewer has got
     /// them.
     private mutating func check(_ pending: PendingState) {
-        guard let log, pending.version > log.version else {
-            if let known = past.last(where: { $0.version <= pending.version }) {
+        let history = viewers[pending.viewer].history
+        guard let log = histories[history].log, pending.version > log.version else {
+            if let known = histories[history].past.last(where: { $0.version <= pending.version }) {
                 compare(pending, with: known.match)
             } else {
                 uncheckedStatesTotal += 1
             }
             return
         }
-        pendingStates.append(pending)
+        histories[history].pendingStates.append(pending)
     }
 
     /// Compares the stored states of these versions with the present one.
-    mutating func resolveStates(where isDue: (Int) -> Bool) {
-        guard !pendingStates.isEmpty else { return }
-        for pending in pendingStates where isDue(pending.version) { compare(pending, with: match) }
-        pendingStates.removeAll { isDue($0.version) }
+    mutating func resolveStates(in history: Int, where isDue: (Int) -> Bool) {
+        guard !histories[history].pendingStates.isEmpty else { return }
+        for pending in histories[history].pendingStates where isDue(pending.version) {
+            compare(pending, with: histories[history].match)
+        }
+        histories[history].pendingStates.removeAll { isDue($0.version) }
     }
 
     private mutating func compare(_ pending: PendingState, with match: MatchState) {
         var found = match.differences(from: pending.state)
-        if let seat = viewers[pending.viewer].view.seat, let hand = match.hand,
-            let cards = dealt[hand]?[seat], match.due == .play
+        if let seat = pending.seat,
+            let cards = dealt.last(where: { $0.commitment == match.commitment })?.cards[seat],
+            match.due == .move(.play)
         {
             let shown = Set((pending.state["cards"]?.array ?? []).compactMap { $0.string })
             let unknown = shown.subtracting(cards.map(\.description))
@@ -134,14 +161,16 @@ extension MatchReferee {
 
     /// When no connected viewer has followed the events up to now, the next state that a viewer
     /// gets cannot be compared with anything. It becomes the new reference.
-    mutating func restartIfNoReferenceIsLeft() {
-        guard log != nil,
-            !viewers.contains(where: { $0.isConnected && $0.isJoined && !$0.isAhead }),
-            let first = pendingStates.filter({ viewers[$0.viewer].isAhead })
+    mutating func restartIfNoReferenceIsLeft(in history: Int) {
+        guard histories[history].log != nil,
+            !viewers.contains(where: {
+                $0.history == history && $0.isConnected && $0.isJoined && !$0.isAhead
+            }),
+            let first = histories[history].pendingStates.filter({ viewers[$0.viewer].isAhead })
                 .min(by: { $0.version < $1.version })
         else { return }
         restart(from: first.state, at: first.version, by: first.viewer)
-        pendingStates.removeAll { $0.version <= first.version }
+        histories[history].pendingStates.removeAll { $0.version <= first.version }
         catchUp()
     }
 
@@ -150,14 +179,14 @@ extension MatchReferee {
             report(.malformed, "the state is incomplete: \(state)", index)
             return
         }
-        if log == nil { log = RoomLog(from: version) } else { log?.restart(from: version) }
-        if fresh.score[0] < match.score[0] || fresh.score[1] < match.score[1] {
-            report(.stateDiffers, "the score fell from \(match.score)", index, version: version)
+        let known = histories[viewers[index].history].match
+        // Level 1 does not show the number of the match.
+        let isSameMatch =
+            fresh.chart.match == known.chart.match && viewers[index].hasLevelTwo == hasLevelTwo
+        if isSameMatch, zip(fresh.score, known.score).contains(where: <) {
+            report(.stateDiffers, "the score fell from \(known.score)", index, version: version)
         }
-        match = fresh
-        // The states before cannot be compared with later ones, since the events in between are
-        // unknown.
-        past = []
-        storeState(at: version)
+        histories[viewers[index].history].restart(from: fresh, at: version)
+        if viewers[index].hasLevelTwo { playedHands.skipEvents() }
     }
 }

@@ -5,8 +5,11 @@ public import JSON
 extension MatchReferee {
     /// The error codes whose reason can be checked with the cards of the viewer.
     private static let checkable: Set = [
-        "not_your_turn", "not_the_hakem", "card_not_in_hand", "must_follow_suit",
+        "not_your_turn", "not_the_hakem", "card_not_in_hand", "must_follow_suit", "not_allowed",
     ]
+
+    /// The messages that a hosted table accepts only from its host.
+    private static let hostMessages: Set = ["arrange", "options", "remove", "start", "bots"]
 
     /// The viewer sent a message.
     public mutating func sent(_ message: JSONValue, by index: Int) {
@@ -21,7 +24,11 @@ extension MatchReferee {
             $0.message["type"]?.string == message["type"]?.string
         }
         if isBusy { refusals.formUnion(Self.checkable) }
-        viewers[index].requests[id] = ViewerState.Request(message: message, refusals: refusals)
+        let place = viewers[index].view.place
+        let needsHost =
+            place.chart.isHosted && Self.hostMessages.contains(message["type"]?.string ?? "")
+        viewers[index].requests[id] = ViewerState.Request(
+            message: message, refusals: refusals, lacksHost: needsHost && !place.isHost)
     }
 
     mutating func receivedReply(_ message: JSONValue, _ type: String, by index: Int) {
@@ -36,6 +43,10 @@ extension MatchReferee {
             let refusals = viewers[index].view.refusals(of: request.message)
             if !request.refusals.union(refusals).contains(code) {
                 report(.wrongRefusal, "\(code) to \(request.message)", index)
+            }
+        case "replay":
+            if let finding = playedHands.check(replay: message["events"]?.array ?? []) {
+                report([finding], index)
             }
         case "queued" where message["position"]?.int == nil:
             report(.malformed, "no position: \(message)", index)
@@ -53,7 +64,12 @@ extension MatchReferee {
         }
         // A player who left does not get the event about it.
         let hasLeft = request?.message["type"]?.string == "leave"
-        if version > viewers[index].version, !hasLeft {
+        if request?.lacksHost == true {
+            report(.host, "\(request?.message ?? nil) was accepted from a guest", index)
+        }
+        // At level 2 the version may have no events. A late frame is reported when it arrives.
+        viewers[index].confirmedVersion = max(viewers[index].confirmedVersion, version)
+        if version > viewers[index].version, !hasLeft, !hasLevelTwo {
             report(.okBeforeFrame, "\(message) after version \(viewers[index].version)", index)
         }
         if let card = request?.message.card("card"), request?.message["type"]?.string == "play",
@@ -70,8 +86,10 @@ extension MatchReferee {
             report(.reply, "reply to an unknown or answered request: \(message)", index)
             return nil
         }
-        // `queued` comes again with each new position, until the player gets a seat.
-        if message["type"]?.string != "queued" { viewers[index].requests[id] = nil }
+        // After `quick`, `queued` comes with each new position, until the player gets a seat.
+        if message["type"] != "queued" || request.message["type"] == "sit" {
+            viewers[index].requests[id] = nil
+        }
         return request
     }
 }

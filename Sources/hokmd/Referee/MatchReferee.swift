@@ -5,35 +5,26 @@ public import JSON
 ///
 /// The caller passes on each message that a viewer sent or received, in that viewer's order. The
 /// order between viewers does not matter. Mistakes of the server are in `faults`. The time for a
-/// message does not grow with the length of the match. The referee implements docs/protocol.md and
-/// shares no code with the server.
+/// message does not grow with the length of the match. The referee implements docs/protocol.md,
+/// docs/protocol-tables.md and docs/house-rules.md, and shares no code with the server.
 public struct MatchReferee: Sendable {
     /// Further faults are not stored, since they are usually consequences of the first ones.
     static let faultsMax = 200
-    /// How many past states are stored. They are compared with a `joined` that comes after later
-    /// frames of other viewers.
-    static let pastMax = 64
 
     public private(set) var faults: [Fault] = []
     var viewers: [ViewerState] = []
-    /// The public events so far; nil before the first `joined`.
-    var log: RoomLog?
-    var match = MatchState()
-    /// The state after each of the last versions.
-    var past: [(version: Int, match: MatchState)] = []
-    /// States of versions whose events no viewer has got yet.
-    var pendingStates: [PendingState] = []
-    /// The thirteen cards that each seat was dealt, by the number of the hand.
-    var dealt: [Int: [Int: Set<RefereeCard>]] = [:]
+    /// One for level 1 and one for level 2.
+    var histories = [LevelHistory(), LevelHistory()]
+    var playedHands = PlayedHands()
+    /// The cards with which each seat began to play, for the latest hands.
+    var dealt: [(commitment: String, cards: [Int: Set<RefereeCard>])] = []
     /// How many states came too late to be compared with the events before them.
     public internal(set) var uncheckedStatesTotal = 0
 
-    /// A state that a viewer got in a `joined`.
-    struct PendingState {
-        let version: Int
-        let viewer: Int
-        let state: JSONValue
-    }
+    /// Whether the room has level 2, where seats change hands and versions may have no events.
+    var hasLevelTwo: Bool { histories[1].log != nil }
+    /// The index of the history that is furthest ahead.
+    private var newest: Int { histories[0].version > histories[1].version ? 0 : 1 }
 
     public init() {}
 
@@ -53,7 +44,13 @@ public struct MatchReferee: Sendable {
     /// The viewer's connection ended. The caller must have passed on all its messages before.
     public mutating func disconnected(_ viewer: Int) {
         viewers[viewer].disconnect()
-        restartIfNoReferenceIsLeft()
+        restartIfNoReferenceIsLeft(in: viewers[viewer].history)
+    }
+
+    /// The viewer has no seat any more, and discards its token. It stays the same person.
+    public mutating func lostSeat(_ viewer: Int) {
+        viewers[viewer].token = nil
+        viewers[viewer].view.place.take(nil)
     }
 
     /// The viewer sent a text frame. Without valid JSON and an id, no reply is expected.
@@ -80,7 +77,8 @@ public struct MatchReferee: Sendable {
         switch type {
         case "events": receivedEvents(message, by: viewer)
         case "joined": receivedJoined(message, by: viewer)
-        case "ok", "error", "pong", "queued": receivedReply(message, type, by: viewer)
+        case "seat": receivedSeat(message, by: viewer)
+        case "ok", "error", "pong", "queued", "replay": receivedReply(message, type, by: viewer)
         // Pauses, announcements, and messages that later versions add.
         default: break
         }
@@ -90,7 +88,7 @@ public struct MatchReferee: Sendable {
     /// events and all replies.
     public mutating func finish() {
         for (index, viewer) in viewers.enumerated() where viewer.isConnected {
-            if let log, lacksEvents(viewer) {
+            if let log = histories[viewer.history].log, lacksEvents(viewer) {
                 let versions = log.entries[viewer.next...].map(\.version)
                 report(.missedFrame, "versions \(versions) at the end", index)
             }
@@ -130,6 +128,22 @@ extension MatchReferee {
     /// The viewer's seat; nil for a spectator, and before `joined`.
     public func seat(of viewer: Int) -> Int? { viewers[viewer].view.seat }
 
+    /// The people at the table, by the events that this viewer has got.
+    public func chart(of viewer: Int) -> SeatingChart { viewers[viewer].view.place.chart }
+
+    /// The name under which the viewer has a seat.
+    public func name(of viewer: Int) -> String? { viewers[viewer].view.place.name }
+
+    /// The current turn, by the events that this viewer has got.
+    public func turn(of viewer: Int) -> (seat: Int, ply: Int)? {
+        viewers[viewer].view.turn.map { ($0.seat, $0.ply) }
+    }
+
+    /// Whether another viewer of the same level has got a later version.
+    public func isBehind(_ viewer: Int) -> Bool {
+        viewers[viewer].version < histories[viewers[viewer].history].version
+    }
+
     /// The cards that the viewer holds.
     public func cards(of viewer: Int) -> [RefereeCard] { viewers[viewer].view.cards }
 
@@ -146,16 +160,18 @@ extension MatchReferee {
     public var isShownToAll: Bool { !viewers.contains { $0.isConnected && lacksEvents($0) } }
 
     private func lacksEvents(_ viewer: ViewerState) -> Bool {
-        guard let log, viewer.isJoined, !viewer.isAhead else { return false }
+        guard let log = histories[viewer.history].log, viewer.isJoined, !viewer.isAhead else {
+            return false
+        }
         return viewer.next < log.entries.count
     }
 
     /// Whether the match is over, by the events so far.
-    public var isOver: Bool { match.due == .over }
+    public var isOver: Bool { histories[newest].match.due == .over }
 
     /// The score of the teams, by the events so far.
-    public var score: [Int] { match.score }
+    public var score: [Int] { histories[newest].match.score }
 
     /// The latest version whose events a viewer has got.
-    public var version: Int { log?.version ?? 0 }
+    public var version: Int { histories[newest].version }
 }

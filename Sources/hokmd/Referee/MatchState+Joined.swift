@@ -6,19 +6,21 @@ extension MatchState {
     ///
     /// - Returns: nil if the state is incomplete.
     init?(state: JSONValue) {
-        guard let phase = state["phase"]?.string, let due = Self.due(phase),
-            let seats = state["seats"]?.array, seats.count == 4,
-            let target = state.number("target"), let score = state.pair("score"),
-            let tricks = state.pair("tricks"), let trick = state.placed("trick"),
-            let counts = state.counts
+        let rules = RefereeRules(options: state["options"])
+        guard let due = Self.due(in: state),
+            let seats = state["seats"]?.array, seats.count == rules.players,
+            let target = state.number("target"), let score = state.perTeam("score", rules),
+            let tricks = state.perTeam("tricks", rules), let trick = state.placed("trick"),
+            let counts = state.counts(rules)
         else { return nil }
         self.due = due
-        self.seats = seats.map(Self.occupant)
+        self.rules = rules
+        self.chart = SeatingChart(state: state)
         self.target = target
         self.score = score
         self.hand = due == .start ? nil : state.number("hand")
         self.hakem = state.seat("hakem")
-        self.trump = state.suit("trump")
+        self.opening = HandOpening(state: state)
         self.commitment = state["commitment"]?.string
         self.turn = state.seat("turn")
         self.trick = trick
@@ -27,54 +29,42 @@ extension MatchState {
         self.playedCards = Set(trick.map(\.card))
     }
 
-    private static func due(_ phase: String) -> Due? {
-        switch phase {
+    private static func due(in state: JSONValue) -> Due? {
+        switch state["phase"]?.string {
         case "waiting", "choosing_hakem": .start
-        case "choosing_trump": .trump
-        case "playing": .play
+        case "choosing_trump", "playing": TurnAction(in: state).map(Due.move)
         case "over": .over
         default: nil
         }
     }
 
-    private static func occupant(_ value: JSONValue) -> Occupant? {
-        guard let name = value["name"]?.string, let isBot = value["bot"]?.bool else { return nil }
-        return Occupant(name: name, isBot: isBot, isOnline: value["online"]?.bool ?? true)
-    }
-
     /// Describes each field of `state` that differs from this one.
     func differences(from state: JSONValue) -> [String] {
         guard let other = MatchState(state: state) else { return ["incomplete: \(state)"] }
-        var found: [String] = []
-        func compare<Value: Equatable>(_ field: String, _ sent: Value, _ known: Value) {
-            if sent != known { found.append("\(field) is \(sent), expected \(known)") }
-        }
-        compare("phase", other.due, due)
-        compare("target", other.target, target)
-        compare("score", other.score, score)
-        for seat in 0..<4 { compareOccupant(seat, other.seats[seat], &found) }
-        guard due == .trump || due == .play else { return found }
-        compare("hand", other.hand, hand)
-        compare("hakem", other.hakem, hakem)
-        compare("trump", other.trump, trump)
-        compare("commitment", other.commitment, commitment)
-        compare("turn", other.turn, turn)
-        compare("trick", other.trick, trick)
-        compare("tricks", other.tricks, tricks)
-        compare("counts", other.counts, counts)
+        var found = chart.differences(from: other.chart)
+        found.compare("phase", other.due, due)
+        found.compare("target", other.target, target)
+        found.compare("score", other.score, score)
+        guard case .move(let action) = due else { return found }
+        found.compare("hand", other.hand, hand)
+        found.compare("hakem", other.hakem, hakem)
+        found.compare("trump", other.opening.trump, opening.trump)
+        found.compare("no_trump", other.opening.call, opening.call)
+        found.compare("redealt", other.opening.isRedealt, opening.isRedealt)
+        if action != .trump { found.compare("stock", other.opening.stock, opening.stock) }
+        found.compare("ply", other.ply(for: action), ply(for: action))
+        found.compare("commitment", other.commitment, commitment)
+        found.compare("turn", other.turn, turn)
+        found.compare("trick", other.trick, trick)
+        found.compare("tricks", other.tricks, tricks)
+        found.compare("counts", other.counts, counts)
         return found
     }
+}
 
-    private func compareOccupant(_ seat: Int, _ sent: Occupant?, _ found: inout [String]) {
-        let known = seats[seat]
-        // After a player left, the seat may be free or have a bot. The protocol allows both.
-        if let known, known.hasLeft, sent?.isBot != false { return }
-        let isEqual =
-            sent?.name == known?.name && sent?.isBot == known?.isBot
-            && (sent?.isBot == true || sent?.isOnline == known?.isOnline)
-        if !isEqual {
-            let texts = [sent, known].map { $0.map { "\($0)" } ?? "empty" }
-            found.append("seat \(seat) is \(texts[0]), expected \(texts[1])")
-        }
+extension [String] {
+    /// Adds a description of a field that does not have the known value.
+    mutating func compare<Value: Equatable>(_ field: String, _ sent: Value, _ known: Value) {
+        if sent != known { append("\(field) is \(sent), expected \(known)") }
     }
 }

@@ -4,19 +4,19 @@ import JSON
 /// and follows the rules.
 extension MatchState {
     mutating func applyHakem(_ event: JSONValue, _ findings: inout [Finding]) {
-        guard let seat = event.seat("seat"), let draw = event.placed("draw") else {
+        guard let seat = event.seat("seat", rules), let draw = event.placed("draw") else {
             findings.append(Finding(.malformed, "no seat or draw in \(event)"))
             return
         }
         switch due {
         case .start:
-            if seats.contains(nil) {
+            if chart.seats.contains(nil) {
                 findings.append(Finding(.seating, "the match starts with an empty seat"))
             }
             checkDraw(draw, for: seat, &findings)
         case .hakem:
-            let stays = hakem.map { $0 % 2 == lastWinner } ?? false
-            let expected = hakem.map { stays ? $0 : ($0 + 1) % 4 }
+            let stays = hakem.map { rules.team(of: $0) == lastWinner } ?? false
+            let expected = hakem.map { stays ? $0 : rules.seat(after: $0) }
             if let expected, seat != expected {
                 findings.append(Finding(.hakemRotation, "hakem is \(seat), not \(expected)"))
             }
@@ -34,9 +34,11 @@ extension MatchState {
             findings.append(Finding(.hakemDraw, "no card was drawn"))
             return
         }
-        let isInTurn = zip(draw, draw.dropFirst()).allSatisfy { ($0.seat + 1) % 4 == $1.seat }
+        let isInTurn = zip(draw, draw.dropFirst()).allSatisfy {
+            rules.seat(after: $0.seat) == $1.seat
+        }
         let endsAtFirstAce = draw.firstIndex { $0.card.isAce } == draw.count - 1
-        let isOnePack = Set(draw.map(\.card)).count == draw.count
+        let isOnePack = Set(draw.map(\.card).filter(rules.isInPack)).count == draw.count
         guard isInTurn, endsAtFirstAce, isOnePack, last.seat == seat else {
             let cards = draw.map { "\($0.seat):\($0.card)" }
             findings.append(Finding(.hakemDraw, "\(cards) makes \(seat) hakem"))
@@ -63,26 +65,26 @@ extension MatchState {
         }
         commitment = sent
         hand = number
-        (trump, turn, trick, tricks) = (nil, hakem, [], [0, 0])
+        (opening, turn, trick, tricks) = (HandOpening(), hakem, [], rules.zeroForEachTeam)
         (playedCards, voids) = ([], [[], [], [], []])
-        counts = (0..<4).map { $0 == hakem ? 5 : 0 }
-        due = .trumpTurn
+        counts = (0..<rules.players).map { $0 == hakem ? RefereeRules.firstCards : 0 }
+        due = .turn(.trump)
     }
 
     mutating func applyTurn(_ event: JSONValue, _ findings: inout [Finding]) {
-        guard let seat = event.seat("seat"), let action = event["action"]?.string else {
+        guard let seat = event.seat("seat", rules), let action = TurnAction(in: event) else {
             findings.append(Finding(.malformed, "no seat or action in \(event)"))
             return
         }
         switch due {
-        case .trumpTurn, .playTurn:
-            let isTrump = due == .trumpTurn
+        case .turn(let dueAction):
+            let ply = ply(for: dueAction)
             let isRight =
-                action == (isTrump ? "trump" : "play") && seat == turn
+                action == dueAction && seat == turn
                 && event.number("hand") == hand
-                && (event.number("ply") ?? (isTrump ? 0 : -1)) == ply
+                && (event.number("ply") ?? (action == .trump ? 0 : -1)) == ply
             if !isRight {
-                let expected = "seat \(turn ?? -1), hand \(hand ?? -1), ply \(ply)"
+                let expected = "\(dueAction) by \(turn ?? -1), hand \(hand ?? -1), ply \(ply)"
                 findings.append(Finding(.turn, "\(event), expected \(expected)"))
             }
         default: reportUnexpected(event, &findings)
@@ -93,32 +95,34 @@ extension MatchState {
             findings.append(Finding(.deadline, "\(event)"))
         }
         turn = seat
-        due = action == "trump" ? .trump : .play
+        due = .move(action)
     }
 
-    mutating func applyTrump(_ event: JSONValue, _ findings: inout [Finding]) {
-        if due != .trump { reportUnexpected(event, &findings) }
-        guard let seat = event.seat("seat"), let suit = event.suit("suit") else {
-            findings.append(Finding(.malformed, "no seat or suit in \(event)"))
-            return
+    /// Checks that this kind of move is due, and that the seat on turn made it.
+    ///
+    /// - Returns: the event's seat; nil if it has none.
+    func checkMove(_ event: JSONValue, _ action: TurnAction, _ findings: inout [Finding]) -> Int? {
+        if due != .move(action) { reportUnexpected(event, &findings) }
+        guard let seat = event.seat("seat", rules) else {
+            findings.append(Finding(.malformed, "no seat in \(event)"))
+            return nil
         }
-        if seat != hakem {
+        if action == .trump, seat != hakem {
             findings.append(Finding(.trump, "named by \(seat), the hakem is \(hakem ?? -1)"))
+        } else if action != .trump, seat != turn {
+            findings.append(Finding(.turn, "\(event), the turn is \(turn ?? -1)"))
         }
-        trump = suit
-        counts = [13, 13, 13, 13]
-        turn = hakem
-        due = .playTurn
+        return seat
     }
 
     mutating func applyPlayed(_ event: JSONValue, _ findings: inout [Finding]) {
-        if due != .play { reportUnexpected(event, &findings) }
-        guard let seat = event.seat("seat"), let card = event.card("card") else {
-            findings.append(Finding(.malformed, "no seat or card in \(event)"))
+        guard let seat = checkMove(event, .play, &findings) else { return }
+        guard let card = event.card("card") else {
+            findings.append(Finding(.malformed, "no card in \(event)"))
             return
         }
-        if seat != turn {
-            findings.append(Finding(.turn, "\(event), the turn is \(turn ?? -1)"))
+        if !rules.isInPack(card) {
+            findings.append(Finding(.notInHand, "\(card) is not in the pack"))
         }
         if !playedCards.insert(card).inserted {
             findings.append(Finding(.cardTwice, "\(card) was played before in this hand"))
@@ -131,47 +135,49 @@ extension MatchState {
         if let led = trick.first?.card.suit, led != card.suit { voids[seat].insert(led) }
         trick.append(PlacedCard(seat: seat, card: card))
         counts[seat] -= 1
-        turn = (seat + 1) % 4
-        due = trick.count >= 4 ? .trick : .playTurn
+        turn = rules.seat(after: seat)
+        due = trick.count >= rules.players ? .trick : .turn(.play)
     }
 
     mutating func applyTrick(_ event: JSONValue, _ findings: inout [Finding]) {
         if due != .trick { reportUnexpected(event, &findings) }
-        guard let winner = event.seat("winner"), let sent = event.pair("tricks") else {
+        guard let winner = event.seat("winner", rules), let sent = event.perTeam("tricks", rules)
+        else {
             findings.append(Finding(.malformed, "no winner or tricks in \(event)"))
             return
         }
-        if let expected = trickWinner(trick, trump: trump), winner != expected {
+        if let expected = trickWinner(trick, trump: opening.trump, call: opening.call),
+            winner != expected
+        {
             let cards = trick.map { "\($0.seat):\($0.card)" }
             findings.append(
                 Finding(.trickWinner, "seat \(winner) won \(cards), expected \(expected)"))
         }
-        tricks[winner % 2] += 1
+        tricks[rules.team(of: winner)] += 1
         if sent != tricks {
             findings.append(Finding(.trickCount, "tricks are \(sent), expected \(tricks)"))
         }
         tricks = sent
         trick = []
         turn = winner
-        due = tricks.contains { $0 >= 7 } ? .hand : .playTurn
+        due = rules.winner(with: tricks) != nil ? .hand : .turn(.play)
     }
 
     mutating func applyHand(_ event: JSONValue, _ findings: inout [Finding]) {
         if due != .hand { reportUnexpected(event, &findings) }
-        guard let winner = event["winner"]?.int, (0...1).contains(winner),
+        guard let winner = event["winner"]?.int, score.indices.contains(winner),
             let points = event.number("points"), let kot = event["kot"]?.string,
-            let sent = event.pair("score")
+            let sent = event.perTeam("score", rules)
         else {
             findings.append(Finding(.malformed, "no winner, points, kot or score in \(event)"))
             return
         }
-        let isKot = tricks.contains(0)
-        let hakemLost = hakem.map { $0 % 2 != winner } ?? false
+        let isKot = tricks.count { $0 > 0 } == 1
+        let hakemLost = hakem.map { rules.team(of: $0) != winner } ?? false
         let expected = isKot ? (hakemLost ? (3, "hakem_kot") : (2, "kot")) : (1, "none")
         var sum = score
         sum[winner] += expected.0
-        if tricks[winner] != 7 || tricks[1 - winner] > 6 || (points, kot) != expected || sent != sum
-        {
+        if rules.winner(with: tricks) != winner || (points, kot) != expected || sent != sum {
             findings.append(
                 Finding(
                     .handResult, "\(event) after \(tricks) with \(score), hakem \(hakem ?? -1)"))
@@ -187,14 +193,15 @@ extension MatchState {
     mutating func applyMatch(_ event: JSONValue, _ findings: inout [Finding]) {
         if due != .match { reportUnexpected(event, &findings) }
         let winner = score.firstIndex { $0 >= target }
-        if winner == nil || event["winner"]?.int != winner || event.pair("score") != score {
+        if winner == nil || event["winner"]?.int != winner || event.perTeam("score", rules) != score
+        {
             findings.append(Finding(.matchResult, "\(event) with \(score) of \(target)"))
         }
         due = .over
     }
 
-    private func reportUnexpected(_ event: JSONValue, _ findings: inout [Finding]) {
-        findings.append(Finding(.eventOrder, "expected \(due.rawValue), got \(event)"))
+    func reportUnexpected(_ event: JSONValue, _ findings: inout [Finding]) {
+        findings.append(Finding(.eventOrder, "expected \(due.name), got \(event)"))
     }
 
     private func isHex(_ text: String?, bytes: ClosedRange<Int>) -> Bool {

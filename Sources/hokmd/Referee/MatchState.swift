@@ -7,34 +7,36 @@ import JSON
 /// once.
 struct MatchState {
     /// The event that must come next.
-    enum Due: String {
+    enum Due: Equatable {
         /// Players sit down, then the draw for the hakem starts the match.
         case start
-        case hakem, deal, trumpTurn, playTurn, trick, hand, match
-        /// A player must name the trump or play a card.
-        case trump, play
+        case hakem, deal, trick, hand, match
+        /// The event `turn`.
+        case turn(TurnAction)
+        /// The move of the player on turn.
+        case move(TurnAction)
         case over
 
         /// Whether a frame may end here: the server waits for a player, or the match is over.
         var isStable: Bool {
             switch self {
-            case .start, .trump, .play, .over: true
+            case .start, .move, .over: true
             default: false
+            }
+        }
+
+        var name: String {
+            switch self {
+            case .turn(let action): "a turn to \(action)"
+            case .move(let action): action.rawValue
+            default: "\(self)"
             }
         }
     }
 
-    /// The player or bot that has a seat.
-    struct Occupant: Equatable {
-        var name: String
-        var isBot: Bool
-        var isOnline: Bool
-        /// The player left, and no event has named a successor yet.
-        var hasLeft = false
-    }
-
     var due = Due.start
-    var seats: [Occupant?] = [nil, nil, nil, nil]
+    var chart = SeatingChart()
+    var rules = RefereeRules()
     var target = 7
     var score = [0, 0]
     /// The number of the current hand; nil before the first deal.
@@ -42,7 +44,7 @@ struct MatchState {
     var hakem: Int?
     /// The team that won the last hand.
     var lastWinner: Int?
-    var trump: RefereeSuit?
+    var opening = HandOpening()
     var commitment: String?
     /// The seat whose turn it is, or will be after the next event.
     var turn: Int?
@@ -54,79 +56,61 @@ struct MatchState {
     /// The suits that each seat did not follow, so that it must not have them.
     var voids: [Set<RefereeSuit>] = [[], [], [], []]
 
-    /// The number of cards that were played in this hand, 0...51.
-    var ply: Int { 4 * (tricks[0] + tricks[1]) + trick.count }
+    /// The number of a turn with this action.
+    func ply(for action: TurnAction) -> Int {
+        action == .play ? rules.players * tricks.reduce(0, +) + trick.count : opening.ply
+    }
 
     /// Applies the public events of one frame.
     mutating func apply(frame events: [JSONValue]) -> [Finding] {
         var findings: [Finding] = []
         for event in events { apply(event, &findings) }
+        if let finding = chart.endFrame() { findings.append(finding) }
         if !due.isStable {
             findings.append(
-                Finding(.eventOrder, "expected \(due.rawValue), but the frame ends"))
+                Finding(.eventOrder, "expected \(due.name), but the frame ends"))
         }
         return findings
     }
 
     private mutating func apply(_ event: JSONValue, _ findings: inout [Finding]) {
+        if let finding = chart.apply(event) { findings.append(finding) }
         switch event["type"]?.string {
         case "hakem": applyHakem(event, &findings)
         case "deal": applyDeal(event, &findings)
         case "turn": applyTurn(event, &findings)
         case "trump": applyTrump(event, &findings)
+        case "no_trump": applyNoTrump(event, &findings)
+        case "redeal": applyRedeal(event, &findings)
+        case "discarded": applyDiscarded(event, &findings)
+        case "drew": applyDrew(event, &findings)
         case "played": applyPlayed(event, &findings)
         case "trick": applyTrick(event, &findings)
         case "hand": applyHand(event, &findings)
         case "match": applyMatch(event, &findings)
-        case "seated", "presence", "left", "said", "emoted": applySocial(event, &findings)
+        case "seated", "presence", "left": if !due.isStable { reportUnexpected(event, &findings) }
+        case "said": checkChat(event, field: "text", &findings)
+        case "emoted": checkChat(event, field: "emote", &findings)
+        case "rematch": returnToWaiting()
+        case "options":
+            rules = RefereeRules(options: event["options"])
+            target = event["options"]?.number("target") ?? target
+            returnToWaiting()
         case nil: findings.append(Finding(.malformed, "an event has no type: \(event)"))
         default: break
         }
     }
 
-    private mutating func applySocial(_ event: JSONValue, _ findings: inout [Finding]) {
-        if !due.isStable {
-            findings.append(
-                Finding(.eventOrder, "expected \(due.rawValue), got \(event)"))
-        }
-        guard let seat = event.seat("seat") else {
-            findings.append(Finding(.malformed, "no seat in \(event)"))
-            return
-        }
-        switch event["type"]?.string {
-        case "seated": applySeated(event, at: seat, &findings)
-        case "presence":
-            guard let isOnline = event["online"]?.bool else {
-                findings.append(Finding(.malformed, "no online in \(event)"))
-                return
-            }
-            seats[seat]?.isOnline = isOnline
-            if seats[seat] == nil {
-                findings.append(Finding(.seating, "the seat is empty: \(event)"))
-            }
-        case "left":
-            if seats[seat] == nil {
-                findings.append(Finding(.seating, "the seat was empty: \(event)"))
-            }
-            seats[seat]?.hasLeft = true
-        case "said" where event["text"]?.string?.isEmpty != false:
-            findings.append(Finding(.malformed, "no text in \(event)"))
-        case "emoted" where event["emote"]?.string?.isEmpty != false:
-            findings.append(Finding(.malformed, "no emote in \(event)"))
-        default: break
-        }
+    private mutating func returnToWaiting() {
+        (due, hand, hakem, turn) = (.start, nil, nil, nil)
+        (score, tricks) = (rules.zeroForEachTeam, rules.zeroForEachTeam)
+        counts = Array(repeating: 0, count: rules.players)
     }
 
-    private mutating func applySeated(
-        _ event: JSONValue, at seat: Int, _ findings: inout [Finding]
-    ) {
-        guard let name = event["name"]?.string, let isBot = event["bot"]?.bool else {
-            findings.append(Finding(.malformed, "no name or bot in \(event)"))
-            return
+    private func checkChat(_ event: JSONValue, field: String, _ findings: inout [Finding]) {
+        if !due.isStable { reportUnexpected(event, &findings) }
+        if event.seat("seat", rules) == nil || event[field]?.string?.isEmpty != false {
+            findings.append(Finding(.malformed, "no seat or \(field) in \(event)"))
         }
-        if let occupant = seats[seat], !occupant.isBot, !occupant.hasLeft {
-            findings.append(Finding(.seating, "\(occupant.name) sits there already: \(event)"))
-        }
-        seats[seat] = Occupant(name: name, isBot: isBot, isOnline: true)
     }
 }

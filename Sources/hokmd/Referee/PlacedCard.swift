@@ -4,11 +4,11 @@ struct PlacedCard: Hashable {
     let card: RefereeCard
 }
 
-/// The seat that wins these four cards: the highest trump, otherwise the highest card of the suit
-/// led.
-func trickWinner(_ trick: [PlacedCard], trump: RefereeSuit?) -> Int? {
+/// The seat that wins a trick: the highest trump, otherwise the strongest card of the suit led.
+func trickWinner(_ trick: [PlacedCard], trump: RefereeSuit?, call: RefereeCall?) -> Int? {
     guard let led = trick.first?.card.suit else { return nil }
     let trumps = trick.filter { $0.card.suit == trump }
     let inPlay = trumps.isEmpty ? trick.filter { $0.card.suit == led } : trumps
-    return inPlay.max { $0.card.rank < $1.card.rank }?.seat
+    let order = call ?? .saras
+    return inPlay.max { order.strength(of: $0.card) < order.strength(of: $1.card) }?.seat
 }

@@ -1,6 +1,6 @@
 import JSON
 
-/// The events of one frame that all viewers get. Private `cards` events are left out.
+/// The events of one frame that all viewers get. Private events are left out.
 struct PublicFrame {
     let version: Int
     let events: [JSONValue]
@@ -8,52 +8,18 @@ struct PublicFrame {
 
     init(version: Int, events: [JSONValue]) {
         self.version = version
-        self.events = events.filter { $0["type"]?.string != "cards" }
-        var digest = Digest()
+        self.events = events.filter { !$0.isPrivateEvent }
+        var digest = TreeDigest()
         for event in self.events { digest.add(event) }
         self.digest = digest.value
     }
-}
 
-/// The 64-bit FNV-1a hash (Fowler, Noll, Vo) of a JSON tree. It leaves out `deadline_ms`, the time
-/// left for a turn, since that differs between viewers.
-private struct Digest {
-    private(set) var value: UInt64 = 0xCBF2_9CE4_8422_2325
-
-    mutating func add(_ tree: JSONValue) {
-        switch tree {
-        case .null: add(byte: 0)
-        case .bool(let bool): add(byte: bool ? 1 : 2)
-        case .int(let int): add(word: UInt64(bitPattern: int), tag: 3)
-        case .double(let double): add(word: double.bitPattern, tag: 4)
-        case .string(let text): add(text)
-        case .array(let elements):
-            add(word: UInt64(elements.count), tag: 5)
-            for element in elements { add(element) }
-        case .object(let members):
-            add(byte: 6)
-            for member in members where member.key != "deadline_ms" {
-                add(member.key)
-                add(member.value)
-            }
-            add(byte: 7)
-        }
-    }
-
-    private mutating func add(_ text: String) {
-        add(byte: 8)
-        for byte in text.utf8 { add(byte: byte) }
-        add(byte: 0xFF)
-    }
-
-    private mutating func add(word: UInt64, tag: UInt8) {
-        add(byte: tag)
-        for shift in stride(from: 0, to: 64, by: 8) {
-            add(byte: UInt8(truncatingIfNeeded: word >> UInt64(shift)))
-        }
-    }
-
-    private mutating func add(byte: UInt8) {
-        value = (value ^ UInt64(byte)) &* 0x100_0000_01B3
+    /// A digest of the events that are the same at both levels; nil if there are none.
+    var commonDigest: UInt64? {
+        let common = events.filter { !$0.isSeatingEvent }
+        guard !common.isEmpty else { return nil }
+        var digest = TreeDigest()
+        digest.add(.array(common))
+        return digest.value
     }
 }

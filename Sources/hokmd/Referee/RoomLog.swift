@@ -4,13 +4,14 @@ struct RoomLog {
     struct Entry {
         let version: Int
         let digest: UInt64
+        let commonDigest: UInt64?
     }
 
     private(set) var entries: [Entry] = []
     /// The latest version whose events are known.
     private(set) var version: Int
     /// The version where the log starts. Earlier events are unknown and cannot be compared.
-    private(set) var floor: Int
+    let floor: Int
 
     /// Starts at the version of the state that a viewer got.
     init(from version: Int) {
@@ -18,16 +19,21 @@ struct RoomLog {
         floor = version
     }
 
-    mutating func append(version: Int, digest: UInt64) {
-        entries.append(Entry(version: version, digest: digest))
-        self.version = version
+    mutating func append(_ frame: PublicFrame) {
+        entries.append(
+            Entry(version: frame.version, digest: frame.digest, commonDigest: frame.commonDigest))
+        version = frame.version
     }
 
-    /// Continues from a later version, when no viewer got the events in between.
-    mutating func restart(from version: Int) {
-        entries.removeAll()
-        self.version = version
-        floor = version
+    /// Whether the log of the other level has the same moves and chat lines after `start`, as far
+    /// as both logs reach.
+    func agrees(with other: RoomLog, after start: Int) -> Bool {
+        let (low, high) = (max(start, floor, other.floor), min(version, other.version))
+        guard low < high else { return true }
+        let digests = [self, other].map {
+            $0.entries[$0.index(after: low)..<$0.index(after: high)].compactMap(\.commonDigest)
+        }
+        return digests[0] == digests[1]
     }
 
     /// The index of the first entry after this version.

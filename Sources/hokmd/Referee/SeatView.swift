@@ -6,149 +6,171 @@ import JSON
 /// wrong viewer, at the wrong time, or that contradict the plays, and it knows the viewer's legal
 /// moves.
 struct SeatView {
-    /// How many cards the next event, `cards`, must have.
-    private enum ExpectedCards {
-        case nothing, five, thirteen
-    }
-
-    /// nil for a spectator.
-    var seat: Int?
+    var place = OwnPlace()
+    private(set) var commitment: String?
     var hakem: Int?
     var hand: Int?
-    /// The cards that the viewer holds.
-    private(set) var cards: [RefereeCard] = []
-    private var expectedCards = ExpectedCards.nothing
+    private var rules = RefereeRules()
+    private var held = HeldCards()
+    private var isRedealt = false
     private var trick: [PlacedCard] = []
-    private var turn: Turn?
+    private(set) var turn: Turn?
     /// The cards that this seat played in the current hand and in the previous one.
     private(set) var ownPlayed: [[RefereeCard]] = [[], []]
 
     /// The content of a `turn` event.
     struct Turn: Equatable {
         let seat: Int
-        let isTrump: Bool
+        let action: TurnAction
         let ply: Int
     }
 
-    /// The thirteen cards that this seat was dealt in this hand; nil before it has got them.
+    /// The cards with which this seat began to play in this hand; nil before it has got them all.
     private(set) var dealt: Set<RefereeCard>?
+
+    /// nil for a spectator.
+    var seat: Int? { place.seat }
+    /// The cards that the viewer holds.
+    var cards: [RefereeCard] { held.cards }
 
     /// Starts from the state of a `joined`.
     mutating func adopt(state: JSONValue) -> [Finding] {
         var findings: [Finding] = []
+        rules = RefereeRules(options: state["options"])
+        place.adopt(state: state)
+        commitment = state["commitment"]?.string
         hakem = state.seat("hakem")
         hand = state.number("hand")
         trick = state.placed("trick") ?? []
-        expectedCards = .nothing
+        isRedealt = state["redealt"] == true
         dealt = nil
-        cards = parse(state["cards"], &findings)
+        held = HeldCards(cards(in: state, &findings), offer: state.card("offer"))
         if seat == nil, !cards.isEmpty {
             findings.append(Finding(.privateCards, "a spectator got \(cards)"))
         }
-        if let seat, let counts = state.counts, counts[seat] != cards.count {
-            findings.append(
-                Finding(.stateDiffers, "\(cards.count) cards, and a count of \(counts[seat])"))
+        if let seat, let count = state["counts"]?[seat]?.int, count != cards.count {
+            findings.append(Finding(.stateDiffers, "\(cards.count) cards, and a count of \(count)"))
         }
-        let phase = state["phase"]?.string
-        let ply = 4 * (state.pair("tricks") ?? [0, 0]).reduce(0, +) + trick.count
-        turn = state.seat("turn").map {
-            Turn(seat: $0, isTrump: phase == "choosing_trump", ply: ply)
+        turn = nil
+        if let match = MatchState(state: state), case .move(let action) = match.due {
+            turn = match.turn.map { Turn(seat: $0, action: action, ply: match.ply(for: action)) }
         }
-        if phase == "over" || phase == "waiting" { turn = nil }
+        checkOffer(&findings)
+        place.check(holdsCards: !cards.isEmpty, &findings)
         return findings
     }
 
     /// Applies the events of one frame, including private ones.
     mutating func apply(frame events: [JSONValue]) -> [Finding] {
         var findings: [Finding] = []
+        if seat == nil { (held, dealt) = (HeldCards(), nil) }
         for event in events {
-            let type = event["type"]?.string
-            if expectedCards != .nothing, type != "cards" {
-                findings.append(Finding(.dealing, "no cards came after the deal or the trump"))
-                expectedCards = .nothing
-            }
-            switch type {
-            case "hakem": hakem = event.seat("seat")
-            case "deal": applyDeal(event)
-            case "cards": applyCards(event, &findings)
-            case "trump": expectedCards = seat == nil ? .nothing : .thirteen
-            case "turn": applyTurn(event)
-            case "played": applyPlayed(event, &findings)
-            case "trick": trick = []
-            case "hand": turn = nil
-            default: break
+            if event.isPrivateEvent {
+                applyPrivate(event, &findings)
+            } else {
+                held.checkComplete(&findings)
+                applyPublic(event, &findings)
             }
         }
-        if expectedCards != .nothing {
-            findings.append(Finding(.dealing, "no cards came after the deal or the trump"))
-            expectedCards = .nothing
-        }
+        held.checkComplete(&findings)
+        place.check(holdsCards: !cards.isEmpty, &findings)
         return findings
+    }
+
+    private mutating func applyPublic(_ event: JSONValue, _ findings: inout [Finding]) {
+        var isOwn: Bool { seat != nil && event.seat("seat") == seat }
+        switch event["type"]?.string {
+        case "turn": applyTurn(event, &findings)
+        case "played": applyPlayed(event, &findings)
+        case "trick": trick = []
+        case "hakem":
+            hakem = event.seat("seat")
+            place.apply(event)
+        case "deal": applyDeal(event)
+        case "trump", "no_trump": if seat != nil { held.expect(.deal(rules.cardsAfterCall)) }
+        case "redeal" where isOwn: applyOwnRedeal(event, &findings)
+        case "discarded" where isOwn: held.expect(.discard)
+        case "drew" where isOwn: held.expect(.draw(keeps: event["kept"] == true))
+        case "hand": (held, turn, dealt) = (HeldCards(), nil, nil)
+        case "options":
+            rules = RefereeRules(options: event["options"])
+            place.apply(event)
+        default: place.apply(event)
+        }
+    }
+
+    private mutating func applyPrivate(_ event: JSONValue, _ findings: inout [Finding]) {
+        guard seat != nil else {
+            return findings.append(Finding(.privateCards, "a spectator got \(event)"))
+        }
+        switch event["type"]?.string {
+        case "offer": held.applyOffer(event, &findings)
+        case "burned": held.applyBurned(event, &findings)
+        default:
+            let sent = cards(in: event, &findings)
+            held.applyCards(sent, &findings)
+            if sent.count == rules.fullHand { dealt = Set(sent) }
+        }
     }
 
     private mutating func applyDeal(_ event: JSONValue) {
         hand = event.number("hand")
+        commitment = event["commitment"]?.string
         ownPlayed = [[], ownPlayed[0]]
-        (cards, trick, turn, dealt) = ([], [], nil, nil)
-        expectedCards = seat != nil && seat == hakem ? .five : .nothing
+        (held, trick, turn, dealt, isRedealt) = (HeldCards(), [], nil, nil, false)
+        if seat != nil, seat == hakem { held.expect(.deal(RefereeRules.firstCards)) }
     }
 
-    private mutating func applyCards(_ event: JSONValue, _ findings: inout [Finding]) {
-        let sent = parse(event["cards"], &findings)
-        switch expectedCards {
-        case .nothing:
-            findings.append(
-                Finding(
-                    seat == nil ? .privateCards : .dealing, "cards that are not due: \(event)"))
-            if seat == nil { return }
-        case .five where sent.count != 5, .thirteen where sent.count != 13:
-            findings.append(Finding(.dealing, "\(sent.count) cards: \(event)"))
-        case .five, .thirteen: break
+    private mutating func applyOwnRedeal(_ event: JSONValue, _ findings: inout [Finding]) {
+        if Set(event.cards("cards") ?? []) != Set(cards) {
+            findings.append(Finding(.houseRule, "\(event), but the hakem held \(cards)"))
         }
-        if expectedCards == .thirteen {
-            let lost = cards.filter { !sent.contains($0) }
-            if !lost.isEmpty {
-                findings.append(
-                    Finding(.privateCards, "\(lost) disappeared when the trump was named"))
-            }
-            dealt = Set(sent)
-        }
-        cards = sent
-        expectedCards = .nothing
+        (held, isRedealt) = (HeldCards(), true)
+        held.expect(.deal(RefereeRules.firstCards))
     }
 
-    private mutating func applyTurn(_ event: JSONValue) {
-        guard let seat = event.seat("seat") else { return }
-        turn = Turn(
-            seat: seat, isTrump: event["action"]?.string == "trump", ply: event.number("ply") ?? 0)
+    private mutating func applyTurn(_ event: JSONValue, _ findings: inout [Finding]) {
+        guard let seat = event.seat("seat"), let action = TurnAction(in: event) else { return }
+        turn = Turn(seat: seat, action: action, ply: event.number("ply") ?? 0)
+        checkOffer(&findings)
+    }
+
+    /// Checks that the viewer has got the top of the stock exactly if it must decide about it.
+    private func checkOffer(_ findings: inout [Finding]) {
+        if let offer = held.offer, ownAction != .draw {
+            findings.append(Finding(.privateCards, "\(offer) is offered out of turn"))
+        } else if held.offer == nil, ownAction == .draw {
+            findings.append(Finding(.stock, "a turn to draw without an offer"))
+        }
     }
 
     private mutating func applyPlayed(_ event: JSONValue, _ findings: inout [Finding]) {
         guard let player = event.seat("seat"), let card = event.card("card") else { return }
-        let index = cards.firstIndex(of: card)
         if player == seat {
-            if index == nil {
+            if !cards.contains(card) {
                 findings.append(Finding(.notInHand, "\(card) is not one of \(cards)"))
             } else if breaksSuit(card) {
                 findings.append(Finding(.followSuit, "\(card) is played from \(cards)"))
             }
             ownPlayed[0].append(card)
-        } else if index != nil {
+        } else if held.hasSeen(card) {
             findings.append(
-                Finding(.notInHand, "\(player) plays \(card), which this viewer holds"))
+                Finding(.notInHand, "\(player) plays \(card), which this viewer holds or burned"))
         }
-        if let index { cards.remove(at: index) }
+        held.remove(card)
         trick.append(PlacedCard(seat: player, card: card))
         turn = nil
     }
 
-    private func parse(_ value: JSONValue?, _ findings: inout [Finding]) -> [RefereeCard] {
-        let texts = value?.array ?? []
-        let parsed = texts.compactMap { $0.string.flatMap(RefereeCard.init) }
-        if value?.array == nil || parsed.count != texts.count || Set(parsed).count != parsed.count {
-            findings.append(Finding(.malformed, "cards: \(value ?? nil)"))
+    private func cards(in value: JSONValue, _ findings: inout [Finding]) -> [RefereeCard] {
+        guard let cards = value.cards("cards") else {
+            findings.append(Finding(.malformed, "cards: \(value["cards"] ?? nil)"))
+            return []
         }
-        return parsed
+        if !cards.allSatisfy(rules.isInPack) {
+            findings.append(Finding(.dealing, "not all of \(cards) are in the pack"))
+        }
+        return cards
     }
 
     /// Whether playing the card would be illegal: it is not of the suit led, and the viewer holds
@@ -161,33 +183,53 @@ struct SeatView {
 
 /// The legal moves of the viewer.
 extension SeatView {
-    /// A random legal move; nil if it is not this viewer's turn.
+    /// What the viewer must do; nil if it is not this viewer's turn.
+    private var ownAction: TurnAction? { turn?.seat == seat ? turn?.action : nil }
+
+    private var mayRedeal: Bool { !isRedealt && rules.mayRedeal(cards) }
+
+    /// A random legal move; nil if it is not this viewer's turn. A new deal is rarely allowed, so
+    /// it is always taken.
     func choose(using generator: inout some RandomNumberGenerator) -> Move? {
-        guard let seat, let turn, turn.seat == seat else { return nil }
-        guard !turn.isTrump else {
-            return RefereeSuit.allCases.randomElement(using: &generator).map(Move.trump)
-        }
-        let legal = cards.filter { !breaksSuit($0) }
-        return legal.randomElement(using: &generator).map {
-            .play($0, hand: hand ?? 0, ply: turn.ply)
-        }
+        guard let ownAction, let ply = turn?.ply else { return nil }
+        let hand = hand ?? 0
+        let moves: [Move] =
+            switch ownAction {
+            case .trump where mayRedeal: [.redeal(hand: hand, ply: ply)]
+            case .trump:
+                RefereeSuit.allCases.map(Move.trump)
+                    + (rules.allowsNoTrump ? RefereeCall.allCases : []).map {
+                        Move.noTrump($0, hand: hand, ply: ply)
+                    }
+            case .discard: cards.map { .discard($0, hand: hand, ply: ply) }
+            case .draw: [true, false].map { .draw(keeps: $0, hand: hand, ply: ply) }
+            case .play: cards.filter { !breaksSuit($0) }.map { .play($0, hand: hand, ply: ply) }
+            }
+        return moves.randomElement(using: &generator)
     }
 
     /// The error codes with which a server may refuse this message.
     func refusals(of message: JSONValue) -> Set<String> {
+        let type = message["type"]?.string ?? ""
+        let isCall = type == "no_trump" || type == "redeal"
+        guard let action = isCall ? .trump : TurnAction(rawValue: type) else {
+            return ["not_allowed"]
+        }
         var codes: Set<String> = []
-        let isOwnTurn = turn != nil && turn?.seat == seat
-        switch message["type"]?.string {
-        case "play":
-            if !isOwnTurn || turn?.isTrump == true { codes.insert("not_your_turn") }
-            guard let card = message.card("card") else { break }
+        if ownAction != action { codes.insert("not_your_turn") }
+        if action == .trump, hakem != seat { codes.insert("not_the_hakem") }
+        if let card = message.card("card") {
             if !cards.contains(card) { codes.insert("card_not_in_hand") }
             if breaksSuit(card) { codes.insert("must_follow_suit") }
-        case "trump":
-            if !isOwnTurn || turn?.isTrump != true { codes.insert("not_your_turn") }
-            if hakem != seat { codes.insert("not_the_hakem") }
-        default: break
         }
+        let isAllowed =
+            switch type {
+            case "no_trump": rules.allowsNoTrump
+            case "redeal": mayRedeal
+            case "discard", "draw": rules.stock > 0
+            default: true
+            }
+        if !isAllowed { codes.insert("not_allowed") }
         return codes
     }
 }

@@ -8,8 +8,14 @@ struct ViewerState {
         /// The error codes with which the server may refuse it, as far as the viewer knew when it
         /// was sent.
         let refusals: Set<String>
+        /// Whether only the host may send it, and the viewer has not been host since then.
+        var lacksHost: Bool
     }
 
+    /// The index of the viewer's `LevelHistory`: the protocol level minus one.
+    var history = 0
+    /// The highest version in an `ok` on this connection.
+    var confirmedVersion = 0
     var view = SeatView()
     var isConnected = true
     /// Whether this connection received a `joined`.
@@ -34,6 +40,13 @@ struct ViewerState {
     /// The version in the last `resume` until its `joined` arrives.
     var resumeVersion: Int?
 
+    var hasLevelTwo: Bool { history == 1 }
+
+    mutating func allowRequestsIfHost() {
+        guard view.place.isHost else { return }
+        for id in requests.keys { requests[id]?.lacksHost = false }
+    }
+
     mutating func connect() {
         isConnected = true
         resetConnection()
@@ -50,6 +63,7 @@ struct ViewerState {
         backlog = []
         requests = [:]
         lastID = 0
+        confirmedVersion = 0
         resumeVersion = nil
     }
 }

@@ -5,8 +5,13 @@ import NIOCore
 
 /// Options for the simulated players, common to all load tests.
 struct PlayOptions: ParsableArguments {
-    @Flag(help: "Seat one player and three server bots at each table, instead of four players.")
+    @Flag(help: "Seat one player at each table, and server bots on the other seats.")
     var bots = false
+
+    @Option(
+        parsing: .upToNextOption,
+        help: ArgumentHelp("Play by these house rules.", valueName: "rule"))
+    var houseRules: [HouseRule] = []
 
     @Option(help: "The seed of the players' moves and times; random by default.")
     var seed: UInt64?
@@ -15,9 +20,18 @@ struct PlayOptions: ParsableArguments {
     /// match.
     private static let target = 7
 
+    var playersAtATable: Int { bots ? 1 : houseRules.seats }
+
+    func validate() throws {
+        guard !houseRules.contains(.twoPlayers) || !houseRules.contains(.threePlayers) else {
+            throw ValidationError("--house-rules takes two-players or three-players, not both")
+        }
+    }
+
     func options(think: ThinkArgument) -> SimulatedClients.Options {
         var options = SimulatedClients.Options()
-        options.players = bots ? 1 : 4
+        options.players = playersAtATable
+        options.houseRules = houseRules
         options.think = think.bounds
         options.target = Self.target
         options.seed = seed ?? UInt64.random(in: 0...UInt64(UInt32.max))
@@ -25,6 +39,8 @@ struct PlayOptions: ParsableArguments {
         return options
     }
 }
+
+extension HouseRule: ExpressibleByArgument {}
 
 /// Options for the server that a load test connects to.
 struct TargetOptions: ParsableArguments {

@@ -161,7 +161,7 @@ struct LoadTriggersCommand: AsyncParsableCommand {
 
     private func steps(_ policy: ScalingPolicy, servers: Int) -> [TriggerPlan.Step] {
         TriggerPlan(
-            policy, servers: servers, playersAtATable: play.bots ? 1 : 4, most: most, isOurs: own
+            policy, servers: servers, playersAtATable: play.playersAtATable, most: most, isOurs: own
         ).steps.filter { rule.isEmpty || rule.contains($0.rule) }
     }
 

@@ -5,6 +5,8 @@ package import Referee
 package struct ClientStatistics: Sendable {
     /// Moves that were acknowledged.
     package internal(set) var moves = 0
+    /// Moves that were sent and that only house rules allow.
+    package internal(set) var houseMoves = 0
     /// Acknowledged moves that are missing in a later state or turn.
     package internal(set) var lostMoves: [String] = []
     /// Connections that ended although their balancer was running, each with its close code.

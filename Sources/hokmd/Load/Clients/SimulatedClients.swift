@@ -15,6 +15,7 @@ package final class SimulatedClients: Sendable {
         package var think = TimeAmount.milliseconds(60)...TimeAmount.milliseconds(180)
         /// Points that win a match.
         package var target = 25
+        package var houseRules: [HouseRule] = []
         package var seed: UInt64 = 1
         /// How long connecting may take.
         package var connectTimeMax = TimeAmount.seconds(1)

@@ -170,14 +170,16 @@ final class SimulatedPlayer: CustomStringConvertible {
     private func joinOrResume() {
         table.referee.connected(viewer)
         began = .now()
+        let rules = table.pool.options.houseRules
         guard let token = table.referee.token(of: viewer) else {
-            return request(table.joinRequest(of: self))
+            return request(rules.adding(to: table.joinRequest(of: self)))
         }
         minimumVersion = table.acknowledgedVersion
         let version = wantsState ? 0 : table.referee.version(of: viewer)
-        request([
-            "type": "resume", "token": .string(token), "version": .int(Int64(version)),
-        ])
+        request(
+            rules.adding(to: [
+                "type": "resume", "token": .string(token), "version": .int(Int64(version)),
+            ]))
     }
 
     private func handle(_ message: JSONValue) {

@@ -24,7 +24,7 @@ final class SimulatedTable: CustomStringConvertible {
 
     private struct SeatMove: Hashable {
         let seat: Int?
-        /// The card, or `trump`.
+        /// The card that is played, or the type of another move's event.
         let what: String
     }
 
@@ -88,12 +88,13 @@ final class SimulatedTable: CustomStringConvertible {
     func closeIfUnseated() -> Int {
         let unseated = players.count { !$0.hasSeat }
         guard unseated > 0, !isEnded else { return 0 }
-        (isConcluded, ending) = (true, [])
-        for player in players {
-            player.leave()
-            player.drop()
-        }
+        abandon()
         return unseated
+    }
+
+    private func abandon() {
+        ending = []
+        conclude()
     }
 
     // MARK: Reports of the players
@@ -123,6 +124,10 @@ final class SimulatedTable: CustomStringConvertible {
         }
         guard code == nil else { return }
         code = referee.room(of: player.viewer)
+        guard pool.options.houseRules.isEmpty || referee.chart(of: player.viewer).isHosted else {
+            reportUnexpected("the server does not support house rules")
+            return abandon()
+        }
         guard players.count > 1 else { return player.request(["type": "bots"]) }
         for other in players.dropFirst() { other.connect() }
     }
@@ -131,8 +136,16 @@ final class SimulatedTable: CustomStringConvertible {
         let what =
             switch move {
             case .trump: "trump"
+            case .noTrump: "no_trump"
+            case .redeal: "redeal"
+            case .discard: "discarded"
+            case .draw: "drew"
             case .play(let card, _, _): card.description
             }
+        switch move {
+        case .trump, .play: break
+        case .noTrump, .redeal, .discard, .draw: pool.statistics.houseMoves += 1
+        }
         movesSent[SeatMove(seat: referee.seat(of: player.viewer), what: what)] = time
     }
 
@@ -142,7 +155,7 @@ final class SimulatedTable: CustomStringConvertible {
         let what: String? =
             switch event["type"]?.string {
             case "played": event["card"]?.string
-            case "trump": "trump"
+            case "trump", "no_trump", "redeal", "discarded", "drew": event["type"]?.string
             default: nil
             }
         guard let what,
@@ -187,6 +200,7 @@ final class SimulatedTable: CustomStringConvertible {
             if players.allSatisfy(\.isIdle), referee.isShownToAll, !isConcluded { replace() }
             return
         }
+        if !pool.options.houseRules.isEmpty { startIfFull() }
         for player in players where player.isFree {
             guard referee.choose(for: player.viewer, using: &generator) != nil else { continue }
             let bounds = pool.options.think
@@ -194,6 +208,17 @@ final class SimulatedTable: CustomStringConvertible {
                 in: bounds.lowerBound.nanoseconds...bounds.upperBound.nanoseconds,
                 using: &generator)
             player.scheduleMove(in: .nanoseconds(time))
+        }
+    }
+
+    /// A table with house rules has a host, who must start the match.
+    private func startIfFull() {
+        for player in players where player.isIdle {
+            let chart = referee.chart(of: player.viewer)
+            guard chart.phase == .waiting, !chart.seats.contains(nil),
+                chart.host == referee.seat(of: player.viewer)
+            else { continue }
+            player.request(["type": "start"])
         }
     }
 

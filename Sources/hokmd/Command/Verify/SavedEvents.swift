@@ -10,7 +10,7 @@ enum SavedEvents {
         var description: String { "line \(line): \(reason)" }
     }
 
-    /// - Returns: the events in order. Other messages of a server have no effect on the check.
+    /// - Returns: the events in order, with the server's other messages between them.
     static func read(_ bytes: [UInt8]) throws(Fault) -> [JSONValue] {
         if let whole = try? JSONValue.parse(bytes), let array = whole.array {
             return array.flatMap(events(in:))
@@ -28,6 +28,8 @@ enum SavedEvents {
 
     private static func events(in value: JSONValue) -> [JSONValue] {
         if value["type"]?.string == "events" { return value["events"]?.array ?? [] }
+        // A replay stays before its events, since it has the number of their match.
+        if value["type"]?.string == "replay" { return [value] + (value["events"]?.array ?? []) }
         return [value]
     }
 }

@@ -9,9 +9,10 @@ struct VerifyCommand: ParsableCommand {
         commandName: "verify",
         abstract: "Checks that saved hands were dealt as the server had committed to.",
         discussion: """
-            FILE contains what a client received: `events` frames or single events, as one JSON \
-            value per line or as an array. Each `hand` is checked against the `deal` of its number, \
-            and the cards that were shown against the deck.
+            FILE contains what a client received: `events` frames, replays or single events, as \
+            one JSON value per line or as an array. Each `hand` is checked against the `deal` of its \
+            number, and the cards that were shown against the deck. The file may have several \
+            matches, with any house rules.
             """)
 
     @Argument(help: "The saved events.")

@@ -26,6 +26,7 @@ private struct MatchDriver {
         switch turn.kind {
         case .trump: return (.trump(.hearts), turn.seat)
         case .play: return hand.legalPlays(of: turn.seat).lowest.map { (.play($0), turn.seat) }
+        case .discard, .draw: preconditionFailure("the benchmark plays without house rules")
         }
     }
 }

@@ -175,7 +175,7 @@ let tests: [Target] = [
     .tests("GatewayTests", ["Gateway", "NIOEmbedded"]),
     .tests("ScalerTests", ["Scaler"]),
     .tests("AdminTests", ["Admin", "hokmd"]),
-    .tests("RefereeTests", ["Core", "Referee"]),
+    .tests("RefereeTests", ["Core", "Referee", "PlayerProtocol"]),
     .tests("LoadTests", ["Load"]),
     .tests("hokmdTests", ["hokmd"]),
     .tests("FaultInjectionTests", ["Core"]),

@@ -1,24 +1,28 @@
-// The page's model, and all methods that change it. Views call these methods and are rendered after
-// each change. Only this class uses the connection.
+// The page's model, and the methods that change it. Views call them, or those of `moves` and `company`,
+// and are rendered after each change. Only this class uses the connection.
 
 import { sentence } from "./announce.js";
+import { Company } from "./company.js";
 import { Connection } from "./connection.js";
+import { pictureOf } from "./faces/portraits.js";
 import { TabHistory } from "./history.js";
-import { has, isolate, t } from "./i18n.js";
-import { share } from "./links.js";
+import { errorText, t } from "./i18n.js";
+import { linkTo, share } from "./links.js";
+import { Moves } from "./moves.js";
 import { Pacer } from "./pacer.js";
 import { sound } from "./sound.js";
-import { applyEvent, canPlay, earlyCard, initial, isInMatch, isMyTurn, reduce } from "./state.js";
+import { applyEvent, canPlay, earlyCard, initial, isInMatch, isOtherPerson, reduce, remembered } from "./state.js";
 import * as storage from "./storage.js";
+import { reportVisit } from "./visit.js";
 
 const TOAST_LASTS = 3500;
 // How long to wait for the reply to `leave`. A paused room replies only when it continues.
 const LEAVE_LASTS = 3000;
+// These panels are about the person in the seat `model.subject`.
+const PERSON_PANELS = ["person", "remove"];
 
 // A device without a network still reaches a server that runs on it.
 const isLocal = () => ["localhost", "127.0.0.1", "[::1]"].includes(location.hostname);
-
-const errorText = ({ code }) => (has(`error.${code}`) ? t(`error.${code}`) : t("error.other", { code: isolate(String(code)) }));
 
 export class App {
   #connection = null;
@@ -28,7 +32,10 @@ export class App {
   #toastTimer = null;
   #wasLost = false;
   #options = null;
+  #client = { level: 2, key: storage.personKey() };
   #history = new TabHistory(() => this.#wentBack());
+  moves = new Moves(this);
+  company = new Company(this);
 
   constructor({ render, announce, now = Date.now }) {
     this.#render = render;
@@ -38,6 +45,7 @@ export class App {
       screen: "lobby", state: initial, settings: storage.savedSettings(), status: { kind: "idle" },
       invitation: null, kept: null, busy: false, panel: null, toast: null, result: null, refusal: null, early: null,
       pending: null, unread: 0, shown: 0, quick: false, online: navigator.onLine || isLocal(),
+      name: storage.savedName(), subject: null, wantsSeat: false,
     };
     this.#pacer = new Pacer({
       show: (item) => this.#show(item), speed: () => this.model.settings.speed,
@@ -60,7 +68,7 @@ export class App {
     this.model = { ...this.model, ...changes };
     this.model.early = earlyCard(this.model);
     this.#render(this.model);
-    if (this.model.early && canPlay(this.model)) this.play(this.model.early);
+    if (this.model.early && canPlay(this.model)) this.moves.play(this.model.early);
     // A seat that is being resumed keeps the entries that it had before the reload.
     if (this.#way?.token && this.model.screen === "lobby" && !("panel" in changes)) return;
     this.#history.setDepth(Number(isInMatch(this.model)) + Number(this.model.panel !== null));
@@ -71,8 +79,17 @@ export class App {
     this.set({ settings: { ...this.model.settings, [setting]: value } });
   }
 
-  open(panel) {
-    this.set({ panel, unread: panel === "chat" ? 0 : this.model.unread });
+  setName(name) {
+    storage.keepName(name);
+    this.set({ name });
+  }
+
+  /// Returns the name and the picture with which the player takes a seat.
+  person(name = this.model.name) { return { name, picture: pictureOf({ name, picture: this.model.settings.picture }) }; }
+
+  /// Opens a panel, or closes it with null. `subject` is what the panel is about, such as a seat.
+  open(panel, subject) {
+    this.set({ panel, subject, unread: panel === "chat" ? 0 : this.model.unread });
   }
 
   toast(text, kind = "plain") {
@@ -82,8 +99,8 @@ export class App {
   }
 
   /// Shares the link to this table, or shows it if the browser cannot share.
-  async share() {
-    const how = await share(this.model.state.room, t("title"));
+  async share({ onlyCopy = false } = {}) {
+    const how = await share(this.model.state.room, t("title"), onlyCopy);
     if (how === "copied") this.toast(t("copied"), "good");
     this.open(how === "none" ? "link" : null);
   }
@@ -95,15 +112,14 @@ export class App {
 
   // MARK: Getting a seat
 
-  quick(name) { this.#enter({ type: "quick", name }); }
-  watch(room) { this.#enter({ type: "watch", room }); }
-  join(room, name, seat) {
-    this.#enter({ type: "join", room, name, ...(seat === undefined ? {} : { seat }) });
-  }
+  quick(name) { this.#enter({ type: "quick", ...this.person(name) }); }
+  watch(room, { wantsSeat = false } = {}) { this.#enter({ type: "watch", room }, () => this.set({ wantsSeat })); }
+  join(room, name) { this.#enter({ type: "join", room, ...this.person(name) }); }
 
   create(name, options, { bots = false } = {}) {
-    this.#options = { options, bots };
-    this.#enter({ type: "create", name, options }, () => bots && this.bots());
+    this.#options = options;
+    const first = { type: "create", ...this.person(name), options: { ...options, hosted: true, stand_in: true } };
+    this.#enter(first, () => bots && this.company.start());
   }
 
   resume({ token, room, seat, version = 0, kept = null }) {
@@ -113,7 +129,7 @@ export class App {
   }
 
   #enter(first, joined) {
-    if (first.name) storage.keepName(first.name);
+    if (first.name) this.setName(first.name);
     this.onJoined = joined ?? null;
     this.#connect({ first });
     this.set({ state: initial, busy: true, refusal: null, result: null, panel: null, quick: first.type === "quick" });
@@ -126,7 +142,7 @@ export class App {
     this.#wasLost = false;
     this.token = way.token ?? null;
     this.#connection = new Connection({
-      ...way,
+      ...way, client: this.#client,
       onFrame: (frame, asked) => this.#way === way && this.#receive(frame, asked),
       onStatus: (status) => this.#way === way && this.#status(status),
     });
@@ -148,49 +164,11 @@ export class App {
     this.#history.setAddress("/");
     this.set({
       screen: "lobby", state: initial, status: { kind: "idle" }, busy: false, panel: null,
-      result: null, pending: null, invitation: null, unread: 0, kept,
+      result: null, pending: null, invitation: null, unread: 0, kept, wantsSeat: false,
     });
   }
 
-  // MARK: Playing
-
-  async bots() { this.#complain(await this.#send({ type: "bots" })); }
-
-  async play(card) {
-    const { turn } = this.model.state;
-    if (this.model.pending || !isMyTurn(this.model.state) || turn.action !== "play") return;
-    this.set({ pending: card, early: null });
-    const reply = await this.#send({ type: "play", card, hand: turn.hand, ply: turn.ply });
-    if (reply.type === "error") {
-      this.set({ pending: null });
-      this.#complain(reply);
-    }
-  }
-
-  /// Chooses the card that is played as soon as the player's turn comes, or cancels that choice.
-  playEarly(card) {
-    if (!this.model.pending) this.set({ early: this.model.early === card ? null : card });
-  }
-
-  async trump(suit) {
-    const { turn } = this.model.state;
-    if (this.model.pending || !isMyTurn(this.model.state) || turn.action !== "trump") return;
-    this.set({ pending: suit });
-    const reply = await this.#send({ type: "trump", suit }, turn.endsAt);
-    if (reply.type === "error") {
-      this.set({ pending: null });
-      this.#complain(reply);
-    }
-  }
-
-  /// Resolves to whether the table received the message.
-  async say(text) {
-    const reply = await this.#send({ type: "say", text });
-    this.#complain(reply);
-    return reply.type === "ok";
-  }
-
-  async emote(emote) { this.#complain(await this.#send({ type: "emote", emote })); }
+  // MARK: At a table
 
   /// Ends the current pause between two events.
   skip() { this.#pacer.skip(); }
@@ -204,7 +182,7 @@ export class App {
     let isGivenUp = spectator || phase === "over";
     if (!spectator && this.model.status.kind === "open") {
       const late = new Promise((done) => setTimeout(done, LEAVE_LASTS));
-      const reply = await Promise.race([this.#send({ type: "leave" }), late]);
+      const reply = await Promise.race([this.send({ type: "leave" }), late]);
       isGivenUp ||= reply?.type === "ok";
     }
     if (isGivenUp) storage.forgetSeat(token);
@@ -215,21 +193,20 @@ export class App {
   /// Creates a new table with the same options. If all other players were bots, adds bots and
   /// returns true.
   another() {
-    const { seat, seats, target } = this.model.state;
+    const { seat, seats, target, options } = this.model.state;
     const alone = seats.every((player, i) => i === seat || player?.bot);
-    const { options } = this.#options ?? { options: { target } };
-    this.create(seats[seat]?.name ?? storage.savedName(), options, { bots: alone });
+    this.create(seats[seat]?.name ?? this.model.name, { ...this.#options, ...options, target }, { bots: alone });
     return alone;
   }
 
   /// Creates a new table and sends its link to the players of the old one.
-  rematch(link) {
+  rematch() {
     const old = this.#connection;
     this.#connection = null;
     const alone = this.another();
     const then = this.onJoined;
     this.onJoined = () => {
-      if (!alone) old?.send({ type: "say", text: t("rematch.said", { link: link(this.model.state.room) }) });
+      if (!alone) old?.send({ type: "say", text: t("rematch.said", { link: linkTo(this.model.state.room) }) });
       old?.send({ type: "leave" }).then(() => old.close());
       then?.();
     };
@@ -238,7 +215,7 @@ export class App {
   /// Leaves this table and joins another.
   async move(room) {
     const { seat, seats } = this.model.state;
-    const name = seats[seat]?.name ?? storage.savedName();
+    const name = seats[seat]?.name ?? this.model.name;
     await this.leave();
     this.join(room, name);
   }
@@ -246,14 +223,18 @@ export class App {
   /// Breaks the connection in the way a network failure would. For tests.
   drop() { this.#connection?.drop(); }
 
-  #send(message, until) {
+  /// Sends a message to the table, and resolves to the reply.
+  send(message, until) {
     return this.#connection
       ? this.#connection.send(message, until)
       : Promise.resolve({ type: "error", code: "unavailable" });
   }
 
-  #complain(reply) {
+  /// Sends a message, shows its error if there is one, and resolves to whether it was accepted.
+  async ask(message, until) {
+    const reply = await this.send(message, until);
     if (reply.type === "error") this.toast(errorText(reply), "bad");
+    return reply.type !== "error";
   }
 
   // MARK: Messages from the server
@@ -272,7 +253,8 @@ export class App {
       storage.forgetTab();
       this.set({ screen: "taken" });
     }
-    if (kind === "ended" && this.model.screen !== "lobby" && this.model.state.phase !== "over") {
+    const { phase, level } = this.model.state;
+    if (kind === "ended" && this.model.screen !== "lobby" && (phase !== "over" || level >= 2)) {
       this.toast(t("ended"));
       this.home();
     }
@@ -293,10 +275,20 @@ export class App {
     const now = this.now();
     if (frame.type === "notice" && frame.code === "room_lost") {
       this.#lost();
-    } else if (frame.type === "joined") {
-      if (frame.token) this.token = frame.token;
+    } else if (frame.type === "notice" && frame.code === "removed") {
+      storage.forgetSeat(this.token);
+      this.home();
+      this.set({ refusal: errorText(frame) });
+    } else if (frame.type === "seat" && frame.token === null) {
+      storage.forgetSeat(this.token);
+      this.token = null;
       this.#pacer.push(frame, now);
-      this.#keep();
+      this.toast(t("seat.lost"));
+    } else if (frame.type === "joined" || frame.type === "seat") {
+      const isResume = this.token !== null;
+      if (frame.token) this.token = frame.token;
+      this.#pacer.push({ ...frame, isResume }, now);
+      this.keep();
     } else if (frame.type === "error") {
       if (!asked) this.#refused(frame);
     } else if (frame.type !== "ok") {
@@ -308,11 +300,14 @@ export class App {
   // for a seat, the player got none.
   #refused(frame) {
     if (frame.re === undefined || frame.re === null || this.model.status.kind === "open") {
-      this.#complain(frame);
+      this.toast(errorText(frame), "bad");
       return;
     }
+    const { first } = this.#way;
+    if (frame.code === "room_full" && first?.type === "join") return this.watch(first.room, { wantsSeat: true });
     if (["bad_token", "no_such_room"].includes(frame.code)) storage.forgetSeat(this.token);
-    const invitation = this.model.invitation;
+    // A player whose seat is gone can ask for another one.
+    const invitation = ["bad_token", "seat_taken"].includes(frame.code) ? this.model.state.room : this.model.invitation;
     this.home();
     this.set({ invitation, refusal: errorText(frame) });
   }
@@ -321,7 +316,7 @@ export class App {
     const before = this.model.state;
     if (version !== undefined) {
       this.set({ state: { ...before, version } });
-      this.#keep();
+      this.keep();
       return;
     }
     if (frame) return this.#showFrame(frame, at);
@@ -330,43 +325,52 @@ export class App {
     if (event.type === "played" || event.type === "trump" || event.type === "turn") changes.pending = null;
     if (event.type === "hand") changes.result = "hand";
     if (event.type === "match") changes.result = "match";
-    if (event.type === "hakem" || event.type === "deal") changes.result = null;
-    const heard = event.type === "said" || event.type === "emoted";
-    if (heard && event.seat !== state.seat && this.model.panel !== "chat") changes.unread = this.model.unread + 1;
-    this.set(changes);
-    this.announce(sentence(event.type === "left" ? before : state, event));
-    if (this.model.settings.sound) sound(event);
+    if (["hakem", "deal", "rematch"].includes(event.type)) changes.result = null;
+    if (state.chat !== before.chat && event.seat !== state.seat && this.model.panel !== "chat") changes.unread = this.model.unread + 1;
+    this.set({ ...changes, panel: this.#panelIn(state) });
+    this.announce(sentence(state, event, before));
+    if (this.model.settings.sound) sound(event, this.model.settings.speed);
+  }
+
+  // Returns the open panel, or null if it is about a person who no longer has that seat.
+  #panelIn(state) {
+    const { panel, subject, state: before } = this.model;
+    const isSame = isOtherPerson(state, subject) && state.seats[subject].name === before.seats[subject]?.name;
+    return PERSON_PANELS.includes(panel) && !isSame ? null : panel;
   }
 
   #showFrame(frame, at) {
     const state = reduce(this.model.state, frame, at);
-    const changes = { state };
+    const changes = { state, panel: this.#panelIn(state) };
     if (frame.type === "joined") {
       Object.assign(changes, { screen: "table", busy: false, invitation: null });
       // After a resume, a pending move stays pending. Its result follows.
       if (!frame.resumed) Object.assign(changes, { pending: null, early: null, result: state.phase === "over" ? "match" : null });
       this.#history.setAddress(`/?room=${encodeURIComponent(state.room)}`);
     }
-    if (frame.type === "queued") changes.screen = "queue";
+    if (frame.type === "queued" && !state.room) changes.screen = "queue";
     this.set(changes);
     if (frame.type === "joined") {
       const then = this.onJoined;
       this.onJoined = null;
       then?.();
+      this.company.connected(frame.isResume);
+      reportVisit((message) => this.send(message));
     }
+    if (frame.type === "queued" && state.room) this.announce(t("line.position", { n: state.queued }));
     if (frame.type === "waiting") this.announce(t("paused"));
     if (frame.type === "running") this.announce(t("running"));
     if (frame.type === "notice") {
       this.toast(state.notice.text);
       this.announce(state.notice.text);
     }
-    this.#keep();
+    this.keep();
   }
 
-  #keep() {
+  /// Stores the seat, so that it survives a reload.
+  keep() {
     const { state } = this.model;
     if (state.spectator || !this.token || !state.room) return;
-    const { hands, chat, lastTrick, hand } = state;
-    storage.keepSeat({ token: this.token, room: state.room, seat: state.seat, kept: { hands, chat, lastTrick, hand } });
+    storage.keepSeat({ token: this.token, room: state.room, seat: state.seat, kept: remembered(state) });
   }
 }

@@ -3,7 +3,7 @@
 
 import { t } from "./i18n.js";
 import { sound } from "./sound.js";
-import { isInMatch, isMyTurn } from "./state.js";
+import { hasStandIn, isInMatch, isMyTurn } from "./state.js";
 
 const VIBRATION = 80;
 // Screen readers announce the remaining time once, this many seconds before the deadline.
@@ -20,7 +20,7 @@ export async function setReminder(app, isWanted) {
   return isAllowed;
 }
 
-const words = ({ turn }) => t(turn.action === "trump" ? "call.trump" : "your.turn");
+const words = (state) => t(hasStandIn(state) ? "stand.in" : state.turn.action === "trump" ? "call.trump" : "your.turn");
 
 export class TurnCall {
   #model = null;
@@ -39,10 +39,12 @@ export class TurnCall {
   update(model) {
     this.#model = model;
     const { state } = model;
-    const isMine = isInMatch(model) && isMyTurn(state);
+    const isMine = isInMatch(model) && (isMyTurn(state) || hasStandIn(state));
     const title = isMine ? `● ${words(state)} – ${t("title")}` : t("title");
     if (document.title !== title) document.title = title;
-    const key = isMine ? [state.room, state.turn.hand, state.turn.action, state.turn.ply].join() : null;
+    // An absent player is called once, and not for each turn of the bot.
+    const turn = hasStandIn(state) ? null : state.turn;
+    const key = isMine ? [state.room, turn?.hand, turn?.action, turn?.ply].join() : null;
     if (key === this.#key) return;
     this.#key = key;
     clearTimeout(this.#warning);
@@ -56,6 +58,7 @@ export class TurnCall {
     if (settings.vibration && navigator.userActivation?.hasBeenActive !== false) navigator.vibrate?.(VIBRATION);
     if (settings.sound) sound({ type: "call" });
     if (document.hidden && isReminding(settings)) this.#notify(state);
+    if (hasStandIn(state)) return;
     const delay = (state.turn.endsAt ?? 0) - Date.now() - WARNING_SECONDS * 1000;
     if (delay > 0) this.#warning = setTimeout(() => this.announce(t("say.time", { n: WARNING_SECONDS })), delay);
   }

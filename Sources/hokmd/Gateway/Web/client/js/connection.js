@@ -11,7 +11,7 @@ const DOUBT_AFTER = 2_000, ANSWER_WITHIN = 6_000;
 const PING_EVERY = 20_000;
 /// How many unsent messages are kept for the next connection. The server accepts bursts of 40.
 const UNSENT_MOST = 10;
-const RESUMABLE = new Set(["play", "trump"]);
+const RESUMABLE = new Set(["play", "trump", "no_trump", "redeal", "discard", "draw"]);
 const UNANSWERED = { type: "error", code: "unavailable" };
 // The seat exists but is temporarily unavailable, because its room is moving to another server.
 const PASSING = new Set(["unavailable", "overloaded"]);
@@ -20,6 +20,7 @@ const PUT_OFF = 3001;
 export class Connection {
   #socket = null;
   #first;
+  #client;
   #token;
   #version;
   #attempt = 0;
@@ -35,9 +36,11 @@ export class Connection {
   #joined = false;
 
   /// `first` is the message that requests a seat: create, join, quick or watch. To resume a seat
-  /// instead, pass null with a `token` and the last `version` seen, or 0 for none.
-  constructor({ first = null, token = null, version = 0, onFrame, onStatus, url = playURL() }) {
+  /// instead, pass null with a `token` and the last `version` seen, or 0 for none. The fields of `client`
+  /// are added to both.
+  constructor({ first = null, token = null, version = 0, client = {}, onFrame, onStatus, url = playURL() }) {
     this.#first = first;
+    this.#client = client;
     this.#token = token;
     this.#version = version;
     this.onFrame = onFrame;
@@ -99,7 +102,7 @@ export class Connection {
       ? { type: "resume", token: this.#token, version: this.#version }
       : this.#first;
     this.#greeting = this.#nextId++;
-    this.#write({ ...message, id: this.#greeting });
+    this.#write({ ...message, ...this.#client, id: this.#greeting });
     this.#heard();
     this.#pinger = setInterval(() => this.#ping(), PING_EVERY);
   }
@@ -107,11 +110,13 @@ export class Connection {
   #received(data) {
     let frame;
     try { frame = JSON.parse(data); } catch { return; }
-    if (this.#token && frame.type === "error" && frame.re === this.#greeting && PASSING.has(frame.code)) {
+    const isReturning = this.#token || (this.#attempt > 0 && this.#first.type === "watch");
+    if (isReturning && frame.type === "error" && frame.re === this.#greeting && PASSING.has(frame.code)) {
       this.#socket.close(PUT_OFF);
       return;
     }
     if (frame.type === "joined") this.#take(frame);
+    if (frame.type === "seat") this.#token = frame.token;
     if (frame.type === "events") {
       if (frame.version <= this.#version) return;
       this.#version = frame.version;
@@ -127,6 +132,8 @@ export class Connection {
   #take(frame) {
     this.#joined = true;
     this.#attempt = 0;
+    // A connection without a token returns as a watcher, also after it has lost a seat.
+    this.#first = { type: "watch", room: frame.room };
     if (frame.token) this.#token = frame.token;
     if (!frame.resumed) this.#version = frame.version;
     this.onStatus({ kind: "open" });

@@ -38,12 +38,18 @@ export function setAttribute(element, name, value) {
   else if (element.getAttribute(name) !== String(value)) element.setAttribute(name, String(value));
 }
 
-/// Rebuilds the children of `element` if `key` has changed since the last call.
+/// Rebuilds the children of `element` if `key` has changed since the last call. The focus moves to the
+/// new control in the same place, if it has the same action.
 export function keyed(element, key, build) {
   const text = typeof key === "string" ? key : JSON.stringify(key);
   if (element.__key === text) return false;
   element.__key = text;
+  const active = document.activeElement;
+  const controls = () => [...element.querySelectorAll("button, input, h1")];
+  const index = element.contains(active) ? controls().indexOf(active) : -1;
   element.replaceChildren(...[build()].flat().filter(Boolean));
+  const next = index >= 0 && controls()[index];
+  if (next && next.dataset.action === active.dataset.action) next.focus({ preventScroll: true });
   return true;
 }
 
@@ -58,3 +64,6 @@ export const prefersStill = () => matchMedia("(prefers-reduced-motion: reduce)")
 
 /// Whether a text field has the keyboard focus.
 export const isTyping = () => document.activeElement?.matches("input, textarea") ?? false;
+
+/// Whether the focus is in the hand or nowhere, so that a turn may move it.
+export const isFocusFree = () => document.activeElement?.matches("body, .held") ?? true;

@@ -57,6 +57,11 @@ export function playerName(player) {
 
 export const has = (key) => key in LANGUAGES[language];
 
+/// Returns the text for a number of things. The singular has its own key.
+export const counted = (key, n) => t(n === 1 ? `${key}.one` : key, { n });
+
+export const errorText = ({ code }) => (has(`error.${code}`) ? t(`error.${code}`) : t("error.other", { code: isolate(String(code)) }));
+
 export function rankName(rank, of = language) {
   const named = LANGUAGES[of][`rank.${rank}`];
   return named ?? digits(rank, of);

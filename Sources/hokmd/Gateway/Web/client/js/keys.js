@@ -6,6 +6,9 @@ const PANELS = { l: "last", c: "chat", s: "sheet" };
 // The characters that a Persian keyboard sends for the same keys.
 const PERSIAN = { "م": "l", "ز": "c", "س": "s", "پ": "m", "ئ": "m" };
 
+// The buttons in the middle of the table: suits and other calls, or keeping and passing a card.
+const CHOICES = ".trump-card button, .draws:not([hidden]) button";
+
 const isTyping = (target) => target.closest?.("input, textarea, select, [contenteditable]");
 
 export function listen(app) {
@@ -22,7 +25,7 @@ export function listen(app) {
     }
     const digit = asciiDigits(key);
     const index = "1234567890-=".indexOf(digit);
-    const suit = digit.length === 1 && document.querySelectorAll(".trumps button")[index];
+    const suit = digit.length === 1 && document.querySelectorAll(CHOICES)[index];
     if (suit) return suit.click();
     if (digit.length === 1 && index >= 0) focusCard(index);
     if (key.startsWith("arrow") && alongSuits(event)) return;
@@ -32,7 +35,7 @@ export function listen(app) {
 
 // While the trump is being chosen, the arrow keys move between the suits.
 function alongSuits(event) {
-  const suits = [...document.querySelectorAll(".trumps button")];
+  const suits = [...document.querySelectorAll(CHOICES)];
   const at = suits.indexOf(event.target.closest("button"));
   if (at < 0) return false;
   const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key] ?? 0;
@@ -44,7 +47,7 @@ function alongSuits(event) {
 // Focuses the n-th card of the hand, or the n-th suit while the trump is being chosen. With null,
 // returns to the card that had the focus before.
 function focusCard(index) {
-  const choices = document.querySelectorAll(".trumps button");
+  const choices = document.querySelectorAll(CHOICES);
   const cards = choices.length > 0 ? choices : document.querySelectorAll(".hand button");
   const target = index === null
     ? [...cards].find((card) => card.tabIndex === 0) ?? cards[0]

@@ -29,9 +29,9 @@ export const roomInInput = (text) =>
 
 /// Shares the link through the system's share dialog or copies it to the clipboard. Resolves to
 /// "shared", "copied", "cancelled" or "none". Browsers offer neither way over plain HTTP.
-export async function share(room, title) {
+export async function share(room, title, onlyCopy) {
   const url = linkTo(room);
-  if (navigator.share && matchMedia("(pointer: coarse)").matches) {
+  if (!onlyCopy && navigator.share && matchMedia("(pointer: coarse)").matches) {
     try {
       await navigator.share({ title, url });
       return "shared";

@@ -43,6 +43,7 @@ document.body.append(region);
 render(app.model);
 listen(app);
 for (const type of ["click", "keyup"]) addEventListener(type, () => app.model.settings.sound && unlockSound());
+for (const type of ["pointerup", "keydown"]) addEventListener(type, () => app.company.back(), { capture: true });
 app.start({ code: roomInAddress(location) });
 // Browsers allow a service worker only over HTTPS and on localhost. The game works without it.
 navigator.serviceWorker?.register("/worker.js").catch(() => {});

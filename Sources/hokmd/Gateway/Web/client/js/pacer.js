@@ -4,6 +4,7 @@
 
 const PAUSES = {
   played: 220, trick: 1340, hand: 1800, deal: 350, trump: 900, match: 0, hakem: 700,
+  no_trump: 900, redeal: 1800, discarded: 150, drew: 220,
 };
 const KOT_EXTRA = 800;
 const PER_DRAWN_CARD = 120, DRAW_LASTS = 4200;

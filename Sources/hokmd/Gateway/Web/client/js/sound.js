@@ -1,8 +1,10 @@
 // Sound effects, generated with Web Audio.
 
+import { SPEEDS, drawStep, pauseAfter } from "./pacer.js";
+
 const VOLUME = 0.3;
 // A running audio context uses the CPU even in silence, so it is suspended this many milliseconds
-// after the start of the last sound.
+// after the last sound.
 const REST_AFTER = 1500;
 
 let context = null;
@@ -28,20 +30,24 @@ const card = (volume, after = 0) => tone({ from: 420, to: 160, lasts: 0.09, volu
 
 const SOUNDS = {
   seated: () => notes([587], 0, 0.25),
-  hakem: () => card(0.4),
+  hakem: ({ draw = [] }, pace) => pace > 0 && draw.forEach((_, i) => card(0.3, i * drawStep(draw.length) * pace / 1000)),
   deal: () => [0, 1, 2, 3, 4, 5].forEach((i) => card(0.15, i * 0.05)),
   trump: () => tone({ from: 180, to: 70, lasts: 0.2, volume: 0.7 }),
+  no_trump: () => SOUNDS.trump(),
+  redeal: () => SOUNDS.deal(),
   played: () => card(0.4),
+  discarded: () => card(0.3),
+  drew: () => card(0.3),
   call: () => notes([660, 880], 0.12, 0.2),
   trick: () => tone({ from: 240, to: 520, lasts: 0.18, volume: 0.2 }),
   hand: ({ kot }) => notes([523, 659, 784, 1047, 1319].slice(0, kot === "none" ? 3 : 5), 0.1, 0.3),
   match: () => notes([523, 659, 784, 1047], 0.14, 0.5),
 };
 
-function wake() {
+function wake(lasts = 0) {
   context.resume().catch(() => {});
   clearTimeout(rest);
-  rest = setTimeout(() => context.suspend().catch(() => {}), REST_AFTER);
+  rest = setTimeout(() => context.suspend().catch(() => {}), lasts + REST_AFTER);
 }
 
 /// Makes sounds possible. Browsers allow this only in the handler of a tap or a key.
@@ -54,8 +60,8 @@ export function unlockSound() {
 }
 
 /// Plays the sound of an event, if it has one.
-export function sound(event) {
+export function sound(event, speed) {
   if (!context || !SOUNDS[event.type]) return;
-  wake();
-  SOUNDS[event.type](event);
+  wake(pauseAfter(event, speed));
+  SOUNDS[event.type](event, SPEEDS[speed]);
 }

@@ -2,18 +2,32 @@
 // state. A frame is a message from the server. `now` is the time in milliseconds, used only for
 // deadlines.
 
-import { legalCards, partnerOf, plyOf, teamOf } from "./rules.js";
+import { handSize, legalCards, plyOf } from "./rules.js";
 
 export const CHAT_KEPT = 100;
 
+const FIRST_PACKET = 5, STOCK = 42;
+
+// The part of the state that each match starts anew. `trump` is a suit, or a call without a trump.
+function newMatch(players) {
+  const none = Array(players === 3 ? 3 : 2).fill(0);
+  return {
+    score: none, hand: 0, hakem: null, trump: null, cards: [], counts: Array(players).fill(0),
+    turn: null, trick: [], tricks: none, commitment: null, draw: [], lastTrick: null, hands: [],
+    stock: 0, offer: null, burned: null, redealt: false, returned: null,
+    began: null, match: null, ready: [], startsAt: null, deserted: false,
+  };
+}
+
 export const initial = Object.freeze({
-  room: null, seat: null, spectator: false, version: 0,
-  phase: null, seats: [null, null, null, null], target: 7, score: [0, 0],
-  hand: 0, hakem: null, trump: null, cards: [], counts: [0, 0, 0, 0],
-  turn: null, trick: [], tricks: [0, 0], commitment: null,
-  draw: [], lastTrick: null, hands: [], match: null, chat: [], said: [null, null, null, null],
-  paused: null, notice: null, queued: null,
+  room: null, seat: null, spectator: false, version: 0, level: 1, host: null, options: {}, matchNumber: 1,
+  phase: null, seats: [null, null, null, null], target: 7, ...newMatch(4),
+  chat: [], said: [null, null, null, null], muted: [], paused: null, notice: null, queued: null,
 });
+
+/// Returns the parts of the state that the server does not send again after a reload.
+export const remembered = ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted }) =>
+  ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted });
 
 /// Applies a frame from the server. Frames without news of the table leave the state unchanged.
 export function reduce(state, frame, now) {
@@ -23,6 +37,10 @@ export function reduce(state, frame, now) {
       if (frame.version <= state.version) return state;
       const after = frame.events.reduce((table, event) => applyEvent(table, event, now), state);
       return { ...after, version: frame.version };
+    }
+    case "seat": {
+      const cards = frame.seat === null ? [] : state.cards;
+      return { ...state, seat: frame.seat, spectator: frame.seat === null, queued: null, cards };
     }
     case "queued": return { ...state, queued: frame.position };
     case "waiting": return { ...state, paused: String(frame.reason ?? "") };
@@ -34,32 +52,47 @@ export function reduce(state, frame, now) {
 
 function joined(state, frame, now) {
   const seat = frame.seat ?? null;
-  const here = { room: frame.room, seat, spectator: seat === null, queued: null, paused: null };
+  const level = frame.level ?? 1;
+  const here = {
+    room: frame.room, seat, spectator: seat === null, queued: null, paused: null, level,
+    ...(level < 2 && { host: null, options: {} }),
+  };
   // The seat was resumed without a gap: the missed events follow.
   if (frame.resumed && !frame.state) return { ...state, ...here };
   const table = frame.state;
-  const again = state.room === frame.room;
+  const matchNumber = table.match ?? 1;
+  // What the page knows of this room and of this match, and the new state does not contain.
+  const { chat, muted } = state.room === frame.room ? state : initial;
+  const known = state.room === frame.room && state.matchNumber === matchNumber ? state : initial;
   const next = {
-    ...initial, ...here, version: frame.version,
+    ...initial, ...here, version: frame.version, matchNumber, chat, muted,
     phase: table.phase, seats: table.seats, target: table.target, score: table.score,
-    hand: table.hand, hakem: table.hakem, trump: table.trump, cards: table.cards ?? [],
+    hand: table.hand, hakem: table.hakem, trump: table.trump ?? table.no_trump ?? null, cards: table.cards ?? [],
     counts: table.counts, trick: table.trick ?? [], tricks: table.tricks,
     commitment: table.commitment ?? null,
-    // Keep what the new state does not contain: the earlier hands, the chat and the last trick.
-    hands: again ? state.hands : [], chat: again ? state.chat : [],
-    lastTrick: again && state.hand === table.hand ? state.lastTrick : null,
-    match: table.phase === "over" ? { winner: leader(table.score), score: table.score } : null,
+    stock: table.stock ?? 0, offer: table.offer ?? null, redealt: Boolean(table.redealt),
+    host: table.host ?? null, options: table.options ?? {}, deserted: Boolean(table.paused),
+    ready: table.ready ?? [], startsAt: clock(table.starts_ms, now).endsAt,
+    hands: table.hands?.map((row) => handOf(row, known.hands)) ?? known.hands, began: known.began,
+    lastTrick: known.hand === table.hand ? known.lastTrick : null,
   };
-  return { ...next, turn: turnOf(next, table, now) };
+  const match = table.phase === "over" ? known.match ?? resultOf(next, leader(table.score), null) : null;
+  return { ...next, match, turn: turnOf(next, table, now) };
 }
 
-const leader = (score) => (score[0] >= score[1] ? 0 : 1);
+// A hand that the page has seen also has its commitment and its seed.
+const handOf = (row, seen) => seen.find(({ hand }) => hand === row.hand) ?? { ...row, trump: row.trump ?? row.no_trump };
+
+const leader = (score) => score.indexOf(Math.max(...score));
+
+// The result has a copy of the seats, because players can leave or move while it is shown.
+const resultOf = ({ seats, seat }, winner, at) => ({ winner, seats, seat, at });
 
 function turnOf(state, table, now) {
   if (table.turn === null || table.turn === undefined) return null;
   return {
     seat: table.turn,
-    action: state.phase === "choosing_trump" ? "trump" : "play",
+    action: table.action ?? (state.phase === "choosing_trump" ? "trump" : "play"),
     hand: state.hand, ply: table.ply ?? plyOf(state), ...clock(table.deadline_ms, now),
   };
 }
@@ -77,32 +110,59 @@ export function applyEvent(state, event, now) {
   return apply ? apply(state, event, now) : state;
 }
 
+const withCount = ({ counts }, seat, change) => replaced(counts, seat, Math.max(0, counts[seat] + change));
+
+function called(state, trump) {
+  const players = state.seats.length;
+  const counts = state.seats.map(() => (players === 2 ? FIRST_PACKET : handSize(players)));
+  return { ...state, phase: "playing", trump, turn: null, counts, stock: players === 2 ? STOCK : 0 };
+}
+
 const EVENTS = {
-  seated: (state, { seat, name, bot }) => ({
-    ...state, seats: replaced(state.seats, seat, { name, bot: Boolean(bot), online: true }),
+  seated: (state, { seat, name, bot, picture }) => ({
+    ...state, seats: replaced(state.seats, seat, { name, bot: Boolean(bot), online: true, picture }),
   }),
 
-  presence: (state, { seat, online }) => state.seats[seat]
-    ? { ...state, seats: replaced(state.seats, seat, { ...state.seats[seat], online }) }
+  presence: (state, { seat, online, stand_in, open }) => state.seats[seat]
+    ? { ...state, seats: replaced(state.seats, seat, { ...state.seats[seat], online, stand_in, open }) }
     : state,
 
+  host: (state, { seat }) => ({ ...state, host: seat }),
+
+  moved: (state, { seats }) => ({
+    ...state, seats: state.seats.map((_, seat) => state.seats[seats[seat] ?? seat] ?? null), said: initial.said,
+  }),
+
+  options: (state, { options }) => {
+    const seats = Array.from({ length: options.players ?? 4 }, (_, seat) => state.seats[seat] ?? null);
+    return { ...state, ...newMatch(seats.length), phase: "waiting", options, target: options.target, seats };
+  },
+
+  ready: (state, { seats, starts_ms }, now) => ({ ...state, ready: seats, startsAt: clock(starts_ms, now).endsAt }),
+
+  rematch: (state, { match }) => ({ ...state, ...newMatch(state.seats.length), phase: "waiting", matchNumber: match }),
+
+  paused: (state, { paused, deadline_ms }, now) => ({
+    ...state, deserted: paused, turn: state.turn && { ...state.turn, ...clock(deadline_ms, now) },
+  }),
+
   // Before the match, the seat becomes free. During the match, a `seated` event follows for the bot
-  // that takes over. After the match, the name stays visible beside the result.
+  // that takes over. After a match of level 1, no other player can take the seat, and the name stays.
   left: (state, { seat }) => {
-    const gone = state.phase === "over" && state.seats[seat]
+    const gone = state.level < 2 && state.phase === "over" && state.seats[seat]
       ? { ...state.seats[seat], online: false } : null;
     return { ...state, seats: replaced(state.seats, seat, gone) };
   },
 
-  hakem: (state, { seat, draw }) => ({
+  hakem: (state, { seat, draw }, now) => ({
     ...state, phase: "choosing_hakem", hakem: seat, draw: draw ?? [], trump: null, turn: null,
-    trick: [], cards: [], counts: [0, 0, 0, 0],
+    trick: [], cards: [], counts: state.seats.map(() => 0), began: state.hand === 0 ? now : state.began,
   }),
 
   deal: (state, { hand, commitment }) => ({
     ...state, phase: "choosing_trump", hand, commitment: commitment ?? null,
-    trump: null, trick: [], tricks: [0, 0], cards: [], draw: [], lastTrick: null,
-    counts: [0, 1, 2, 3].map((seat) => (seat === state.hakem ? 5 : 0)),
+    trump: null, trick: [], tricks: state.tricks.map(() => 0), cards: [], draw: [], lastTrick: null,
+    redealt: false, burned: null, counts: state.seats.map((_, seat) => (seat === state.hakem ? FIRST_PACKET : 0)),
   }),
 
   cards: (state, { cards }) => ({
@@ -110,22 +170,26 @@ const EVENTS = {
   }),
 
   turn: (state, event, now) => ({
-    ...state,
+    ...state, returned: null,
     turn: {
       seat: event.seat, action: event.action, hand: event.hand, ply: event.ply,
       ...clock(event.deadline_ms, now),
     },
   }),
 
-  trump: (state, { suit }) => ({
-    ...state, phase: "playing", trump: suit, turn: null, counts: [13, 13, 13, 13],
-  }),
+  trump: (state, { suit }) => called(state, suit),
+  no_trump: (state, { call }) => called(state, call),
+  redeal: (state, { cards }) => ({ ...state, turn: null, redealt: true, returned: cards, cards: [] }),
+  discarded: (state, { seat }) => ({ ...state, turn: null, counts: withCount(state, seat, -1) }),
+  drew: (state, { seat, stock }) => ({ ...state, turn: null, stock, offer: null, counts: withCount(state, seat, 1) }),
+  burned: (state, { card }) => ({ ...state, burned: card }),
+  offer: (state, { card }) => ({ ...state, offer: card }),
 
   played: (state, { seat, card }) => ({
     ...state, turn: null,
     trick: [...state.trick, { seat, card }],
     cards: seat === state.seat ? state.cards.filter((held) => held !== card) : state.cards,
-    counts: replaced(state.counts, seat, Math.max(0, state.counts[seat] - 1)),
+    counts: withCount(state, seat, -1),
   }),
 
   trick: (state, { winner, tricks }) => ({
@@ -140,8 +204,8 @@ const EVENTS = {
     }],
   }),
 
-  match: (state, { winner, score }) => ({
-    ...state, phase: "over", score, turn: null, match: { winner, score },
+  match: (state, { winner, score }, now) => ({
+    ...state, phase: "over", score, turn: null, match: resultOf(state, winner, now),
   }),
 
   said: (state, { seat, text }, now) => speak(state, { seat, text: String(text), at: now }),
@@ -149,38 +213,70 @@ const EVENTS = {
 };
 
 function speak(state, line) {
+  if (isMuted(state, line.seat)) return state;
   const { name = "", bot = false } = state.seats[line.seat] ?? {};
   return {
     ...state,
-    chat: [...state.chat, { ...line, name, bot }].slice(-CHAT_KEPT),
+    chat: [...state.chat, { ...line, name, bot, own: line.seat === state.seat }].slice(-CHAT_KEPT),
     said: replaced(state.said, line.seat, line),
   };
 }
 
+const PLACES = { 2: ["bottom", "top"], 3: ["bottom", "right", "left"], 4: ["bottom", "right", "top", "left"] };
+
 /// Returns a seat's position on the page. The player's own seat is at the bottom and the next one
 /// in turn is on the right. Spectators see the table from seat 0.
-export const placeOf = (state, seat) =>
-  ["bottom", "right", "top", "left"][(seat - (state.seat ?? 0) + 4) % 4];
+export const placeOf = ({ seat: own, seats: { length } }, seat) => PLACES[length][(seat - (own ?? 0) + length) % length];
+/// Returns the seat that plays `offset` turns after the one at the bottom.
+export const seatAt = (state, offset) => ((state.seat ?? 0) + offset) % state.seats.length;
+const seatsInOrder = (state) => state.seats.map((_, offset) => seatAt(state, offset));
 
+export const hasPartners = (state) => state.seats.length === 4;
+export const teamOf = (state, seat) => (hasPartners(state) ? seat % 2 : seat);
+export const myTeam = (state) => teamOf(state, state.seat ?? 0);
+/// Returns all teams, the player's own first.
+export const teamsOf = (state) => [...new Set(seatsInOrder(state).map((seat) => teamOf(state, seat)))];
+export const seatsOf = (state, team) => seatsInOrder(state).filter((seat) => teamOf(state, seat) === team);
+export const isMine = (state, seat) => state.seat !== null && teamOf(state, seat) === myTeam(state);
 export const isMyTurn = (state) => state.turn !== null && state.turn.seat === state.seat;
-export const myTeam = (state) => teamOf(state.seat ?? 0);
-export const isMine = (state, seat) =>
-  state.seat !== null && (seat === state.seat || seat === partnerOf(state.seat));
+
+export const isBetweenMatches = ({ phase }) => phase === "waiting" || phase === "over";
+export const isHosted = (state) => Boolean(state.options.hosted);
+export const isHost = (state) => state.host !== null && state.host === state.seat;
+export const isOtherPerson = (state, seat) => seat !== state.seat && state.seats[seat]?.bot === false;
+export const isMuted = (state, seat) => isOtherPerson(state, seat) && state.muted.includes(state.seats[seat].name);
+export const hasStandIn = (state, seat = state.seat) => state.level >= 2 && Boolean(state.seats[seat]?.stand_in);
+
+/// Returns the seats that this player or watcher may take now.
+export function openSeats(state) {
+  const maySit = state.level >= 2 && (isBetweenMatches(state) || (state.spectator && state.options.stand_in));
+  const isOpen = (player) => !player || player.bot || (state.spectator && player.open);
+  return maySit ? seatsInOrder(state).filter((seat) => isOpen(state.seats[seat])) : [];
+}
+
+/// Returns the state with the seats as they were at the end of the match, if it is over.
+export const asPlayed = (state) => (state.match ? { ...state, seats: state.match.seats, seat: state.match.seat } : state);
 
 /// Whether the page's model shows a running match in which the player has a seat.
 export const isInMatch = ({ screen, state }) =>
   screen === "table" && state.seat !== null && ![null, "waiting", "over"].includes(state.phase);
 
+export const SIDES = ["ours", "theirs", "third"];
 /// Returns the class name for the colour of a seat or a team.
-export const sideOf = (state, seat) => (teamOf(seat) === myTeam(state) ? "ours" : "theirs");
+export const sideOf = (state, seat) => SIDES[teamsOf(state).indexOf(teamOf(state, seat))];
 
-const isMyCardDue = (state) => isMyTurn(state) && state.turn.action === "play";
+const isMyCardDue = (state) => isMyTurn(state) && ["play", "discard"].includes(state.turn.action);
 
-/// Whether the page's model lets the player play a card now.
+/// Whether the two players of a table are discarding or drawing.
+export const isDrawing = (state) => state.phase === "playing" && state.stock > 0;
+/// The number of cards that the player has yet to discard.
+export const discardsLeft = ({ cards, seat, hakem }) => cards.length - (seat === hakem ? 2 : 3);
+
+/// Whether the page's model lets the player play or discard a card now.
 export const canPlay = ({ state, status }) => isMyCardDue(state) && status.kind === "open";
 
 /// Returns the card that the player chose before the turn, or null if that choice no longer holds.
 export function earlyCard({ state, early }) {
   const cards = isMyCardDue(state) ? legalCards(state.cards, state.trick) : state.cards;
-  return state.phase === "playing" && cards.includes(early) ? early : null;
+  return state.phase === "playing" && !isDrawing(state) && cards.includes(early) ? early : null;
 }

@@ -7,6 +7,8 @@ import { preferred } from "./i18n.js";
 const SEAT = "hokm.seat";
 const SETTINGS = "hokm.settings";
 const NAME = "hokm.name";
+const KEY = "hokm.key";
+const VISIT = "hokm.visit";
 const SEAT_LASTS = 12 * 3600 * 1000;
 
 function read(store, key) {
@@ -23,7 +25,7 @@ function write(store, key, value) {
 const tab = () => sessionStorage;
 const browser = () => localStorage;
 
-/// Returns `{ token, room, seat, hands, chat, lastTrick, hand, options }` of this tab, or null.
+/// Returns `{ token, room, seat, kept }` of this tab, or null.
 export const seatOfTab = () => read(tab, SEAT);
 
 /// Returns the last seat that a tab of this browser had, or null.
@@ -49,8 +51,19 @@ export const forgetTab = () => write(tab, SEAT, null);
 export const savedName = () => read(browser, NAME) ?? "";
 export const keepName = (name) => write(browser, NAME, name);
 
+/// Returns the random number by which rooms recognise this person. A tab keeps the one that it started with.
+export function personKey() {
+  const [high, low] = crypto.getRandomValues(new Uint32Array(2));
+  const key = read(tab, KEY) ?? read(browser, KEY) ?? (high >>> 12) * 2 ** 32 + low + 1;
+  for (const store of [tab, browser]) write(store, KEY, key);
+  return key;
+}
+
+export const savedVisit = () => read(browser, VISIT);
+export const keepVisit = (visit) => write(browser, VISIT, visit);
+
 const DEFAULTS = {
-  theme: "auto", deck: "two", sound: true, vibration: true, remind: false, speed: "calm", taps: 1,
+  theme: "auto", deck: "two", sound: true, vibration: true, remind: false, speed: "calm", taps: 1, picture: null,
 };
 
 export const savedSettings = () => ({ ...DEFAULTS, language: preferred(), ...read(browser, SETTINGS) });

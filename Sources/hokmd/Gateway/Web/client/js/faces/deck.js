@@ -64,7 +64,7 @@ const back = () => s("symbol", { id: "card-back", viewBox: `0 0 ${WIDTH} ${HEIGH
 /// Adds the symbols of the pack to the page.
 export function installDeck(parent) {
   const symbols = SUITS.flatMap((suit) => [...RANKS].map((rank) => face(rank + suit)));
-  const suits = SUITS.map((suit) =>
+  const suits = Object.keys(SUIT_PATHS).map((suit) =>
     s("symbol", { id: `suit-${suit}`, viewBox: "0 0 100 100" },
       s("path", { d: SUIT_PATHS[suit], fill: "currentColor" })));
   parent.append(s("svg", { class: "deck", width: 0, height: 0, "aria-hidden": "true", focusable: "false" },

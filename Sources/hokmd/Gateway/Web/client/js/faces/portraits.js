@@ -1,5 +1,4 @@
-// The players' pictures, in a box of 64 by 64. The protocol carries no picture, so each page derives
-// it from the name, and all pages at a table show the same.
+// The players' pictures, in a box of 64 by 64.
 
 import { s } from "../dom.js";
 
@@ -72,19 +71,33 @@ const SHAPES = {
     ["circle", { cx: 18, cy: 14, r: 1.5, fill: "#fff4d0" }],
     ["circle", { cx: 54, cy: 14, r: 1.3, fill: "#fff4d0" }],
   ],
+  pomegranate: [
+    ["rect", { width: 64, height: 64, fill: "#f7e3b0" }],
+    ["path", { d: "M27 21L23 9L29 12.5L32 7L35 12.5L41 9L37 21Z", fill: "#9c2230" }],
+    ["ellipse", { cx: 32, cy: 37, rx: 20, ry: 19, fill: "#c42b38" }],
+    ["path", { d: "M37 25C50 30 49 46 35 51C28 43 29 32 37 25Z", fill: "#fbe9d4" }],
+    ["path", { d: "M37 31v1M41.500 35v1M35 37v1M40 41v1M35.500 44v1", stroke: "#9c2230", "stroke-width": 4, "stroke-linecap": "round" }],
+    ["path", { d: "M17 35q1-8 8-11", stroke: "#e8686a", "stroke-width": 2.5, fill: "none", "stroke-linecap": "round" }],
+  ],
 };
-const FOR_PEOPLE = Object.keys(SHAPES).filter((name) => name !== "robot");
+/// The pictures of persons, in the order of their numbers in the protocol.
+export const PICTURES = Object.keys(SHAPES).filter((name) => name !== "robot");
 
-/// Returns the name of each seat's picture, or null for a free seat. No two people share one.
+/// Returns the number of a person's picture. Without a choice, it follows from the name.
+export const pictureOf = ({ name, picture }) =>
+  (PICTURES[picture] ? picture : [...name].reduce((sum, letter) => sum + letter.codePointAt(0), 0) % PICTURES.length);
+
+/// Returns the name of each seat's picture, or null for a free seat. Tables of level 1 have no choice of
+/// pictures, so each person there gets a different one.
 export function portraitsOf(seats) {
   const taken = new Set();
   return seats.map((player) => {
     if (!player) return null;
     if (player.bot) return "robot";
-    let index = [...player.name].reduce((sum, letter) => sum + letter.codePointAt(0), 0) % FOR_PEOPLE.length;
-    while (taken.has(index)) index = (index + 1) % FOR_PEOPLE.length;
+    let index = pictureOf(player);
+    while (index !== player.picture && taken.has(index)) index = (index + 1) % PICTURES.length;
     taken.add(index);
-    return FOR_PEOPLE[index];
+    return PICTURES[index];
   });
 }
 

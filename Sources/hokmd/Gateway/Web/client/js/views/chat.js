@@ -1,17 +1,23 @@
 // The chat at the table, with ready-made phrases and free text.
 
-import { EMOTES, emoteText, nameOf } from "../announce.js";
+import { EMOTES, emoteText } from "../announce.js";
 import { h, keyed, setAttribute } from "../dom.js";
 import { icon } from "../faces/icons.js";
 import { leftToRight, playerName, t } from "../i18n.js";
 import { roomInText } from "../links.js";
-import { isMine } from "../state.js";
+import { Bubble } from "./bubble.js";
+import { tool } from "./controls.js";
 
 const TEXT_MOST = 200;
 
 export class Chat {
   constructor(app) {
     this.app = app;
+    this.unread = h("span", { class: "unread", hidden: true });
+    this.tool = tool(app, "chat");
+    this.tool.append(this.unread);
+    // For the screens on which the players have no bubbles of their own.
+    this.preview = new Bubble({ withName: true });
     this.lines = h("ol", { class: "lines", tabindex: 0, "aria-label": t("chat") });
     this.field = h("input", {
       class: "chat-field", maxlength: TEXT_MOST, dir: "auto", autocomplete: "off", enterkeyhint: "send",
@@ -22,7 +28,7 @@ export class Chat {
     this.prompt = h("p", { class: "chat-prompt" });
     this.say = h("form", { class: "say", onsubmit: (event) => this.#say(event) },
       h("div", { class: "emotes", role: "group", "aria-label": t("emotes") }, ...EMOTES.map((emote) =>
-        h("button", { class: "emote-button", type: "button", text: emoteText(emote), data: { emote }, onclick: () => app.emote(emote) }))),
+        h("button", { class: "emote-button", type: "button", text: emoteText(emote), data: { emote }, onclick: () => app.ask({ type: "emote", emote }) }))),
       h("div", { class: "say-row" }, this.field,
         h("button", { class: "round send", type: "submit", "aria-label": t("send"), title: t("send") }, icon("send"))));
     this.element = h("aside", { class: "chat", "aria-label": t("chat") },
@@ -30,30 +36,35 @@ export class Chat {
       this.lines, this.say);
   }
 
-  update({ state, panel }) {
+  update({ state, panel, unread }) {
+    this.unread.toggleAttribute("hidden", unread === 0);
     const opened = panel === "chat";
     if (opened && !this.opened) queueMicrotask(() => this.#first().focus({ preventScroll: true }));
     setAttribute(this.element, "data-open", opened ? "" : null);
-    if (opened && !this.opened) this.lines.scrollTop = this.lines.scrollHeight;
+    if (opened && !this.opened) this.showNewest();
     this.opened = opened;
     this.say.toggleAttribute("hidden", state.spectator);
-    if (state.chat === this.chat) return;
+    if (state.chat === this.chat && state.muted === this.muted) return;
     this.chat = state.chat;
-    const changed = keyed(this.lines, state.chat, () => state.chat.length > 0
-      ? state.chat.map((line) => this.#line(line, state))
+    this.muted = state.muted;
+    const lines = state.chat.filter(({ own, name }) => own || !state.muted.includes(name));
+    this.preview.show(opened ? null : lines.at(-1));
+    const changed = keyed(this.lines, lines, () => lines.length > 0
+      ? lines.map((line) => this.#line(line, state))
       : h("li", { class: "faint chat-empty", text: t("chat.empty") }));
-    if (changed) this.lines.scrollTop = this.lines.scrollHeight;
+    if (changed) this.showNewest();
   }
+
+  showNewest() { this.lines.scrollTop = this.lines.scrollHeight; }
 
   // On a phone, focusing the text field would open the keyboard, which covers the messages and the
   // phrases.
   #first() { return matchMedia("(pointer: coarse)").matches ? this.close : this.field; }
 
-  #line({ seat, name, bot, text, emote }, state) {
+  #line({ own: mine, name, bot, text, emote }, state) {
     const room = text && roomInText(text);
-    const mine = seat === state.seat;
-    return h("li", { class: `line ${mine ? "mine" : ""} ${isMine(state, seat) ? "ours" : "theirs"}` },
-      h("span", { class: "line-name", dir: "auto", text: mine ? nameOf(state, seat) : playerName({ name, bot }) }),
+    return h("li", { class: `line ${mine ? "mine" : ""}` },
+      h("span", { class: "line-name", dir: "auto", text: mine ? t("you") : playerName({ name, bot }) }),
       h("span", { class: `line-text ${emote ? "emote-text" : ""}`, dir: "auto", text: emote ? emoteText(emote) : text }),
       room && room !== state.room && !mine && (state.spectator || state.phase === "over")
         ? h("button", { class: "button small", type: "button", text: t("chat.join", { code: leftToRight(room) }), onclick: () => this.app.move(room) })
@@ -67,6 +78,6 @@ export class Chat {
     const text = this.field.value.trim();
     if (!text) return;
     this.field.value = "";
-    if (!await this.app.say(text)) this.field.value ||= text;
+    if (!await this.app.ask({ type: "say", text })) this.field.value ||= text;
   }
 }

@@ -11,7 +11,7 @@ export function choice(label, choices, chosen, take) {
     h("legend", { text: label }),
     h("div", { class: "choice-row" }, ...choices.map(([value, text], i) => {
       const id = `${name}-${i}`;
-      const input = h("input", { type: "radio", id, name, checked: value === chosen, onchange: () => take(value) });
+      const input = h("input", { type: "radio", id, name, value: String(value), checked: value === chosen, onchange: () => take(value) });
       return [input, h("label", { for: id, text })];
     }).flat()));
 }

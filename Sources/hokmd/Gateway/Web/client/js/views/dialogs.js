@@ -1,15 +1,20 @@
-// The dialogs above the page: menu, settings, score sheet, last trick, end of the match.
+// The dialogs above the page: one at a time, named by the model's `panel`.
 
-import { h, isTyping, keyed } from "../dom.js";
+import { h, isTyping, keyed, setAttribute, setText } from "../dom.js";
 import { icon } from "../faces/icons.js";
-import { leftToRight, t } from "../i18n.js";
-import { linkTo } from "../links.js";
-import { matchView, nextTable } from "./match.js";
+import { isolate, leftToRight, t } from "../i18n.js";
+import { asPlayed, isBetweenMatches, isHost, isInMatch } from "../state.js";
+import { button, item } from "./controls.js";
+import { linkView } from "./invite.js";
+import { optionsSummary, optionsView, rulesView } from "./options.js";
+import { personView } from "./person.js";
+import { nameView, pictureView } from "./profile.js";
 import { settingsView } from "./settings.js";
 import { sheetView } from "./sheet.js";
 import { lastTrick } from "./trick.js";
 
-const TITLES = { menu: "menu", settings: "settings", sheet: "sheet", last: "last.trick", leave: "leave", rules: "rules", link: "share" };
+// The keys of the titles that differ from their panel's name.
+const TITLES = { last: "last.trick", link: "share", name: "welcome" };
 
 export class Dialogs {
   /// `region` is the live region that speaks to screen readers.
@@ -26,10 +31,7 @@ export class Dialogs {
     this.element.addEventListener("keydown", (event) => this.#key(event));
   }
 
-  #shut() {
-    if (this.app.model.panel) this.app.open(null);
-    else if (this.app.model.result === "match") this.app.set({ result: null });
-  }
+  #shut() { this.app.open(null); }
 
   // The key that opens a panel also closes it.
   #key(event) {
@@ -42,20 +44,24 @@ export class Dialogs {
   }
 
   update(model) {
-    const panel = model.panel === "chat" ? null : model.panel;
-    const name = panel ?? (model.result === "match" && model.state.match ? "match" : null);
+    const { state, subject } = model;
+    const name = model.panel === "chat" ? null : model.panel;
     if (name === null) {
       if (this.element.open) {
         this.element.close();
         this.#speakIn(document.body);
       }
       this.name = null;
+      // A form starts anew when it is opened again.
+      keyed(this.body, "", () => null);
       return;
     }
-    const key = [name, model.settings, name === "sheet" && model.state.hands, name === "last" && model.state.lastTrick,
-      name === "match" && nextTable(model.state), name === "link" && model.state.room];
+    const key = [name, subject, model.settings, name === "sheet" && state.hands, name === "last" && state.lastTrick,
+      name === "person" && [state.seats, isHost(state), isBetweenMatches(state)], state.room, state.options, name === "menu" && state.phase === "waiting"];
     keyed(this.body, key, () => this.#build(name, model));
-    this.title.textContent = TITLES[name] ? t(TITLES[name]) : t("sheet.total");
+    // The keyboard must be able to scroll a long text.
+    setAttribute(this.body, "tabindex", ["rules", "sheet", "last"].includes(name) && 0);
+    setText(this.title, name === "person" ? isolate(state.seats[subject].name) : t(TITLES[name] ?? name));
     this.element.dataset.dialog = name;
     // While the player is typing, no button gets the focus, because the next key could press it.
     const first = isTyping() ? null : this.body.querySelector("[data-first]");
@@ -74,43 +80,42 @@ export class Dialogs {
     place.append(this.region);
   }
 
-  #build(name, model) {
+  #build(name, { state, settings, subject }) {
+    const { app } = this;
     switch (name) {
-      case "settings": return settingsView(this.app, model.settings);
-      case "sheet": return sheetView(model.state);
-      case "last": return lastTrick(model.state);
-      case "match": return matchView(this.app, model.state, linkTo);
-      case "rules": return h("ol", { class: "rules" }, ...[1, 2, 3, 4, 5, 6].map((n) => h("li", { text: t(`rules.${n}`) })));
-      case "leave": return this.#leave();
-      case "link": return this.#link(model.state);
-      default: return this.#menu(model);
+      case "settings": return settingsView(app, settings);
+      case "sheet": return sheetView(asPlayed(state));
+      case "last": return lastTrick(asPlayed(state));
+      case "rules": return rulesView(state);
+      case "options": return optionsView(app, state);
+      case "picture": return pictureView(app, subject);
+      case "name": return nameView(app, subject);
+      case "person": return personView(app, state, subject);
+      case "link": return linkView(state.room);
+      case "leave": return this.#confirm(name, t("leave.sure"), "stay", () => app.leave());
+      case "remove": return this.#confirm(name, t("remove.sure", { name: isolate(state.seats[subject].name) }), "cancel", () => {
+        this.#shut();
+        app.company.remove(subject);
+      });
+      default: return this.#menu(state);
     }
   }
 
-  #menu({ state }) {
+  #menu(state) {
     const { app } = this;
-    const item = (picture, text, go, data = {}) =>
-      h("button", { class: "item", type: "button", onclick: go, data }, icon(picture), h("span", { text }));
+    const opening = (panel, symbol = panel) => item(TITLES[panel] ?? panel, symbol, () => app.open(panel));
     return h("div", { class: "items" },
-      h("p", { class: "faint", text: `${leftToRight(state.room)} – ${t("score.of", { n: state.target })}` }),
-      item("share", t("share"), () => app.share(), { action: "share" }),
-      item("sheet", t("sheet"), () => app.open("sheet")),
-      item("last", t("last.trick"), () => app.open("last")),
-      item("help", t("rules"), () => app.open("rules")),
-      item("settings", t("settings"), () => app.open("settings")),
-      item("leave", t("leave"), () => (state.spectator || state.phase === "over" ? app.leave() : app.open("leave")), { action: "leave" }));
+      h("p", { class: "faint", text: `${leftToRight(state.room)} – ${optionsSummary(state)}` }),
+      item("share", "share", () => app.share()),
+      state.phase !== "waiting" && [opening("sheet"), opening("last")],
+      opening("rules", "help"), opening("settings"),
+      item("leave", "leave", () => (isInMatch(app.model) ? app.open("leave") : app.leave())));
   }
 
-  #link({ room }) {
-    const select = ({ target }) => target.select();
-    return h("div", { class: "link" }, h("label", { for: "link", text: t("share.about") }),
-      h("input", { id: "link", dir: "ltr", readonly: true, value: linkTo(room), data: { first: "" }, onfocus: select, onclick: select }));
-  }
-
-  #leave() {
-    return h("div", { class: "leave" }, h("p", { text: t("leave.sure") }),
+  #confirm(action, question, refusal, act) {
+    return h("div", { class: "leave" }, h("p", { text: question }),
       h("div", { class: "row" },
-        h("button", { class: "button danger", type: "button", text: t("leave"), data: { action: "leave-now" }, onclick: () => this.app.leave() }),
-        h("button", { class: "button", type: "button", text: t("stay"), data: { first: "" }, onclick: () => this.app.open(null) })));
+        button(`${action}-now`, act, { look: "button danger", text: t(action) }),
+        button(refusal, () => this.#shut(), { "data-first": true })));
   }
 }

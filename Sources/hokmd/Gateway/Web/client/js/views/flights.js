@@ -9,8 +9,8 @@ import { placeOf } from "../state.js";
 // All times are in milliseconds.
 const SUIT_RESTS = 600, SUIT_FLIES = 300;
 const PACKET_FLIES = 250, PACKET_EVERY = 70;
-// Each player gets packets of 5, 4 and 4 cards.
-const PACKETS = 12;
+// The packets of a deal, by the number of players. Each of four players gets 5, 4 and 4 cards.
+const PACKETS = { 2: 2, 3: 12, 4: 12 };
 
 /// Returns the transform that moves the middle of `element` onto that of `target`.
 export function towards(element, target) {
@@ -29,13 +29,13 @@ export class Flights {
     this.pace = SPEEDS[settings.speed];
     if (!isNew || !this.pace || prefersStill() || document.hidden) return;
     if (lastEvent.type === "deal") this.#packet(state, 0, 0);
-    if (lastEvent.type !== "trump") return;
+    if (!["trump", "no_trump"].includes(lastEvent.type)) return;
     this.#fly(h("div", { class: "flight named-suit" }, suitSign(state.trump)), ".trump-badge", { rests: SUIT_RESTS, flies: SUIT_FLIES });
-    for (let i = 1; i < PACKETS; i++) this.#packet(state, i, SUIT_RESTS + i * PACKET_EVERY);
+    for (let i = 1; i < PACKETS[state.seats.length]; i++) this.#packet(state, i, SUIT_RESTS + i * PACKET_EVERY);
   }
 
   #packet(state, index, delay) {
-    const target = `.seat-${placeOf(state, (state.hakem + index) % 4)} .avatar`;
+    const target = `.seat-${placeOf(state, (state.hakem + index) % state.seats.length)} .avatar`;
     this.#fly(h("div", { class: "flight" }, picture(null)), target, { delay, flies: PACKET_FLIES });
   }
 

@@ -3,13 +3,13 @@
 import { h, prefersStill, setAttribute } from "../dom.js";
 import { picture } from "../faces/deck.js";
 import { cardName, t } from "../i18n.js";
-import { legalCards, sortHand } from "../rules.js";
+import { handSize, legalCards, sortHand } from "../rules.js";
 import { canPlay } from "../state.js";
 
 const RATIO = 336 / 240;
 /// The least visible width of a card in one row, in pixels: upright phones, and wider screens.
 const STRIP_NARROW = 44, STRIP_WIDE = 34;
-const FIRST_PACKET = 5, FULL = 13;
+const FIRST_PACKET = 5;
 /// How far the outermost cards of a fan extend to each side, as a fraction of a card's width.
 const LEAN = 0.16;
 const SLIDE = { duration: 220, easing: "cubic-bezier(.2, .8, .3, 1)" };
@@ -25,7 +25,8 @@ export function layOut(count, room, width) {
     const step = Math.min(one, width * (wide ? 0.62 : 0.8));
     const start = (room - (step * (count - 1) + width)) / 2;
     const places = Array.from({ length: count }, (_, i) => {
-      const off = i - (count - 1) / 2;
+      // A larger hand curves no more than one of 13 cards.
+      const off = (i - (count - 1) / 2) * Math.min(1, 13 / count);
       return { x: start + i * step, y: wide ? off * off * 0.5 : 0, turn: wide ? off * 1.1 : 0 };
     });
     const deepest = count > 0 ? places[0].y : 0;
@@ -137,7 +138,7 @@ export class Hand {
   #choose(card, clicks) {
     const button = this.cards.get(card);
     if (this.state.phase !== "playing") return;
-    if (this.early === card) return this.app.playEarly(card);
+    if (this.early === card) return this.app.moves.playEarly(card);
     if (button.classList.contains("illegal")) {
       this.app.toast(t("error.must_follow_suit"), "bad");
       button.animate([{ translate: "0" }, { translate: "-5px" }, { translate: "5px" }, { translate: "0" }], 220);
@@ -151,8 +152,8 @@ export class Hand {
     // The second half of a double click hits the card that took the played one's place.
     const isIntended = clicks < 2 || this.raised === card;
     this.raised = null;
-    if (this.isTurn) this.app.play(card);
-    else if (isIntended) this.app.playEarly(card);
+    if (this.isTurn) this.app.moves.play(card);
+    else if (isIntended) this.app.moves.playEarly(card);
   }
 
   #key(event) {
@@ -184,9 +185,9 @@ export class Hand {
     const { places, height } = layOut(this.order.length, room, width);
     // The height stays that of a full hand until the last card, so that the table above does not
     // move.
-    const { phase } = this.state;
-    const most = phase === "choosing_trump" ? FIRST_PACKET : FULL;
-    const full = phase === "waiting" ? 0 : layOut(most, room, width).height;
+    const { phase, seats } = this.state;
+    const most = phase === "choosing_trump" ? FIRST_PACKET : handSize(seats.length);
+    const full = layOut(most, room, width).height;
     element.style.height = `${Math.ceil(full)}px`;
     this.order.forEach((card, i) => {
       const { x, turn } = places[i];

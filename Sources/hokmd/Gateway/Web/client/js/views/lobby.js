@@ -4,14 +4,11 @@ import { h, keyed, setText } from "../dom.js";
 import { picture } from "../faces/deck.js";
 import { icon } from "../faces/icons.js";
 import { medallion } from "../faces/medallion.js";
-import { portrait, portraitsOf } from "../faces/portraits.js";
-import { digits, leftToRight, t } from "../i18n.js";
+import { PICTURES, portrait } from "../faces/portraits.js";
+import { leftToRight, t } from "../i18n.js";
 import { roomInInput } from "../links.js";
-import { savedName } from "../storage.js";
-import { choice } from "./choice.js";
-
-const NAME_MOST = 24;
-const OPTIONS = { target: 7, turn_seconds: 30, bots_after: null, public: false };
+import { tool } from "./controls.js";
+import { nameField, nameLabel } from "./profile.js";
 
 // Whether a request for a seat is under way. While the server does not answer, the player may
 // choose something else.
@@ -28,20 +25,17 @@ export class Lobby {
   constructor(app) {
     this.app = app;
     this.mode = "ways";
-    this.options = { ...OPTIONS };
-    this.name = h("input", {
-      id: "name", class: "name", maxlength: NAME_MOST, autocomplete: "nickname", dir: "auto",
-      enterkeyhint: "done", placeholder: t("name.hint"), value: savedName(), spellcheck: "false",
-      oninput: () => this.#showPortrait(),
+    this.name = nameField({ value: app.model.name, oninput: () => this.#showPortrait() });
+    this.portrait = h("button", {
+      class: "own-picture", type: "button", "aria-label": t("picture"), title: t("picture"), data: { tool: "picture" },
+      onclick: () => app.open("picture", this.#picture()),
     });
-    this.portrait = h("span");
-    this.#showPortrait();
     this.body = h("div", { class: "lobby-body" });
     this.problem = h("p", { class: "problem", role: "alert" });
     this.element = h("main", { class: "lobby" },
       h("header", { class: "brand" },
         h("div", { class: "lobby-top" },
-          h("div", {}, this.#tool("settings", "settings"), this.#tool("rules", "help")),
+          h("div", {}, tool(app, "settings"), tool(app, "rules", "help")),
           h("button", {
             class: "button small", type: "button", lang: this.#other(), onclick: () => app.change("language", this.#other()),
           }, icon("globe"), this.#other() === "fa" ? "فارسی" : "English")),
@@ -50,26 +44,21 @@ export class Lobby {
         h("p", { class: "tagline", text: t("tagline") })),
       h("div", { class: "lobby-main" },
         h("h2", { class: "welcome", text: t("welcome") }),
-        h("div", { class: "you" }, this.portrait,
-          h("label", { class: "name-label", for: "name" }, h("span", { text: t("your.name") }), this.name)),
+        h("div", { class: "you" }, this.portrait, nameLabel(this.name)),
         this.problem, this.body));
   }
 
-  #showPortrait() {
-    const [name] = portraitsOf([{ name: this.name.value.trim() }]);
-    keyed(this.portrait, name, () => portrait(name));
-  }
+  #picture() { return this.app.person(this.name.value.trim()).picture; }
 
-  #tool(panel, picture) {
-    return h("button", {
-      class: "round", type: "button", "aria-label": t(panel), title: t(panel), data: { tool: panel },
-      onclick: () => this.app.open(panel),
-    }, icon(picture));
+  #showPortrait() {
+    const name = PICTURES[this.#picture()];
+    keyed(this.portrait, name, () => [portrait(name), icon("pencil")]);
   }
 
   #other() { return this.app.model.settings.language === "fa" ? "en" : "fa"; }
 
   update(model) {
+    this.#showPortrait();
     this.element.classList.toggle("busy", isOnTheWay(model));
     if (model.refusal !== this.refusal) setText(this.problem, model.refusal ?? "");
     this.refusal = model.refusal;
@@ -102,11 +91,7 @@ export class Lobby {
 
   #body(model) {
     if (model.invitation) return this.#invited(model);
-    switch (this.mode) {
-      case "create": return this.#create();
-      case "join": return this.#join();
-      default: return this.#ways(model);
-    }
+    return this.mode === "join" ? this.#join() : this.#ways(model);
   }
 
   #back(kept) {
@@ -118,11 +103,10 @@ export class Lobby {
     const quick = this.#with((name) => app.quick(name));
     return h("div", { class: "ways" },
       kept ? this.#back(kept) : way("quick", "large gold", "bolt", quick),
-      way("friends", "large teal", "people", this.#with((name) => app.create(name, { ...OPTIONS }))),
+      way("friends", "large teal", "people", this.#with((name) => app.create(name, {}))),
       way("join", "outlined", "door", () => this.#show("join")),
-      way("bots", "outlined", "robot", this.#with((name) => app.create(name, { ...OPTIONS, turn_seconds: 0 }, { bots: true }))),
-      h("div", { class: "row" },
-        kept && way("quick", "plain", null, quick), way("create", "plain", null, () => this.#show("create"))));
+      way("bots", "outlined", "robot", this.#with((name) => app.create(name, { turn_seconds: 0 }, { bots: true }))),
+      kept && h("div", { class: "row" }, way("quick", "plain", null, quick)));
   }
 
   #actions(...buttons) {
@@ -131,23 +115,6 @@ export class Lobby {
         this.app.set({ invitation: null });
         this.#show("ways");
       } }));
-  }
-
-  #create() {
-    const { options } = this;
-    const set = (name) => (value) => { options[name] = value; };
-    return h("section", { class: "sheet-card", "aria-label": t("create") },
-      h("h2", { text: t("create") }),
-      choice(t("option.target"), [1, 3, 5, 7, 10, 15].map((n) => [n, digits(n)]), options.target, set("target")),
-      choice(t("option.turn"), [[15, t("seconds", { n: 15 })], [30, t("seconds", { n: 30 })], [60, t("seconds", { n: 60 })], [0, t("none")]],
-        options.turn_seconds, set("turn_seconds")),
-      choice(t("option.bots"), [[null, t("never")], [15, t("after.seconds", { n: 15 })], [60, t("after.seconds", { n: 60 })]],
-        options.bots_after, set("bots_after")),
-      choice(t("option.public"), [[false, t("off")], [true, t("on")]], options.public, set("public")),
-      this.#actions(h("button", {
-        class: "button primary", type: "button", text: t("start"), data: { action: "open" },
-        onclick: this.#with((name) => this.app.create(name, { ...options })),
-      })));
   }
 
   #join() {

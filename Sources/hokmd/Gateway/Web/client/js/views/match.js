@@ -1,43 +1,64 @@
-// The end of a match: the winner, the score, and what to do next.
+// The screen at the end of a match: the winners, the score and the hands, beside the rematch.
 
-import { teamName } from "../announce.js";
-import { h } from "../dom.js";
-import { picture } from "../faces/deck.js";
-import { digits, isolate, leftToRight, playerName, t } from "../i18n.js";
-import { roomInText } from "../links.js";
-import { myTeam } from "../state.js";
-import { sheetView } from "./sheet.js";
+import { teamPlayers, winnerText } from "../announce.js";
+import { h, keyed, setText } from "../dom.js";
+import { icon } from "../faces/icons.js";
+import { medallion } from "../faces/medallion.js";
+import { counted, digits, t } from "../i18n.js";
+import { asPlayed, seatsOf, sideOf, teamsOf } from "../state.js";
+import { tool } from "./controls.js";
+import { face } from "./person.js";
+import { handBars } from "./recap.js";
+import { Rematch } from "./rematch.js";
 
-/// Returns the table that another player has opened for the next match, or null.
-export function nextTable({ chat, seat, room }) {
-  const told = chat.filter((line) => line.seat !== seat && line.text).map(({ text }) => roomInText(text));
-  return told.findLast((code) => code && code !== room) ?? null;
+const MINUTE = 60_000;
+// A title with more letters is set in smaller type.
+const SHORT_TITLE = 26;
+
+function story(app, state) {
+  const { hands, began, match } = state;
+  const kots = hands.filter(({ kot }) => kot !== "none").length;
+  return h("button", { class: "story", type: "button", title: t("sheet"), onclick: () => app.open("sheet") },
+    handBars(state),
+    h("span", { class: "story-words" },
+      h("span", { text: counted("hands", state.hand) + (kots ? t("comma") + counted("kots", kots) : "") }),
+      began && match.at && h("span", { text: counted("minutes", Math.max(1, Math.round((match.at - began) / MINUTE))) })));
 }
 
-export function matchView(app, state, link) {
+function outcome(app, state, title) {
   const { winner } = state.match;
-  const mine = myTeam(state);
-  const won = !state.spectator && winner === mine;
-  const title = state.spectator ? t("match.won", { team: teamName(state, winner) })
-    : t(won ? "match.won.us" : "match.won.them");
-  const names = (team) => [team, team + 2].map((seat) => isolate(playerName(state.seats[seat]))).join(" · ");
-  const side = (team) => h("div", { class: `final ${team === winner ? "winner" : ""}` },
-    h("span", { class: "final-points", text: digits(state.score[team]) }),
-    h("span", { class: "final-names", text: names(team) }));
-  const next = nextTable(state);
-  return h("div", { class: `match ${won || state.spectator ? "won" : "lost"}` },
-    h("div", { class: "match-cards", "aria-hidden": "true" }, ...["AS", "AH", "AC", "AD"].map(picture)),
-    h("h2", { class: "match-title", text: title }),
-    h("div", { class: "finals" }, side(mine), side(1 - mine)),
-    h("div", { class: "row" },
-      next && h("button", {
-        class: "button primary", type: "button", text: t("chat.join", { code: leftToRight(next) }), data: { first: "", action: "next" },
-        onclick: () => app.move(next),
-      }),
-      state.spectator ? null : h("button", {
-        class: `button ${next ? "" : "primary"}`, type: "button", text: t("rematch"), data: { first: "", action: "rematch" },
-        onclick: () => app.rematch(link),
-      }),
-      h("button", { class: "button", type: "button", text: t("home"), data: { action: "home" }, onclick: () => app.leave() })),
-    h("details", {}, h("summary", { text: t("sheet") }), sheetView(state)));
+  const teams = teamsOf(state);
+  const winners = teamPlayers(state, [winner]);
+  const losers = teamPlayers(state, teams.filter((team) => team !== winner));
+  return [
+    h("div", { class: `winners ${sideOf(state, winner)}` },
+      seatsOf(state, winner).map((seat) => state.seats[seat] && face(state, seat)), icon("crown")),
+    h("div", {}, title, winners && losers ? h("p", { class: "match-names", text: t("match.beat", { winners, losers }) }) : null),
+    h("p", { class: "finals" }, teams.flatMap((team, i) => [
+      i > 0 && h("small", { text: t("score.to") }),
+      h("span", { class: `final-points ${sideOf(state, team)}`, text: digits(state.score[team]) })])),
+    state.hands.length > 0 && story(app, state),
+  ];
+}
+
+export class MatchEnd {
+  constructor(app, chat) {
+    this.app = app;
+    const rematch = new Rematch(app);
+    this.parts = [rematch, chat];
+    this.title = h("h1", { class: "match-title", tabindex: -1 });
+    this.outcome = h("div", { class: "outcome" });
+    this.element = h("div", { class: "stage end" },
+      h("header", { class: "stage-head" }, tool(app, "menu"), chat.tool, chat.preview.element),
+      h("main", { class: "desk-part" }, h("div", { class: "podium" }, medallion(), this.outcome), rematch.element),
+      chat.element);
+  }
+
+  update(model) {
+    for (const part of this.parts) part.update(model);
+    const state = asPlayed(model.state);
+    setText(this.title, winnerText(state, "match", state.match.winner));
+    this.title.classList.toggle("long", this.title.textContent.length > SHORT_TITLE);
+    keyed(this.outcome, [state.match, state.hands.length], () => outcome(this.app, state, this.title));
+  }
 }

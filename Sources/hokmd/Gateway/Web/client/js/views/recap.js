@@ -14,11 +14,14 @@ const trick = (state) => [
       picture(card), h("bdi", { text: nameOf(state, seat) })))),
 ];
 
+/// Returns each hand's trump with a bar for each point: above it for the player's side, below for others.
+export const handBars = (state) => h("span", { class: "recap-hands" }, state.hands.map(({ winner, points, trump }) =>
+  h("span", { class: `recap-hand ${sideOf(state, winner)}` },
+    h("span", { class: "recap-points" }, Array.from({ length: points }, () => h("i"))), trump && suitSign(trump))));
+
 const hands = (state) => [
   h("h2", { text: `${t("hand.number", { n: Math.max(1, state.hand) })} – ${t("score.of", { n: state.target })}` }),
-  h("ol", { class: "recap-hands" }, state.hands.map(({ winner, points, trump }) =>
-    h("li", { class: sideOf(state, winner) },
-      h("span", { class: "recap-points" }, Array.from({ length: points }, () => h("i"))), trump && suitSign(trump)))),
+  handBars(state),
 ];
 
 export class Recap {

@@ -2,10 +2,21 @@
 
 import { h, keyed, setAttribute, setText } from "../dom.js";
 import { t } from "../i18n.js";
+import { Chat } from "./chat.js";
 import { Dialogs } from "./dialogs.js";
 import { Lobby } from "./lobby.js";
+import { MatchEnd } from "./match.js";
 import { lostView, queueView, takenView } from "./notices.js";
 import { TableView } from "./table.js";
+import { WaitingRoom } from "./waiting.js";
+
+const PHASE_VIEWS = { waiting: WaitingRoom, over: MatchEnd };
+
+// A screen is built anew when this key changes.
+function keyOf({ screen, state }) {
+  if (screen !== "table") return screen;
+  return [state.room, state.phase in PHASE_VIEWS ? state.phase : [state.seat, state.seats.length]].join();
+}
 
 export class Root {
   constructor(app, region) {
@@ -15,19 +26,27 @@ export class Root {
     this.place = h("div", { class: "screen" });
     this.dialogs = new Dialogs(app, region);
     this.element = h("div", { class: "root" }, this.place, this.banner, this.toast, this.dialogs.element);
+    // The screens of a table share the chat, so that a message in the making survives the end of a match.
+    this.chat = new Chat(app);
     this.screen = null;
   }
 
   remove() { this.element.remove(); }
 
   update(model) {
-    if (model.screen !== this.name) {
-      this.name = model.screen;
-      this.screen = this.#make(model.screen);
+    const isNew = keyOf(model) !== this.key;
+    const inChat = isNew && this.chat.element.contains(document.activeElement) ? document.activeElement : null;
+    if (isNew) {
+      this.key = keyOf(model);
+      this.screen = this.#make(model);
       this.place.replaceChildren(this.screen.element);
-      this.screen.mounted?.();
     }
     this.screen.update(model);
+    if (isNew) {
+      this.chat.showNewest();
+      // The second call has no effect if the chat is closed on the new screen.
+      for (const target of [this.screen.title, inChat]) target?.focus({ preventScroll: true });
+    }
     this.dialogs.update(model);
     const trouble = this.#trouble(model);
     setText(this.banner, trouble ?? "");
@@ -45,9 +64,9 @@ export class Root {
     return state.paused !== null && screen === "table" ? t("paused") : null;
   }
 
-  #make(name) {
-    switch (name) {
-      case "table": return new TableView(this.app);
+  #make({ screen, state }) {
+    switch (screen) {
+      case "table": return new (PHASE_VIEWS[state.phase] ?? TableView)(this.app, this.chat);
       case "queue": return queueView(this.app);
       case "taken": return takenView(this.app);
       case "lost": return lostView(this.app);

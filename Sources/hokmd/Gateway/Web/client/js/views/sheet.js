@@ -6,7 +6,7 @@ import { suitSign } from "../faces/deck.js";
 import { icon } from "../faces/icons.js";
 import { digits, t } from "../i18n.js";
 import { isAsPromised } from "../commitment.js";
-import { myTeam } from "../state.js";
+import { teamsOf } from "../state.js";
 
 // Shows whether the deal matched its commitment, if this page can check it.
 function promise(hand, room) {
@@ -18,7 +18,7 @@ function promise(hand, room) {
 
 export function sheetView(state) {
   if (state.hands.length === 0) return h("p", { class: "faint", text: t("sheet.empty") });
-  const teams = [myTeam(state), 1 - myTeam(state)];
+  const teams = teamsOf(state);
   const cell = (hand, team) => h("td", { class: hand.winner === team ? "won" : "" },
     hand.winner === team ? digits(`+${hand.points}`) : "–",
     hand.winner === team && hand.kot !== "none" ? h("span", { class: "kot", text: t(hand.kot) }) : null);

@@ -4,9 +4,9 @@ import { h, setAttribute } from "../dom.js";
 import { icon } from "../faces/icons.js";
 import { medallion } from "../faces/medallion.js";
 import { t } from "../i18n.js";
-import { isMyTurn, placeOf } from "../state.js";
+import { hasStandIn, isMyTurn, placeOf } from "../state.js";
 import { Center } from "./center.js";
-import { Chat } from "./chat.js";
+import { button, tool } from "./controls.js";
 import { Flights } from "./flights.js";
 import { Hand } from "./hand.js";
 import { Prompt } from "./prompt.js";
@@ -15,40 +15,38 @@ import { Scoreboard } from "./scoreboard.js";
 import { SeatView } from "./seat.js";
 import { SoundSwitch } from "./switches.js";
 import { TrickView } from "./trick.js";
+import { WatcherBar } from "./watcher.js";
 
 export class TableView {
-  constructor(app) {
-    const [own, ...others] = [0, 1, 2, 3].map((offset) => new SeatView(offset));
-    const scoreboard = new Scoreboard();
+  constructor(app, chat) {
+    const { state } = app.model;
+    const [own, ...others] = state.seats.map((_, offset) => new SeatView(app, offset));
+    const scoreboard = new Scoreboard(state);
     const recap = new Recap();
     const sound = new SoundSwitch(app);
     const trick = new TrickView();
     const flights = new Flights();
     const hand = new Hand(app);
-    const chat = new Chat(app);
+    const watcher = new WatcherBar(app);
     const prompt = new Prompt(chat.prompt);
     this.center = new Center(app);
-    this.parts = [scoreboard, recap, sound, own, ...others, prompt, trick, this.center, hand, chat, flights];
+    this.parts = [scoreboard, recap, sound, own, ...others, prompt, trick, this.center, hand, watcher, chat, flights];
     own.plate.append(prompt.element);
 
-    const tool = (panel, ...more) => h("button", {
-      class: "round", type: "button", "aria-label": t(panel), title: t(panel), data: { tool: panel },
-      onclick: () => app.open(app.model.panel === panel ? null : panel),
-    }, icon(panel), ...more);
-    this.unread = h("span", { class: "unread", hidden: true });
+    this.back = button("im.back", () => app.company.back(), { look: "button gold" });
     this.light = h("div", { class: "light" });
     this.last = h("button", { class: "last-tool", type: "button", data: { tool: "last" }, onclick: () => app.open("last") },
       icon("last"), t("last.trick"));
-    this.element = h("div", { class: "table" },
-      h("header", { class: "bar" }, tool("menu"), scoreboard.element, tool("chat", this.unread),
-        h("div", { class: "more-tools" }, sound.element, tool("sheet")), recap.element),
+    this.element = h("div", { class: "table", data: { players: state.seats.length } },
+      h("header", { class: "bar" }, tool(app, "menu"), scoreboard.element, chat.tool,
+        h("div", { class: "more-tools" }, sound.element, tool(app, "sheet")), recap.element),
       h("main", { class: "felt", "aria-label": t("table") },
         h("h1", { class: "sr", text: t("title") }), h("div", { class: "backdrop" }, this.light),
         h("div", { class: "cloth", onclick: () => app.skip() },
           h("div", { class: "ornament" }, medallion()),
           others.map((seat) => seat.element), trick.slot, trick.element, this.center.element, flights.element),
-        h("div", { class: "own-line" }, own.element, this.last),
-        h("div", { class: "tray" }, hand.element)),
+        h("div", { class: "own-line" }, own.element, this.back, this.last),
+        h("div", { class: "tray" }, hand.element, watcher.element)),
       chat.element);
   }
 
@@ -56,11 +54,12 @@ export class TableView {
     const { state } = model;
     for (const part of this.parts) part.update(model);
     setAttribute(this.light, "data-place", state.turn && placeOf(state, state.turn.seat));
-    this.last.toggleAttribute("hidden", !state.lastTrick);
-    this.unread.toggleAttribute("hidden", model.unread === 0);
+    this.last.toggleAttribute("hidden", !state.lastTrick || hasStandIn(state));
+    this.back.toggleAttribute("hidden", !hasStandIn(state));
     const { classList } = this.element;
     classList.toggle("centered", !this.center.element.hidden);
     classList.toggle("my-turn", isMyTurn(state));
+    classList.toggle("absent", hasStandIn(state));
     classList.toggle("spectating", state.spectator);
     classList.toggle("paused", state.paused !== null || model.status.kind !== "open");
   }

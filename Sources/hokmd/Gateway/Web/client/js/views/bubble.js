@@ -1,0 +1,26 @@
+// Shows a line of the chat for a few seconds.
+
+import { emoteText } from "../announce.js";
+import { h, setText } from "../dom.js";
+import { isolate } from "../i18n.js";
+
+const BUBBLE_LASTS = 5000;
+
+export class Bubble {
+  constructor({ withName = false } = {}) {
+    this.withName = withName;
+    this.element = h("p", { class: "bubble", dir: "auto", "aria-hidden": "true" });
+  }
+
+  show(line) {
+    if (line === this.line) return;
+    this.line = line;
+    const { classList } = this.element;
+    clearTimeout(this.timer);
+    if (!classList.toggle("open", Boolean(line) && Date.now() - line.at < BUBBLE_LASTS)) return;
+    const text = line.emote ? emoteText(line.emote) : line.text;
+    setText(this.element, this.withName ? `${isolate(line.name)}: ${text}` : text);
+    classList.toggle("emote", Boolean(line.emote));
+    this.timer = setTimeout(() => classList.remove("open"), BUBBLE_LASTS);
+  }
+}

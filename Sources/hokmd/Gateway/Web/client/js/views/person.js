@@ -1,0 +1,46 @@
+// A player's name and picture, and the dialog that a tap on another person opens.
+
+import { h } from "../dom.js";
+import { icon } from "../faces/icons.js";
+import { portrait, portraitsOf } from "../faces/portraits.js";
+import { isolate, playerName, t } from "../i18n.js";
+import { isBetweenMatches, isHost, placeOf } from "../state.js";
+import { item } from "./controls.js";
+
+/// A name with more letters is set in smaller type.
+export const SHORT_NAME = 8;
+
+export function nameTag(player) {
+  const text = player ? playerName(player) : t("seat.free");
+  return h("bdi", { class: `seat-name ${text.length > SHORT_NAME ? "long" : ""}`, text });
+}
+
+export const face = ({ seats }, seat, ...badges) =>
+  h("span", { class: "face" }, seats[seat] ? portrait(portraitsOf(seats)[seat]) : icon("plus"), badges);
+
+/// Returns an invisible button that covers a person's picture.
+export const personButton = (app, player, seat) => h("button", {
+  class: "cover", type: "button", "aria-label": t("person.more", { name: isolate(player.name) }), "aria-haspopup": "dialog",
+  data: { action: "person", seat }, onclick: () => app.open("person", seat),
+});
+
+export function personView(app, state, seat) {
+  const { company } = app;
+  const { name } = state.seats[seat];
+  const closing = (act) => () => {
+    app.open(null);
+    act();
+  };
+  const swapText = (player, other) => {
+    if (!player) return t(`swap.${placeOf(state, other)}`);
+    return other === state.seat ? t("swap.me") : t("swap", { name: isolate(playerName(player)) });
+  };
+  const arranges = isHost(state) && isBetweenMatches(state);
+  const isMuted = state.muted.includes(name);
+  return h("div", { class: "items" },
+    arranges && state.seats.map((player, other) => other !== seat &&
+      item("swap", "swap", closing(() => company.swap(seat, other)), { text: swapText(player, other), "data-seat": other })),
+    item(isMuted ? "unmute" : "mute", isMuted ? "sound" : "muted", closing(() => company.toggleMute(name))),
+    state.level >= 2 && item("report", "flag", closing(() => company.report(seat))),
+    arranges && item("remove", "leave", () => app.open("remove", seat)));
+}

@@ -1,0 +1,80 @@
+// What follows a match: who is ready for another one, and the buttons. A table of level 1 has no rematch,
+// so "Play again" opens a new table there and sends its link through the chat.
+
+import { h, keyed, setAttribute, setText } from "../dom.js";
+import { icon } from "../faces/icons.js";
+import { leftToRight, t } from "../i18n.js";
+import { roomInText } from "../links.js";
+import { hasPartners, isHost, isOtherPerson, seatsOf, sideOf, teamsOf } from "../state.js";
+import { button } from "./controls.js";
+import { face, nameTag, personButton } from "./person.js";
+import { WatcherBar } from "./watcher.js";
+
+// Returns the table that another player has opened for the next match, or null.
+function nextTable({ chat, room, level }) {
+  const told = chat.filter((line) => level < 2 && !line.own && line.text).map(({ text }) => roomInText(text));
+  return told.findLast((code) => code && code !== room) ?? null;
+}
+
+function noteOf({ seats, ready, seat: own }, seat) {
+  if (!seats[seat]) return "gone";
+  if (seats[seat].bot) return "bot";
+  if (ready.includes(seat)) return "ready";
+  if (seat === own) return "you.note";
+  return seats[seat].online ? "undecided" : "away";
+}
+
+function readiness(app, state, seat) {
+  const note = noteOf(state, seat);
+  const look = { ready: "ready", undecided: "offline", away: "offline" }[note] ?? "";
+  return h("li", { class: `${sideOf(state, seat)} ${look}` },
+    face(state, seat, note === "ready" && icon("check", "tick"), isOtherPerson(state, seat) && personButton(app, state.seats[seat], seat)),
+    nameTag(state.seats[seat]), h("small", { text: t(note) }));
+}
+
+export class Rematch {
+  constructor(app) {
+    this.app = app;
+    this.about = h("p", { class: "rematch-about" });
+    this.players = h("ul", { class: "readiness" });
+    this.watcher = new WatcherBar(app);
+    this.again = button("rematch", () => this.#again(), { look: "button gold" });
+    this.actions = h("div", { class: "end-actions" });
+    this.element = h("div", { class: "desk" },
+      h("div", {}, h("h2", { text: t("rematch.title") }), this.about), this.players, this.watcher.element, this.again, this.actions);
+  }
+
+  update(model) {
+    const { app } = this;
+    const { state } = model;
+    this.watcher.update(model);
+    this.#countDown(state);
+    keyed(this.players, [state.seats, state.ready, state.seat], () =>
+      teamsOf(state).flatMap((team) => seatsOf(state, team)).map((seat) => readiness(app, state, seat)));
+    const next = nextTable(state);
+    const isReady = state.ready.includes(state.seat);
+    this.again.toggleAttribute("hidden", state.spectator && !next);
+    setAttribute(this.again, "aria-pressed", state.level >= 2 && String(isReady));
+    setText(this.again, next ? t("chat.join", { code: leftToRight(next) }) : t(isReady ? "rematch.ready" : "rematch"));
+    keyed(this.actions, [isHost(state), state.level], () => [
+      isHost(state) && button("partners", () => app.company.reopen(), { symbol: "swap", text: t(hasPartners(state) ? "partners" : "seats") }),
+      button("home", () => app.leave(), { symbol: "leave", text: t("leave.short") }),
+    ]);
+  }
+
+  #again() {
+    const { app } = this;
+    const { state } = app.model;
+    if (state.level >= 2) app.company.again(!state.ready.includes(state.seat));
+    else if (nextTable(state)) app.move(nextTable(state));
+    else app.rematch();
+  }
+
+  #countDown(state) {
+    clearTimeout(this.timer);
+    const left = (state.startsAt ?? 0) - Date.now();
+    const where = t(state.level < 2 ? "rematch.new" : hasPartners(state) ? "rematch.same" : "rematch.same.alone");
+    setText(this.about, left > 0 ? `${where} ${t("rematch.in", { n: Math.ceil(left / 1000) })}` : where);
+    if (left > 0) this.timer = setTimeout(() => this.element.isConnected && this.#countDown(state), left % 1000 || 1000);
+  }
+}

@@ -1,0 +1,58 @@
+// The waiting room: the people at the table, the invitation, the options, and the start.
+
+import { nameOf } from "../announce.js";
+import { h, keyed, setText } from "../dom.js";
+import { counted, t } from "../i18n.js";
+import { isHost, isHosted } from "../state.js";
+import { Board } from "./board.js";
+import { button, tool } from "./controls.js";
+import { inviteView } from "./invite.js";
+import { optionsSummary } from "./options.js";
+import { remindSwitch } from "./switches.js";
+import { WatcherBar } from "./watcher.js";
+
+function noteOf({ state, quick }, free) {
+  if (free === 0) return t("start.full");
+  if (quick) return t("queue.about");
+  return state.options.stand_in ? counted("start.about", free) : t("start.bots");
+}
+
+export class WaitingRoom {
+  constructor(app, chat) {
+    this.app = app;
+    const board = new Board(app);
+    const watcher = new WatcherBar(app);
+    this.parts = [board, watcher, chat];
+    this.title = h("h1", { tabindex: -1 });
+    this.count = h("p");
+    this.terms = h("div", { class: "terms-line" });
+    this.start = h("div", { class: "desk-part" });
+    this.note = h("p", { class: "desk-note start-note" });
+    this.element = h("div", { class: "stage waiting" },
+      h("header", { class: "stage-head" }, tool(app, "menu"), h("div", {}, this.title, this.count), chat.tool, chat.preview.element),
+      h("main", { class: "desk-part" }, board.element,
+        h("div", { class: "desk" }, inviteView(app, app.model.state.room),
+          h("div", { class: "terms" }, this.terms, remindSwitch(app)), watcher.element, this.start, this.note)),
+      chat.element);
+  }
+
+  update(model) {
+    const { app } = this;
+    const { state } = model;
+    for (const part of this.parts) part.update(model);
+    const name = state.host === null ? null : nameOf(state, state.host);
+    const persons = state.seats.filter((player) => player && !player.bot).length;
+    const free = state.seats.length - persons;
+    setText(this.title, t(isHost(state) ? "waiting.own" : name ? "waiting.of" : "waiting.title", { name }));
+    setText(this.count, counted("players", persons) + (free ? t("comma") + counted("seats.free", free) : ""));
+    setText(this.note, noteOf(model, free));
+    const summary = optionsSummary(state);
+    const panel = isHost(state) ? "options" : "rules";
+    keyed(this.terms, [summary, panel], () =>
+      [h("p", { text: summary }), button(panel, () => app.open(panel), { look: "way plain", text: t(`terms.${panel}`) })]);
+    const mayStart = isHosted(state) ? isHost(state) : !state.spectator;
+    keyed(this.start, [mayStart || name], () => (mayStart
+      ? button("start", () => app.company.start(), { look: "button gold" })
+      : name && h("p", { class: "desk-status", text: t("start.by", { name }) })));
+  }
+}

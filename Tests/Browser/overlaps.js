@@ -12,7 +12,8 @@ const seats = [...document.querySelectorAll(".seat")];
 const plain = seats.filter((seat) => !seat.classList.contains("is-hakem"));
 for (const seat of plain) seat.classList.add("is-hakem");
 
-const parts = [".bar", ".bar button", ".score-side", ".trump-badge", ".last-tool", ".prompt", ".hand", ".cloth .played", ".slot", ".center-card"]
+const parts = [".bar", ".bar button", ".score-side", ".trump-badge", ".last-tool", ".prompt", ".hand", ".cloth .played", ".slot", ".center-card",
+  ".own-line > .button", ".watcher", ".stage-head > :not(.bubble)", ".chair > *", ".pairing", ".desk", ".desk button", ".winners", ".match-title", ".finals", ".story"]
   .flatMap((css) => [...document.querySelectorAll(css)].map((element) => part(css, element)));
 for (const seat of seats) {
   const place = /seat-(\w+)/.exec(seat.className)[1];
@@ -26,7 +27,7 @@ shown.forEach((one, i) => {
   }
 });
 
-const pieces = [...document.querySelectorAll(".held, .center-card, .dialog[open], .chat, .table button")];
+const pieces = [...document.querySelectorAll(".held, .center-card, .dialog[open], .chat, .table button, .desk p")];
 for (const { name, box } of [...shown, ...pieces.map((element) => part(element.className, element)).filter(isShown)]) {
   if (box.left < -1 || box.top < -1 || box.right > innerWidth + 1 || box.bottom > innerHeight + 1) findings.push(`${name} is cut off`);
 }

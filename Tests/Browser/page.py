@@ -7,6 +7,7 @@ import shutil
 import time
 from pathlib import Path
 
+import axe
 from selenium import webdriver
 from selenium.webdriver.chrome.service import Service
 from selenium.webdriver.common.action_chains import ActionChains
@@ -41,6 +42,8 @@ def start_browser():
 class Page:
     """A tab with settings, storage and a size of its own."""
 
+    patience = PATIENCE
+
     def __init__(self, driver, url, view=DESKTOP, language="fa", name="سارا", settings=None, path="/",
                  still=True):
         self.driver, self.url, self.touch = driver, url, view[2]
@@ -52,7 +55,7 @@ class Page:
             self.media("prefers-reduced-motion", "reduce")
         wanted = json.dumps({"speed": "instant", "sound": False, "language": language, **(settings or {})})
         driver.get(url + BLANK)
-        self.run("""sessionStorage.clear(); localStorage.removeItem('hokm.seat');
+        self.run("""sessionStorage.clear(); localStorage.removeItem('hokm.seat'); localStorage.removeItem('hokm.key');
             localStorage.setItem('hokm.settings', arguments[0]);
             localStorage.setItem('hokm.name', JSON.stringify(arguments[1]))""", wanted, name)
         driver.get_log("browser")
@@ -83,8 +86,8 @@ class Page:
         """A value of the page's model `m`; `s` is the table. None while the page loads."""
         return self.run(f"if (!globalThis.hokm) return null; const m = hokm.model, s = m.state; return {expression}")
 
-    def until(self, expression, patience=PATIENCE):
-        end = time.monotonic() + patience
+    def until(self, expression, patience=None):
+        end = time.monotonic() + (patience or self.patience)
         while not (value := self.see(expression)):
             if time.monotonic() > end:
                 self.shot("failure")
@@ -143,8 +146,9 @@ class Page:
             return e.getAttribute('aria-label') ?? (e.id || e.innerText.split('\\n')[0])""")
 
     def audit(self, where):
-        """What audit.js finds, as a failure that says where."""
-        findings = self.run((HERE / "audit.js").read_text())
+        """What audit.js and axe find, as a failure that says where."""
+        self.until("document.getAnimations().length === 0")
+        findings = self.run((HERE / "audit.js").read_text()) + axe.violations(self.driver)
         if findings:
             self.shot("failure")
             raise Failure(f"{where}: " + "\n".join(findings))

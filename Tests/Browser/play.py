@@ -1,8 +1,25 @@
 """How a player plays here: by what the page offers."""
 
-from page import Failure, expect
+from page import Failure, Page, expect
 
 MINE = "s.turn && s.turn.seat === s.seat && !m.pending"
+
+
+def open_table(page: Page, **options: int) -> str:
+    """Goes from the front page to the waiting room, and returns the table's code."""
+    page.press("[data-way=friends]")
+    room = page.until("s.phase === 'waiting' && s.room")
+    if options:
+        set_options(page, **options)
+    return room
+
+
+def set_options(page: Page, **options: int) -> None:
+    page.press("[data-action=options]")
+    for name, value in options.items():
+        page.press(f"[data-option={name}]" + ("" if value is True else f" [value='{value}'] + label"))
+    page.press("[data-action=save]")
+    page.until("m.panel === null")
 
 
 def choose_trump(page, draw):

@@ -7,40 +7,48 @@ import subprocess
 import tempfile
 import threading
 import urllib.request
+from collections.abc import Sequence
 from pathlib import Path
+
+from sources import serve_sources
 
 ROOT = Path(__file__).resolve().parents[2]
 DEBUG_BINARY = str(ROOT / ".build" / "debug" / "hokmd")
-START_SECONDS = 20
+START_SECONDS = 60
 STOP_SECONDS = 10
-PLAYERS = re.compile(r"players?\b.*?127\.0\.0\.1:(\d+)")
+ADDRESS = re.compile(r" (\w+)=(127\.0\.0\.1:\d+)")
 
 
 class Server:
-    def __init__(self, binary):
+    def __init__(self, binary: str, mode: str = "all", options: Sequence[str] = ("--dry-run",)) -> None:
+        self.binary = os.path.abspath(binary)
+        self.ports = {"gossip", "admin"} | (set() if mode == "server" else {"players"})
+        self.addresses: dict[str, str] = {}
         self.process = None
         self.lines = []
-        self.url = os.environ.get("HOKM_URL")
+        self.url = os.environ.get("HOKM_URL") if mode == "all" else None
         if self.url:
             return
         self.folder = tempfile.TemporaryDirectory(prefix="hokmd-browser-")
         self.ready = threading.Event()
         self.process = subprocess.Popen(
-            [binary, "--mode", "all", "--players", "127.0.0.1:0", "--gossip", "127.0.0.1:0",
-             "--link", "127.0.0.1:0", "--admin", "127.0.0.1:0",
-             "--bot-think", "0", "--dry-run"],
+            [self.binary, "--mode", mode, "--bot-think", os.environ.get("BOT_THINK", "0"), *options,
+             *(word for port in self.ports | {"link"} for word in (f"--{port}", "127.0.0.1:0"))],
             cwd=self.folder.name, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         threading.Thread(target=self.read, daemon=True).start()
-        if not self.ready.wait(START_SECONDS) or not self.url:
+        if not self.ready.wait(START_SECONDS) or not self.ports <= self.addresses.keys():
             self.stop()
             raise SystemExit("the server did not start:\n" + "".join(self.lines))
+        if "players" in self.ports:
+            url = f"http://{self.addresses['players']}"
+            self.url = serve_sources(url) if os.environ.get("SOURCES") else url
 
     def read(self):
         for line in self.process.stdout:
             self.lines.append(line)
-            found = PLAYERS.search(line)
-            if found and not self.ready.is_set():
-                self.url = f"http://127.0.0.1:{found[1]}"
+            if " listening " in line:
+                self.addresses.update(ADDRESS.findall(line))
+            if self.ports <= self.addresses.keys():
                 self.ready.set()
         self.ready.set()
 
@@ -53,6 +61,10 @@ class Server:
         except urllib.error.HTTPError as error:
             return error.code, error.headers, error.read()
 
+    def kill(self) -> None:
+        self.process.kill()
+        self.process.wait()
+
     def stop(self):
         """Ends the process that was started here; its exit code, None where there is none."""
         if self.process is None:
@@ -61,6 +73,5 @@ class Server:
         try:
             self.process.wait(STOP_SECONDS)
         except subprocess.TimeoutExpired:
-            self.process.kill()
-            self.process.wait()
+            self.kill()
         return self.process.returncode

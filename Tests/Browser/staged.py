@@ -11,13 +11,15 @@ TRICK = [{"seat": 1, "card": "QD"}, {"seat": 2, "card": "AD"}, {"seat": 3, "card
 PLAYS = [{"type": "played", **play} for play in TRICK]
 NAMING = {"phase": "choosing_trump", "hakem": 0, "trump": None, "turn": 0, "cards": ["KS", "9S", "5S", "KD", "AC"],
           "tricks": [0, 0], "counts": [5, 0, 0, 0]}
-# Keeps the player's moves from the room, which would refuse them.
+# Keeps the player's messages from the room, which would refuse them.
 RECORD = """globalThis.moves = [];
+    globalThis.sent = [];
     const send = wire.send.bind(wire);
     wire.send = (text) => {
       const { type, card, suit, id } = JSON.parse(text);
-      if (type !== "play" && type !== "trump") return send(text);
-      moves.push(card ?? suit);
+      if (type === "ping" || type === "visit") return send(text);
+      sent.push(JSON.parse(text));
+      if (card ?? suit) moves.push(card ?? suit);
       queueMicrotask(() => wire.onmessage({ data: JSON.stringify({ type: "ok", re: id }) }));
     }"""
 
@@ -52,6 +54,10 @@ class StagedPage(Page):
 
     def stage(self, **changes: object) -> None:
         hear(self, joined(self.version, **changes))
+
+    def show(self, frames: list[dict[str, object]]) -> None:
+        for frame in frames:
+            hear(self, frame)
 
     def events(self, *events: dict[str, object]) -> None:
         self.version += 1

@@ -3,9 +3,9 @@
 import re
 
 from page import DESKTOP, HERE, PHONE, Page, expect
+from sources import CLIENT
 
 SOURCES = HERE.parents[1] / "Sources"
-CLIENT = SOURCES / "hokmd" / "Gateway" / "Web" / "client"
 TYPES = {
     ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml",
     ".webmanifest": "application/manifest+json", ".png": "image/png", ".jpg": "image/jpeg",
@@ -95,10 +95,9 @@ def lobby(server, driver, draw):
         where = f"lobby {language} {view[0]} {scheme}"
         page.audit(where)
         page.shot(where.replace(" ", "-"))
-        for way in ("create", "join"):
-            page.press(f"[data-way={way}]")
-            page.audit(f"{where} {way}")
-            page.press(".sheet-card .row button:last-child")
+        page.press("[data-way=join]")
+        page.audit(f"{where} join")
+        page.press(".sheet-card .row button:last-child")
         for tool in ("settings", "rules"):
             page.press(f".lobby-top [data-tool={tool}]")
             page.audit(f"{where} {tool}")
@@ -123,11 +122,10 @@ def manners(server, driver, draw):
     page.until("m.refusal && m.screen === 'lobby'")
     expect("no such table" in page.text(".problem"), f"an unknown room is said: {page.text('.problem')}")
     page.press(".sheet-card .row button:last-child")
-    page.press("[data-way=create]")
-    page.press("[data-action=open]")
+    page.press("[data-way=friends]")
     page.until("s.phase === 'waiting'")
-    expect("<b>x</b>" in page.text(".seat-bottom"), "markup in a name is shown as it is")
-    expect(page.run("return document.querySelectorAll('.seat b').length") == 0, "and makes no element")
+    expect("<b>x</b>" in page.text(".chair-bottom"), "markup in a name is shown as it is")
+    expect(page.run("return document.querySelectorAll('.chair b').length") == 0, "and makes no element")
     page.close()
 
 

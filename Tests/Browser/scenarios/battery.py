@@ -4,9 +4,9 @@ recalculated styles or the layout, so the scenario counts those."""
 from random import Random
 
 from page import Page, expect
-from scenarios.basics import CLIENT
 from selenium.webdriver import Chrome
 from server import Server
+from sources import CLIENT
 from staged import TRICK, StagedPage, turn
 
 OFFSET = "Number(document.querySelector('.turn .ring-time').getAttribute('stroke-dashoffset'))"

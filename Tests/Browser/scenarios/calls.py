@@ -18,9 +18,9 @@ def called(server: Server, driver: Chrome, draw: Random) -> None:
     """Title, vibration and sound come once for each own turn. The screen stays on during the match."""
     page = on_a_phone(server, driver)
     calls = "[document.title, device.vibrations, device.notes]"
+    page.stage()
     page.press("[data-tool=sound]")
     page.until("m.settings.sound")
-    page.stage()
     expect(page.see(calls) == ["Hokm", [], 0], f"another player's turn: {page.see(calls)}")
     page.events(turn(0))
     page.stage(trick=TRICK, turn=0)

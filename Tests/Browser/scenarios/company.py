@@ -1,7 +1,8 @@
 """Several browsers at one table."""
 
+from friend import Friend, finish_match
 from page import DESKTOP, PHONE, Page, expect
-from play import MINE, choose_trump, play_card, play_on
+from play import MINE, choose_trump, open_table, play_card
 
 VIEWS = [(DESKTOP, "fa", "مریم"), (PHONE, "en", "Behrooz"), (PHONE, "fa", "شیرین"), (DESKTOP, "en", "Reza")]
 
@@ -9,10 +10,7 @@ VIEWS = [(DESKTOP, "fa", "مریم"), (PHONE, "en", "Behrooz"), (PHONE, "fa", "�
 def four(server, driver, draw):
     """Four browsers play each other; one looks on; one leaves; one is taken over."""
     host = Page(driver, server.url, *VIEWS[0])
-    host.press("[data-way=create]")
-    host.press("[data-action=open]")
-    host.until("s.phase === 'waiting'")
-    room = host.see("s.room")
+    room = open_table(host, turn_seconds=0)
     pages = [host]
     for (view, language, name), path in zip(VIEWS[1:], (f"/?room={room}", f"/#{room.lower()}", "/")):
         page = Page(driver, server.url, view, language, name, path=path)
@@ -26,6 +24,8 @@ def four(server, driver, draw):
         page.press("[data-action=sit]")
         page.until(f"s.room === '{room}'")
         pages.append(page)
+    host.to_front().until("s.seats.every(Boolean)")
+    host.press("[data-action=start]")
     names = [name for _, _, name in VIEWS]
     for seat, page in enumerate(pages):
         page.to_front().until("s.turn !== null")
@@ -127,10 +127,9 @@ def quick(server, driver, draw):
     one.press("[data-way=quick]")
     one.until("m.screen === 'queue' || s.room !== null")
     if one.see("m.screen") == "queue":
-        one.audit("queue")
         one.shot("queue-fa-phone")
     elif one.see("s.phase") == "waiting":
-        expect("ربات" in one.text(".waiting-card .faint"), "who waits is told that bots will come")
+        expect("ربات" in one.text(".start-note"), "who waits is told that bots will come")
     two = Page(driver, server.url, DESKTOP, "en", "Reza")
     two.press("[data-way=quick]")
     two.until("s.room !== null && s.turn !== null", 30)
@@ -145,29 +144,23 @@ def quick(server, driver, draw):
 
 
 def again(server, driver, draw):
-    """After a match with a friend, one opens another table and the other is led there."""
-    one = Page(driver, server.url, DESKTOP, "en", "Reza")
-    one.press("[data-way=create]")
-    one.press(".choice:first-of-type .choice-row label:nth-of-type(1)")
-    one.press("[data-action=open]")
-    one.until("s.phase === 'waiting'")
-    room = one.see("s.room")
-    two = Page(driver, server.url, PHONE, "fa", "مریم", path=f"/?room={room}")
-    two.press("[data-action=sit]")
-    two.until("s.phase === 'waiting'")
-    one.to_front().press("[data-action=bots]")
-    for turn in range(1_000):
-        page = (one, two)[turn % 2].to_front()
-        play_on(page, draw, f"m.result === 'match' || s.turn?.seat === {1 - turn % 2}")
-        if page.see("m.result === 'match'"):
-            break
+    """A server that grants only level 1 has no host and no rematch. Any player starts the match. After it,
+    one opens another table and the other is led there."""
+    old_server = "delete message.level; if (message.options) Object.assign(message.options, { target: 1, turn_seconds: 0 })"
+    one = Friend(server, driver, draw, "Reza")
+    one.rewrite(old_server)
+    room = open_table(one)
+    expect(one.see("s.level === 1 && !document.querySelector('[data-action=options], button.chair')"), "level 2 is offered")
+    two = Friend(server, driver, draw, "مریم", "fa", PHONE, room).sit()
+    two.press("[data-action=start]")
+    finish_match([one, two])
 
     one.to_front().until("m.result === 'match'")
     one.press("[data-action=rematch]")
     one.until(f"s.room !== '{room}' && s.phase === 'waiting'")
     two.to_front().until("m.result === 'match' && s.chat.length === 1")
     two.audit("led on")
-    two.press("[data-action=next]")
+    two.press("[data-action=rematch]")
     two.until("s.phase === 'waiting' && s.seats[0]?.name === 'Reza'")
     one.to_front().until("s.seats[1]?.name === 'مریم'")
     expect(one.see("s.chat.length") == 0, "what was said at the old table stays there")

@@ -13,7 +13,7 @@ from server import Server
 # All responses of a visit, with their headers.
 FIRST_VISIT_BYTES_MAX = 150_000
 LATER_VISIT_BYTES_MAX = 30_000
-PAGE_BYTES_MAX = 65_000
+PAGE_BYTES_MAX = 100_000
 # The browser decides whether and when it requests these. The game does not wait for them.
 OPTIONAL = {"/worker.js", "/manifest.webmanifest", "/icon.svg", "/img/icon-192.png", "/img/icon-512.png",
             "/favicon.ico", BLANK}

@@ -1,9 +1,12 @@
 """Invitation links outside the address bar."""
 
 import re
+import subprocess
+import tempfile
 from random import Random
 
-from page import PHONE, Page, expect
+from page import DESKTOP, PHONE, Page, expect
+from play import open_table
 from selenium.webdriver import Chrome
 from server import Server
 
@@ -11,8 +14,7 @@ from server import Server
 def pasted(server: Server, driver: Chrome, draw: Random) -> None:
     """The code field accepts a whole message with a link."""
     page = Page(driver, server.url, PHONE)
-    page.press("[data-way=create]")
-    page.press("[data-action=open]")
+    page.press("[data-way=friends]")
     room = page.until("s.room")
     guest = Page(driver, server.url, PHONE, "en", "Reza")
     guest.press("[data-way=join]")
@@ -35,4 +37,26 @@ def preview(server: Server, driver: Chrome, draw: Random) -> None:
     expect(size == [int(tags["image:width"]), int(tags["image:height"])], f"the picture's size is {size}")
 
 
-SCENARIOS = [pasted, preview]
+def decoded(page: Page) -> list[str]:
+    """Returns the texts of the QR codes that ZBar finds in a screenshot."""
+    with tempfile.NamedTemporaryFile(suffix=".png") as file:
+        page.driver.save_screenshot(file.name)
+        return subprocess.run(["zbarimg", "--quiet", "--raw", "--nodbus", "-Sdisable", "-Sqrcode.enable", file.name],
+                              stdout=subprocess.PIPE, text=True, check=False).stdout.split()
+
+
+def scanned(server: Server, driver: Chrome, draw: Random) -> None:
+    """A decoder reads the link from the waiting room, and the longest text of each size of code."""
+    page = Page(driver, server.url, DESKTOP, settings={"theme": "night"})
+    link = f"{server.url}/?room={open_table(page)}"
+    expect(decoded(page) == [link], f"the code is not {link}")
+    page.resize(300, 800)
+    for length in (17, 18, 32, 53, 78, 106, 134, 154, 192, 230, 231):
+        text = ("https://hokm.example/?room=K7M2QX" * 8)[:length]
+        page.run("""return import("/js/views/invite.js").then(({ qrCode }) =>
+            document.querySelector("#app").replaceChildren(qrCode(arguments[0]) ?? ""))""", text)
+        expect(decoded(page) == ([text] if length <= 230 else []), f"the code of {length} bytes is wrong")
+    page.close()
+
+
+SCENARIOS = [pasted, preview, scanned]

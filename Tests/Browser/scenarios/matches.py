@@ -1,7 +1,7 @@
 """Whole matches, from the front door to the end, in both languages and by every means."""
 
 from page import DESKTOP, PHONE, Page, expect
-from play import MINE, choose_trump, play_card, play_on
+from play import MINE, choose_trump, open_table, play_card, play_on
 from selenium.webdriver.common.keys import Keys
 
 FA_DIGITS = str.maketrans("0123456789", "۰۱۲۳۴۵۶۷۸۹")
@@ -50,16 +50,17 @@ def by_mouse(server, driver, draw):
     expect(page.text(".final-points") == str(mine).translate(FA_DIGITS), "my points in Persian digits")
     page.audit("end of the match")
     page.shot("match-fa-wide")
-    page.press(".match summary")
+    page.press(".story")
     rows = page.see("s.hands")
     expect(sum(row["points"] for row in rows) == sum(score), "the score sheet adds up")
-    expect(len(page.run("return [...document.querySelectorAll('.match .fair')].map(String)")) >= len(rows) - 1,
+    expect(len(page.run("return [...document.querySelectorAll('.sheet .fair')].map(String)")) >= len(rows) - 1,
            "each deal that was seen to begin is checked")
     expect(page.run("return document.querySelectorAll('.unfair').length") == 0, "and is the promised one")
 
+    page.press(".dialog-close")
     room = page.see("s.room")
     page.press("[data-action=rematch]")
-    page.until(f"s.room !== '{room}' && s.room && s.turn !== null")
+    page.until(f"s.room === '{room}' && s.matchNumber === 2 && s.turn !== null")
     page.press("[data-tool=menu]")
     page.press("[data-action=leave]")
     page.press("[data-action=leave-now]")
@@ -71,14 +72,11 @@ def by_mouse(server, driver, draw):
 def by_finger(server, driver, draw):
     """English, a phone, a match to 3 at a table that was set up, by touch."""
     page = Page(driver, server.url, PHONE, "en", name="Sara")
-    page.press("[data-way=create]")
-    page.press(".choice:first-of-type .choice-row label:nth-of-type(2)")
-    page.press("[data-action=open]")
-    page.until("s.phase === 'waiting'")
-    expect(page.see("s.room") in page.text(".big-code"), "the code is there to be passed on")
+    open_table(page, target=3)
+    expect(page.see("s.room") in page.text(".room-code"), "the code is there to be passed on")
     page.audit("waiting")
     page.shot("waiting-en-phone")
-    page.press("[data-action=bots]")
+    page.press("[data-action=start]")
     page.until("s.turn !== null")
     seen = set()
 
@@ -108,14 +106,14 @@ def by_keys(server, driver, draw):
     """A hand without a pointer, from the lobby on; what happens is spoken."""
     page = Page(driver, server.url, DESKTOP, "en", name="")
     stops = []
-    for _ in range(8):
+    for _ in range(9):
         page.keys(Keys.TAB)
         stops.append(page.focused())
         if stops[-1] == "name":
             page.keys("Sara")
         if stops[-1] == "Practise":
             break
-    expect(stops[:4] == ["Settings", "How to play", "فارسی", "name"], f"Tab goes through the lobby in order: {stops}")
+    expect(stops[:5] == ["Settings", "How to play", "فارسی", "Choose your picture", "name"], f"Tab goes through the lobby in order: {stops}")
     expect(stops[-1] == "Practise", f"and to the ways in: {stops}")
     page.keys(Keys.ENTER)
     page.until("s.turn !== null")

@@ -26,6 +26,8 @@ def glance(server: Server, driver: Chrome, draw: Random) -> None:
     page.events(*PLAYS, turn(0))
     page.until("document.querySelector('.winning.ours[data-card=AD]') && !!document.querySelector('.slot.at-bottom .suit-D')")
     expect(page.text(".prompt").split("\n") == ["Your turn", "Play diamonds"], page.text(".prompt"))
+    rings = page.see("[...document.querySelectorAll('.ring')].map((ring) => ring.checkVisibility())")
+    expect(rings == [False, False, False, True], f"these seats have a ring: {rings}")
     spoken = page.text(".spoken p:last-child")
     expect(spoken == "Your turn. The lead is diamonds. \u2068Omid\u2069 is winning with the ace of diamonds.", spoken)
     expect(page.focused() == "king of diamonds", f"the focus is on {page.focused()}")

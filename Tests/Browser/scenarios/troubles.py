@@ -159,8 +159,7 @@ def by_hand(server, driver, draw):
     """Where a browser can neither share nor copy, as over plain http, the link is there to be copied."""
     page = Page(driver, server.url, PHONE, "fa")
     page.run("for (const name of ['share', 'clipboard']) Object.defineProperty(navigator, name, { value: undefined })")
-    page.press("[data-way=create]")
-    page.press("[data-action=open]")
+    page.press("[data-way=friends]")
     page.until("s.phase === 'waiting'")
     for tools in (["[data-action=share]"], ["[data-tool=menu]", "dialog [data-action=share]"]):
         for tool in tools:

@@ -167,3 +167,14 @@ test("a trump is not named after its turn: it would be the next hand's", () =>
     equal(socket.said, []);
     equal((await late).code, "stale");
   }));
+
+test("a reconnect uses the token of the latest seat, and watches after the seat was lost", () => withSockets(({ next, pass }) => {
+  let socket = next().join();
+  for (const [token, type] of [["moved", "resume"], [null, "watch"]]) {
+    socket.hear({ type: "seat", seat: token && 2, token });
+    socket.close();
+    pass(5_000);
+    socket = next().join();
+    equal([socket.sent[0].type, socket.sent[0].token], [type, token]);
+  }
+}));

@@ -14,7 +14,7 @@ async function withHand(body) {
   const place = document.createElement("div");
   place.className = "table";
   place.style.cssText = "position: fixed; inset: 0; display: block; padding-top: 40px; z-index: 99";
-  const hand = new Hand({ play() {}, toast() {} });
+  const hand = new Hand({ moves: { play() {} }, toast() {} });
   place.append(hand.element);
   document.body.append(place);
   const show = (cards, trump = "H") => hand.update({

@@ -77,3 +77,9 @@ test("pauses follow the pace that was chosen", () => {
   equal(pauseAfter(trickEvent, "quick") < pauseAfter(trickEvent, "calm"), true);
   equal(pauseAfter({ type: "turn" }, "calm"), 0);
 });
+
+test("each call without a trump has its own order within the suit that was led", () => {
+  const winners = (...cards) => ["saras", "naras", "tak_naras"].map((call) => winning(cards.map((card, seat) => ({ seat, card })), call));
+  equal(winners("9H", "AH", "3H", "2S"), [1, 2, 1]);
+  equal(winners("9H", "KH", "3H", "AS"), [1, 2, 2]);
+});

@@ -90,7 +90,7 @@ test("a seat that is left is free before the match, and keeps its name after it"
 
 test("the match ends with its winner", () => {
   const state = applyEvent(joined(), { type: "match", winner: 1, score: [2, 7] }, 0);
-  equal([state.phase, state.match], ["over", { winner: 1, score: [2, 7] }]);
+  equal([state.phase, state.match.winner, state.score], ["over", 1, [2, 7]]);
 });
 
 test("a paused room says so until it goes on", () => {
@@ -106,7 +106,7 @@ test("events and frames of a newer server are passed over", () => {
 });
 
 test("the next player sits on the right, the partner on top", () => {
-  const places = (seat) => [0, 1, 2, 3].map((other) => placeOf({ seat }, other));
+  const places = (seat) => [0, 1, 2, 3].map((other) => placeOf({ ...initial, seat }, other));
   equal(places(0), ["bottom", "right", "top", "left"]);
   equal(places(3), ["right", "top", "left", "bottom"]);
   equal(places(null), ["bottom", "right", "top", "left"]);
@@ -116,4 +116,27 @@ test("the chat keeps a hundred lines", () => {
   let state = joined();
   for (let i = 0; i < 130; i++) state = applyEvent(state, { type: "said", seat: 1, text: String(i) }, 0);
   equal([state.chat.length, state.chat[0].text], [100, "30"]);
+});
+
+test("the result keeps its players when one of them leaves", () => {
+  const state = reduce(joined({}, { level: 2 }), events(6, { type: "match", winner: 0, score: [7, 2] }, { type: "left", seat: 2 }), 0);
+  equal([state.seats[2], state.match.seats[2].name], [null, "C"]);
+});
+
+test("a player who missed a rematch keeps the chat and drops the old hands", () => {
+  const before = { ...joined(), hands: [{ hand: 1, points: 3 }], chat: [{ text: "hi" }] };
+  const table = tableState({ match: 2, hands: [{ hand: 1, points: 1 }] });
+  const state = reduce(before, { type: "joined", room: "K7M2QX", seat: 0, version: 9, level: 2, state: table }, 0);
+  equal([state.hands[0].points, state.chat.length], [1, 1]);
+});
+
+test("a resume that is granted only level 1 ends the host's role", () => {
+  const before = joined({ host: 0, options: { hosted: true } }, { level: 2 });
+  const state = reduce(before, { type: "joined", room: "K7M2QX", seat: 0, version: 5, resumed: true, state: null }, 0);
+  equal([before.host, state.host, state.options], [0, null, {}]);
+});
+
+test("a player whose seat was taken watches without cards", () => {
+  const state = reduce(joined(), { type: "seat", seat: null, token: null }, 0);
+  equal([state.spectator, state.cards], [true, []]);
 });

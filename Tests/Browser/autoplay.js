@@ -1,0 +1,14 @@
+// Presses the page's buttons in the player's turns while `autoplay.wanted(state)` holds, so that several
+// pages play at the same time. The argument is the seed of its choices.
+
+// The server accepts 20 messages a second.
+const STEP = 60;
+let seed = arguments[0];
+globalThis.autoplay = { wanted: () => false };
+setInterval(() => {
+  const { state, pending } = hokm.model;
+  if (pending || state.turn?.seat !== state.seat || !autoplay.wanted(state)) return;
+  const buttons = document.querySelectorAll(".held.legal, .trump-card button, .draws button:not([aria-disabled])");
+  seed = (seed * 48271) % 2147483647;
+  buttons[seed % buttons.length]?.click();
+}, STEP);

@@ -9,6 +9,18 @@ extension WireWriter {
 }
 
 extension WireReader {
+    /// Reads a one-byte case of an enumeration.
+    @_lifetime(self: copy self)
+    mutating func code<Code: RawRepresentable<UInt8>>(_: Code.Type) throws(WireError) -> Code {
+        guard let code = Code(rawValue: try byte()) else { throw .badValue }
+        return code
+    }
+
+    @_lifetime(self: copy self)
+    public mutating func guestNumber() throws(WireError) -> Guest.Number {
+        Guest.Number(try count(max: Int(Guest.numberMax)))
+    }
+
     @_lifetime(self: copy self)
     public mutating func flags(count: Int) throws(WireError) -> [Bool] {
         let bits = try byte()

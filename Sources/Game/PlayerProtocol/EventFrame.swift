@@ -6,9 +6,11 @@ public enum EventFrame {
     /// - Parameters:
     ///   - remaining: the time left for the current turn. A `turn` event shows it instead of the
     ///     whole limit.
+    ///   - startsIn: the time until the rematch, for a `ready` event.
     /// - Returns: `nil` if the viewer may see none of the events.
     public static func json(
-        _ events: [Event], version: UInt64, for viewer: Viewer, remaining: RunningTurn? = nil
+        _ events: [Event], version: UInt64, for viewer: Viewer, remaining: RunningTurn? = nil,
+        level: Int = 1, startsIn: Milliseconds? = nil
     ) -> [UInt8]? {
         var writer = JSONWriter(reserving: 256)
         writer.beginObject()
@@ -20,8 +22,13 @@ public enum EventFrame {
         var count = 0
         for event in events {
             guard let shown = event.visible(to: viewer) else { continue }
-            writer.event(shown, remaining)
-            count += 1
+            if level == 1, case .company(let change) = shown {
+                for plain in change.plainEvents { writer.event(plain, remaining) }
+                count += change.plainEvents.count
+            } else {
+                writer.event(shown, remaining, startsIn: startsIn)
+                count += 1
+            }
         }
         guard count > 0 else { return nil }
         writer.endArray()
@@ -31,7 +38,10 @@ public enum EventFrame {
 }
 
 extension JSONWriter {
-    mutating func event(_ event: Event, _ running: RunningTurn?) {
+    /// - Parameter owner: in a replay, the seat to which the event was private.
+    mutating func event(
+        _ event: Event, _ running: RunningTurn?, startsIn: Milliseconds? = nil, owner: Seat? = nil
+    ) {
         beginObject()
         switch event {
         case .seated(let seat, let name, let isBot):
@@ -85,7 +95,9 @@ extension JSONWriter {
             head("emoted", seat)
             key("emote")
             string(name)
+        case .company(let event): members(of: event, running, startsIn: startsIn)
         }
+        if let owner { seat("seat", owner) }
         endObject()
     }
 
@@ -122,18 +134,22 @@ extension JSONWriter {
         if let left { int(left) } else { null() }
     }
 
-    private mutating func write(_ result: HandResult) {
-        type("hand")
+    mutating func outcome(winner: Team, points: Int, _ kot: Kot) {
         key("winner")
-        int(result.winner.rawValue)
+        int(winner.rawValue)
         key("points")
-        int(result.points)
+        int(points)
         key("kot")
-        switch result.kot {
+        switch kot {
         case .none: string("none")
         case .kot: string("kot")
         case .hakemKot: string("hakem_kot")
         }
+    }
+
+    private mutating func write(_ result: HandResult) {
+        type("hand")
+        outcome(winner: result.winner, points: result.points, result.kot)
         counts("score", result.score)
         key("reveal")
         beginObject()

@@ -16,6 +16,8 @@ public struct JoinedMessage {
     public var state: TableView?
     /// The time left for the current turn.
     public var remaining: Milliseconds?
+    /// Set if client and room have level 2.
+    public var company: CompanyView?
 
     public init(
         re: Int64?, room: RoomCode, seat: Seat?, token: String?, version: UInt64,
@@ -45,6 +47,7 @@ public struct JoinedMessage {
         if let token { writer.string(token) } else { writer.null() }
         writer.key("version")
         writer.int(version)
+        if company != nil { writer.number("level", 2) }
         writer.key("resumed")
         writer.bool(state == nil)
         writer.key("state")
@@ -91,6 +94,7 @@ public struct JoinedMessage {
         // again.
         writer.key("ply")
         if let mark = state.turn?.mark { writer.int(mark.ply) } else { writer.null() }
+        if let company { writer.members(of: company) }
         writer.endObject()
     }
 
@@ -103,6 +107,7 @@ public struct JoinedMessage {
         writer.bool(occupant.isBot)
         writer.key("online")
         writer.bool(occupant.isOnline)
+        if company != nil { writer.companyMembers(of: occupant) }
         writer.endObject()
     }
 

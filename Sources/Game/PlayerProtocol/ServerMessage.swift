@@ -65,7 +65,7 @@ public enum ServerMessage {
         }
     }
 
-    private static func message(
+    static func message(
         _ type: StaticString, re id: Int64?, _ fields: (inout JSONWriter) -> Void
     ) -> [UInt8] {
         var writer = JSONWriter(reserving: 128)

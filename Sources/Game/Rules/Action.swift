@@ -15,4 +15,5 @@ public enum Action: Hashable, Sendable {
     case emote(String)
     /// The player gives up the seat. A bot takes it in a running match; otherwise it becomes free.
     case leave
+    case change(TableChange)
 }

@@ -19,4 +19,5 @@ public enum Event: Hashable, Sendable {
     case match(winner: Team, score: TeamCounts)
     case said(Seat, String)
     case emoted(Seat, String)
+    case company(CompanyEvent)
 }

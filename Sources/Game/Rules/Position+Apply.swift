@@ -24,6 +24,8 @@ extension Position {
             try ifOccupied(seat, [.emoted(seat, name)])
         case .leave:
             try leave(seat)
+        case .change(let change):
+            try apply(change, by: seat)
         }
     }
 
@@ -67,7 +69,7 @@ extension Position {
         return deal(to: first, draw: draw, identity)
     }
 
-    private mutating func deal(
+    mutating func deal(
         to hakem: Seat, draw: [PlayedCard], _ identity: TableIdentity
     ) -> [Event] {
         handNumber += 1

@@ -25,6 +25,9 @@ public struct Position: Sendable {
     /// The number of `seats` that are in use; the others stay empty.
     public internal(set) var seatCount: Int
 
+    /// Set at a table of level 2.
+    public internal(set) var company: Company?
+
     public init(variant: Variant = .standard) {
         seatCount = variant.players
         score = variant.emptyCounts

@@ -11,6 +11,7 @@ enum EntryCode {
     private static let leave: UInt8 = 76
     private static let say: UInt8 = 80
     private static let emote: UInt8 = 84
+    private static let change: UInt8 = 188
     private static let house: UInt8 = 192
 
     static func encode(_ action: Action, by seat: Seat) -> (UInt8, text: String?) {
@@ -18,6 +19,7 @@ enum EntryCode {
         case .play(let card): (card.rawValue, nil)
         case .trump(let suit): (trump + suit.rawValue, nil)
         case .house(let move): (house + move.rawValue, nil)
+        case .change(let made): (change + seat.rawValue, made.historyText)
         case .start: (start, nil)
         case .presence(let isOnline): ((isOnline ? online : offline) + seat.rawValue, nil)
         case .sit(let name): (sit + seat.rawValue, name)
@@ -40,6 +42,9 @@ enum EntryCode {
         case 0..<trump: return Card(rawValue: code).flatMap { play(.play($0), turn) }
         case trump..<start: return Suit(rawValue: code - trump).flatMap { play(.trump($0), turn) }
         case house...: return HouseMove(rawValue: code - house).flatMap { play(.house($0), turn) }
+        case change..<change + 4:
+            let made = texts.popFirst().flatMap { try? TableChange(historyText: $0) }
+            return made.map { (.change($0), Seat(wrapping: code)) }
         case start: return (.start, Seat.all[0])
         case online..<emote + 4:
             let seat = Seat.all[Int(code & 3)]
@@ -56,9 +61,10 @@ enum EntryCode {
         }
     }
 
-    /// Whether the action has a text: a name, a chat line or an emote.
+    /// Whether the action has a text: a name, a chat line, an emote or a `TableChange`.
     static func hasText(_ code: UInt8) -> Bool {
         (sit..<sit + 4).contains(code) || (say..<emote + 4).contains(code)
+            || (change..<change + 4).contains(code)
     }
 
     private static func play(_ action: Action, _ turn: Seat?) -> (Action, Seat)? {

@@ -3,6 +3,8 @@ public struct Occupant: Hashable, Sendable {
     public var name: String
     public var isBot: Bool
     public var isOnline: Bool
+    /// Set for a person at a table of level 2.
+    public var guest: Guest?
 
     /// The pictures among which a person chooses.
     public static let pictureRange = 0...6

@@ -2,4 +2,20 @@
 public struct PastCommit: Sendable {
     public var version: UInt64
     public var events: [Event]
+    /// The guests' seats around the action. Both are empty at level 1.
+    public var seating: (before: Seating, after: Seating)
+
+    public func changesSeat(of guest: Guest.Number?) -> Bool {
+        seating.before.seat(of: guest) != seating.after.seat(of: guest)
+    }
+
+    /// Whether a client of level 1 cannot follow the table beyond this action.
+    public var excludesLevel1: Bool {
+        if case .company(.options(let options)) = events.first {
+            return !options.houseRules.isStandard
+        }
+        return isRematch
+    }
+
+    public var isRematch: Bool { if case .company(.rematch) = events.first { true } else { false } }
 }

@@ -97,7 +97,7 @@ extension Position {
     /// The target is at most 25, and the last hand can add 3 points to a score of 24.
     private static let scoreMax = 27
     /// The longest match: three players get to 24 in hands of one point, then one hand decides.
-    private static let handNumberMax = 73
+    static let handNumberMax = 73
 
     private static func occupant(
         _ seat: Seat, from reader: inout WireReader

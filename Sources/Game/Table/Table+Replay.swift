@@ -30,14 +30,18 @@ extension TableHistory {
             let turn = position.turn(limitMilliseconds: nil)
             guard let (action, seat) = EntryCode.decode(entry, turn: turn?.seat, texts: &rest)
             else { return nil }
+            let seating = Seating(position)
             let handBefore = position.handNumber
-            guard let events = try? position.apply(action, by: seat, of: identity) else {
+            guard let events = try? position.perform(action, by: seat, of: identity) else {
                 return nil
             }
             rebuilt.record(
                 action, by: seat, position: position,
-                beginsHand: position.handNumber != handBefore)
-            each(PastCommit(version: rebuilt.version, events: events))
+                beginsHand: position.handNumber > handBefore)
+            each(
+                PastCommit(
+                    version: rebuilt.version, events: events, seating: (seating, Seating(position)))
+            )
         }
         return (rebuilt, position)
     }

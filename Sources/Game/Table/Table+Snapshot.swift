@@ -13,11 +13,15 @@ internal import Core
 ///
 /// Format 2 is for tables with house rules only, which release 0.1.0 could not continue. Its body
 /// begins with `HouseRules.rawValue`.
+///
+/// A table of level 2 first writes its current position with an empty history, which release 0.1.0
+/// can continue as a table of level 1. Then come the byte 2, the real history and the `MatchLog`.
 extension Table {
     static let snapshotFormat: UInt8 = 1
     static let houseRulesFormat: UInt8 = 2
+    fileprivate static let level2Mark: UInt8 = 2
     private static let knownFormats = snapshotFormat...houseRulesFormat
-    /// About three times the size of the largest history with the longest names and texts.
+    /// The largest history takes about 6 KB, and the log of the longest match 4 KB.
     public static let snapshotBytesMax = 16_384
 
     /// - Parameter now: the time on the same clock as `deadline`.
@@ -26,11 +30,19 @@ extension Table {
         let rules = identity.options.houseRules
         if !rules.isStandard { body.byte(rules.rawValue) }
         identity.encode(into: &body)
-        body.varint(history.baseVersion)
-        history.base.encode(into: &body)
-        body.bytes(history.entries)
-        for text in history.texts { body.text(text) }
-        body.varint(remaining(at: now).map { UInt64($0) + 1 } ?? 0)
+        if let company = history.base.company {
+            TableHistory(base: position, version: version).encode(into: &body)
+            // Release 0.1.0 has no pause, so its clock must run.
+            body.timeLeft(
+                position.isPaused
+                    ? identity.turnMilliseconds.map { Milliseconds($0) } : remaining(at: now))
+            body.byte(Self.level2Mark)
+            history.encode(company, into: &body)
+            log.encode(into: &body)
+        } else {
+            history.encode(into: &body)
+            body.timeLeft(remaining(at: now))
+        }
 
         var whole = WireWriter(reserving: body.bytes.count + 8)
         whole.byte(rules.isStandard ? Self.snapshotFormat : Self.houseRulesFormat)
@@ -56,6 +68,12 @@ extension Table {
         self.init(
             identity: parts.identity, position: position, history: history,
             deadline: parts.remaining.map { now + $0 })
+        log = parts.log
+    }
+
+    /// Whether a snapshot has the format that release 0.1.0 cannot read.
+    public static func hasHouseRules(snapshot: [UInt8]) -> Bool {
+        snapshot.first == houseRulesFormat
     }
 
     private static func body(of snapshot: [UInt8]) throws(WireError) -> [UInt8] {
@@ -74,7 +92,8 @@ extension Table {
 /// The fields in the body of a snapshot.
 private struct SnapshotParts {
     let identity: TableIdentity
-    let history: TableHistory
+    private(set) var history: TableHistory
+    private(set) var log = MatchLog()
     let remaining: Milliseconds?
 
     init(_ body: [UInt8], format: UInt8) throws(WireError) {
@@ -84,21 +103,48 @@ private struct SnapshotParts {
             rules.isStandard != hasRules
         else { throw .badValue }
         identity = try TableIdentity(from: &reader, houseRules: rules)
-        let version = try reader.varint()
-        guard version < UInt64(Int64.max) else { throw .badValue }
-        let base = try Position(from: &reader, of: identity)
-        let entries = try reader.bytes(max: TableHistory.Limits.entriesMax)
-        var texts: [String] = []
-        for entry in entries where EntryCode.hasText(entry) {
-            texts.append(try reader.text(maxBytes: TableHistory.Limits.singleTextBytesMax))
-        }
-        history = TableHistory(base: base, version: version, entries: entries, texts: texts)
+        history = try TableHistory(from: &reader, of: identity, hasCompany: false)
         let left = try reader.varint()
         // A wrong time must not make the room unreadable, so it is limited to the time of a whole
         // turn.
         remaining = identity.turnMilliseconds.flatMap { limit in
             left == 0 ? nil : Milliseconds(min(left - 1, UInt64(limit)))
         }
+        guard reader.remaining > 0, try reader.byte() == Table.level2Mark else { return }
+        history = try TableHistory(from: &reader, of: identity, hasCompany: true)
+        log = try MatchLog(from: &reader, of: identity)
+    }
+}
+
+extension TableHistory {
+    fileprivate func encode(_ company: Company? = nil, into writer: inout WireWriter) {
+        writer.varint(baseVersion)
+        if let company { base.encode(company, into: &writer) } else { base.encode(into: &writer) }
+        writer.bytes(entries)
+        for text in texts { writer.text(text) }
+    }
+
+    fileprivate init(from reader: inout WireReader, of identity: TableIdentity, hasCompany: Bool)
+        throws(WireError)
+    {
+        let version = try reader.varint()
+        guard version < UInt64(Int64.max) else { throw .badValue }
+        let base =
+            hasCompany
+            ? try Position(withCompany: &reader, room: identity.room)
+            : try Position(from: &reader, of: identity)
+        let entries = try reader.bytes(max: Limits.entriesMax)
+        var texts: [String] = []
+        for entry in entries where EntryCode.hasText(entry) {
+            texts.append(try reader.text(maxBytes: Limits.singleTextBytesMax))
+        }
+        self.init(base: base, version: version, entries: entries, texts: texts)
+    }
+}
+
+extension WireWriter {
+    fileprivate mutating func timeLeft(_ time: Milliseconds?) {
+        varint(time.map { UInt64($0) + 1 } ?? 0)
     }
 }
 

@@ -3,16 +3,24 @@
 /// It does no I/O, reads no clock and draws no random numbers, so the same actions at the same
 /// times give the same table on every server.
 public struct Table: Sendable {
-    public let identity: TableIdentity
+    public private(set) var identity: TableIdentity
     public private(set) var position: Position
     public private(set) var history: TableHistory
     /// When the current turn ends, on the clock of the `now` that `apply` gets; `nil` without a
     /// limit.
     public private(set) var deadline: Milliseconds?
 
+    /// Empty at level 1.
+    public internal(set) var log = MatchLog()
+
     public init(identity: TableIdentity) {
         self.identity = identity
         position = Position(variant: identity.variant)
+        if identity.options.isLevel2 {
+            position.company = Company(
+                room: identity.room, options: identity.options, firstSecret: identity.secret,
+                match: 1)
+        }
         history = TableHistory(base: position, version: 0)
     }
 
@@ -20,10 +28,10 @@ public struct Table: Sendable {
     init(
         identity: TableIdentity, position: Position, history: TableHistory, deadline: Milliseconds?
     ) {
-        self.identity = identity
+        self.identity = position.company?.identity ?? identity
         self.position = position
         self.history = history
-        self.deadline = deadline
+        self.deadline = position.isPaused ? nil : deadline
     }
 
     /// The number of actions that were applied since the table was created.
@@ -42,18 +50,23 @@ public struct Table: Sendable {
     ) throws(RuleViolation) -> [Event] {
         let before = position.turn(limitMilliseconds: nil)
         let handBefore = position.handNumber
-        let events = try position.apply(action, by: seat, of: identity)
+        let (hakem, wasPaused) = (position.hakem, position.isPaused)
+        let events = try position.perform(action, by: seat, of: identity)
+        if let company = position.company {
+            identity = company.identity
+            log.record(action, hakem: hakem, events: events, leadingTo: position)
+        }
         history.record(
-            action, by: seat, position: position, beginsHand: position.handNumber != handBefore)
+            action, by: seat, position: position, beginsHand: position.handNumber > handBefore)
         if history.isTooLong { history.dropOlderHalf(identity) }
-        if position.turn(limitMilliseconds: nil) != before {
+        if position.turn(limitMilliseconds: nil) != before || position.isPaused != wasPaused {
             startClock(at: now)
         }
         return events
     }
 
     private mutating func startClock(at now: Milliseconds) {
-        guard turn != nil, let limit = identity.turnMilliseconds else {
+        guard turn != nil, !position.isPaused, let limit = identity.turnMilliseconds else {
             deadline = nil
             return
         }

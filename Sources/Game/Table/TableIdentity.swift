@@ -1,4 +1,4 @@
-/// The properties of a table that never change: room, options and secret.
+/// The properties of a table that never change during a match: room, options and secret.
 public struct TableIdentity: Hashable, Sendable {
     public let room: RoomCode
     public let options: TableOptions

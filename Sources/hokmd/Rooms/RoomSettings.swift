@@ -42,4 +42,19 @@ public struct RoomSettings: Sendable {
     static let spectatorsMax = 64
     /// The time after which bots fill a table that `quick` opened.
     static let quickBotsAfterSeconds = 10
+
+    // The times of level 2 (docs/protocol-tables.md).
+
+    /// A bot stands in after this long without a connection. A change of network takes less.
+    static let standInAfter: Milliseconds = 10_000
+    /// The delay before a stand-in's move, unless all bots are faster.
+    static let standInThinking: Milliseconds = 800
+    /// How long an absent person's seat stays reserved.
+    static let seatOpensAfter: Milliseconds = 180_000
+    /// Before a match, a disconnected person keeps the seat long enough to send invitations.
+    static let seatLapsesAfter: Milliseconds = 120_000
+    /// How long a disconnected person stays host.
+    static let hostChangesAfter: Milliseconds = 60_000
+    /// How long a rematch waits for answers after the first one.
+    static let rematchAfter: Milliseconds = 30_000
 }

@@ -1,5 +1,6 @@
 internal import Game
 internal import Link
+internal import PlayerProtocol
 
 /// One turn of `RoomHost`: the time at which it runs, and what it produces.
 struct HostTurn {
@@ -7,13 +8,15 @@ struct HostTurn {
     private(set) var now = Milliseconds.min
     /// Seconds since 1970, as of the latest frame. Only the expiry of tokens depends on it.
     var wallClock: UInt64 = 0
+    var tokens: SeatTokens
     var effects: [RoomEffect] = []
     var counters = RoomCounters()
     private var failoverTimes: [Milliseconds] = []
     /// More times than this are not kept: the shell may never collect them.
     private let failoverTimesMax: Int
 
-    init(failoverTimesMax: Int) {
+    init(tokens: SeatTokens, failoverTimesMax: Int) {
+        self.tokens = tokens
         self.failoverTimesMax = failoverTimesMax
     }
 

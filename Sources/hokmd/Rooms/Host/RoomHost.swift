@@ -12,7 +12,7 @@ public import PlayerProtocol
 /// newer views, and continues rooms from their copies.
 public struct RoomHost {
     let settings: RoomSettings
-    private(set) var tokens: SeatTokens
+    var tokens: SeatTokens { turn.tokens }
     let newSecret: @Sendable () -> Seed
     /// The time and the effects of the current turn.
     var turn: HostTurn
@@ -43,10 +43,9 @@ public struct RoomHost {
         newSecret: @escaping @Sendable () -> Seed
     ) {
         self.settings = settings
-        self.tokens = tokens
         self.instance = instance
         self.newSecret = newSecret
-        turn = HostTurn(failoverTimesMax: settings.capacity)
+        turn = HostTurn(tokens: tokens, failoverTimesMax: settings.capacity)
         rooms = RunningRooms(seed: seed, isClustered: instance != nil)
         map = ServerMap(replicas: replicas)
         history = ViewHistory(wasSingleNode: wasSingleNode)
@@ -217,7 +216,7 @@ public struct RoomHost {
 
     /// Uses the tokens of the cluster's new keys.
     public mutating func use(_ tokens: SeatTokens) {
-        self.tokens = tokens
+        turn.tokens = tokens
     }
 
     /// Handles the move that a `findBotMove` effect asked for.

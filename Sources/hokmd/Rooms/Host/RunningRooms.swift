@@ -114,6 +114,7 @@ struct RunningRooms {
     ) {
         guard let running = all[code] else { return }
         let before = running.room.metrics()
+        running.room.use(turn.tokens, wallClock: turn.wallClock)
         body(&running.room, &generator)
         finishChange(of: running, since: before, in: &turn)
     }
@@ -126,6 +127,7 @@ struct RunningRooms {
         guard let running = all[code] else { throw missing }
         let before = running.room.metrics()
         defer { finishChange(of: running, since: before, in: &turn) }
+        running.room.use(turn.tokens, wallClock: turn.wallClock)
         try body(&running.room)
     }
 

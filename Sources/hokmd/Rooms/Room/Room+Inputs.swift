@@ -9,34 +9,54 @@ extension Room {
     mutating func handle(
         _ input: PlayerInput, id: Int64?, index: UInt64, of member: RoomMember, now: Milliseconds
     ) {
-        let seatSession = member.seat.flatMap { seatSessions[$0.index] }
+        let seatSession =
+            member.seat.flatMap { seatSessions[$0.index] }
+            ?? attendance?.watchers[member.session]?.inputs
         if let wasRefused = seatSession?.wasRefused(index) {
-            return repeatAnswer(to: input, id: id, index: index, of: member, wasRefused)
+            return repeatAnswer(to: input, id: id, index: index, of: member, wasRefused, now: now)
         }
         var isRefused = false
         let answer: [UInt8]?
         do throws(ErrorCode) {
             try perform(input, of: member, now: now)
-            answer = id.map { ServerMessage.ok(re: $0, version: table.version) }
+            answer = reply(to: input, id: id, of: member, now: now)
         } catch {
             isRefused = true
             answer = ServerMessage.error(re: id, error)
         }
-        if let seat = member.seat { seatSessions[seat.index]?.record(index, isRefused: isRefused) }
+        // At level 2, the input may have changed the member's seat.
+        if let seat = attendance == nil ? member.seat : seat(of: member.session) {
+            seatSessions[seat.index]?.record(index, isRefused: isRefused)
+        } else {
+            attendance?.watchers.record(index, isRefused: isRefused, of: member.session)
+        }
         put(.acknowledged(member.session, index: index, message: answer), to: member.gateway)
         if input == .leave, self.member(member.gateway, member.session) == nil {
             put(.close(member.session, .left), to: member.gateway)
         }
     }
 
+    /// The answer to an input that was accepted.
+    private func reply(to input: PlayerInput, id: Int64?, of member: RoomMember, now: Milliseconds)
+        -> [UInt8]?
+    {
+        if case .table(let request) = input,
+            let reply = reply(to: request, id: id, of: member.session, now: now)
+        {
+            return reply
+        }
+        return id.map { ServerMessage.ok(re: $0, version: table.version) }
+    }
+
     /// Answers an input that was handled before and whose answer was lost with a connection.
     private mutating func repeatAnswer(
-        to input: PlayerInput, id: Int64?, index: UInt64, of member: RoomMember, _ wasRefused: Bool
+        to input: PlayerInput, id: Int64?, index: UInt64, of member: RoomMember, _ wasRefused: Bool,
+        now: Milliseconds
     ) {
         let answer =
             wasRefused
             ? ServerMessage.error(re: id, .stale)
-            : id.map { ServerMessage.ok(re: $0, version: table.version) }
+            : reply(to: input, id: id, of: member, now: now)
         put(.acknowledged(member.session, index: index, message: answer), to: member.gateway)
         if input == .leave, !wasRefused {
             members.removeAll { $0 == member }
@@ -47,14 +67,17 @@ extension Room {
     private mutating func perform(
         _ input: PlayerInput, of member: RoomMember, now: Milliseconds
     ) throws(ErrorCode) {
+        if case .table(let request) = input { return try perform(request, of: member, now: now) }
         guard let seat = member.seat else {
             guard input == .leave else { throw .notJoined }
-            members.removeAll { $0 == member }
-            return
+            return detach(member.gateway, member.session, now: now)
+        }
+        if case .bots = input, table.identity.options.isHosted, seat != table.position.hostSeat {
+            throw .notTheHost
         }
         do throws(RuleViolation) {
             switch input {
-            case .table: throw .stale
+            case .table: preconditionFailure("requests of level 2 were handled above")
             case .bots: try fillWithBots(now: now)
             case .trump(let suit): try name(trump: suit, by: seat, now: now)
             case .play(let card, let mark): try play(card, at: mark, by: seat, now: now)
@@ -63,8 +86,7 @@ extension Room {
             case .emote(let name): try commit(.emote(name), by: seat, now: now)
             case .leave:
                 members.removeAll { $0 == member }
-                try commit(.leave, by: seat, now: now)
-                tokens[seat.index].revoke()
+                try vacate(seat, now: now)
             }
         } catch { throw ErrorCode(error) }
     }
@@ -86,6 +108,7 @@ extension Room {
             return
         }
         try commit(.trump(suit), by: seat, now: now)
+        endStandIn(for: seat, now: now)
     }
 
     private mutating func make(
@@ -96,6 +119,7 @@ extension Room {
             throw .stale
         }
         try commit(.house(move), by: seat, now: now)
+        endStandIn(for: seat, now: now)
     }
 
     private mutating func play(
@@ -110,5 +134,6 @@ extension Room {
             }
         }
         try commit(.play(card), by: seat, now: now)
+        endStandIn(for: seat, now: now)
     }
 }

@@ -22,11 +22,13 @@ extension Room {
             // The session has its seat already, but the answer was lost.
             members.removeAll { $0.session == arrival.session }
             absent.removeAll { $0.session == arrival.session }
+            attendance?[seat]?.hasOldClient = arrival.profile.level == 1
             try? commit(.presence(online: true), by: seat, now: now)
             let generation = self.tokens[seat.index].current
             return welcome(
-                arrival, as: seat, tokens.seal(claim(seat, generation, arrival)), now: now)
+                arrival, as: seat, token(seat, generation, arrival, tokens), now: now)
         }
+        if attendance != nil { return try joinCompany(arrival, name: name, seat: wanted, now: now) }
         guard case .waiting = table.position.phase else { throw .roomFull }
         guard let seat = wanted ?? table.position.freeSeats.first else { throw .roomFull }
         do throws(RuleViolation) {
@@ -34,7 +36,19 @@ extension Room {
         } catch { throw ErrorCode(error) }
         let generation = self.tokens[seat.index].issueFirst()
         seatSessions[seat.index] = SeatSession(session: arrival.session)
-        welcome(arrival, as: seat, tokens.seal(claim(seat, generation, arrival)), now: now)
+        welcome(arrival, as: seat, token(seat, generation, arrival, tokens), now: now)
+    }
+
+    private mutating func joinCompany(
+        _ arrival: Arrival, name: String, seat wanted: Seat?, now: Milliseconds
+    ) throws(ErrorCode) {
+        guard table.position.isWaiting || (table.position.isOver && level(of: arrival) > 1),
+            let first = seatsWithoutPerson.first
+        else { throw .roomFull }
+        let seat = wanted ?? first
+        guard seatsWithoutPerson.contains(seat) else { throw .seatTaken }
+        try admit(arrival.session, name: name, arrival.profile, to: seat, now: now)
+        welcome(arrival, as: seat, newestToken(for: seat), now: now)
     }
 
     /// Gives a player with a token his seat back.
@@ -42,10 +56,11 @@ extension Room {
         _ arrival: Arrival, _ claim: SeatClaim, version: UInt64, sealing tokens: SeatTokens,
         now: Milliseconds
     ) throws(ErrorCode) {
-        guard claim.roomInstance == instance, claim.expires > arrival.wallClock,
-            let generation = self.tokens[claim.seat.index].resume(with: claim.generation)
+        // Checked before the player's return creates a new version.
+        let wasReached = version > 0 && version <= table.version
+        guard claim.expires > arrival.wallClock, let seat = reclaimSeat(with: claim, now: now),
+            let generation = self.tokens[seat.index].resume(with: claim.generation)
         else { throw .badToken }
-        let seat = claim.seat
         for member in members
         where member.viewer == .seat(seat) && member.session != arrival.session {
             put(.close(member.session, .takenOver), to: member.gateway)
@@ -56,18 +71,23 @@ extension Room {
             seatSessions[seat.index] = SeatSession(session: arrival.session)
         }
         isDirty = true
-        // Checked before the player's return creates a new version.
-        let wasReached = version > 0 && version <= table.version
+        let (attendee, isOld) = (attendance?[seat], level(of: arrival) == 1)
+        attendance?[seat]?.hasOldClient = isOld
         // This fails if the player is online on another connection. Then nothing changes for the
         // others.
         try? commit(.presence(online: true), by: seat, now: now)
-        let token = tokens.seal(self.claim(seat, generation, arrival))
-        guard wasReached, let missed = table.commits(after: version) else {
+        let token = token(seat, generation, arrival, tokens)
+        // A client whose level, seat or match has changed starts from the present state.
+        guard wasReached, attendee?.hasOldClient != !isOld,
+            let missed = table.commits(after: version),
+            !missed.contains(where: { $0.isRematch || $0.changesSeat(of: attendee?.number) })
+        else {
             return welcome(arrival, as: seat, token, now: now)
         }
-        let answer = JoinedMessage(
+        var answer = JoinedMessage(
             re: arrival.id, room: code, seat: seat, token: token, version: version, state: nil,
             remaining: nil)
+        answer.company = isOld ? nil : CompanyView(table, startsIn: nil)
         attach(arrival, .seat(seat), answer)
         sendMissed(arrival, .seat(seat), missed, now: now)
     }
@@ -79,11 +99,7 @@ extension Room {
         _ arrival: Arrival, _ rejoin: Rejoin, now: Milliseconds
     ) throws(ErrorCode) {
         guard rejoin.roomInstance == instance else { throw .badToken }
-        var seat: Seat?
-        if case .seat(let own) = rejoin.viewer {
-            guard seatSessions[own.index]?.session == arrival.session else { throw .badToken }
-            seat = own
-        }
+        let seat = try seat(ofRejoining: arrival, claimed: rejoin.viewer)
         members.removeAll { $0.session == arrival.session }
         absent.removeAll { $0.session == arrival.session }
         // Holds the answer back until the successor confirms that this server still owns the room.
@@ -92,29 +108,66 @@ extension Room {
             // The history does not reach back far enough. The player reconnects and gets the full
             // state.
             put(.close(arrival.session, .restart), to: arrival.gateway)
+            if let seat, attendance != nil {
+                try? commit(.presence(online: false), by: seat, now: now)
+            }
             return
+        }
+        if level(of: arrival) == 1, missed.contains(where: \.excludesLevel1) {
+            return put(.close(arrival.session, .left), to: arrival.gateway)
         }
         put(
             .attached(
                 arrival.session,
                 Attached(
-                    room: code, seat: seat, roomInstance: instance, version: rejoin.version),
+                    room: code, seat: seat, roomInstance: instance, version: rejoin.version,
+                    level: level(of: arrival)),
                 message: nil), to: arrival.gateway)
-        sendMissed(arrival, rejoin.viewer, missed, now: now)
+        sendMissed(arrival, Viewer(seat), missed, now: now)
         members.append(
-            RoomMember(gateway: arrival.gateway, session: arrival.session, viewer: rejoin.viewer))
+            RoomMember(
+                gateway: arrival.gateway, session: arrival.session, viewer: Viewer(seat),
+                level: level(of: arrival)))
         if let seat { try? commit(.presence(online: true), by: seat, now: now) }
     }
+
+    /// - Returns: nil for a spectator.
+    private func seat(ofRejoining arrival: Arrival, claimed viewer: Viewer) throws(ErrorCode)
+        -> Seat?
+    {
+        guard level(of: arrival) == 1 else {
+            // The seat may have changed since the gateway learned it.
+            if let seat = seat(of: arrival.session) { return seat }
+            guard attendance?.watchers[arrival.session] != nil else { throw .badToken }
+            return nil
+        }
+        guard case .seat(let own) = viewer else { return nil }
+        guard seatSessions[own.index]?.session == arrival.session else { throw .badToken }
+        return own
+    }
+
+    private func level(of arrival: Arrival) -> Int { attendance == nil ? 1 : arrival.profile.level }
 
     /// Sends the events that a session missed, with one frame for each version.
     private mutating func sendMissed(
         _ arrival: Arrival, _ viewer: Viewer, _ missed: [PastCommit], now: Milliseconds
     ) {
         let running = RunningTurn(table, at: now)
+        let ownSeat = seat(of: arrival.session)
+        let guest =
+            ownSeat.flatMap { attendance?[$0]?.number }
+            ?? attendance?.watchers[arrival.session]?.formerGuest
         for each in missed {
+            // A guest sees the private events of the seat that the guest had at that time.
+            let seat = each.seating.after.seat(of: guest)
+            if each.changesSeat(of: guest) || (each.isRematch && seat != nil) {
+                let message = ServerMessage.seat(seat, token: newestToken(for: ownSeat))
+                put(.output([arrival.session], version: nil, message: message), to: arrival.gateway)
+            }
             guard
                 let message = EventFrame.json(
-                    each.events, version: each.version, for: viewer, remaining: running)
+                    each.events, version: each.version, for: guest == nil ? viewer : Viewer(seat),
+                    remaining: running, level: level(of: arrival), startsIn: startsIn(at: now))
             else { continue }
             put(
                 .output([arrival.session], version: each.version, message: message),
@@ -139,14 +192,24 @@ extension Room {
         guard spectators < RoomSettings.spectatorsMax else { throw .overloaded }
         // As for a rejoin: an owner that missed its own removal must not show an old state.
         isDirty = true
-        attach(arrival, .spectator, joinedMessage(arrival, nil, nil, now: now))
+        if level(of: arrival) > 1 {
+            let key = arrival.profile.key ?? arrival.session.rawValue
+            attendance?.watchers.add(
+                Watchers.Watcher(inputs: SeatSession(session: arrival.session), key: key),
+                connected: members)
+        }
+        attach(
+            arrival, .spectator,
+            joinedMessage(re: arrival.id, level: level(of: arrival), nil, nil, now: now))
     }
 
     /// Removes a session whose socket closed.
     mutating func detach(_ gateway: GatewayID, _ session: SessionID, now: Milliseconds) {
-        absent.removeAll { $0.session == session }
+        // At level 2 the wait runs out instead, so that the player counts as disconnected.
+        if attendance == nil { absent.removeAll { $0.session == session } }
         guard let member = member(gateway, session) else { return }
         members.removeAll { $0 == member }
+        if attendance?.watchers.remove(session) != nil { isDirty = true }
         guard let seat = member.seat else { return }
         // This fails if the player left his seat before: then a bot has it.
         try? commit(.presence(online: false), by: seat, now: now)
@@ -157,8 +220,7 @@ extension Room {
         guard let seat = seat(of: session) else { return }
         members.removeAll { $0.session == session }
         absent.removeAll { $0.session == session }
-        try? commit(.leave, by: seat, now: now)
-        tokens[seat.index].revoke()
+        try? vacate(seat, now: now)
     }
 
     /// Handles the loss of the connection to a gateway. The room waits for its players: their
@@ -183,33 +245,43 @@ extension Room {
     }
 
     private mutating func welcome(
-        _ arrival: Arrival, as seat: Seat, _ token: String, now: Milliseconds
+        _ arrival: Arrival, as seat: Seat, _ token: String?, now: Milliseconds
     ) {
-        attach(arrival, .seat(seat), joinedMessage(arrival, seat, token, now: now))
+        attach(
+            arrival, .seat(seat),
+            joinedMessage(re: arrival.id, level: level(of: arrival), seat, token, now: now))
     }
 
     private mutating func attach(_ arrival: Arrival, _ viewer: Viewer, _ answer: JoinedMessage) {
         let attached = Attached(
-            room: code, seat: answer.seat, roomInstance: instance, version: answer.version)
+            room: code, seat: answer.seat, roomInstance: instance, version: answer.version,
+            level: level(of: arrival))
         put(
             .attached(arrival.session, attached, message: answer.json()), to: arrival.gateway)
         members.append(
-            RoomMember(gateway: arrival.gateway, session: arrival.session, viewer: viewer))
+            RoomMember(
+                gateway: arrival.gateway, session: arrival.session, viewer: viewer,
+                level: level(of: arrival)))
     }
 
     /// The answer with the present state of the table.
-    private func joinedMessage(
-        _ arrival: Arrival, _ seat: Seat?, _ token: String?, now: Milliseconds
+    func joinedMessage(
+        re id: Int64?, level: Int, _ seat: Seat?, _ token: String?, now: Milliseconds
     ) -> JoinedMessage {
-        let viewer = seat.map { Viewer.seat($0) } ?? .spectator
-        return JoinedMessage(
-            re: arrival.id, room: code, seat: seat, token: token, version: table.version,
-            state: table.view(for: viewer), remaining: table.remaining(at: now))
+        var message = JoinedMessage(
+            re: id, room: code, seat: seat, token: token, version: table.version,
+            state: table.view(for: Viewer(seat)), remaining: table.remaining(at: now))
+        if level > 1 { message.company = CompanyView(table, startsIn: startsIn(at: now)) }
+        return message
     }
 
-    private func claim(_ seat: Seat, _ generation: UInt32, _ arrival: Arrival) -> SeatClaim {
-        SeatClaim(
-            room: code, seat: seat, roomInstance: instance, generation: generation,
-            expires: arrival.wallClock + RoomSettings.tokenLifetimeSeconds)
+    private func token(_ seat: Seat, _ generation: UInt32, _ arrival: Arrival, _ sealer: SeatTokens)
+        -> String
+    {
+        newestToken(for: seat)
+            ?? sealer.seal(
+                SeatClaim(
+                    room: code, seat: seat, roomInstance: instance, generation: generation,
+                    expires: arrival.wallClock + RoomSettings.tokenLifetimeSeconds))
     }
 }

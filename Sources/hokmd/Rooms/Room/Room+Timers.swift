@@ -9,6 +9,7 @@ extension Room {
         var next = endsAt
         for each in [
             table.deadline, botFill.deadline, absent.first?.until,
+            attendance?.nextTimeout(in: table.position)?.at,
             botTurn.flatMap { $0.isSearching ? nil : $0.due },
         ] {
             if let each { next = min(next ?? each, each) }
@@ -28,8 +29,13 @@ extension Room {
             play(botTurn.turn, botTurn.foundMove, settings.botStrength, now: now, using: &generator)
         } else if let deadline = table.deadline, deadline <= now, let turn = table.turn {
             play(turn, nil, .normal, now: now, using: &generator)
+            if attendance?[turn.seat]?.hasOldClient == false {
+                beginStandIn(for: turn.seat, now: now)
+            }
         } else if let absent = absent.first, absent.until <= now {
             giveUp(absent, now: now)
+        } else if let timeout = attendance?.nextTimeout(in: table.position), timeout.at <= now {
+            handle(timeout.what, now: now)
         } else if let endsAt, endsAt <= now {
             end("this room has ended")
         }
@@ -40,6 +46,7 @@ extension Room {
     mutating func postpone(by pause: Milliseconds, at now: Milliseconds) {
         table.postponeDeadline(by: pause, at: now)
         botFill.postpone(by: pause, at: now)
+        attendance?.postpone(by: pause, at: now)
         if let due = botTurn?.due {
             botTurn?.due = min(due + pause, now + settings.botThinkMilliseconds.upperBound)
         }
@@ -61,6 +68,7 @@ extension Room {
         effects: inout [RoomEffect]
     ) {
         if !botFill.quickSeats.isEmpty { botFill.removeQuickSeats(table.position.freeSeats) }
+        updateCompany(now: now, effects: &effects)
         startIfFull(now: now)
         updateExpiry(now: now)
         planBotTurn(now: now, using: &generator, effects: &effects)
@@ -68,18 +76,18 @@ extension Room {
     }
 
     private mutating func startIfFull(now: Milliseconds) {
-        guard case .waiting = table.position.phase, table.position.freeSeats.isEmpty else { return }
-        botFill.cancel()
-        do throws(RuleViolation) {
-            try commit(.start, by: Seat.all[0], now: now)
-        } catch { preconditionFailure("a full table could not start: \(error)") }
+        guard case .waiting = table.position.phase, table.position.freeSeats.isEmpty, !waitsForHost
+        else { return }
+        startMatch(now: now)
     }
 
     private mutating func updateExpiry(now: Milliseconds) {
-        if case .over = table.position.phase, expiry.overSince == nil { expiry.overSince = now }
+        if case .over = table.position.phase, attendance == nil, expiry.overSince == nil {
+            expiry.overSince = now
+        }
         if !members.isEmpty || !absent.isEmpty {
             expiry.desertedSince = nil
-        } else if playerCount == 0 {
+        } else if playerCount == 0, attendance?.expectsReturn != true {
             // No player holds a token, so none can return.
             hasEnded = true
         } else if expiry.desertedSince == nil {
@@ -89,21 +97,28 @@ extension Room {
 
     private var endsAt: Milliseconds? {
         if case .waiting = table.position.phase { return expiry.deadline(hasMatchBegun: false) }
-        return expiry.deadline(hasMatchBegun: true)
+        // After a match, a room of level 2 waits for the next one.
+        return expiry.deadline(hasMatchBegun: attendance == nil || table.position.isRunning)
     }
 
     private mutating func planBotTurn(
         now: Milliseconds, using generator: inout some RandomNumberGenerator,
         effects: inout [RoomEffect]
     ) {
-        let turn = hasEnded ? nil : table.turn
+        var turn = hasEnded || table.position.isPaused ? nil : table.turn
+        if let seat = turn?.seat, table.position.seats[seat.index]?.isPlayedByBot != true {
+            turn = nil
+        }
         if let botTurn {
             guard turn != botTurn.turn else { return }
             if botTurn.isSearching { effects.append(.cancelBotMove(code)) }
             self.botTurn = nil
         }
-        guard let turn, table.position.seats[turn.seat.index]?.isBot == true else { return }
-        let delay = Milliseconds.random(in: settings.botThinkMilliseconds, using: &generator)
+        guard let turn else { return }
+        let delay =
+            attendance?[turn.seat] != nil
+            ? min(RoomSettings.standInThinking, settings.botThinkMilliseconds.upperBound)
+            : Milliseconds.random(in: settings.botThinkMilliseconds, using: &generator)
         let isStrong = settings.botStrength == .strong
         botTurn = BotTurn(
             turn: turn, due: now + delay, move: isStrong ? .searching : .chosenWhenDue)

@@ -29,14 +29,33 @@ struct Room {
     var hasEnded = false
     /// The free seats that the lobby was told last; nil if this server has told it nothing yet.
     var announcedVacancy: Int?
+    /// Set at level 2.
+    var attendance: Attendance?
+    /// Set at level 2, where a timer or another player's input can cause a new token.
+    private(set) var guestTokens: GuestTokens?
 
     init(_ identity: TableIdentity, settings: RoomSettings, now: Milliseconds) {
-        code = identity.room
+        self.init(Table(identity: identity), settings: settings, now: now)
+    }
+
+    init(_ table: Table, settings: RoomSettings, now: Milliseconds) {
+        code = table.identity.room
         self.settings = settings
-        instance = identity.instance
-        table = Table(identity: identity)
-        botFill = BotFillTimer(identity.options, now: now)
+        instance = table.instance
+        self.table = table
+        attendance = table.position.company == nil ? nil : Attendance()
+        botFill = BotFillTimer(table.identity.options, now: now)
         expiry = RoomExpiry(desertedSince: now)
+    }
+
+    /// Passes the server's present keys and time. Called before each change.
+    mutating func use(_ sealer: SeatTokens, wallClock: UInt64) {
+        if attendance != nil { guestTokens = GuestTokens(sealer: sealer, wallClock: wallClock) }
+    }
+
+    /// The time until the rematch, while its countdown runs.
+    func startsIn(at now: Milliseconds) -> Milliseconds? {
+        attendance?.rematchAt.map { max(0, $0 - now) }
     }
 
     /// People who hold a seat, connected or not.
@@ -59,26 +78,32 @@ struct Room {
     ) throws(RuleViolation) {
         let events = try table.apply(action, by: seat, at: now)
         isDirty = true
-        broadcast(events)
+        guard attendance != nil else { return broadcast(events, level: 1, startsIn: nil) }
+        attendance?.observe(table.position, now: now)
+        if case .change(let change) = action { announceSeats(after: change) }
+        for level in 1...2 { broadcast(events, level: level, startsIn: startsIn(at: now)) }
     }
 
     /// Encodes the events once for each distinct audience, with one frame for each gateway.
-    private mutating func broadcast(_ events: [Event]) {
+    private mutating func broadcast(_ events: [Event], level: Int, startsIn: Milliseconds?) {
         let version = table.version
         var publicAudience: [RoomMember] = []
-        for member in members {
+        for member in members where member.level == level {
             guard let seat = member.seat, events.contains(where: { $0.isPrivate(to: seat) }) else {
                 publicAudience.append(member)
                 continue
             }
-            if let message = EventFrame.json(events, version: version, for: member.viewer) {
+            if let message = EventFrame.json(
+                events, version: version, for: member.viewer, level: level)
+            {
                 put(
                     .output([member.session], version: version, message: message),
                     to: member.gateway)
             }
         }
         guard !publicAudience.isEmpty,
-            let message = EventFrame.json(events, version: version, for: .spectator)
+            let message = EventFrame.json(
+                events, version: version, for: .spectator, level: level, startsIn: startsIn)
         else { return }
         send(message, version: version, to: publicAudience)
     }
@@ -97,17 +122,25 @@ struct Room {
 
     /// Ends the room: its members receive a notice and their sockets close.
     mutating func end(_ notice: String) {
-        send(ServerMessage.notice(notice), to: members)
-        for member in members { put(.close(member.session, .left), to: member.gateway) }
-        members = []
+        dismiss(ServerMessage.notice(notice)) { _ in true }
         hasEnded = true
+    }
+
+    /// Sends some members a last message and closes their sockets.
+    mutating func dismiss(_ message: [UInt8], where isDismissed: (RoomMember) -> Bool) {
+        // The frames wait for the commit of the change that causes them.
+        isDirty = true
+        let dismissed = members.filter(isDismissed)
+        send(message, to: dismissed)
+        for member in dismissed { put(.close(member.session, .left), to: member.gateway) }
+        members.removeAll(where: isDismissed)
     }
 }
 
-extension Event {
-    /// Whether only this seat may see the event.
-    fileprivate func isPrivate(to seat: Seat) -> Bool {
-        visible(to: .spectator) == nil && visible(to: .seat(seat)) != nil
+extension Table {
+    /// The instance number of the table's first match, which identifies the room.
+    public var instance: UInt64 {
+        (position.company?.playing(match: 1).identity ?? identity).instance
     }
 }
 

@@ -6,6 +6,8 @@ struct RoomMember: Equatable {
     var gateway: GatewayID
     var session: SessionID
     var viewer: Viewer
+    /// The level of the protocol that both the client and the room have.
+    var level = 1
 
     var seat: Seat? {
         switch viewer {

@@ -7,8 +7,8 @@ internal import Link
 ///
 /// Format 1: the format's number; the snapshot; four seats (issued tokens, session, its latest
 /// input and which earlier ones were refused); the remaining and elapsed times; if there are
-/// `quickSeats`, a byte with a bit for each of them. Readers skip what a newer version adds
-/// at the end.
+/// `quickSeats`, a byte with a bit for each of them. A room of level 2 always has that byte,
+/// and then its `Attendance`. Readers skip what a newer version adds at the end.
 private struct RoomRecord {
     let table: [UInt8]
     var tokens = InlineArray<4, SeatTokensIssued>(repeating: SeatTokensIssued())
@@ -17,6 +17,8 @@ private struct RoomRecord {
     let overFor: Milliseconds?
     let desertedFor: Milliseconds?
     let quickSeats: Set<Seat>
+    /// Empty at level 1.
+    let attendance: [UInt8]
 
     private static let format: UInt8 = 1
 
@@ -31,14 +33,15 @@ private struct RoomRecord {
                 continue
             }
             writer.byte(1)
-            writer.fixed(seatSession.session.rawValue)
-            writer.varint(seatSession.lastIndex)
-            writer.varint(seatSession.refusals)
+            seatSession.encode(into: &writer)
         }
         writer.time(fillIn)
         writer.time(overFor)
         writer.time(desertedFor)
-        if !quickSeats.isEmpty { writer.byte(quickSeats.reduce(0) { $0 | 1 << UInt8($1.index) }) }
+        if !quickSeats.isEmpty || !attendance.isEmpty {
+            writer.byte(quickSeats.reduce(0) { $0 | 1 << UInt8($1.index) })
+        }
+        writer.raw(attendance)
         return writer.bytes
     }
 }
@@ -52,28 +55,27 @@ extension RoomRecord {
             guard let current = UInt32(exactly: try reader.varint()) else { throw .badValue }
             tokens[seat.index] = SeatTokensIssued(current: current)
             guard try reader.byte() == 1 else { continue }
-            seatSessions[seat.index] = SeatSession(
-                session: SessionID(try reader.fixed()), lastIndex: try reader.varint(),
-                refusals: try reader.varint())
+            seatSessions[seat.index] = try SeatSession(from: &reader)
         }
         fillIn = try reader.time()
         overFor = try reader.time()
         desertedFor = try reader.time()
         let bits = reader.remaining > 0 ? try reader.byte() : 0
         quickSeats = Set(Seat.all.filter { bits >> UInt8($0.index) & 1 == 1 })
+        attendance = try reader.take(reader.remaining)
     }
 }
 
 extension WireWriter {
     /// Writes a duration or nil. A negative duration is written as zero.
-    fileprivate mutating func time(_ time: Milliseconds?) {
+    mutating func time(_ time: Milliseconds?) {
         varint(time.map { UInt64(max(0, $0)) + 1 } ?? 0)
     }
 }
 
 extension WireReader {
     @_lifetime(self: copy self)
-    fileprivate mutating func time() throws(WireError) -> Milliseconds? {
+    mutating func time() throws(WireError) -> Milliseconds? {
         // Longer than any deadline of a room. A wrong time must not make the record unusable.
         let value = min(try varint(), 366 * 86_400_000)
         return value == 0 ? nil : Milliseconds(value - 1)
@@ -83,11 +85,19 @@ extension WireReader {
 extension Room {
     /// - Parameter now: the present time on the clock that the room uses.
     func record(at now: Milliseconds) -> [UInt8] {
-        RoomRecord(
+        var persons = WireWriter(reserving: attendance == nil ? 0 : 128)
+        attendance?.encode(into: &persons, now: now)
+        return RoomRecord(
             table: table.snapshot(at: now), tokens: tokens, seatSessions: seatSessions,
             fillIn: botFill.deadline.map { $0 - now }, overFor: expiry.overSince.map { now - $0 },
-            desertedFor: expiry.desertedSince.map { now - $0 }, quickSeats: botFill.quickSeats
+            desertedFor: expiry.desertedSince.map { now - $0 }, quickSeats: botFill.quickSeats,
+            attendance: persons.bytes
         ).encode()
+    }
+
+    /// Whether a server of release 0.1.0 could not continue the room from this record.
+    static func needsLevel2(record: [UInt8]) -> Bool {
+        (try? RoomRecord(decoding: record)).map { Table.hasHouseRules(snapshot: $0.table) } ?? false
     }
 
     /// Restores a room from its record. It has no members yet and waits for the sessions with a
@@ -102,8 +112,12 @@ extension Room {
             parts = try RoomRecord(decoding: record)
         } catch { throw .wire(error) }
         let table = try Table(snapshot: parts.table, at: now)
-        self.init(table.identity, settings: settings, now: now)
-        self.table = table
+        self.init(table, settings: settings, now: now)
+        if attendance != nil {
+            do throws(WireError) {
+                attendance = try Attendance(record: parts.attendance, of: table.position, now: now)
+            } catch { throw .wire(error) }
+        }
         self.revision = revision
         tokens = parts.tokens
         seatSessions = parts.seatSessions

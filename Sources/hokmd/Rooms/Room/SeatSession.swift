@@ -1,6 +1,7 @@
+internal import Core
 internal import Link
 
-/// The session that has a seat, with the inputs that were handled: a gateway may resend one.
+/// The session of a player or watcher, with the inputs that were handled: a gateway may resend one.
 struct SeatSession: Equatable {
     let session: SessionID
     /// The index of the latest handled input.
@@ -21,5 +22,19 @@ struct SeatSession: Equatable {
         refusals = step < 64 ? refusals << step : 0
         if isRefused { refusals |= 1 }
         lastIndex = index
+    }
+}
+
+extension SeatSession {
+    func encode(into writer: inout WireWriter) {
+        writer.fixed(session.rawValue)
+        writer.varint(lastIndex)
+        writer.varint(refusals)
+    }
+
+    init(from reader: inout WireReader) throws(WireError) {
+        self.init(
+            session: SessionID(try reader.fixed()), lastIndex: try reader.varint(),
+            refusals: try reader.varint())
     }
 }

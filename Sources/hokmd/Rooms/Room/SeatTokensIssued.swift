@@ -16,10 +16,14 @@ struct SeatTokensIssued: Equatable {
         return current
     }
 
+    func accepts(_ generation: UInt32) -> Bool {
+        generation == current || generation == current + 1
+    }
+
     /// Returns the next token for a player who resumes with `generation`; nil if that one is not
     /// valid.
     mutating func resume(with generation: UInt32) -> UInt32? {
-        guard generation == current || generation == current + 1 else { return nil }
+        guard accepts(generation) else { return nil }
         current = generation
         return current + 1
     }

@@ -1,0 +1,53 @@
+internal import Core
+
+/// A hand of a `MatchLog`: its result, and the moves that led to it.
+public struct FinishedHand: Sendable {
+    public let hakem: Seat
+    public let winner: Team
+    public let kot: Kot
+    public let points: Int
+    /// As `EntryCode` encodes them.
+    let moves: [UInt8]
+
+    /// The trump, the moves of house rules and 52 cards.
+    static let movesMax = 1 + HouseMove.perHandMax + 52
+
+    /// What the hakem chose. Only a new deal can come before that move.
+    public var call: (trump: Suit?, noTrump: NoTrumpCall?) {
+        for move in moves.prefix(2) {
+            switch EntryCode.move(move, turn: hakem) {
+            case .trump(let suit): return (suit, nil)
+            case .house(.noTrump(let call)): return (nil, call)
+            default: continue
+            }
+        }
+        return (nil, nil)
+    }
+}
+
+extension FinishedHand {
+    func encode(into writer: inout WireWriter) {
+        writer.byte(hakem.rawValue | winner.rawValue << 2 | kot.rawValue << 4 | UInt8(points) << 6)
+        writer.bytes(moves)
+    }
+
+    init(from reader: inout WireReader, variant: Variant) throws(WireError) {
+        let packed = try reader.byte()
+        let hakem = Seat(wrapping: packed)
+        guard let winner = Team(rawValue: packed >> 2 & 3),
+            let kot = Kot(rawValue: packed >> 4 & 3),
+            variant.teams.contains(winner), variant.seats.contains(hakem)
+        else { throw .badValue }
+        self.init(
+            hakem: hakem, winner: winner, kot: kot, points: Int(packed >> 6),
+            moves: try reader.bytes(max: Self.movesMax))
+    }
+}
+
+extension EntryCode {
+    /// Decodes an entry without a text.
+    static func move(_ code: UInt8, turn: Seat) -> Action? {
+        var texts = ArraySlice<String>()
+        return decode(code, turn: turn, texts: &texts)?.0
+    }
+}

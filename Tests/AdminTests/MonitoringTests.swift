@@ -1,5 +1,6 @@
 import Gateway
 import Gossip
+import Link
 import Policy
 import Rooms
 import Testing
@@ -15,12 +16,23 @@ import Testing
         + "/packaging/monitoring/"
 
     /// What a node that has a scaler shows of it.
-    private static let scaler = ScalerStatus.families(
-        of: ScalerReport(
-            isActing: true, acting: "s1", mode: .act, target: 2, instances: [], decisions: [],
-            raisedAlarms: [
-                RaisedAlarm(alarm: .launchesFail, since: Moment(seconds: 0), text: "")
-            ], counters: ScalerCounters()), loads: 1, refusals: 0)
+    private static let scaler =
+        ScalerStatus.families(
+            of: ScalerReport(
+                isActing: true, acting: "s1", mode: .act, target: 2, instances: [], decisions: [],
+                raisedAlarms: [
+                    RaisedAlarm(alarm: .launchesFail, since: Moment(seconds: 0), text: "")
+                ], counters: ScalerCounters()), loads: 1, refusals: 0)
+        + UsageCollectors.scaler(figures)
+
+    private static var figures: ClusterFigures {
+        var figures = ClusterFigures(seatsPerServer: 1)
+        figures.cost = .init(currency: "EUR", today: 1, forecast: 2, budget: 3, revenuePerMatch: 4)
+        return figures
+    }
+
+    private static let traffic = TrafficTotals(
+        received: 1, sent: 2, disk: .init("read_bytes: 3\nwrite_bytes: 4"))
 
     /// Names as they stand in an expression, without what a histogram puts behind.
     private func names(in file: String) throws -> Set<String> {
@@ -42,7 +54,7 @@ import Testing
             Collectors.gateway([GatewayCounters()], connections: 0)
                 + Collectors.rooms(RoomsTotals(capacity: 1))
                 + Collectors.gossip(GossipCounters()) + Collectors.cluster(Sample.status)
-                + ProcessMetrics.current.families + Self.scaler
+                + ProcessMetrics.current.families + Self.scaler + Self.traffic.families
         }
         let folder = try TemporaryFolder()
         let log = try AuditLog(path: "\(folder.path)/audit.log", node: "s1", log: quiet)
@@ -87,21 +99,26 @@ import Testing
         return String(decoding: bytes, as: UTF8.self).split(separator: "\n")
     }
 
-    @Test func `every alarm has a row in the manual, with an existing alert`() throws {
+    @Test func `every alarm has a row in the manual, with an alert of its severity`() throws {
         let rows = try lines(of: "docs/alarms.md").filter { $0.hasPrefix("| `") }
             .map { $0.split(separator: "|").map { $0.filter { $0 != "`" && $0 != " " } } }
         #expect(rows.map { $0[0] }.sorted() == AlarmKind.allCases.map(\.rawValue).sorted())
         let rules = try lines(of: "packaging/monitoring/alerts.yml")
         for row in rows {
             let start = try #require(
-                rules.firstIndex { $0.hasSuffix("- alert: \(row[3])") }, "\(row)")
+                rules.firstIndex { $0.hasSuffix("- alert: \(row[4])") }, "\(row)")
             let rule = rules[(start + 1)...].prefix { !$0.contains("- alert: ") }
-            guard ["HokmdAlarm", "HokmdScalerAlarm"].contains(row[3]) else { continue }
-            let name = row[3] == "HokmdAlarm" ? row[0] : String(row[0].dropFirst("scaler_".count))
+            #expect(AlarmKind(rawValue: row[0])?.severity.rawValue == row[1])
+            // `HokmdAlarm` takes the severity from the metric.
+            #expect(
+                row[4] == "HokmdAlarm" || rule.contains { $0.hasSuffix("{severity: \(row[1])}") },
+                "\(row)")
+            guard row[4] == "HokmdAlarm" || row[4].hasPrefix("HokmdScaler") else { continue }
+            let name = row[4] == "HokmdAlarm" ? row[0] : String(row[0].dropFirst("scaler_".count))
             let isNamed = rule.contains { line in
                 line.split { "\"|".contains($0) }.contains { $0 == name }
             }
-            #expect(isNamed, "\(row[3]) does not name \(name)")
+            #expect(isNamed, "\(row[4]) does not name \(name)")
         }
     }
 }

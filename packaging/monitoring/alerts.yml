@@ -104,13 +104,61 @@ groups:
 
       - alert: HokmdScalerAlarm
         expr: >-
-          max by (instance, alarm) (hokmd_scaler_alarms{alarm=~"launches_fail|provisioner_silent|terminations_fail|drain_slow|audit_fails|bad_release|foreign_instances"})
+          max by (instance, alarm) (hokmd_scaler_alarms{alarm=~"launches_fail|provisioner_silent|audit_fails"})
           > 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "The scaler on {{ $labels.instance }} needs an operator: {{ $labels.alarm }}"
           description: Until then there may be too few servers. `hokmd status` has the details, docs/alarms.md what to do.
+
+      - alert: HokmdScalerWarning
+        expr: >-
+          max by (instance, alarm) (hokmd_scaler_alarms{alarm=~"terminations_fail|drain_slow|bad_release|foreign_instances"})
+          > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The scaler on {{ $labels.instance }} has a problem: {{ $labels.alarm }}"
+          description: "`hokmd status` has the details, docs/alarms.md what to do."
+
+      - alert: HokmdPlayersLockedOut
+        # The alarm has already waited for a minute.
+        expr: max(hokmd_alarm_active{alarm="players_locked_out"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Players cannot return to their seats
+          description: More than 5 % of resumes fail. Bring failed servers back, and check the balancers' links to them.
+
+      - alert: HokmdShortOfSeats
+        expr: max(hokmd_cluster_players + hokmd_cluster_waiting_players - hokmd_cluster_seats) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "There are {{ $value }} more players than seats"
+          description: The scaler's last decision in `hokmd status` shows why there are no more servers.
+
+      - alert: HokmdPolicyOverridden
+        expr: max(hokmd_alarm_active{alarm="policy_overridden"}) > 0
+        labels: {severity: info}
+        annotations:
+          summary: An operator switched the scaling policy
+          description: "`hokmd status` shows who, and until when. To keep the policy, select it in the policy file."
+
+      - alert: HokmdServerReplaced
+        expr: max(hokmd_alarm_active{alarm="server_replaced"}) > 0
+        labels: {severity: info}
+        annotations:
+          summary: A server failed, and the cluster has enough servers again
+          description: "`hokmd status` names it. Look for the reason in its log."
+
+      - alert: HokmdBudgetForecast
+        expr: max by (currency) (hokmd_scaler_cost_forecast > hokmd_scaler_budget)
+        for: 15m
+        labels: {severity: info}
+        annotations:
+          summary: "Today's servers are expected to cost {{ $value | humanize }} {{ $labels.currency }}"
+          description: That is more than `budgetPerDay`. `hokmd cost` shows whether another policy is cheaper.
 
       - alert: HokmdBudgetSpent
         expr: max(hokmd_alarm_active{alarm="scaler_budget_spent"}) > 0
@@ -123,7 +171,7 @@ groups:
       - alert: HokmdAtMaximum
         expr: max(hokmd_alarm_active{alarm="scaler_at_maximum"}) > 0
         for: 5m
-        labels: {severity: warning}
+        labels: {severity: critical}
         annotations:
           summary: More servers are needed than the policy allows
           description: Raise `limits.max` in the policy, or new players may find no seat.
@@ -149,7 +197,7 @@ groups:
           max(hokmd_alarm_active{alarm="no_scaler"}) > 0
           or (count(hokmd_scaler_acting) > 0 and sum(hokmd_scaler_acting) == 0)
         for: 5m
-        labels: {severity: warning}
+        labels: {severity: critical}
         annotations:
           summary: No scaler acts
           description: No server is added, replaced or removed. `hokmd status` has the reason.
@@ -157,7 +205,7 @@ groups:
       - alert: HokmdAlarm
         # Those without a rule of their own.
         expr: >-
-          max by (alarm, severity) (hokmd_alarm_active{alarm=~"isolated|name_taken|refused|unlinked|no_cluster|no_servers|mute_voter|founded_apart|key_file_not_written|scaler_not_saved|scaler_budget_below_minimum|scaler_flapping|scaler_metrics_missing"})
+          max by (alarm, severity) (hokmd_alarm_active{alarm=~"isolated|name_taken|refused|unlinked|answers_slow|no_cluster|no_servers|mute_voter|founded_apart|key_file_not_written|scaler_not_saved|scaler_budget_below_minimum|scaler_flapping|scaler_metrics_missing"})
           > 0
         for: 2m
         annotations:

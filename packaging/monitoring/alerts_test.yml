@@ -37,7 +37,7 @@ tests:
       - {series: 'hokmd_tls_certificate_expiry_timestamp_seconds{job="hokmd",instance="a"}', values: '5000000x80'}
       - {series: 'hokmd_audit_writable{job="hokmd",instance="a"}', values: '1x80'}
       - {series: 'hokmd_alarm_active{job="hokmd",instance="a",alarm="node_failed",severity="warning"}', values: '0x80'}
-      - {series: 'hokmd_alarm_active{job="hokmd",instance="a",alarm="no_scaler",severity="warning"}', values: '0x20 1x10 0x50'}
+      - {series: 'hokmd_alarm_active{job="hokmd",instance="a",alarm="no_scaler",severity="critical"}', values: '0x20 1x10 0x50'}
       - {series: 'hokmd_alarm_active{job="hokmd",instance="a",alarm="scaler_budget_spent",severity="warning"}', values: '0x80'}
       - {series: 'hokmd_alarm_active{job="hokmd",instance="a",alarm="no_servers",severity="critical"}', values: '0x80'}
     promql_expr_test:
@@ -87,7 +87,7 @@ tests:
       - {series: 'hokmd_alarm_active{instance="a",alarm="node_failed",severity="warning"}', values: '1x80'}
       - {series: 'hokmd_alarm_active{instance="b",alarm="node_failed",severity="warning"}', values: '1x80'}
       - {series: 'hokmd_alarm_active{instance="a",alarm="scaler_budget_spent",severity="warning"}', values: '1x80'}
-      - {series: 'hokmd_alarm_active{instance="a",alarm="scaler_at_maximum",severity="warning"}', values: '1x80'}
+      - {series: 'hokmd_alarm_active{instance="a",alarm="scaler_at_maximum",severity="critical"}', values: '1x80'}
       - {series: 'hokmd_alarm_active{instance="a",alarm="scaler_players_collapsed",severity="critical"}', values: '1x80'}
       - {series: 'hokmd_alarm_active{instance="a",alarm="no_servers",severity="critical"}', values: '1x80'}
       - {series: 'hokmd_alarm_active{instance="b",alarm="no_servers",severity="critical"}', values: '1x80'}
@@ -117,7 +117,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="HokmdNodeFailed",severity="warning"}', value: 1}
           - {labels: '{alertname="HokmdBudgetSpent",severity="warning"}', value: 1}
-          - {labels: '{alertname="HokmdAtMaximum",severity="warning"}', value: 1}
+          - {labels: '{alertname="HokmdAtMaximum",severity="critical"}', value: 1}
           - {labels: '{alertname="HokmdPlayersCollapsed",severity="critical"}', value: 1}
           - {labels: '{alertname="HokmdAlarm",severity="critical"}', value: 1}
           - {labels: '{alertname="HokmdAlarm",severity="warning"}', value: 1}
@@ -128,13 +128,13 @@ tests:
       - {series: 'up{job="hokmd",instance="a"}', values: '1x20 0x60'}
       - {series: 'up{job="hokmd",instance="b"}', values: '1x80'}
       - {series: 'hokmd_scaler_acting{instance="a"}', values: '1x20 _x60'}
-      - {series: 'hokmd_alarm_active{instance="b",alarm="no_scaler",severity="warning"}', values: '0x22 1x58'}
+      - {series: 'hokmd_alarm_active{instance="b",alarm="no_scaler",severity="critical"}', values: '0x22 1x58'}
     alert_rule_test:
       - {alertname: HokmdNoScaler, eval_time: 5m, exp_alerts: []}
       - alertname: HokmdNoScaler
         eval_time: 15m
         exp_alerts:
-          - exp_labels: {severity: warning}
+          - exp_labels: {severity: critical}
             exp_annotations:
               summary: No scaler acts
               description: No server is added, replaced or removed. `hokmd status` has the reason.
@@ -195,3 +195,30 @@ tests:
           - {labels: '{alertname="HokmdPlayersWait"}', value: 1}
           - {labels: '{alertname="HokmdCertificateExpires"}', value: 1}
           - {labels: '{alertname="HokmdAuditStopped"}', value: 1}
+
+  - name: seats, cost and notices are quiet for ten minutes, and then fire with their severities
+    interval: 1m
+    input_series:
+      - {series: 'up{job="hokmd",instance="a"}', values: '1x30'}
+      - {series: 'hokmd_alarm_active{instance="a",alarm="players_locked_out",severity="critical"}', values: '0x10 1x20'}
+      - {series: 'hokmd_alarm_active{instance="a",alarm="answers_slow",severity="warning"}', values: '0x10 1x20'}
+      - {series: 'hokmd_alarm_active{instance="a",alarm="policy_overridden",severity="info"}', values: '0x10 1x20'}
+      - {series: 'hokmd_alarm_active{instance="a",alarm="server_replaced",severity="info"}', values: '0x10 1x20'}
+      - {series: 'hokmd_scaler_alarms{instance="a",alarm="drain_slow"}', values: '0x10 1x20'}
+      - {series: 'hokmd_cluster_players{instance="a"}', values: '300x30'}
+      - {series: 'hokmd_cluster_seats{instance="a"}', values: '300x30'}
+      - {series: 'hokmd_cluster_waiting_players{instance="a"}', values: '0x10 7x20'}
+      - {series: 'hokmd_scaler_cost_forecast{instance="a",currency="EUR"}', values: '24x10 35x20'}
+      - {series: 'hokmd_scaler_budget{instance="a",currency="EUR"}', values: '32x30'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS) or vector(0)', eval_time: 10m, exp_samples: [{labels: '{}', value: 0}]}
+      - expr: 'count by (alertname, severity) (ALERTS{alertstate="firing"})'
+        eval_time: 28m
+        exp_samples:
+          - {labels: '{alertname="HokmdPlayersLockedOut",severity="critical"}', value: 1}
+          - {labels: '{alertname="HokmdAlarm",severity="warning"}', value: 1}
+          - {labels: '{alertname="HokmdScalerWarning",severity="warning"}', value: 1}
+          - {labels: '{alertname="HokmdShortOfSeats",severity="warning"}', value: 1}
+          - {labels: '{alertname="HokmdPolicyOverridden",severity="info"}', value: 1}
+          - {labels: '{alertname="HokmdServerReplaced",severity="info"}', value: 1}
+          - {labels: '{alertname="HokmdBudgetForecast",severity="info"}', value: 1}

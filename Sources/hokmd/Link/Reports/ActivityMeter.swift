@@ -6,6 +6,7 @@ public import Core
 public struct ActivityMeter: Equatable, Sendable {
     private struct Reading: Equatable {
         var instance: UInt64
+        var uptimeSeconds: Int
         var totals: ActivityCounts
         var at: Duration
     }
@@ -29,18 +30,25 @@ public struct ActivityMeter: Equatable, Sendable {
     ) -> ActivityCounts {
         let began = began ?? now
         self.began = began
-        let last = readings[node]
-        if let last, figures.instance < last.instance { return ActivityCounts() }
-        if let last, figures.instance == last.instance {
-            let increase = figures.totals - last.totals
-            readings[node] = Reading(
-                instance: last.instance, totals: last.totals + increase, at: now)
-            return increase
+        var reading = Reading(
+            instance: figures.instance, uptimeSeconds: figures.uptimeSeconds,
+            totals: figures.totals, at: now)
+        guard let last = readings[node] else {
+            readings = readings.filter { now - $0.value.at < Self.keptFor }
+            readings[node] = reading
+            let isNew = .seconds(figures.uptimeSeconds) <= min(now - began, Self.keptFor)
+            return isNew ? figures.totals : ActivityCounts()
         }
-        readings = readings.filter { now - $0.value.at < Self.keptFor }
-        readings[node] = Reading(instance: figures.instance, totals: figures.totals, at: now)
+        guard figures.instance >= last.instance else { return ActivityCounts() }
         // A node can adopt a newer instance number without a restart, and keeps its totals then.
-        let unseenFor = min(now - (last?.at ?? began), Self.keptFor)
-        return .seconds(figures.uptimeSeconds) <= unseenFor ? figures.totals : ActivityCounts()
+        let hasRestarted =
+            figures.instance > last.instance
+            && (figures.uptimeSeconds < last.uptimeSeconds
+                || last.totals - figures.totals != ActivityCounts())
+        let counted = hasRestarted ? ActivityCounts() : last.totals
+        let increase = figures.totals - counted
+        reading.totals = counted + increase
+        readings[node] = reading
+        return increase
     }
 }

@@ -13,9 +13,12 @@ extension EndToEnd {
             return Dictionary(alarms.map { ($0["name"]?.string ?? "-", $0) }) { one, _ in one }
         }
 
-        private func isActive(_ alarm: String, _ node: ClusterNode) async throws -> Bool {
+        private func isActive(_ alarm: String, _ node: ClusterNode, _ severity: String = "warning")
+            async throws -> Bool
+        {
             let metrics = try await node.page("/metrics")
-            return metrics.contains(#"hokmd_alarm_active{alarm="\#(alarm)",severity="warning"} 1"#)
+            return metrics.contains(
+                #"hokmd_alarm_active{alarm="\#(alarm)",severity="\#(severity)"} 1"#)
         }
 
         @Test func `a node that died is an alarm until it is back or forgotten`() async throws {
@@ -37,6 +40,9 @@ extension EndToEnd {
                 }
                 let text = try await alarms(first)["node_failed"]?["text"]?.string ?? "-"
                 #expect(text.hasPrefix("1 node failed: s2."), "\(text)")
+                let failed = try await alarms(first)["node_failed"]
+                #expect(failed?["node"] == "s2" && failed?["summary"] == "1 node failed: s2.")
+                #expect(failed?["todo"]?.string?.contains("hokmd forget s2") == true)
 
                 let again = try await ClusterNode.start("s2", join: first)
                 add(again)
@@ -83,15 +89,16 @@ extension EndToEnd {
                 #expect(
                     text.hasPrefix("n0: ") && text.hasSuffix("and the policy allows none."),
                     "\(text)")
+                #expect(alarm["node"] == "n0" && alarm["todo"] == "Raise limits.max in the policy.")
                 #expect(alarm["age_seconds"]?.int != nil && alarm["since"]?.string != nil)
-                #expect(try await isActive("scaler_at_maximum", server))
+                #expect(try await isActive("scaler_at_maximum", server, "critical"))
                 #expect(try await alarms(server)["no_scaler"] == nil)
 
                 _ = try await scaler.end(by: SIGKILL)
                 try await server.wait(until: "the scaler is missed") {
                     try await alarms(server)["no_scaler"] != nil
                 }
-                #expect(try await isActive("no_scaler", server))
+                #expect(try await isActive("no_scaler", server, "critical"))
                 #expect(try await alarms(server)["scaler_at_maximum"] == nil)
             }
         }

@@ -57,6 +57,27 @@ import Testing
         #expect(launched["node_failed"]?.hasPrefix("1 server that the scaler launched") == true)
     }
 
+    @Test func `a launched server that was replaced is only an info`() {
+        let members = [
+            member("s1", .server), member("auto-7", .server, .failed),
+            member("auto-8", .server, .failed),
+        ]
+        let alarms = FailedNodes(snapshot: snapshot(members), replaced: [members[1].id]).causes
+            .map(\.alarm)
+        #expect(alarms.map(\.name) == ["node_failed", "server_replaced"])
+        #expect(alarms.map(\.node) == ["auto-8", "auto-7"])
+        #expect(alarms.map(\.severity) == [.warning, .info])
+    }
+
+    @Test func `the advice says how many voters restore the majority`() {
+        let snapshot = snapshot(
+            (1...5).map { member("s\($0)", .server, $0 > 2 ? .failed : .alive) }, quorum: false)
+        let causes = ClusterCauses(
+            snapshot: snapshot, load: ClusterLoad(of: [], on: ReportStore()),
+            scaler: ScalerPresence(snapshot: snapshot, acting: nil), founders: 0)
+        #expect(causes.all.first?.alarm.todo == "Bring back 1 of s3, s4, s5.")
+    }
+
     @Test func `missing voters are named`() {
         let members = [
             member("s1", .server), member("s2", .server, .failed), member("s3", .server, .failed),

@@ -1,0 +1,54 @@
+import Link
+import Testing
+
+@testable import Admin
+@testable import hokmd
+
+@Suite struct ServiceCausesTests {
+    /// The seconds with an alarm, if some of 100 resumes a second fail for a while.
+    private func lockedOut(failing: Int, for seconds: Int) -> [Int] {
+        var (activity, tracker) = (RecentActivity(), AlarmTracker())
+        return (0..<150).filter { second in
+            let failed = second < seconds ? failing : 0
+            activity.add(
+                ActivityCounts([.resumesDone: 100 - failed, .resumesFailed: failed]),
+                uptime: .seconds(second), at: second)
+            let causes = ServiceCauses(resumes: activity.resumes, now: 0).all
+            return tracker.update(causes, uptime: .seconds(second))
+                .contains { $0.name == "players_locked_out" && $0.severity == .critical }
+        }
+    }
+
+    @Test func `players are locked out when over 5 percent of resumes fail for a minute`() {
+        #expect(lockedOut(failing: 6, for: 100) == Array(60...103))
+        #expect(lockedOut(failing: 5, for: 150) == [])
+        #expect(lockedOut(failing: 100, for: 10) == [])
+        #expect(ServiceCauses(now: 0).all == [])
+    }
+
+    @Test func `slow answers are an alarm after a minute, which names the server`() {
+        #expect(ServiceCauses(slowest: ("s2", 0.2), now: 0).all == [])
+        let causes = ServiceCauses(slowest: ("s2", 0.25), now: 0).all
+        var tracker = AlarmTracker()
+        #expect(tracker.update(causes, uptime: .zero) == [])
+        let alarm = tracker.update(causes, uptime: .seconds(60)).first
+        #expect(alarm?.node == "s2" && alarm?.todo == AlarmKind.answersSlow.todo)
+        #expect(alarm?.summary == "One move in a hundred on s2 takes 250 ms or longer.")
+    }
+
+    @Test func `a switched policy is an info with its author, age and end`() {
+        let override = ClusterFigures.Override(policy: "p", by: "ops", since: 0, until: 7_200_000)
+        var tracker = AlarmTracker()
+        let text = "ops switched the policy to p, until 1970-01-01 02:00 UTC."
+        #expect(
+            tracker.update(ServiceCauses(override: override, now: 9_000).all, uptime: .zero)
+                == [Alarm("policy_overridden", .info, text, ageSeconds: 9)])
+    }
+
+    @Test func `the last alarm is one that ended, and never an info`() {
+        let (info, warning) = (Alarm("i", .info, ""), Alarm("w", .warning, "", ageSeconds: 4))
+        #expect(EndedAlarm(before: [info, warning], after: [warning], now: 0) == nil)
+        let ended = EndedAlarm(before: [info, warning], after: [], now: 5_000_000_000)
+        #expect(ended?.name == "w" && ended?.seconds == 4 && ended?.since == 1_000_000_000)
+    }
+}

@@ -1,0 +1,94 @@
+import Game
+import Gossip
+import Link
+import PlayerProtocol
+import Testing
+
+@testable import Rooms
+
+@Suite struct MatchCountTests {
+    private let code = RoomCode("ABC234")!
+
+    /// Started, completed, abandoned and lost matches.
+    private func counts(_ all: RoomCounters...) -> [Int] { counts(all) }
+    private func counts(_ all: [RoomCounters]) -> [Int] {
+        [\RoomCounters.matchesStarted, \.matchesCompleted, \.matchesAbandoned, \.matchesLost]
+            .map { path in all.reduce(0) { $0 + $1[keyPath: path] } }
+    }
+
+    /// Starts the match on the owner. The successor has not received it yet.
+    private func start(on stage: ClusterStage) {
+        stage.act(stage.owner(of: code)!) {
+            $0.receive(
+                .input(SessionID(1), id: nil, code, index: 1, .bots), from: stage.gateway,
+                now: stage.now, wallClock: 1_700_000_000)
+        }
+    }
+
+    private func installView(on stage: ClusterStage, draining: ServerInstance? = nil) {
+        stage.agree(
+            on: stage.instances.map {
+                .init(
+                    id: $0.id, instance: $0.instance, state: $0 == draining ? .draining : .serving)
+            })
+        for instance in stage.instances { stage.install(at: instance) }
+        stage.installAtGateway()
+        stage.runUntilIdle(600)
+    }
+
+    @Test func `a match that a team wins is completed, also after its room has ended`() {
+        let stage = Stage()
+        stage.seatFour(options(target: 1))
+        #expect(counts(stage.host.counters) == [1, 0, 0, 0])
+        stage.playMatch()
+        for person in 0..<4 { stage.input(person, .leave) }
+        #expect(stage.host.roomCount == 0)
+        #expect(counts(stage.host.counters) == [1, 1, 0, 0])
+    }
+
+    @Test func `a match that all players leave is abandoned, and a waiting room is no match`() {
+        let stage = Stage()
+        stage.seatFour()
+        for person in 0..<4 { stage.input(person, .leave) }
+        #expect(counts(stage.host.counters) == [1, 0, 1, 0])
+        let waiting = Stage()
+        waiting.attach(waiting.connect(), .create(name: "P0", options()))
+        waiting.input(0, .leave)
+        #expect(counts(waiting.host.counters) == [0, 0, 0, 0])
+    }
+
+    @Test(arguments: [false, true])
+    func `a start counts once when the owner dies`(isCommitted: Bool) {
+        let stage = ClusterStage.hosting(code, servers: 3)
+        let servers = Array(stage.servers.values)
+        start(on: stage)
+        if isCommitted { stage.runUntilIdle(50) }
+        stage.kill(stage.owner(of: code)!)
+        installView(on: stage)
+        start(on: stage)
+        stage.runUntilIdle(50)
+        #expect(counts(servers.map(\.host.counters)) == [1, 0, 0, 0])
+    }
+
+    @Test func `a start counts once when the room is handed over before its commit`() {
+        let stage = ClusterStage.hosting(code, servers: 3)
+        start(on: stage)
+        installView(on: stage, draining: stage.owner(of: code))
+        #expect(stage.servers.values.map(\.host.counters.roomsTakenOver).reduce(0, +) == 1)
+        #expect(counts(stage.servers.values.map(\.host.counters)) == [1, 0, 0, 0])
+    }
+
+    @Test func `a match whose two servers die is lost once, however many players return`() {
+        let stage = ClusterStage.hosting(code, servers: 4)
+        let servers = Array(stage.servers.values)
+        stage.player(2, in: code, .join(name: "Ben", nil))
+        stage.runUntilIdle(50)
+        start(on: stage)
+        stage.runUntilIdle(50)
+        for holder in stage.gatewayMap.holders(of: code) { stage.kill(holder) }
+        installView(on: stage)
+        installView(on: stage, draining: stage.owner(of: code))
+        #expect(counts(servers.map(\.host.counters)) == [1, 0, 0, 1])
+        #expect(servers.map(\.host.counters.roomsLost).reduce(0, +) == 1)
+    }
+}

@@ -78,6 +78,11 @@ import Testing
     }
 
     @Test func `gateways and reports have the same buckets for stays`() {
-        #expect(StayHistogram.boundsSeconds.map(Double.init) == ActivityCounts.stayBounds)
+        #expect(StayHistogram.boundsSeconds.map { Double($0) } == ActivityCounts.stayBounds)
+        let counters = GatewayCounters()
+        counters.count(stay: .seconds(45))
+        let family = UsageCollectors.players([counters]).first { $0.kind == .histogram }
+        #expect(
+            family?.samples.first { $0.value == 1 }?.labels == [MetricFamily.Label("le", "60")])
     }
 }

@@ -50,7 +50,7 @@ package struct LiveHistory: Sendable {
 
     package mutating func add(_ sample: Sample, uptime: Duration) {
         ring.add(sample, uptime: uptime)
-        let number = Int(uptime / .seconds(60))
+        let number = Int(uptime.components.seconds) / 60
         var minute = minutes.last?.number == number ? minutes.removeLast() : Minute(number: number)
         minute.activity += sample.activity
         minute.longestPauseSeconds = max(minute.longestPauseSeconds, sample.longestPauseSeconds)

@@ -42,7 +42,7 @@ struct SeriesRing<Sample>: Sendable {
 
     /// - Parameter uptime: never decreases, so a change of the system clock can't mix up the steps.
     mutating func add(_ sample: Sample, uptime: Duration) {
-        let step = Int(uptime / .seconds(stepSeconds))
+        let step = Int(uptime.components.seconds) / stepSeconds
         if step >= steps.upperBound { begin(step) }
         for (column, series) in series.enumerated() {
             guard let new = series.value(sample).map(Float.init), new.isFinite else { continue }

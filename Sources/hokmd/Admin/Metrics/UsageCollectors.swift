@@ -21,7 +21,7 @@ package enum UsageCollectors {
                 "hokmd_gateway_session_seconds", .histogram,
                 "How long connections stayed in a room.",
                 samples: HistogramCell.samples(
-                    bounds: StayHistogram.boundsSeconds.map(Double.init), counts: stays.counts,
+                    bounds: StayHistogram.boundsSeconds.map { Double($0) }, counts: stays.counts,
                     sum: Double(stays.sumMilliseconds) / 1_000)),
             MetricFamily(
                 "hokmd_gateway_errors_total", .counter, "Error messages sent to players.",

@@ -142,7 +142,9 @@ import Testing
             #expect(name.hasPrefix("hokmd_") || name.hasPrefix("process_"), "\(name)")
         }
         let refusals = try #require(parsed.families["hokmd_gateway_refusals_total"]).samples
-        let flow = ["connections", "requests", "upgrades", "messages", "lost", "loss_notices"]
+        let flow =
+            ["connections", "requests", "upgrades", "messages", "lost", "loss_notices"]
+            + GatewayCounters.Event.allCases.filter(\.isUsage).map(\.name)
         #expect(
             Set(refusals.compactMap { $0.labels["reason"] })
                 == Set(GatewayCounters.Event.allCases.map(\.name)).subtracting(flow))

@@ -3,6 +3,7 @@
 from random import Random
 
 from page import DESKTOP, HERE, Page
+from relay import Relay
 from scenarios.troubles import WIRE
 from selenium.webdriver import Chrome
 from server import Server
@@ -12,7 +13,7 @@ MATCH_PATIENCE = 300
 
 
 class Friend(Page):
-    def __init__(self, server: Server, driver: Chrome, draw: Random, name: str, language: str = "en",
+    def __init__(self, server: Server | Relay, driver: Chrome, draw: Random, name: str, language: str = "en",
                  view: tuple[int, int, bool] = DESKTOP, room: str | None = None) -> None:
         super().__init__(driver, server.url, view, language, name, path=f"/?room={room}" if room else "/")
         self.name = name

@@ -31,6 +31,9 @@ class Relay(socketserver.ThreadingTCPServer):
         self.bytes = 0
         # Returns the answer for a path, or None to forward the request.
         self.answer: Callable[[str], bytes | None] = lambda path: None
+        # While this is cleared, no byte passes and no connection closes, as if the browser's machine slept.
+        self.awake = threading.Event()
+        self.awake.set()
 
     def reset_counts(self) -> None:
         self.paths, self.bytes = [], 0
@@ -40,6 +43,7 @@ class Relay(socketserver.ThreadingTCPServer):
         with contextlib.suppress(OSError), socket.socket() as server:
             while True:
                 source = select.select(ends, [], [])[0][0]
+                self.awake.wait()
                 if not (data := source.recv(65536)):
                     return
                 if source is server:

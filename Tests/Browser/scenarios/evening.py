@@ -6,6 +6,7 @@ from cluster import CLUSTER_PATIENCE, Cluster, cluster_of
 from friend import MATCH_PATIENCE, Friend, finish_match
 from page import DESKTOP, PHONE, expect
 from play import MINE, open_table, set_options
+from relay import Relay, relay_to
 from selenium.webdriver import Chrome
 from server import Server
 
@@ -14,12 +15,12 @@ ABSENT_TURN_MILLISECONDS_MAX = 2000
 # pause the room; such a turn does not count.
 STOPWATCH = """const seat = arguments[0];
     let since = null;
-    globalThis.absence = { turns: [] };
+    globalThis.absence = { turns: [], lost: performance.now() };
     wire.addEventListener("message", ({ data, timeStamp }) => {
       const frame = JSON.parse(data);
       if (frame.type === "waiting") since = null;
       for (const event of (frame.events ?? []).filter((event) => event.seat === seat)) {
-        if (event.type === "presence") absence[event.stand_in ? "replaced" : "lost"] ??= timeStamp;
+        if (event.type === "presence" && event.stand_in) absence.replaced ??= timeStamp;
         if (event.type === "turn" && absence.replaced) since = timeStamp;
         if (["played", "trump"].includes(event.type) && since) absence.turns.push(timeStamp - since);
       }
@@ -27,9 +28,9 @@ STOPWATCH = """const seat = arguments[0];
 
 
 def evening(server: Server, driver: Chrome, draw: Random) -> str:
-    with cluster_of(server.binary) as cluster:
+    with cluster_of(server.binary) as cluster, relay_to(cluster.balancer.url) as laptop:
         def arrive(name: str, language: str, view: tuple[int, int, bool], room: str | None = None) -> Friend:
-            friend = Friend(cluster.balancer, driver, draw, name, language, view, room)
+            friend = Friend(laptop if name == "امید" else cluster.balancer, driver, draw, name, language, view, room)
             friend.patience = CLUSTER_PATIENCE
             return friend
 
@@ -42,7 +43,7 @@ def evening(server: Server, driver: Chrome, draw: Random) -> str:
         friends[3].press("[data-emote=hello]")
         friends[3].press(".chat-close")
         host.to_front().press("[data-action=start]")
-        note = close_laptop(friends, friends[2])
+        note = close_laptop(friends, friends[2], laptop)
         finish_match(friends)
         expect_same_result(friends)
 
@@ -100,14 +101,14 @@ def play_into_trick(friends: list[Friend]) -> None:
         friend.to_front().until(f"{stop} && s.turn !== null && !s.seats[s.turn.seat].bot")
 
 
-def close_laptop(friends: list[Friend], absent: Friend) -> str:
+def close_laptop(friends: list[Friend], absent: Friend, laptop: Relay) -> str:
     """Two hands give at most six points, so the match still runs when the player returns in the third."""
     play_into_trick(friends)
     host = friends[0]
     seat = absent.to_front().see("s.seat")
-    host.to_front().run(STOPWATCH, seat)
     absent.play_while("false")
-    absent.run("sessionStorage.setItem('cut', 'yes'); hokm.drop()")
+    host.to_front().run(STOPWATCH, seat)
+    laptop.awake.clear()
     others = [friend for friend in friends if friend is not absent]
     for friend in others:
         friend.play_while("s.hand < 3")
@@ -117,7 +118,9 @@ def close_laptop(friends: list[Friend], absent: Friend) -> str:
     turns = absence["turns"]
     expect(len(turns) >= 7 and max(turns) < ABSENT_TURN_MILLISECONDS_MAX, f"the absent seat's turns took {turns} ms")
 
-    absent.to_front().run("sessionStorage.removeItem('cut'); dispatchEvent(new Event('online'))")
+    laptop.awake.set()
+    absent.to_front().until("s.hand === 3")
+    absent.keys("x")
     absent.until(f"s.hand === 3 && s.seat === {seat} && s.seats[s.seat].online && !s.seats[s.seat].stand_in")
     for friend in others:
         friend.play_while("true")

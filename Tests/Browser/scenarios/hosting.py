@@ -84,7 +84,7 @@ def unwanted(server: Server, driver: Chrome, draw: Random) -> None:
 
 
 def missed_turn(server: Server, driver: Chrome, draw: Random) -> None:
-    """A bot stands in after a missed turn, and the player takes over again."""
+    """A bot stands in after a missed turn, and the player takes over again by the button, or by reconnecting."""
     page = Friend(server, driver, draw, "Mina", view=PHONE)
     page.rewrite("if (message.options) message.options.turn_seconds = 1")
     open_table(page)
@@ -93,7 +93,10 @@ def missed_turn(server: Server, driver: Chrome, draw: Random) -> None:
     expect("A bot plays for you" in page.text(".prompt"), page.text(".prompt"))
     page.run("wire.addEventListener('message', () => { globalThis.returned ||= !document.querySelector('.absent') })")
     page.press("[data-action='im.back']")
-    page.until("globalThis.returned")
+    page.until("globalThis.returned && s.deserted")
+    page.rewrite("globalThis.isBack ||= message.type === 'back'")
+    page.run("hokm.drop()")
+    page.until("globalThis.isBack")
     page.close()
 
 

@@ -5,6 +5,7 @@ from random import Random
 from friend import Friend, finish_match
 from page import PHONE, expect
 from play import MINE, open_table, play_card, set_options
+from scenarios.learning import open_replay, shown_cards
 from selenium.webdriver import Chrome
 from server import Server
 
@@ -36,6 +37,10 @@ def finish(friends: list[Friend]) -> None:
     titles = [friend.to_front().text(".match-title") for friend in friends]
     expect(sum(title in ("You won the match", "بازی را بردید") for title in titles) == 1, f"the titles are {titles}")
     expect(friends[-1].see("document.querySelectorAll('.final-points').length") == len(friends), "a score is missing")
+    expect(open_replay(friends[0]), "the replay calls the deal unfair")
+    cards = set(shown_cards(friends[0], ".open-hand"))
+    expect(len(cards) == {2: 26, 3: 51}[len(friends)], f"the replay starts with {cards}")
+    friends[0].audit("a replay with house rules")
 
 
 def two_players(server: Server, driver: Chrome, draw: Random) -> None:

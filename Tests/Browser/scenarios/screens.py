@@ -22,13 +22,14 @@ CHECK = "const overlaps = () => {" + (HERE / "overlaps.js").read_text() + """};
 
 
 def screens(server: Server, driver: Chrome, draw: Random) -> None:
-    """Each phase of a match in both languages, with long names and a full hand."""
+    """Each phase of a match in both languages, with long names and a full hand, and again with hints."""
     findings = []
-    for language in ("fa", "en"):
-        page = StagedPage(server, driver, DESKTOP, language)
+    hinted = [phase for phase in PHASES if phase[0] in ("trump-house", "table", "draw")]
+    for language, phases in (("fa", PHASES), ("en", PHASES), ("en", hinted)):
+        page = StagedPage(server, driver, DESKTOP, language, settings={"hints": phases is hinted})
         for size in SIZES:
             page.resize(*size)
-            findings += [f"{language} {size} {finding}" for finding in page.run(CHECK, PHASES)]
+            findings += [f"{language} {size} {finding}" for finding in page.run(CHECK, phases)]
         page.close()
     expect(not findings, "\n".join(findings))
 

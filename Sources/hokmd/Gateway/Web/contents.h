@@ -27,11 +27,17 @@ static const unsigned char css_center_css[] = {
 static const unsigned char css_end_css[] = {
 #embed "client/css/end.css"
 };
+static const unsigned char css_hint_css[] = {
+#embed "client/css/hint.css"
+};
 static const unsigned char css_lobby_css[] = {
 #embed "client/css/lobby.css"
 };
 static const unsigned char css_panels_css[] = {
 #embed "client/css/panels.css"
+};
+static const unsigned char css_replay_css[] = {
+#embed "client/css/replay.css"
 };
 static const unsigned char css_seats_css[] = {
 #embed "client/css/seats.css"
@@ -117,6 +123,9 @@ static const unsigned char js_faces_ranks_js[] = {
 static const unsigned char js_faces_suits_js[] = {
 #embed "client/js/faces/suits.js"
 };
+static const unsigned char js_hints_js[] = {
+#embed "client/js/hints.js"
+};
 static const unsigned char js_history_js[] = {
 #embed "client/js/history.js"
 };
@@ -141,8 +150,14 @@ static const unsigned char js_pacer_js[] = {
 static const unsigned char js_qr_js[] = {
 #embed "client/js/qr.js"
 };
+static const unsigned char js_replay_js[] = {
+#embed "client/js/replay.js"
+};
 static const unsigned char js_rules_js[] = {
 #embed "client/js/rules.js"
+};
+static const unsigned char js_shuffle_js[] = {
+#embed "client/js/shuffle.js"
 };
 static const unsigned char js_sound_js[] = {
 #embed "client/js/sound.js"
@@ -180,6 +195,9 @@ static const unsigned char js_views_flights_js[] = {
 static const unsigned char js_views_hand_js[] = {
 #embed "client/js/views/hand.js"
 };
+static const unsigned char js_views_hint_js[] = {
+#embed "client/js/views/hint.js"
+};
 static const unsigned char js_views_invite_js[] = {
 #embed "client/js/views/invite.js"
 };
@@ -209,6 +227,9 @@ static const unsigned char js_views_recap_js[] = {
 };
 static const unsigned char js_views_rematch_js[] = {
 #embed "client/js/views/rematch.js"
+};
+static const unsigned char js_views_replay_js[] = {
+#embed "client/js/views/replay.js"
 };
 static const unsigned char js_views_ring_js[] = {
 #embed "client/js/views/ring.js"

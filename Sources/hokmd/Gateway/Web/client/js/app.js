@@ -251,7 +251,7 @@ export class App {
     this.set({ status });
     if (kind === "taken") {
       storage.forgetTab();
-      this.set({ screen: "taken" });
+      this.set({ screen: "taken", panel: null });
     }
     const { phase, level } = this.model.state;
     if (kind === "ended" && this.model.screen !== "lobby" && (phase !== "over" || level >= 2)) {
@@ -332,9 +332,10 @@ export class App {
     if (this.model.settings.sound) sound(event, this.model.settings.speed);
   }
 
-  // Returns the open panel, or null if it is about a person who no longer has that seat.
+  // Returns the open panel, or null if its person has left the seat or its match has been replaced.
   #panelIn(state) {
     const { panel, subject, state: before } = this.model;
+    if (panel === "replay") return state.phase === "over" && state.matchNumber === before.matchNumber ? panel : null;
     const isSame = isOtherPerson(state, subject) && state.seats[subject].name === before.seats[subject]?.name;
     return PERSON_PANELS.includes(panel) && !isSame ? null : panel;
   }

@@ -6,7 +6,7 @@ import { blake2b256 } from "./blake2b.js";
 const PREFIX = "hokmd.deal.v1";
 const HEX = /^[0-9a-f]{64}$/;
 
-const bytesOf = (hex) => Uint8Array.from(hex.match(/../g), (pair) => parseInt(pair, 16));
+export const bytesOf = (hex) => Uint8Array.from(hex.match(/../g), (pair) => parseInt(pair, 16));
 const hexOf = (bytes) => Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 
 /// Returns the commitment in hexadecimal: BLAKE2b-256 over the prefix, the seed's 32 bytes, the

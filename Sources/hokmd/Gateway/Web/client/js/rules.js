@@ -9,7 +9,8 @@ export const TRICKS_TO_WIN = 7;
 export const rankOf = (card) => card[0];
 export const suitOf = (card) => card[1];
 export const partnerOf = (seat) => (seat + 2) % 4;
-const rankStrength = (card, trump) => (NO_TRUMP[trump] ?? RANKS).indexOf(rankOf(card));
+/// Returns a card's strength within its suit, from 0 to 12.
+export const rankStrength = (card, trump) => (NO_TRUMP[trump] ?? RANKS).indexOf(rankOf(card));
 /// The number of cards with which each player starts the first trick.
 export const handSize = (players) => (players === 3 ? 17 : 13);
 /// Whether a hakem with these cards may ask for a new deal.

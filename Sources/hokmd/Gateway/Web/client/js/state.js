@@ -14,7 +14,7 @@ function newMatch(players) {
   return {
     score: none, hand: 0, hakem: null, trump: null, cards: [], counts: Array(players).fill(0),
     turn: null, trick: [], tricks: none, commitment: null, draw: [], lastTrick: null, hands: [],
-    stock: 0, offer: null, burned: null, redealt: false, returned: null,
+    stock: 0, offer: null, burned: null, redealt: false, returned: null, dealt: null,
     began: null, match: null, ready: [], startsAt: null, deserted: false,
   };
 }
@@ -26,8 +26,8 @@ export const initial = Object.freeze({
 });
 
 /// Returns the parts of the state that the server does not send again after a reload.
-export const remembered = ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted }) =>
-  ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted });
+export const remembered = ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted, dealt }) =>
+  ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted, dealt });
 
 /// Applies a frame from the server. Frames without news of the table leave the state unchanged.
 export function reduce(state, frame, now) {
@@ -74,7 +74,7 @@ function joined(state, frame, now) {
     host: table.host ?? null, options: table.options ?? {}, deserted: Boolean(table.paused),
     ready: table.ready ?? [], startsAt: clock(table.starts_ms, now).endsAt,
     hands: table.hands?.map((row) => handOf(row, known.hands)) ?? known.hands, began: known.began,
-    lastTrick: known.hand === table.hand ? known.lastTrick : null,
+    ...(known.hand === table.hand && { lastTrick: known.lastTrick, dealt: known.dealt }),
   };
   const match = table.phase === "over" ? known.match ?? resultOf(next, leader(table.score), null) : null;
   return { ...next, match, turn: turnOf(next, table, now) };
@@ -162,11 +162,11 @@ const EVENTS = {
   deal: (state, { hand, commitment }) => ({
     ...state, phase: "choosing_trump", hand, commitment: commitment ?? null,
     trump: null, trick: [], tricks: state.tricks.map(() => 0), cards: [], draw: [], lastTrick: null,
-    redealt: false, burned: null, counts: state.seats.map((_, seat) => (seat === state.hakem ? FIRST_PACKET : 0)),
+    redealt: false, dealt: null, burned: null, counts: state.seats.map((_, seat) => (seat === state.hakem ? FIRST_PACKET : 0)),
   }),
 
   cards: (state, { cards }) => ({
-    ...state, cards: [...cards], counts: replaced(state.counts, state.seat, cards.length),
+    ...state, cards: [...cards], dealt: { seat: state.seat, cards }, counts: replaced(state.counts, state.seat, cards.length),
   }),
 
   turn: (state, event, now) => ({
@@ -200,7 +200,7 @@ const EVENTS = {
     ...state, score, turn: null,
     hands: [...state.hands, {
       hand: state.hand, winner, points, kot, score, hakem: state.hakem, trump: state.trump,
-      tricks: state.tricks, commitment: state.commitment, reveal: reveal ?? null,
+      tricks: state.tricks, commitment: state.commitment, reveal: reveal ?? null, dealt: state.dealt,
     }],
   }),
 

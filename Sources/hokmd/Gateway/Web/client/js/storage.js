@@ -49,7 +49,12 @@ export function forgetSeat(token) {
 export const forgetTab = () => write(tab, SEAT, null);
 
 export const savedName = () => read(browser, NAME) ?? "";
-export const keepName = (name) => write(browser, NAME, name);
+
+export function keepName(name) {
+  // The default for hints depends on the name, and must outlast it.
+  keepSetting("hints", savedSettings().hints);
+  write(browser, NAME, name);
+}
 
 /// Returns the random number by which rooms recognise this person. A tab keeps the one that it started with.
 export function personKey() {
@@ -66,6 +71,7 @@ const DEFAULTS = {
   theme: "auto", deck: "two", sound: true, vibration: true, remind: false, speed: "calm", taps: 1, picture: null,
 };
 
-export const savedSettings = () => ({ ...DEFAULTS, language: preferred(), ...read(browser, SETTINGS) });
+/// A browser without a name has never had a seat, so its player gets hints.
+export const savedSettings = () => ({ ...DEFAULTS, language: preferred(), hints: !savedName(), ...read(browser, SETTINGS) });
 /// Stores only the settings that the player changed. The others follow the browser.
 export const keepSetting = (name, value) => write(browser, SETTINGS, { ...read(browser, SETTINGS), [name]: value });

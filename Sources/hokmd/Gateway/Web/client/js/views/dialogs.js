@@ -9,6 +9,7 @@ import { linkView } from "./invite.js";
 import { optionsSummary, optionsView, rulesView } from "./options.js";
 import { personView } from "./person.js";
 import { nameView, pictureView } from "./profile.js";
+import { replayKey, replayView } from "./replay.js";
 import { settingsView } from "./settings.js";
 import { sheetView } from "./sheet.js";
 import { lastTrick } from "./trick.js";
@@ -35,6 +36,7 @@ export class Dialogs {
 
   // The key that opens a panel also closes it.
   #key(event) {
+    if (this.name === "replay") replayKey(this.app, event);
     const panel = { l: "last", s: "sheet" }[event.key.toLowerCase()];
     if (panel && panel === this.name && !event.target.closest("input")) {
       event.preventDefault();
@@ -91,6 +93,7 @@ export class Dialogs {
       case "picture": return pictureView(app, subject);
       case "name": return nameView(app, subject);
       case "person": return personView(app, state, subject);
+      case "replay": return replayView(app, state, subject);
       case "link": return linkView(state.room);
       case "leave": return this.#confirm(name, t("leave.sure"), "stay", () => app.leave());
       case "remove": return this.#confirm(name, t("remove.sure", { name: isolate(state.seats[subject].name) }), "cancel", () => {

@@ -2,6 +2,7 @@
 
 import { h, prefersStill, setAttribute } from "../dom.js";
 import { picture } from "../faces/deck.js";
+import { hintFor } from "../hints.js";
 import { cardName, t } from "../i18n.js";
 import { handSize, legalCards, sortHand } from "../rules.js";
 import { canPlay } from "../state.js";
@@ -63,6 +64,7 @@ export class Hand {
     const { state, pending, early, settings } = model;
     const turn = canPlay(model);
     const legal = new Set(turn ? legalCards(state.cards, state.trick) : state.cards);
+    const advised = hintFor(model)?.card;
     const order = this.#sorted(state);
     const changed = order.join() !== this.order.join();
     if (changed || !legal.has(this.raised)) this.raised = null;
@@ -74,6 +76,7 @@ export class Hand {
       button.classList.toggle("legal", playable);
       button.classList.toggle("illegal", turn && !legal.has(card));
       setAttribute(button, "aria-pressed", early === card && "true");
+      button.classList.toggle("advised", advised === card);
       button.classList.toggle("pending", pending === card);
       button.classList.toggle("raised", this.raised === card);
     }

@@ -8,6 +8,7 @@ import { roomInText } from "../links.js";
 import { hasPartners, isHost, isOtherPerson, seatsOf, sideOf, teamsOf } from "../state.js";
 import { button } from "./controls.js";
 import { face, nameTag, personButton } from "./person.js";
+import { openReplay } from "./replay.js";
 import { WatcherBar } from "./watcher.js";
 
 // Returns the table that another player has opened for the next match, or null.
@@ -17,7 +18,7 @@ function nextTable({ chat, room, level }) {
 }
 
 function noteOf({ seats, ready, seat: own }, seat) {
-  if (!seats[seat]) return "gone";
+  if (!seats[seat]) return null;
   if (seats[seat].bot) return "bot";
   if (ready.includes(seat)) return "ready";
   if (seat === own) return "you.note";
@@ -29,7 +30,7 @@ function readiness(app, state, seat) {
   const look = { ready: "ready", undecided: "offline", away: "offline" }[note] ?? "";
   return h("li", { class: `${sideOf(state, seat)} ${look}` },
     face(state, seat, note === "ready" && icon("check", "tick"), isOtherPerson(state, seat) && personButton(app, state.seats[seat], seat)),
-    nameTag(state.seats[seat]), h("small", { text: t(note) }));
+    nameTag(state.seats[seat]), note && h("small", { text: t(note) }));
 }
 
 export class Rematch {
@@ -58,6 +59,7 @@ export class Rematch {
     setText(this.again, next ? t("chat.join", { code: leftToRight(next) }) : t(isReady ? "rematch.ready" : "rematch"));
     keyed(this.actions, [isHost(state), state.level], () => [
       isHost(state) && button("partners", () => app.company.reopen(), { symbol: "swap", text: t(hasPartners(state) ? "partners" : "seats") }),
+      state.level >= 2 && button("replay", () => openReplay(app, 1), { symbol: "eye" }),
       button("home", () => app.leave(), { symbol: "leave", text: t("leave.short") }),
     ]);
   }

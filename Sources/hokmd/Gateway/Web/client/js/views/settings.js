@@ -14,6 +14,7 @@ export function settingsView(app, settings) {
     of("deck", t("deck"), [["two", t("deck.two")], ["four", t("deck.four")]]),
     of("speed", t("speed"), [["calm", t("speed.calm")], ["quick", t("speed.quick")], ["instant", t("speed.instant")]]),
     of("taps", t("taps"), [[1, t("taps.1")], [2, t("taps.2")]]),
+    h("div", { data: { setting: "hints" } }, of("hints", t("hints"), [[false, t("off")], [true, t("on")]])),
     of("sound", t("sound"), [[false, t("off")], [true, t("on")]]),
     navigator.vibrate && of("vibration", t("vibration"), [[false, t("off")], [true, t("on")]]),
     remindSwitch(app),

@@ -9,6 +9,7 @@ import { Center } from "./center.js";
 import { button, tool } from "./controls.js";
 import { Flights } from "./flights.js";
 import { Hand } from "./hand.js";
+import { HintView } from "./hint.js";
 import { Prompt } from "./prompt.js";
 import { Recap } from "./recap.js";
 import { Scoreboard } from "./scoreboard.js";
@@ -30,7 +31,8 @@ export class TableView {
     const watcher = new WatcherBar(app);
     const prompt = new Prompt(chat.prompt);
     this.center = new Center(app);
-    this.parts = [scoreboard, recap, sound, own, ...others, prompt, trick, this.center, hand, watcher, chat, flights];
+    this.hint = new HintView(app);
+    this.parts = [this.hint, scoreboard, recap, sound, own, ...others, prompt, trick, this.center, hand, watcher, chat, flights];
     own.plate.append(prompt.element);
 
     this.back = button("im.back", () => app.company.back(), { look: "button gold" });
@@ -45,7 +47,7 @@ export class TableView {
         h("div", { class: "cloth", onclick: () => app.skip() },
           h("div", { class: "ornament" }, medallion()),
           others.map((seat) => seat.element), trick.slot, trick.element, this.center.element, flights.element),
-        h("div", { class: "own-line" }, own.element, this.back, this.last),
+        h("div", { class: "own-line" }, own.element, this.hint.element, this.back, this.last),
         h("div", { class: "tray" }, hand.element, watcher.element)),
       chat.element);
   }
@@ -59,6 +61,7 @@ export class TableView {
     const { classList } = this.element;
     classList.toggle("centered", !this.center.element.hidden);
     classList.toggle("my-turn", isMyTurn(state));
+    classList.toggle("hinted", !this.hint.element.hidden);
     classList.toggle("absent", hasStandIn(state));
     classList.toggle("spectating", state.spectator);
     classList.toggle("paused", state.paused !== null || model.status.kind !== "open");

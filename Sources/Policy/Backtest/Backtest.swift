@@ -12,6 +12,11 @@ package struct Backtest: Sendable {
     /// The CPU use of a full server. It is below the thresholds of typical emergency rules, because
     /// a server that is as full as allowed is no emergency.
     package var fullCPU = 0.85
+    /// Servers that carry players besides the launched ones, and are not paid for.
+    package var external = ExternalServers.none
+    /// The time that a sample stands for. Steps in a longer gap of the trace are not counted. With
+    /// `nil`, all steps are.
+    package var sampleLength: Duration?
     private let memory = 0.4
     /// An action in the opposite direction counts as a change of direction only within this time.
     /// After a longer time, it follows the daily pattern.
@@ -26,56 +31,77 @@ package struct Backtest: Sendable {
     }
 
     package func run(_ trace: Trace, record: ((BacktestTick) -> Void)? = nil) -> BacktestResult {
+        run(trace, while: { true }, record: record)
+    }
+
+    /// - Parameter proceeds: called every thousand steps. The run ends early if it returns false.
+    package func run(
+        _ trace: Trace, while proceeds: () -> Bool, record: ((BacktestTick) -> Void)?
+    ) -> BacktestResult {
         var load = trace.values(each: step)
         if let noiseSeed {
             var noise = SessionNoise(step: step, seed: noiseSeed)
             for tick in load.indices { load[tick] = noise.players(mean: load[tick]) }
         }
         let capacity = policy.capacity.playersPerInstance
+        let externalSeats = external.capacity * capacity
+        let launched = policy.limits.launched(beside: external.withinLimits)
+        var limits = policy.limits
+        (limits.min, limits.max) = (launched.lowerBound, launched.upperBound)
         let optimum = OptimalSchedule.instances(
-            load: load, capacity: capacity, limits: policy.limits,
+            load: load.map { $0 - externalSeats }, capacity: capacity, limits: limits,
             startTicks: Int(startTime.wholeMilliseconds / step.wholeMilliseconds))
-        var engine = PolicyEngine(policy)
+        var engine = PolicyEngine(replaying: policy)
         var servers = Servers(ready: optimum[0])
         var result = BacktestResult(
             step: step, pricePerInstanceHour: policy.cost?.blendedPrice ?? 0)
         let stepMilliseconds = step.wholeMilliseconds
         let counted = trace.start + warmUp
+        var sample = 0
         for tick in load.indices {
+            guard tick % 1_000 != 0 || proceeds() else { break }
             let now = Moment(
                 milliseconds: trace.start.milliseconds + Int64(tick) * stepMilliseconds)
             servers.advance(to: now)
             let metrics = metrics(load[tick], servers: servers)
             let decision = engine.decide(metrics: metrics, at: now)
-            if now >= counted {
+            while sample + 1 < trace.samples.count, trace.samples[sample + 1].at <= now {
+                sample += 1
+            }
+            let isRecorded = sampleLength.map { now < trace.samples[sample].at + $0 } ?? true
+            let seats = Double(servers.ready) * capacity + externalSeats
+            if now >= counted, isRecorded {
                 result.count(
-                    decision, isShort: load[tick] > Double(servers.ready) * capacity,
+                    decision, load: load[tick], seats: seats,
                     paid: servers.count, optimum: optimum[tick])
             }
             servers.change(by: decision.missing, readyAt: now + startTime)
             record?(
                 BacktestTick(
                     decision: decision, load: load[tick],
-                    capacity: Double(servers.ready) * capacity,
-                    optimum: Double(optimum[tick]) * capacity))
+                    capacity: Double(servers.ready) * capacity + externalSeats,
+                    optimum: Double(optimum[tick]) * capacity + externalSeats,
+                    isShort: load[tick] > seats, isRecorded: isRecorded))
         }
         return result
     }
 
     private func metrics(_ load: Double, servers: Servers) -> ClusterMetrics {
         var metrics = ClusterMetrics(ready: servers.ready, starting: servers.count - servers.ready)
-        guard servers.ready > 0 else { return metrics }
-        let share = load / Double(servers.ready)
+        metrics.external = external
+        let serving = servers.ready + external.count
+        guard serving > 0 else { return metrics }
+        let share = load / Double(serving)
         let cpu = min(share / policy.capacity.playersPerInstance * fullCPU, 1)
-        metrics[.players] = .even(share, servers: servers.ready)
+        metrics[.players] = .even(share, servers: serving)
         metrics[.players].sum = load
-        metrics[.cpu] = .even(cpu, servers: servers.ready)
-        metrics[.memory] = .even(memory, servers: servers.ready)
+        metrics[.cpu] = .even(cpu, servers: serving)
+        metrics[.memory] = .even(memory, servers: serving)
         // Four players per room, and half an hour per room.
-        metrics[.rooms] = .even(share / 4, servers: servers.ready)
-        metrics[.roomsCreated] = .even(share / 4 / 1800, servers: servers.ready)
+        metrics[.rooms] = .even(share / 4, servers: serving)
+        metrics[.roomsCreated] = .even(share / 4 / 1800, servers: serving)
         for metric in [Metric.errors, .requests, .queueLength] {
-            metrics[metric] = .even(0, servers: servers.ready)
+            metrics[metric] = .even(0, servers: serving)
         }
         return metrics
     }
@@ -88,6 +114,9 @@ package struct BacktestTick: Sendable {
     /// The number of players for whom there was capacity.
     package let capacity: Double
     package let optimum: Double
+    package let isShort: Bool
+    /// False in a gap of the trace; see `Backtest.sampleLength`.
+    package let isRecorded: Bool
 }
 
 /// The simulated instances of a backtest.

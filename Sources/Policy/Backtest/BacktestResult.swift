@@ -10,6 +10,11 @@ package struct BacktestResult: Equatable, Sendable {
     /// The number of decisions that changed the number of instances.
     package private(set) var actions = 0
     package private(set) var directionChanges = 0
+    /// How many players found no seat: the sum of the increases of the load above the seats.
+    package private(set) var playersWaited = 0
+    /// The smallest share of the seats that was free.
+    package private(set) var leastFree = 1.0
+    private var waiting = 0
     private var lastAction: (at: Moment, isOut: Bool)?
 
     init(step: Duration, pricePerInstanceHour: Double) {
@@ -23,9 +28,14 @@ package struct BacktestResult: Equatable, Sendable {
             && one.directionChanges == other.directionChanges
     }
 
-    mutating func count(_ decision: Decision, isShort: Bool, paid: Int, optimum: Int) {
+    mutating func count(_ decision: Decision, load: Double, seats: Double, paid: Int, optimum: Int)
+    {
         ticks += 1
-        if isShort { shortTicks += 1 }
+        if load > seats { shortTicks += 1 }
+        let excess = Int(min(max(load - seats, 0), 1e9).rounded(.up))
+        playersWaited += max(excess - waiting, 0)
+        waiting = excess
+        if load > 0 { leastFree = min(leastFree, max(1 - load / seats, 0)) }
         paidTicks += paid
         optimumTicks += optimum
         overTicks += max(paid - optimum, 0)

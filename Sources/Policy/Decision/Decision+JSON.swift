@@ -188,5 +188,5 @@ extension JSONValue {
         .object(members.compactMap { key, value in value.map { Member(key, $0) } })
     }
 
-    static func whole(_ value: Int) -> JSONValue { .int(Int64(value)) }
+    package static func whole(_ value: Int) -> JSONValue { .int(Int64(value)) }
 }

@@ -17,6 +17,16 @@ package struct PolicyEngine: Sendable {
         forecasters = plan.predictives.map(Forecaster.init)
     }
 
+    /// An engine for a backtest, which MUST NOT be reloaded. It trains no forecast for a policy
+    /// that can't use one.
+    init(replaying policy: ScalingPolicy) {
+        self.init(policy)
+        switch plan.active {
+        case .thresholds, .target, .buffer, .fixed: forecasters = []
+        case .predictive, .chain: break
+        }
+    }
+
     package mutating func decide(metrics: ClusterMetrics, at now: Moment) -> Decision {
         let (step, links) = route(at: now)
         var forecast: Forecast?
@@ -47,7 +57,7 @@ package struct PolicyEngine: Sendable {
     ) -> [(index: Int, level: Double)] {
         let context = context(metrics)
         var levels: [(index: Int, level: Double)] = []
-        for (index, predictive) in plan.predictives.enumerated() {
+        for (index, predictive) in zip(forecasters.indices, plan.predictives) {
             guard let level = predictive.metric.reading(in: context).value, level >= 0 else {
                 continue
             }

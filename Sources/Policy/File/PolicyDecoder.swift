@@ -118,6 +118,7 @@ struct PolicyDecoder {
     private func cost(_ node: YAMLNode) throws(YAMLError) -> Cost {
         _ = try node.mapping(allowedKeys: [
             "pricePerInstanceHour", "spotPrice", "spotShare", "budgetPerDay", "onBudget",
+            "currency", "revenuePerMatch", "fixedPerHour",
         ])
         let range = 0...1_000_000.0
         let price = try node.required("pricePerInstanceHour").double(in: range)
@@ -126,7 +127,18 @@ struct PolicyDecoder {
             spotPrice: try node["spotPrice"]?.double(in: range) ?? price,
             spotShare: try node["spotShare"]?.share() ?? 0,
             budgetPerDay: try node["budgetPerDay"]?.double(in: range),
-            onBudget: try node["onBudget"]?.choice() ?? .alert)
+            onBudget: try node["onBudget"]?.choice() ?? .alert,
+            currency: try node["currency"].map(currency),
+            revenuePerMatch: try node["revenuePerMatch"]?.double(in: range),
+            fixedPerHour: try node["fixedPerHour"]?.double(in: range))
+    }
+
+    private func currency(_ node: YAMLNode) throws(YAMLError) -> String {
+        let code = try node.string()
+        guard code.utf8.count == 3, code.allSatisfy({ $0.isASCII && $0.isUppercase }) else {
+            throw node.expected("three capital letters, such as EUR")
+        }
+        return code
     }
 
     private func provisioner(_ node: YAMLNode?) throws(YAMLError) -> ProvisionerChoice {

@@ -55,6 +55,11 @@ package struct Cost: Equatable, Sendable {
     package var spotShare: Double
     package var budgetPerDay: Double?
     package var onBudget: Reaction
+    /// The ISO 4217 code. It and the following amounts appear only in reports.
+    package var currency: String?
+    package var revenuePerMatch: Double?
+    /// What the nodes cost that the scaler does not launch.
+    package var fixedPerHour: Double?
 
     package enum Reaction: String, CaseIterable, Sendable {
         /// Add no more instances once the day's budget is spent.

@@ -1,0 +1,43 @@
+/// The policies that an operator can compare and switch to: those of the file, and three buffers.
+extension ScalingPolicy {
+    /// A name in a file can't contain a colon, so these never collide with one.
+    private static let buffers = [10, 15, 25].map { (name: "buffer:\($0)", percent: $0) }
+    /// The hold time of these buffers, unless the file has a buffer with its own.
+    private static let bufferHold = Duration.seconds(900)
+
+    /// The names that `choosing` accepts, the active one first.
+    package var choices: [String] {
+        var names = [active]
+        for name in policies.map(\.name) + Self.buffers.map(\.name) where !names.contains(name) {
+            if choosing(name) != nil { names.append(name) }
+        }
+        return names
+    }
+
+    /// Returns this file with another active policy; nil if there is no such policy, or if it needs
+    /// a time zone that is missing.
+    package func choosing(_ name: String) -> ScalingPolicy? {
+        var chosen = self
+        chosen.active = name
+        if policies.contains(where: { $0.name == name }) {
+            return (try? requireZones(of: name)) == nil ? nil : chosen
+        }
+        guard let percent = Self.buffers.first(where: { $0.name == name })?.percent else {
+            return nil
+        }
+        let holds: [Duration] = policies.compactMap {
+            if case .buffer(let buffer) = $0.body { buffer.hold } else { nil }
+        }
+        let buffer = Buffer(
+            of: .metric(.players, .sum), free: .share(Double(percent) / 100),
+            text: "players + \(percent)%", hold: holds.first ?? Self.bufferHold)
+        chosen.policies.append(
+            NamedPolicy(name: name, mark: policies[0].mark, body: .buffer(buffer)))
+        return chosen
+    }
+
+    /// The name of a choice for people: `buffer, 10 % free`.
+    package static func label(of name: String) -> String {
+        buffers.first { $0.name == name }.map { "buffer, \($0.percent) % free" } ?? name
+    }
+}

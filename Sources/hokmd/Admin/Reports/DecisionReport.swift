@@ -21,6 +21,10 @@ package struct DecisionReport: AdminReport {
     package var rule: String?
     package var reason: String
     package var metrics: [Metric]
+    /// The number of all servers before and after the decision; nil if unknown.
+    package var from: Int?
+    package var to: Int?
+    package var result: DecisionResult?
 
     package init(
         at: String, ageSeconds: Int, action: String, count: Int, rule: String?, reason: String,
@@ -50,6 +54,11 @@ package struct DecisionReport: AdminReport {
             writer.double(metric.value)
         }
         writer.endObject()
+        if let from, let to {
+            writer.member("from", from)
+            writer.member("to", to)
+            writer.member("result", report: result)
+        }
         writer.endObject()
     }
 }

@@ -10,6 +10,9 @@ package struct ScalingReport: AdminReport {
     package var instances: [InstanceReport]
     /// Newest first.
     package var decisions: [DecisionReport]
+    /// Whether there are older changes than those in `decisions`.
+    package var hasMore = false
+    package var override: PolicyOverrideReport?
 
     package init(
         isActive: Bool, acting: String? = nil, policy: PolicySummary? = nil,
@@ -29,6 +32,8 @@ package struct ScalingReport: AdminReport {
         writer.member("policy", report: policy)
         writer.member("instances", reports: instances)
         writer.member("decisions", reports: decisions)
+        writer.member("more", flag: hasMore)
+        writer.member("override", report: override)
         writer.endObject()
     }
 }

@@ -2,6 +2,7 @@ import ArgumentParser
 import Glibc
 import JSON
 import Policy
+import Scaler
 import YAML
 
 /// `hokmd policy backtest`: replays recorded load to scaling policies, and shows what each would
@@ -9,20 +10,34 @@ import YAML
 struct PolicyBacktestCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "backtest",
-        abstract: "Tells what policies would have done with a trace.",
+        abstract: "Tells what policies would have done with a trace or the scaler's history.",
         discussion: """
             The trace is a table with columns `time` and `players`, as `hokmd policy record`, Excel \
             and Grafana write it, or Prometheus' answer to a range query. Times without an offset \
             are in UTC. Between the lines players come and go at random, as single ones do. \
             `over` is instance-hours above what a scaler would have paid that knew the future; a \
             direction change is an action against the last one within half an hour.
+
+            With --from or --to instead of --trace, it replays the history of the cluster's scaler, \
+            and also tells how many players would have waited and what was really spent.
             """)
 
     @Option(name: .long, parsing: .upToNextOption, help: "The policy files.")
     var policy: [String]
 
     @Option(help: "The file with the load.")
-    var trace: String
+    var trace: String?
+
+    @Option(
+        help:
+            "Count the scaler's history from here: 2027-03-01, 2027-03-01T18:00Z, or 7d ago as 7d.")
+    var from: MomentArgument?
+
+    @Option(help: "Count the scaler's history up to here. (default: now)")
+    var to: MomentArgument?
+
+    @Option(help: "Read the history from this state directory instead of asking a node.")
+    var stateDir: String?
 
     @Option(help: "The trace's column with the load, where it is not `players` or `value`.")
     var column: String?
@@ -59,8 +74,7 @@ struct PolicyBacktestCommand: ParsableCommand {
     @Option(help: "Write each decision that changes something into this file, a JSON value a line.")
     var decisions: String?
 
-    @Flag(help: "Print the results as JSON.")
-    var json = false
+    @OptionGroup var options: OperatorOptions
 
     /// The largest trace in bytes. Ten years with a line a minute have about 150 MB.
     private static let traceBytesMax = 256 << 20
@@ -77,27 +91,64 @@ struct PolicyBacktestCommand: ParsableCommand {
             throw ValidationError("--warm-up-days must be from 0 to 3650")
         }
         guard !policy.isEmpty else { throw ValidationError("--policy FILE is missing") }
+        guard (trace == nil) == (from != nil || to != nil || stateDir != nil) else {
+            throw ValidationError(
+                "give either --trace FILE, or --from and --to for the scaler's history")
+        }
+        guard trace != nil || peak == nil && column == nil && dateOrder == nil else {
+            throw ValidationError("--peak, --column and --date-order need --trace")
+        }
+        if let from, let to, from.past >= to.past {
+            throw ValidationError("--from must be before --to")
+        }
     }
 
     func run() throws {
-        let trace = try readTrace()
-        var table = BacktestTable()
+        if let trace { return try replay(readTrace(trace), through: policies(), period: nil) }
+        let policies = try policies()
+        let first = policies[0].policy
+        let history =
+            try stateDir.map { folder in
+                guard access(folder, R_OK | X_OK) == 0 else {
+                    throw Failure(.failed, "\(folder): no directory that this user can read")
+                }
+                return RecordStore(folder: folder).demand(policy: first, at: .now)
+            } ?? RecordedPeriod.fetch(with: options.client())
+        let period = try RecordedPeriod(
+            history, from: from?.past, to: to?.past, warmUp: backtest(first).warmUp)
+        try replay(period.trace, through: policies, period: period)
+        guard !options.json else { return }
+        let spent = BacktestTable.amount(period.spent, in: first.cost?.currency)
+        print("\nReally spent from \(period.from.text) to \(period.trace.end.text): \(spent)")
+    }
+
+    private func replay(
+        _ trace: Trace, through policies: [(name: String, policy: ScalingPolicy)],
+        period: RecordedPeriod?
+    ) throws {
+        let start = period?.from ?? trace.start
+        var table = BacktestTable(showsWaiting: period != nil)
         var results: [JSONValue] = []
         var plots: [String] = []
         var records = ""
-        for (name, policy) in try policies() {
-            let test = backtest(policy)
+        for (name, policy) in policies {
+            var test = backtest(policy)
+            if let period {
+                period.history.prepare(&test)
+                test.warmUp = start - trace.start
+            }
             var plot = self.plot.map { _ in
-                Plot(title: name, from: trace.start, to: trace.end)
+                Plot(title: name, from: start, to: trace.end)
             }
             let result = test.run(trace) { tick in
+                guard tick.decision.time >= start else { return }
                 plot?.add(tick)
                 if decisions != nil, tick.decision.target != tick.decision.current {
                     records += tick.decision.json.description + "\n"
                 }
             }
-            table.add(name, result)
-            results.append(result.json(name))
+            table.add(name, result, currency: policy.cost?.currency)
+            results.append(result.json(name, currency: policy.cost?.currency, spent: period?.spent))
             if let plot { plots.append(plot.svg) }
         }
         if let path = plot {
@@ -108,7 +159,7 @@ struct PolicyBacktestCommand: ParsableCommand {
             }
         }
         if let decisions { try write(records, to: decisions) }
-        print(json ? JSONValue.array(results).description : table.text)
+        print(options.json ? JSONValue.array(results).description : table.text)
     }
 
     private func backtest(_ policy: ScalingPolicy) -> Backtest {
@@ -131,6 +182,7 @@ struct PolicyBacktestCommand: ParsableCommand {
             } catch { throw Failure(.failed, error.reason) }
             let prefix = policy.count > 1 ? "\(file): " : ""
             for name in `switch`.isEmpty ? [read.active] : `switch` {
+                read = read.choosing(name) ?? read
                 guard read.policies.contains(where: { $0.name == name }) else {
                     throw Failure(.badUsage, "\(file) has no policy '\(name)'")
                 }
@@ -144,7 +196,7 @@ struct PolicyBacktestCommand: ParsableCommand {
         return policies
     }
 
-    private func readTrace() throws -> Trace {
+    private func readTrace(_ trace: String) throws -> Trace {
         let bytes: [UInt8]
         do throws(SettingsError) {
             bytes = try TextFile.read(trace, bytesMax: Self.traceBytesMax + 1)

@@ -7,7 +7,7 @@ import Scaler
 /// Creates the summary of this node that every other node receives.
 extension LocalNode {
     /// Nil unless this node has the active scaler.
-    var clusterFigures: ClusterFigures? { nil }
+    var clusterFigures: ClusterFigures? { scaler?.status?.figures }
 
     /// - Parameters:
     ///   - cpu: the share of the available CPU time, from 0 to 1; nil if it was not measured.
@@ -46,27 +46,8 @@ extension ScalerReport {
 
 extension ScalerDigest.Decision {
     init(_ decision: Policy.Decision) {
-        let largest = decision.outcome.proposals.map(\.desired).max()
-        let winner = decision.outcome.proposals.first {
-            $0.desired == largest && $0.source != .stay
-        }
         self.init(
             milliseconds: decision.time.milliseconds, change: decision.target - decision.current,
-            rule: winner?.source.name, reason: decision.line)
-    }
-}
-
-extension Proposal.Source {
-    /// The name of the rule or the part of the policy that made the proposal.
-    fileprivate var name: String? {
-        switch self {
-        case .rule(let name, _): name
-        case .target(let metric): metric
-        case .buffer: "buffer"
-        case .forecastOut, .forecastIn: "forecast"
-        case .fixed: "fixed"
-        case .notYet(let rule), .disagrees(let rule): rule
-        case .stay: nil
-        }
+            rule: decision.rule, reason: decision.line)
     }
 }

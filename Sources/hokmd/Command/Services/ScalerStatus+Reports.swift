@@ -1,12 +1,14 @@
 import Admin
+import JSON
 import Link
 import Policy
 import Scaler
 
 /// Converts the state of a scaler to the reports and metrics of the admin port.
 extension ScalerStatus {
-    func report(at now: Moment) -> ScalingReport {
-        ScalingReport(
+    /// - Parameter timeline: has the results of the decisions.
+    func report(at now: Moment, timeline: Timeline? = nil) -> ScalingReport {
+        var scaling = ScalingReport(
             isActive: report.acting != nil, acting: report.acting,
             policy: PolicySummary(policy.digest),
             instances: report.instances.map { instance in
@@ -15,7 +17,17 @@ extension ScalerStatus {
                     node: instance.hasJoined ? instance.id.name : nil,
                     state: instance.state.rawValue, ageSeconds: age(instance.since, now))
             },
-            decisions: report.decisions.reversed().map { DecisionReport($0, at: now) })
+            decisions: report.decisions.reversed().map { decision in
+                var report = DecisionReport(decision, at: now)
+                report.result = timeline?.event(of: decision)?.result(at: now)
+                return report
+            })
+        scaling.override = override.map {
+            PolicyOverrideReport(
+                policy: $0.policy, replaces: $0.replaces, since: $0.since.text,
+                until: $0.until?.text, by: $0.by)
+        }
+        return scaling
     }
 
     func summary(at now: Moment) -> ScalerSummary {
@@ -109,7 +121,9 @@ extension PolicySummary {
 extension DecisionReport {
     init(_ decision: Policy.Decision, at now: Moment) {
         self.init(
-            ScalerDigest.Decision(decision), at: now, metrics: Self.metrics(of: decision))
+            ScalerDigest.Decision(decision), at: now, metrics: decision.figures.map(Metric.init))
+        let others = decision.input.metrics.external.count
+        (from, to) = (decision.current + others, decision.target + others)
     }
 
     /// - Parameter metrics: the metrics that the decision was based on, if known.
@@ -121,20 +135,26 @@ extension DecisionReport {
             rule: decision.rule, reason: decision.reason, metrics: metrics)
     }
 
-    /// The known metrics: the highest value of all servers for shares and times, and the sum for
-    /// others.
-    private static func metrics(of decision: Policy.Decision) -> [Metric] {
-        let metrics = decision.input.metrics
-        var list = [
-            Metric("instances", metrics.serving), Metric("starting", Double(metrics.starting)),
-        ]
-        for metric in Policy.Metric.allCases {
-            let isLevel = metric.kind == .share || metric.kind == .time
-            if let value = metrics[metric].value(isLevel ? .largest : .sum) {
-                list.append(Metric(metric.name, value))
-            }
+    /// Returns nil if the event is no scaling.
+    init?(_ event: TimelineEvent, at now: Moment) {
+        guard let change = event.change else { return nil }
+        self.init(
+            ScalerDigest.Decision(
+                milliseconds: event.at.milliseconds, change: change.to - change.from,
+                rule: change.rule, reason: event.text), at: now,
+            metrics: change.figures.map { Metric($0.key, $0.value.double ?? 0) })
+        (from, to) = (change.from + change.others, change.to + change.others)
+        result = event.result(at: now)
+    }
+}
+
+extension TimelineEvent {
+    fileprivate func result(at now: Moment) -> DecisionResult? {
+        change.map {
+            DecisionResult(
+                state: $0.state.rawValue, seconds: $0.seconds ?? max(now - at, .zero).inSeconds,
+                roomsMoved: $0.roomsMoved, reason: $0.failure)
         }
-        return list
     }
 }
 

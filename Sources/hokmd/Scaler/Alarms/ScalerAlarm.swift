@@ -30,9 +30,9 @@ package enum ScalerAlarm: String, Hashable, CaseIterable, Sendable {
     /// Whether players are affected, or soon will be.
     package var isCritical: Bool {
         switch self {
-        case .launchesFail, .provisionerSilent, .auditFails, .playersCollapsed: true
+        case .launchesFail, .provisionerSilent, .auditFails, .atMaximum, .playersCollapsed: true
         case .terminationsFail, .drainSlow, .badRelease, .foreignInstances, .budgetSpent,
-            .budgetBelowMinimum, .atMaximum, .flapping, .metricsMissing:
+            .budgetBelowMinimum, .flapping, .metricsMissing:
             false
         }
     }

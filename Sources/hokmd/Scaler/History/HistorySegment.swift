@@ -13,28 +13,11 @@ package enum HistorySegment {
     static let headerBytes = 8
     static let metricBytes = 20
     static let recordBytes = 20 + Metric.allCases.count * metricBytes + 4
-    /// Twice the minutes of a day: after the clock was set back, some are recorded again.
-    static let recordsMax = 2 * 1440
-    package static let bytesMax = headerBytes + recordsMax * recordBytes
-    /// Files are kept for five weeks, and one day more for the current one.
-    static let daysKept: Int64 = 36
+    static let layout = DayFiles.Layout(
+        prefix: "minutes-", magic: "HKMH", series: Metric.allCases.count, recordBytes: recordBytes)
 
-    package static var header: [UInt8] {
-        var bytes = Array("HKMH".utf8) + [1, UInt8(Metric.allCases.count)]
-        bytes.append(UInt16(recordBytes))
-        return bytes
-    }
-
-    /// The name of the file that contains a minute.
-    static func name(of record: MinuteRecord) -> String {
-        "minutes-\(record.moment.text.prefix(10))"
-    }
-
-    /// The start of a file's day; nil if the name is not one of a history file.
-    static func day(of name: String) -> Moment? {
-        guard name.hasPrefix("minutes-"), name.utf8.count == 18 else { return nil }
-        return Moment(text: "\(name.dropFirst(8))T00:00Z")
-    }
+    package static var bytesMax: Int { layout.bytesMax }
+    package static var header: [UInt8] { layout.header }
 
     package static func encode(_ record: MinuteRecord) -> [UInt8] {
         var bytes: [UInt8] = []
@@ -56,26 +39,12 @@ package enum HistorySegment {
         return bytes
     }
 
-    /// The complete records of a file, and how many were damaged. An incomplete record at the end
-    /// is not counted as damage, since a crash may leave one.
+    /// The complete records of a file, and how many were damaged.
     package static func decode(_ bytes: [UInt8]) -> (records: [MinuteRecord], damaged: Int) {
-        guard !bytes.isEmpty else { return ([], 0) }
-        guard bytes.count >= headerBytes, bytes.starts(with: header) else { return ([], 1) }
-        var records: [MinuteRecord] = []
-        var damaged = 0
-        var place = headerBytes
-        while place + recordBytes <= bytes.count {
-            if let record = record(bytes[place..<place + recordBytes]) {
-                records.append(record)
-            } else {
-                damaged += 1
-            }
-            place += recordBytes
-        }
-        return (records, damaged)
+        layout.decode(bytes, record)
     }
 
-    private static func record(_ bytes: ArraySlice<UInt8>) -> MinuteRecord? {
+    static func record(_ bytes: ArraySlice<UInt8>) -> MinuteRecord? {
         let body = bytes.dropLast(4)
         var reader = ByteReader(bytes: bytes)
         guard CRC32.checksum(body) == bytes.suffix(4).littleEndian else { return nil }

@@ -6,7 +6,18 @@ import Policy
 extension ScalerState {
     static let format = 1
 
-    package func encode() -> [UInt8] { Array(json.description.utf8) }
+    /// - Parameter events: recent events for the timelines of other scalers. They travel with the
+    ///   state because servers and scalers of version 0.1.0 accept no other message between scalers.
+    package func encode(events: [TimelineEvent] = []) -> [UInt8] {
+        var extras = override.map { [("override", $0.json)] } ?? []
+        if !events.isEmpty { extras.append(("events", .array(events.map(\.json)))) }
+        return (extras.isEmpty ? json : json.adding(extras)).bytes
+    }
+
+    /// The events that were encoded with a state.
+    package static func events(in bytes: [UInt8]) -> [TimelineEvent] {
+        (try? JSONValue.parse(bytes))?["events"]?.array?.compactMap(TimelineEvent.init(json:)) ?? []
+    }
 
     /// Returns nil if the bytes are not a state, have another format, or are more than
     /// `ScalerLimits.stateBytesMax`.
@@ -47,6 +58,7 @@ extension ScalerState {
         self.init(at: at, engine: engine)
         (self.revision, self.serial) = (revision, serial)
         failedAt = Moment(json: json["failedAt"])
+        override = json["override"].flatMap(PolicyOverride.init(json:))
         var names: Set<InstanceID> = []
         for value in instances {
             guard let instance = Instance(json: value), names.insert(instance.id).inserted else {
@@ -128,7 +140,7 @@ extension VersionRecord {
 
 extension Moment {
     /// Accepts times up to the year 9999, so that sums do not overflow.
-    fileprivate init?(json: JSONValue?) {
+    init?(json: JSONValue?) {
         guard let value = json?.int, value > .min, abs(value) <= 253_402_300_799_000 else {
             return nil
         }

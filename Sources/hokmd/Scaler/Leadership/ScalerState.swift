@@ -18,6 +18,7 @@ package struct ScalerState: Equatable, Sendable {
     /// not counted again.
     package internal(set) var failedAt: Moment?
     var versions = VersionHistory()
+    var override: PolicyOverride?
 
     package init(at: Moment, engine: EngineState) {
         self.at = at

@@ -86,6 +86,6 @@ extension ScalerMachine {
 }
 
 /// `1 server`, `2 servers`.
-private func counted(_ count: Int, _ noun: String) -> String {
+func counted(_ count: Int, _ noun: String) -> String {
     "\(count) \(noun)\(count == 1 ? "" : "s")"
 }

@@ -21,6 +21,9 @@ package import Policy
 package struct ScalerMachine: Sendable {
     var settings: ScalerSettings
     var engine: PolicyEngine
+    /// The policy as its file selects it. The engine has another one while `isOverridden`.
+    var filePolicy: ScalingPolicy
+    var isOverridden = false
     var collector = MetricCollector()
     package var history = History()
     var cluster: ClusterState?
@@ -54,6 +57,7 @@ package struct ScalerMachine: Sendable {
         _ policy: ScalingPolicy, settings: ScalerSettings = ScalerSettings(), at now: Moment
     ) {
         self.settings = settings
+        filePolicy = policy
         engine = PolicyEngine(settings.applied(to: policy))
         state = ScalerState(at: now, engine: engine.state)
         self.now = now
@@ -114,6 +118,15 @@ package struct ScalerMachine: Sendable {
     package mutating func reload(_ policy: ScalingPolicy, answersWithin: Duration = .zero) {
         // Never shorter than before: calls of the former policy may still be running.
         settings.outcomeWithin = max(settings.outcomeWithin, answersWithin)
+        // A reload of an unchanged file, as after the renewal of a certificate, is no edit.
+        if policy != filePolicy, state.override != nil {
+            (state.override, output.mustShare) = (nil, true)
+        }
+        filePolicy = policy
+        use(state.override.flatMap { policy.choosing($0.policy) } ?? policy)
+    }
+
+    mutating func use(_ policy: ScalingPolicy) {
         engine.reload(settings.applied(to: policy))
         nextDecisionAt = min(nextDecisionAt, now)
     }
@@ -157,6 +170,7 @@ package struct ScalerMachine: Sendable {
             output.counters.clockSteps += 1
             skip(gap)
         }
+        applyOverride()
         updateLeadership()
         requestListIfDue()
         if isActing {

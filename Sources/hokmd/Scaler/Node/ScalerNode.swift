@@ -29,6 +29,8 @@ package struct ScalerNode {
 
     package private(set) var machine: ScalerMachine
     private(set) var plan: ProvisionerPlan
+    /// Events that go to the other scalers with each state.
+    var sharedEvents: [TimelineEvent] = []
     private let configuration: Configuration
     private var policy: PolicyStatus
     private var linkedServers: Set<NodeID> = []
@@ -54,9 +56,12 @@ package struct ScalerNode {
     }
 
     var status: ScalerStatus {
-        ScalerStatus(
+        var policy = policy
+        if machine.isOverridden { policy.policy = machine.policy }
+        return ScalerStatus(
             report: machine.report, policy: policy, provisioner: provisionerName,
-            isDryRun: machine.settings.isDryRun, storeFault: saver.failure)
+            isDryRun: machine.settings.isDryRun, storeFault: saver.failure,
+            override: machine.state.override)
     }
 
     private var provisionerName: String { policy.policy.provisioner.type.rawValue }
@@ -109,6 +114,11 @@ package struct ScalerNode {
     }
 
     // MARK: Inputs of the machine
+
+    /// Handles an operator's switch of the policy. It takes effect with the next event.
+    mutating func switchPolicy(_ parameters: [String: String]) -> NodeAnswer {
+        machine.switchPolicy(parameters)
+    }
 
     private mutating func advance(
         to now: Moment, in cluster: ClusterState,
@@ -215,7 +225,7 @@ package struct ScalerNode {
 
     /// Sends the state to the other scalers, without a guarantee of delivery, and saves it.
     private mutating func share(_ state: ScalerState, now: Moment) {
-        let bytes = state.encode()
+        let bytes = state.encode(events: sharedEvents)
         if bytes.count > ScalerMessage.bytesMax {
             effects.append(.log(.stateTooLarge(bytes: bytes.count)))
         } else {

@@ -13,7 +13,8 @@ struct StateSaver {
     /// - Returns: whether the caller must write the state and then call `finish`.
     mutating func begin(_ state: ScalerState, at now: Moment) -> Bool {
         if let last, last.state.instances == state.instances, last.state.serial == state.serial,
-            last.state.versions == state.versions, last.at <= now, now - last.at < Self.interval
+            last.state.versions == state.versions, last.state.override == state.override,
+            last.at <= now, now - last.at < Self.interval
         {
             return false
         }

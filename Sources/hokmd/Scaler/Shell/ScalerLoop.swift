@@ -29,10 +29,13 @@ final class ScalerLoop {
     /// The recorded minutes of this run and of earlier ones.
     private(set) var minutes: MinuteTable
 
+    let keeper: RecordKeeper
+
     private var loop: any EventLoop { hub.eventLoop }
 
     init(
-        _ options: ScalerOptions, node: ScalerNode, minutes: MinuteTable, gossip: GossipService,
+        _ options: ScalerOptions, node: ScalerNode, minutes: MinuteTable, records: ClusterRecords,
+        gossip: GossipService,
         reports: ReportStore, loop: any EventLoop, disk: NIOThreadPool, store: ScalerStore?,
         log: Logger, publish: @escaping @Sendable (ScalerStatus) -> Void
     ) throws(TLSError) {
@@ -48,6 +51,9 @@ final class ScalerLoop {
         self.store = store
         self.log = log
         self.publish = publish
+        keeper = RecordKeeper(
+            records, store: options.stateFolder.map(RecordStore.init), reports: reports, loop: loop,
+            disk: disk, log: log)
         provisioner = options.ports.provisioner(node.plan)
         hub.onEvent = { [unowned self] in handleLinkEvent($0) }
     }
@@ -67,7 +73,7 @@ final class ScalerLoop {
             watcher = PolicyWatcher(
                 file, known: options.policySignature, loop: loop, thread: disk, log: log,
                 read: options.ports.read
-            ) { bound.value.handle(.policyFile($0)) }
+            ) { bound.value.handlePolicyFile($0) }
             watcher?.start()
         }
         handle(.tick)
@@ -80,13 +86,33 @@ final class ScalerLoop {
         subscription?.cancel()
         watcher?.stop()
         timer?.cancel()
-        return hub.stop()
+        return .andAllComplete([keeper.stop(), hub.stop()], on: loop)
     }
 
     /// Reads the policy file again, as the operator requested.
     func reload() { watcher?.reload() }
 
+    /// Nil once the scaler has stopped.
+    var snapshot: RecordsSnapshot? {
+        guard !isStopped else { return nil }
+        return RecordsSnapshot(
+            source: gossip.snapshot.own.name, records: keeper.records,
+            comparisons: keeper.comparisons, machine: node.machine)
+    }
+
+    func switchPolicy(_ parameters: [String: String]) -> NodeAnswer {
+        guard !isStopped else { return ScalerService.notRunning }
+        defer { handle(.tick) }
+        return node.switchPolicy(parameters)
+    }
+
     // MARK: Events
+
+    private func handlePolicyFile(_ change: PolicyChange) {
+        let former = node.machine.filePolicy
+        handle(.policyFile(change))
+        if node.machine.filePolicy != former { keeper.policyChanged(in: node.machine) }
+    }
 
     private func handleClusterUpdate(_ update: ClusterUpdate) {
         if update.keyring != keyring {
@@ -95,6 +121,7 @@ final class ScalerLoop {
         }
         hub.keepLinks(to: update.snapshot, except: options.hasRooms ? update.snapshot.own.id : nil)
         if let view = update.snapshot.view, view.number > hub.view { hub.view = view.number }
+        keeper.record(update, at: .now)
         handle(.tick)
     }
 
@@ -115,7 +142,9 @@ final class ScalerLoop {
 
     private func handle(_ event: ScalerNode.Event) {
         guard !isStopped else { return }
-        let effects = node.handle(event, now: .now) {
+        let now = Moment.now
+        keeper.willHandle(event, at: now)
+        let effects = node.handle(event, now: now) {
             ClusterState(gossip.snapshot, reports: reports)
         }
         for effect in effects { perform(effect) }
@@ -135,7 +164,7 @@ final class ScalerLoop {
             timer?.cancel()
             let bound = NIOLoopBound(self, eventLoop: loop)
             timer = loop.scheduleTask(in: TimeAmount(delay)) { bound.value.handle(.tick) }
-        case .publishStatus: publish(node.status)
+        case .publishStatus: recordAndPublish()
         case .log(let entry): ScalerLog(log: log, ports: options.ports).write(entry)
         case .send(let type, let payload, let server):
             hub.send(type, payload.span.bytes, to: server)
@@ -161,6 +190,14 @@ final class ScalerLoop {
             minutes.append(minute)
             append("minute") { try $0.history.append(minute) }
         }
+    }
+
+    private func recordAndPublish() {
+        keeper.observe(node.machine)
+        node.sharedEvents = keeper.records.timeline.shared
+        var status = node.status
+        if status.report.isActing { status.figures = keeper.records.summary(of: node.machine) }
+        publish(status)
     }
 
     private func callProvisioner(

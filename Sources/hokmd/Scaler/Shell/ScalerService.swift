@@ -11,6 +11,9 @@ package final class ScalerService: Sendable {
     private let loop: any EventLoop
     private let state: NIOLoopBound<ScalerLoop>
     private let latest: StatusBox
+    private let comparisons: ComparisonThread
+
+    package static let notRunning = NodeAnswer.refused(.unavailable, "the scaler does not run")
 
     private final class StatusBox: Sendable {
         let status = Mutex<ScalerStatus?>(nil)
@@ -25,24 +28,25 @@ package final class ScalerService: Sendable {
         _ options: ScalerOptions, gossip: GossipService, reports: ReportStore, loop: any EventLoop,
         disk: NIOThreadPool, log: Logger
     ) async throws -> ScalerService {
-        let (store, machine, minutes, faults) = try await disk.runIfActive {
+        let (store, machine, minutes, loaded) = try await disk.runIfActive {
             let store = try options.stateFolder.map { path throws(SystemFailure) in
                 try ScalerStore(path)
             }
             var machine = ScalerMachine(options.policy, settings: options.settings, at: .now)
             var minutes = MinuteTable()
-            let faults = store?.history.read(upTo: .now) { day in
+            let records = options.stateFolder.map(RecordStore.init)
+            let loaded = records?.load(policy: options.policy, at: .now) { day in
                 machine.learn(day)
                 for minute in day { minutes.append(minute) }
             }
             if let former = store?.state() { machine.restore(former) }
-            return (store, machine, minutes, faults ?? [])
+            return (store, machine, minutes, loaded)
         }
-        for fault in faults {
+        for fault in loaded?.faults ?? [] {
             log.warning("history damaged", metadata: ["reason": "\(fault)"])
         }
         let latest = StatusBox()
-        let state = try await loop.submit {
+        return try await loop.submit {
             let node = try ScalerNode(
                 ScalerNode.Configuration(
                     id: gossip.snapshot.own.id, cluster: options.identity.cluster,
@@ -52,18 +56,19 @@ package final class ScalerService: Sendable {
                     options.policy, source: options.policyFile ?? DefaultPolicy.name, loadedAt: .now
                 ))
             let scaler = try ScalerLoop(
-                options, node: node, minutes: minutes, gossip: gossip, reports: reports, loop: loop,
+                options, node: node, minutes: minutes, records: loaded?.records ?? ClusterRecords(),
+                gossip: gossip, reports: reports, loop: loop,
                 disk: disk, store: store, log: log
             ) { status in latest.status.withLock { $0 = status } }
             scaler.start()
-            return NIOLoopBound(scaler, eventLoop: loop)
+            return ScalerService(scaler, loop: loop, latest: latest)
         }.get()
-        return ScalerService(loop: loop, state: state, latest: latest)
     }
 
-    private init(loop: any EventLoop, state: NIOLoopBound<ScalerLoop>, latest: StatusBox) {
+    private init(_ scaler: ScalerLoop, loop: any EventLoop, latest: StatusBox) {
         self.loop = loop
-        self.state = state
+        state = NIOLoopBound(scaler, eventLoop: loop)
+        comparisons = scaler.keeper.thread
         self.latest = latest
     }
 
@@ -75,6 +80,31 @@ package final class ScalerService: Sendable {
     package func trace() async -> String {
         let minutes = try? await loop.submit { self.state.value.minutes }.get()
         return (minutes ?? MinuteTable()).csv
+    }
+
+    /// The thread that compares policies, as /proc/self/task names it. Its CPU time is no load.
+    package var idleThread: String? { comparisons.id }
+
+    /// Answers a query about history, events, costs or policies. The event loop only copies the
+    /// records.
+    package func answerFromRecords(_ query: NodeQuery) async -> NodeAnswer {
+        await snapshot()?.answer(query) ?? Self.notRunning
+    }
+
+    package func timeline() async -> Timeline? { await snapshot()?.records.timeline }
+
+    private func snapshot() async -> RecordsSnapshot? {
+        try? await loop.submit { self.state.value.snapshot }.get()
+    }
+
+    package func switchPolicy(_ parameters: [String: String]) async -> NodeAnswer {
+        let answer = try? await loop.submit { self.state.value.switchPolicy(parameters) }.get()
+        return answer ?? Self.notRunning
+    }
+
+    /// Adds events of nodes to the timeline. Repeated events are ignored.
+    package func record(_ events: [NodeEvent]) {
+        loop.execute { self.state.value.keeper.record(events, at: .now) }
     }
 
     /// Reads the policy file again, even if it did not change.

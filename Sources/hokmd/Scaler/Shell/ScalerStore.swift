@@ -6,7 +6,7 @@ package import Policy
 struct ScalerStore: Sendable {
     let folder: String
 
-    private var stateFile: String { "\(folder)/scaler.json" }
+    private static let (stateFile, decisionsFile) = ("scaler.json", "decisions.jsonl")
 
     var history: HistoryStore { HistoryStore(directory: "\(folder)/history") }
 
@@ -16,27 +16,31 @@ struct ScalerStore: Sendable {
         try ServerLog.makeFolder(folder)
     }
 
+    init(existing folder: String) { self.folder = folder }
+
     /// The last saved state; nil if there is none or it can't be read.
     func state() -> ScalerState? {
-        ProcFile.read(stateFile, bytesMax: ScalerLimits.stateBytesMax + 1)
+        ProcFile.read("\(folder)/\(Self.stateFile)", bytesMax: ScalerLimits.stateBytesMax + 1)
             .flatMap { ScalerState(decoding: $0) }
     }
 
-    /// Replaces the saved state atomically: writes a new file, syncs it and renames it. After a
-    /// power failure, either the old or the new state is there.
-    func save(_ state: [UInt8]) throws(SystemFailure) {
-        let aside = "\(stateFile).new"
+    func save(_ state: [UInt8]) throws(SystemFailure) { try replace(Self.stateFile, with: state) }
+
+    /// Replaces a file atomically: writes a new file, syncs it and renames it. After a
+    /// power failure, either the old or the new content is there.
+    func replace(_ name: String, with bytes: [UInt8]) throws(SystemFailure) {
+        let aside = "\(folder)/\(name).new"
         let descriptor = open(aside, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw .last }
         do throws(SystemFailure) {
             defer { close(descriptor) }
-            try Self.write(state, to: descriptor)
+            try Self.write(bytes, to: descriptor)
             guard fsync(descriptor) == 0 else { throw .last }
         } catch {
             unlink(aside)
             throw error
         }
-        guard rename(aside, stateFile) == 0 else { throw .last }
+        guard rename(aside, "\(folder)/\(name)") == 0 else { throw .last }
         let parent = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         guard parent >= 0 else { throw .last }
         defer { close(parent) }
@@ -49,15 +53,19 @@ struct ScalerStore: Sendable {
 
     /// Appends a decision to the file as a line of JSON, from which it can be computed again.
     func append(_ decision: Decision) throws(SystemFailure) {
-        let path = "\(folder)/decisions.jsonl"
+        let path = "\(folder)/\(Self.decisionsFile)"
         var status = stat()
         if stat(path, &status) == 0, status.st_size > Self.decisionsBytesMax {
             guard rename(path, "\(path).1") == 0 else { throw .last }
         }
-        let descriptor = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
+        try append(Array("\(decision.json)\n".utf8), to: Self.decisionsFile)
+    }
+
+    func append(_ bytes: [UInt8], to name: String) throws(SystemFailure) {
+        let descriptor = open("\(folder)/\(name)", O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw .last }
         defer { close(descriptor) }
-        try Self.write(Array("\(decision.json)\n".utf8), to: descriptor)
+        try Self.write(bytes, to: descriptor)
     }
 
     private static func write(_ bytes: [UInt8], to descriptor: CInt) throws(SystemFailure) {

@@ -7,6 +7,7 @@ import NIOCore
 import NIOPosix
 import Policy
 import Rooms
+import Scaler
 import Synchronization
 
 /// Measures this node's load once a second and publishes it for the scalers. Must be used on its
@@ -115,7 +116,11 @@ final class NodeSampler {
     private func measureProcessor(
         _ cpu: Double, cores: Double, into values: inout [Metric: Double]
     ) {
-        let (now, threads) = (ContinuousClock.now, MachineMetrics.threadTimes)
+        let now = ContinuousClock.now
+        var threads = MachineMetrics.threadTimes
+        // The comparison of policies uses only spare time. As load, it would cause a scale-out.
+        let idle = node.scaler?.idleThread.flatMap { threads.removeValue(forKey: $0) } ?? 0
+        let cpu = cpu - Double(idle) / 1e9
         defer { last = (now, cpu, threads) }
         guard let last else { return }
         let seconds = (now - last.at) / .seconds(1)

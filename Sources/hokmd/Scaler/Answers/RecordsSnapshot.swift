@@ -1,0 +1,27 @@
+internal import JSON
+internal import Link
+internal import Policy
+
+/// A copy of a scaler's records, from which a query is answered outside of the scaler's event loop.
+/// docs/history.md and docs/cost.md describe the answers.
+struct RecordsSnapshot: Sendable {
+    /// The name of this node.
+    var source: String
+    var records: ClusterRecords
+    var comparisons: ComparisonSchedule
+    var machine: ScalerMachine
+
+    var now: Moment { machine.now }
+
+    func answer(_ query: NodeQuery) -> NodeAnswer {
+        var snapshot = self
+        _ = snapshot.records.finish(at: now)
+        return switch query.topic {
+        case .history: HistoryAnswer(snapshot: snapshot).answer(query.parameters)
+        case .events: EventsAnswer(snapshot: snapshot).answer(query.parameters)
+        case .costs: CostsAnswer(snapshot: snapshot).answer(query.parameters)
+        case .policies: .object(PoliciesAnswer(snapshot: snapshot).json)
+        default: .refused(.unsupported, "the scaler's records do not answer this query")
+        }
+    }
+}

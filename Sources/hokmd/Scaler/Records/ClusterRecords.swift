@@ -1,0 +1,121 @@
+internal import JSON
+internal import Link
+internal import Policy
+
+/// What a scaler records about the cluster for operators: figures, costs and events.
+///
+/// It only observes the `ScalerMachine`, so no decision depends on it, and the simulator does not
+/// run it. It does no I/O: `RecordStore` carries out the writes that it returns.
+struct ClusterRecords: Sendable {
+    enum Write: Sendable {
+        case minute(Int64, PeriodFigures)
+        /// Appends events. The timeline replaces the file if that would become too large.
+        case events([TimelineEvent], of: Timeline)
+        /// Replaces the files of days and events, which removes their expired lines.
+        case daily(days: [JSONValue], Timeline)
+        case versions(JSONValue)
+    }
+
+    var history = FigureHistory()
+    var timeline = Timeline()
+    var meter = FigureMeter()
+    var deploys = DeployWatch()
+    private var scalings = ScalingWatch()
+    private var open: (minute: Int64, figures: PeriodFigures)?
+    /// What the policy has counted against the budget, as of the last measurement.
+    private var budgetUse: (day: Int64, spent: Double) = (0, 0)
+    /// The estimated cost of a minute from now until midnight; nil without comparable records.
+    private var expectedMinuteCost: Double?
+
+    /// Records what the machine has measured and done since the last call.
+    mutating func observe(_ machine: ScalerMachine) -> [Write] {
+        let now = machine.now
+        var writes: [Write] = []
+        scalings.observe(machine, in: &timeline)
+        if let second = meter.measure(machine) {
+            if open?.minute != now.minute { writes = beginMinute(at: now) }
+            open?.figures.fold(second)
+            budgetUse = (machine.engine.state.day, machine.engine.state.spent)
+        }
+        return writes + takeChanges(at: now)
+    }
+
+    /// - Parameter rooms: the number of rooms in the last report of the event's node.
+    mutating func receive(_ event: NodeEvent, rooms: Int?, at now: Moment) {
+        // The sender's clock may be ahead.
+        let time = min(Moment(milliseconds: event.milliseconds), now)
+        guard time >= now - Timeline.keptFor else { return }
+        if let event = TimelineEvent(event, rooms: rooms, at: time) { return timeline.add(event) }
+        DeployWatch.started(event.node, version: event.fields["version"], at: time, in: &timeline)
+    }
+
+    /// Ends the present minute early, for a query on a copy or because the scaler stops.
+    mutating func finish(at now: Moment) -> [Write] { endMinute(at: now) + takeChanges(at: now) }
+
+    private mutating func takeChanges(at now: Moment) -> [Write] {
+        let events = timeline.takeChanges(at: now)
+        let writes: [Write] = events.isEmpty ? [] : [.events(events, of: timeline)]
+        return writes + (deploys.takeChange().map { [.versions($0)] } ?? [])
+    }
+
+    private mutating func endMinute(at now: Moment) -> [Write] {
+        guard let (minute, figures) = open else { return [] }
+        open = nil
+        history.add(figures, of: minute, now: max(now.minute, minute))
+        history.include(spent: budgetUse.spent, on: budgetUse.day)
+        return [.minute(minute, figures)]
+    }
+
+    private mutating func beginMinute(at now: Moment) -> [Write] {
+        let isNewDay = open.map { Moment(minute: $0.minute).day } != now.day
+        var writes = endMinute(at: now)
+        open = (now.minute, PeriodFigures())
+        let passed = now.minute - now.day * DemandHistory.minutesPerDay
+        let left = DemandHistory.minutesPerDay - passed
+        expectedMinuteCost = SeasonalEstimate(
+            history.demand, now: now.minute, behind: max(passed, 60), ahead: left)?
+            .costPerMinute(from: now.minute, count: left)
+        if isNewDay {
+            timeline.expire(at: now)
+            let past = history.days.window(at: now.minute).dropLast()
+            writes.append(.daily(days: history.lines(of: past), timeline))
+        }
+        return writes
+    }
+
+    // MARK: Today
+
+    /// The figures that the active scaler sends to all nodes.
+    func summary(of machine: ScalerMachine) -> ClusterFigures {
+        let (policy, now) = (machine.policy, machine.now)
+        let metrics = machine.history.seconds.last?.metrics ?? ClusterMetrics(ready: 0)
+        var today = history.days.steps[now.day] ?? PeriodFigures()
+        if let open, Moment(minute: open.minute).day == now.day { today.fold(open.figures) }
+        var figures = ClusterFigures(seatsPerServer: Int(policy.capacity.playersPerInstance))
+        let (range, others) = (
+            policy.limits.launched(beside: metrics.external.withinLimits), metrics.external.count
+        )
+        figures.wanted = (machine.decisions.latest?.target ?? metrics.ready) + others
+        (figures.min, figures.max) = (range.lowerBound + others, range.upperBound + others)
+        figures.starting = machine.startingCount
+        figures.shortSeconds = Int(meter.shortSeconds)
+        figures.today = today.counts
+        figures.override = machine.state.override.map {
+            ClusterFigures.Override(
+                policy: $0.policy, by: $0.by, since: $0.since.milliseconds,
+                until: $0.until?.milliseconds)
+        }
+        guard let cost = policy.cost else { return figures }
+        let spent = max(today[.cost] ?? 0, budgetUse.day == now.day ? budgetUse.spent : 0)
+        let price = cost.blendedPrice / 60
+        let expected = expectedMinuteCost ?? Double(metrics.ready + metrics.starting) * price
+        let rate = min(
+            max(expected, Double(range.lowerBound) * price), Double(range.upperBound) * price)
+        let left = Moment(minute: (now.day + 1) * DemandHistory.minutesPerDay) - now
+        figures.cost = ClusterFigures.Cost(
+            currency: cost.currency ?? "", today: spent,
+            forecast: spent + rate * left.inSeconds / 60, budget: cost.budgetPerDay,
+            revenuePerMatch: cost.revenuePerMatch)
+        return figures
+    }
+}

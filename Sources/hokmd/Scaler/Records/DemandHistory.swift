@@ -1,0 +1,139 @@
+package import JSON
+package import Policy
+
+/// The demand and the cost of each recorded minute of the last 35 days, for backtests and forecasts.
+package struct DemandHistory: Equatable, Sendable {
+    struct Minute: Equatable {
+        /// Minutes since 1970.
+        var number: Int64
+        var players: Float
+        var waiting: Float
+        var cost: Double
+
+        var demand: Double { Double(players + waiting) }
+    }
+
+    /// In ascending order, each minute once.
+    private(set) var minutes: [Minute] = []
+    /// The servers that the scaler did not launch, as last recorded. They carry players for free.
+    private(set) var external = ExternalServers.none
+
+    static let minutesPerDay: Int64 = 1_440
+    static let minutesPerWeek = 7 * minutesPerDay
+    static let minutesKept = 35 * minutesPerDay
+    /// So many minutes take less than the 256 KiB of an answer.
+    private static let pageLength = 4_320
+
+    package init() {}
+
+    mutating func add(_ figures: PeriodFigures, of number: Int64) {
+        guard let players = figures[.players] else { return }
+        setExternal(capacity: figures[.externalCapacity], limited: figures[.externalWithinLimits])
+        let minute = Minute(
+            number: number, players: Float(players), waiting: Float(figures[.waiting] ?? 0),
+            cost: figures[.cost] ?? 0)
+        let place = index(of: number)
+        if place < minutes.count, minutes[place].number == number {
+            // The scaler restarted within this minute, or the clock was set back.
+            minutes[place].cost += minute.cost
+        } else {
+            minutes.insert(minute, at: place)
+        }
+        if minutes.count > Self.minutesKept + Self.minutesPerDay {
+            minutes.removeFirst(Int(Self.minutesPerDay))
+        }
+    }
+
+    private mutating func setExternal(capacity: Double?, limited: Double?) {
+        let (capacity, limited) = (min(max(capacity ?? 0, 0), 1e6), min(max(limited ?? 0, 0), 1e6))
+        external = ExternalServers(
+            count: Int(capacity.rounded(.up)), withinLimits: Int(limited.rounded()),
+            capacity: capacity)
+    }
+
+    /// The index of the first minute that is not before the given one.
+    private func index(of number: Int64) -> Int {
+        guard let last = minutes.last, last.number >= number else { return minutes.count }
+        var (low, high) = (0, minutes.count)
+        while low < high {
+            let middle = (low + high) / 2
+            if minutes[middle].number < number { low = middle + 1 } else { high = middle }
+        }
+        return low
+    }
+
+    /// The recorded ones among `count` minutes.
+    func slice(from first: Int64, count: Int64) -> ArraySlice<Minute> {
+        minutes[index(of: first)..<index(of: first + max(count, 0))]
+    }
+
+    // MARK: Backtests
+
+    /// The demand of the 35 days before `end`; nil if fewer than two minutes were recorded.
+    package func trace(before end: Moment) -> Trace? {
+        let samples = slice(from: end.minute - Self.minutesKept, count: Self.minutesKept).map {
+            Trace.Sample(at: Moment(minute: $0.number), value: $0.demand)
+        }
+        return samples.count < 2 ? nil : Trace(samples: samples)
+    }
+
+    package func spent(from start: Moment, to end: Moment) -> Double {
+        slice(from: start.minute, count: end.minute - start.minute).cost
+    }
+
+    /// Adapts a backtest to recorded minutes, so that its cost can be compared with `spent`.
+    package func prepare(_ backtest: inout Backtest) {
+        backtest.external = external
+        backtest.sampleLength = .seconds(60)
+        // The recorded players already came and went at random.
+        backtest.noiseSeed = nil
+    }
+
+    // MARK: Transfer to `hokmd policy backtest`
+
+    /// The newest minutes before a time.
+    func page(before end: Moment) -> JSONValue {
+        let page = minutes[..<index(of: end.minute)].suffix(Self.pageLength)
+        let rows = page.map { minute -> JSONValue in
+            [
+                .int(minute.number * 60), .figure(Double(minute.players), digits: 1),
+                .figure(Double(minute.waiting), digits: 1), .figure(minute.cost, digits: 8),
+            ]
+        }
+        return [
+            "more": .bool(page.startIndex > 0),
+            "external_capacity": .figure(external.capacity, digits: 3),
+            "external_within_limits": .count(external.withinLimits), "minutes": .array(rows),
+        ]
+    }
+
+    /// Adds the minutes of a page that are older than all present ones. Invalid rows are skipped.
+    ///
+    /// - Returns: the time before which there are more minutes; nil if there are none.
+    package mutating func prepend(page: JSONValue) -> Moment? {
+        var older = DemandHistory()
+        for row in page["minutes"]?.array ?? [] {
+            guard let seconds = row[0]?.int, (0..<1 << 37).contains(seconds),
+                Int64(seconds / 60) < minutes.first?.number ?? .max
+            else { continue }
+            var figures = PeriodFigures()
+            (figures[.players], figures[.waiting]) = (row[1]?.double, row[2]?.double)
+            figures[.cost] = row[3]?.double
+            older.add(figures, of: Int64(seconds / 60))
+        }
+        minutes = older.minutes + minutes
+        setExternal(
+            capacity: page["external_capacity"]?.double,
+            limited: page["external_within_limits"]?.double)
+        guard page["more"]?.bool == true, minutes.count < Self.minutesKept else { return nil }
+        return older.minutes.first.map { Moment(minute: $0.number) }
+    }
+}
+
+extension ArraySlice<DemandHistory.Minute> {
+    var cost: Double { reduce(0) { $0 + $1.cost } }
+
+    var meanPlayers: Double? {
+        isEmpty ? nil : reduce(0) { $0 + Double($1.players) } / Double(count)
+    }
+}

@@ -1,0 +1,31 @@
+internal import JSON
+internal import Link
+internal import Policy
+
+/// Values in the scaler's answers and records. An unknown value is `null`.
+extension JSONValue {
+    /// A number with at most `digits` decimals, which keeps long series short.
+    static func figure(_ value: Double?, digits: Int = 0) -> JSONValue {
+        guard let value, abs(value) < 1e15 else { return .null }
+        let scale = (0..<digits).reduce(1.0) { scale, _ in scale * 10 }
+        let rounded = (value * scale).rounded() / scale
+        return Int64(exactly: rounded).map(JSONValue.int) ?? .double(rounded)
+    }
+
+    static func money(_ amount: Double?) -> JSONValue { figure(amount, digits: 6) }
+    static func count(_ count: Int?) -> JSONValue { count.map(whole) ?? .null }
+    static func text(_ text: String?) -> JSONValue { text.map(JSONValue.string) ?? .null }
+    static func time(_ moment: Moment?) -> JSONValue { text(moment?.text) }
+
+    /// This object without the members that are `null`.
+    var withoutNulls: JSONValue { .object((members ?? []).filter { !$0.value.isNull }) }
+
+    /// This object with more members at its end.
+    func adding(_ more: [(String, JSONValue)]) -> JSONValue {
+        .object((members ?? []) + more.map(Member.init))
+    }
+}
+
+extension NodeAnswer {
+    static func object(_ value: JSONValue) -> NodeAnswer { .json(value.bytes) }
+}

@@ -1,0 +1,112 @@
+internal import Glibc
+internal import JSON
+package import Policy
+
+/// Reads and writes the files of `ClusterRecords`. Version 0.1.0 ignores all of them. Every call
+/// blocks on the disk, and calls MUST NOT overlap.
+package struct RecordStore: Sendable {
+    private let files: ScalerStore
+    private let minutes: HistoryStore
+
+    static let eventsBytesMax = 16 << 20
+    private static let (events, costs, versions) = ("events.jsonl", "costs.jsonl", "versions.json")
+
+    private var figures: DayFiles {
+        DayFiles(directory: files.folder, layout: FigureSegment.layout)
+    }
+
+    /// - Parameter folder: the state directory.
+    package init(folder: String) {
+        minutes = ScalerStore(existing: folder).history
+        files = ScalerStore(existing: minutes.files.directory)
+    }
+
+    // MARK: Reading
+
+    /// The recorded demand and cost. Minutes of version 0.1.0 have the price of `policy`.
+    package func demand(policy: ScalingPolicy, at now: Moment) -> DemandHistory {
+        load(policy: policy, at: now).records.history.demand
+    }
+
+    /// Reads all records. Damaged parts are skipped and reported.
+    ///
+    /// - Parameter metrics: receives the policy's metrics of each day, oldest first.
+    func load(
+        policy: ScalingPolicy, at now: Moment, metrics: ([MinuteRecord]) -> Void = { _ in }
+    ) -> (records: ClusterRecords, faults: [HistoryStore.Fault]) {
+        var records = ClusterRecords()
+        var faults: [HistoryStore.Fault] = []
+        for day in Set(figures.days(at: now) + minutes.files.days(at: now)).sorted() {
+            let measured = self.minutes.read(day: day, upTo: now, faults: &faults)
+            metrics(measured)
+            var minutes = figures.read(day: day, faults: &faults, FigureSegment.record)
+            let present = Set(minutes.map(\.minute))
+            minutes += measured.filter { !present.contains($0.minute) }.map {
+                ($0.minute, PeriodFigures($0, policy: policy))
+            }
+            for (minute, figures) in minutes.sorted(by: { $0.minute < $1.minute })
+            where minute <= now.minute && Moment(minute: minute).day == day.day {
+                records.history.add(figures, of: minute, now: now.minute)
+            }
+        }
+        faults += readLines(of: Self.costs) { records.history.restore(line: $0, now: now) }
+        faults += readLines(of: Self.versions) { records.deploys.restore($0) }
+        faults += readLines(of: Self.events) { line in
+            if let event = TimelineEvent(json: line) { records.timeline.restore(event) }
+        }
+        records.timeline.expire(at: now)
+        return (records, faults)
+    }
+
+    private func readLines(of name: String, _ body: (JSONValue) -> Void) -> [HistoryStore.Fault] {
+        let path = "\(files.folder)/\(name)"
+        let bytes = ProcFile.read(path, bytesMax: min(size(of: name), Self.eventsBytesMax)) ?? []
+        var damaged = 0
+        for line in bytes.split(separator: 0x0A) {
+            if let json = try? JSONValue.parse(Array(line)) { body(json) } else { damaged += 1 }
+        }
+        return damaged == 0 ? [] : [.init(path: path, reason: "\(damaged) lines are damaged")]
+    }
+
+    private func size(of name: String) -> Int {
+        var status = stat()
+        return stat("\(files.folder)/\(name)", &status) == 0 ? Int(status.st_size) : 0
+    }
+
+    // MARK: Writing
+
+    func perform(_ write: ClusterRecords.Write) throws {
+        try ServerLog.makeFolder(files.folder)
+        switch write {
+        case .minute(let minute, let values):
+            try figures.append(FigureSegment.encode(values, of: minute), at: Moment(minute: minute))
+        case .events(let events, let timeline):
+            let bytes = Self.lines(events.map(\.json))
+            guard size(of: Self.events) + bytes.count <= Self.eventsBytesMax else {
+                return try rewrite(timeline)
+            }
+            try files.append(bytes, to: Self.events)
+        case .daily(let days, let timeline):
+            if !days.isEmpty { try files.replace(Self.costs, with: Self.lines(days)) }
+            if size(of: Self.events) > 0 { try rewrite(timeline) }
+        case .versions(let json): try files.replace(Self.versions, with: Self.lines([json]))
+        }
+    }
+
+    /// Writes the newest events. A quarter of the limit stays free, so that this is rarely needed.
+    private func rewrite(_ timeline: Timeline) throws(SystemFailure) {
+        var lines: [[UInt8]] = []
+        var space = Self.eventsBytesMax / 4 * 3
+        for event in timeline.select({ _ in true }) {
+            let line = Self.lines([event.json])
+            space -= line.count
+            guard space >= 0 else { break }
+            lines.append(line)
+        }
+        try files.replace(Self.events, with: lines.reversed().reduce(into: []) { $0 += $1 })
+    }
+
+    private static func lines(_ values: [JSONValue]) -> [UInt8] {
+        values.reduce(into: []) { $0 += $1.bytes + [0x0A] }
+    }
+}

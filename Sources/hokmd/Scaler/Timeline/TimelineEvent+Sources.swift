@@ -1,0 +1,67 @@
+internal import JSON
+internal import Link
+internal import Policy
+
+/// Creates the events for decisions and for what nodes report.
+extension TimelineEvent {
+    /// Returns nil if the decision changes nothing.
+    init?(_ decision: Decision) {
+        guard decision.outcome.acts, decision.target != decision.current else { return nil }
+        let figures = decision.figures.map { JSONValue.Member($0, .figure($1, digits: 4)) }
+        self.init(
+            id: Self.id(of: decision), at: decision.time, kind: .scaling, text: decision.line,
+            change: ScalingChange(
+                from: decision.current, to: decision.target,
+                others: decision.input.metrics.external.count, rule: decision.rule,
+                figures: figures, state: decision.target > decision.current ? .starting : .draining
+            ))
+    }
+
+    static func id(of decision: Decision) -> String {
+        "scaling:\(decision.time.milliseconds):\(decision.target)"
+    }
+
+    /// An event that only the active scaler records.
+    init(_ kind: Kind, _ text: String, at now: Moment) {
+        self.init(id: "\(kind.rawValue):\(now.milliseconds)", at: now, kind: kind, text: text)
+    }
+
+    /// - Parameter rooms: the number of rooms in the node's last report.
+    init(failed node: String, rooms: Int?, at time: Moment) {
+        let detail = rooms.map { $0 > 0 ? " with \(counted($0, "room"))" : "" } ?? ""
+        self.init(
+            id: "failed:\(node):\(time.milliseconds)", at: time, kind: .failure,
+            text: "\(node) failed\(detail)", node: node, group: Self.failedNodes)
+    }
+
+    /// Returns nil for a start, which `DeployWatch` handles.
+    init?(_ event: NodeEvent, rooms: Int?, at time: Moment) {
+        self.init(id: event.key, at: time, kind: .failure, text: "", node: event.node)
+        switch event.kind {
+        case .started: return nil
+        case .failed:
+            self = TimelineEvent(failed: event.node, rooms: rooms, at: time)
+            id = event.key
+        case .majorityLost, .majorityRegained:
+            let verb = event.kind == .majorityLost ? "lost the majority" : "regained the majority"
+            (text, group) = ("\(event.node) \(verb)", verb)
+        case .action:
+            (kind, text) = (.operator, Self.sentence(ofAction: event))
+            by = event.fields["by"] ?? event.fields["claimed"]
+            isClaimed = event.fields["claimed"] != nil
+        }
+    }
+
+    private static func sentence(ofAction event: NodeEvent) -> String {
+        let (action, subject) = (event.fields["action"] ?? "an action", event.fields["subject"])
+        switch (action, subject) {
+        case ("drain", _): return "Drained \(subject ?? event.node)"
+        case ("forget", let node?): return "Forgot \(node)"
+        case ("announce", let text?): return "Announced “\(text)”"
+        case ("policy switch", let name?): return "Switched the policy to \(name)"
+        case ("policy switch", nil): return "Switched the policy back to the file"
+        case ("log-level", let level?): return "Set the log level of \(event.node) to \(level)"
+        default: return "Ran \(action)" + (subject.map { " \($0)" } ?? "")
+        }
+    }
+}

@@ -13,11 +13,13 @@ public enum TableRequest: Equatable, Sendable {
     case back
     case replay(hand: Int)
     case report(Seat)
+    /// From the gateway: the socket is open, but the client answers no ping.
+    case silent
 }
 
 extension TableRequest {
     private enum Kind: UInt8 {
-        case sit, arrange, remove, options, start, again, back, replay, report
+        case sit, arrange, remove, options, start, again, back, replay, report, silent
     }
 
     public func encode(into writer: inout WireWriter) {
@@ -39,6 +41,7 @@ extension TableRequest {
         case .again(let isReady):
             writer.byte(Kind.again.rawValue)
             writer.flags([isReady])
+        case .silent: writer.byte(Kind.silent.rawValue)
         case .back: writer.byte(Kind.back.rawValue)
         case .replay(let hand):
             writer.byte(Kind.replay.rawValue)
@@ -61,6 +64,7 @@ extension TableRequest {
         case .options: self = .options(try TableOptions(whole: &reader))
         case .start: self = .start
         case .again: self = .again(isReady: try reader.flags(count: 1)[0])
+        case .silent: self = .silent
         case .back: self = .back
         case .replay: self = .replay(hand: try reader.count(max: Int(Int32.max)))
         case .report: self = .report(try Seat(from: &reader))

@@ -150,6 +150,12 @@ extension Room {
         if case .waiting = table.position.phase, !hasEnded, expiry.desertedSince == nil {
             free = table.position.freeSeats.count
         }
+        // The room would refuse some of the lobby's players, and the lobby would send them again.
+        if !table.identity.options.houseRules.isStandard
+            || attendance?.bans.removed.isEmpty == false
+        {
+            free = 0
+        }
         guard free != announcedVacancy else { return }
         announcedVacancy = free
         effects.append(.vacancy(code, freeSeats: free))

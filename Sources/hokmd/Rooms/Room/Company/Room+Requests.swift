@@ -7,9 +7,10 @@ extension Room {
     mutating func perform(
         _ request: TableRequest, of member: RoomMember, now: Milliseconds
     ) throws(ErrorCode) {
-        guard member.level > 1 else { throw .needsLevel2 }
+        guard member.level > 1 || request == .silent else { throw .needsLevel2 }
         switch (request, member.seat) {
         case (.replay, _): break  // It only has a reply.
+        case (.silent, let own): if let own { beginStandIn(for: own, now: now) }
         case (.report(let seat), _): try report(seat)
         case (.sit(let wanted, let name, let picture), nil):
             guard let name else { throw .badMessage }

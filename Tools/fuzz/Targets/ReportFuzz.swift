@@ -19,5 +19,6 @@ enum ReportFuzz {
         if let weight = try? ServerWeight.decode(bytes.span.bytes) {
             precondition(weight <= ServerWeight.max, "a weight exceeds its limit")
         }
+        QueryFuzz.decode(bytes)
     }
 }

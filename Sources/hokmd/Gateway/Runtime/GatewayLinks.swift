@@ -35,6 +35,7 @@ public final class GatewayLinks: ServerPort {
         // A node that also runs rooms sends its report from there. Otherwise the node's first event
         // loop sends it.
         sendsReports = local == nil && identity.loop == 1
+        hub.carry(reports.queries)
         hub.onEvent = { [unowned self] in handle($0) }
     }
 

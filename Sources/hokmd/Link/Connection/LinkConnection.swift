@@ -80,7 +80,7 @@ extension LinkConnection {
                     type, payload: payload.readableBytesSpan, now: now)
                 if effect == .deliver, let link {
                     hub.counters.framesReceived += 1
-                    hub.onEvent(.frame(type, payload, on: id, from: link.node))
+                    hub.received(type, payload, on: id, from: link.node)
                 } else {
                     perform(effect)
                 }

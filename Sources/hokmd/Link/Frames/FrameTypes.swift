@@ -14,4 +14,6 @@ extension FrameType {
     public static let scaler = FrameType(rawValue: 21)
     /// From a scaler to a server: its `ServerWeight`.
     public static let weight = FrameType(rawValue: 22)
+    /// Between any two nodes, from version 2 of the protocol on: a `QueryFrame`.
+    static let query = FrameType(rawValue: 23)
 }

@@ -37,6 +37,8 @@ public final class LinkHub {
     private var generator: Randomness
     private var timer: Scheduled<Void>?
     private var timerAt = Instant.never
+    /// The service whose queries the links carry, and this hub's number there.
+    private var queries: (service: QueryService, hub: Int)?
 
     public init(
         eventLoop: any EventLoop, identity: LinkIdentity, keyring: Keyring,
@@ -67,6 +69,18 @@ public final class LinkHub {
 
     /// The established links.
     public var links: [Link] { connections.values.compactMap(\.link) }
+
+    /// Lets the links carry the queries of admin ports. Must be called before the first link exists.
+    package func carry(_ service: QueryService) {
+        let bound = NIOLoopBound(self, eventLoop: eventLoop)
+        let number = service.attach { frame, link in
+            bound.eventLoop.execute {
+                let payload = frame.encode()
+                bound.value.send(.query, payload.span.bytes, on: link)
+            }
+        }
+        queries = (service, number)
+    }
 
     /// Replaces the keyring. New links use its primary key, and links whose key was removed are
     /// ended.
@@ -140,6 +154,7 @@ extension LinkHub {
     /// closed.
     public func stop() -> EventLoopFuture<Void> {
         eventLoop.preconditionInEventLoop()
+        if let queries { queries.service.detach(hub: queries.hub) }
         let closed = sockets.stop()
         perform(registry.stop())
         return closed
@@ -203,7 +218,17 @@ extension LinkHub {
         registry.established(link.id, with: LinkEndpoint(link.peer), now: now)
         counters.up += 1
         log.up(link)
+        if let queries { queries.service.linkUp(link, hub: queries.hub) }
         onEvent(.up(link))
+    }
+
+    func received(_ type: FrameType, _ payload: ByteBuffer, on link: LinkID, from node: NodeID) {
+        guard type == .query, let queries else {
+            return onEvent(.frame(type, payload, on: link, from: node))
+        }
+        // A query that can't be decoded times out. Closing the link would pause games.
+        guard let frame = try? QueryFrame(decoding: payload.readableBytesSpan) else { return }
+        queries.service.receive(frame, on: link, hub: queries.hub, own: NodeID(name: identity.name))
     }
 
     /// - Parameter link: `nil` if the connection ended before its link was established.
@@ -214,6 +239,7 @@ extension LinkHub {
         counters.count(ending, role: connection.role, wasUp: link != nil)
         guard let link else { return log.failed(connection, ending, now: now) }
         log.down(link, ending)
+        if let queries { queries.service.linkDown(link.id, hub: queries.hub) }
         onEvent(.down(link, ending))
     }
 }

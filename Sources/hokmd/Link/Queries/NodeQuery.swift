@@ -22,4 +22,7 @@ package struct NodeQuery: Hashable, Sendable {
         self.topic = topic
         self.parameters = parameters
     }
+
+    /// Whether the query is for the cluster's last hour, which every node stores.
+    package var isLive: Bool { topic == .history && parameters["range"] == "live" }
 }

@@ -27,6 +27,9 @@ public final class ReportStore: Sendable {
 
     private let state = Mutex(State())
 
+    /// Fetches from other nodes what their reports do not contain.
+    package let queries = QueryService()
+
     public init() {}
 
     /// The latest report of this node.

@@ -47,6 +47,7 @@ final class RoomsLoop {
             settings: settings, tokens: tokens, instance: instance,
             wasSingleNode: gossip.wasSingleNode,
             using: &system, newSecret: Seed.random)
+        hub.carry(reports.queries)
         hub.onEvent = { [unowned self] in handle($0) }
         reporting = loop.scheduleRepeatedTask(
             initialDelay: .zero, delay: gossip.timeScale.amount(RoomServer.reportInterval)

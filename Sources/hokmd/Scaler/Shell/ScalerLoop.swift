@@ -55,6 +55,7 @@ final class ScalerLoop {
             records, store: options.stateFolder.map(RecordStore.init), reports: reports, loop: loop,
             disk: disk, log: log)
         provisioner = options.ports.provisioner(node.plan)
+        hub.carry(reports.queries)
         hub.onEvent = { [unowned self] in handleLinkEvent($0) }
     }
 

@@ -1,0 +1,110 @@
+package import Core
+internal import Synchronization
+
+/// Sends requests to other nodes and answers theirs, over the links of all hubs of this node. It
+/// carries out the effects of a `QueryRouter`, and may be used on any thread.
+package final class QueryService: Sendable {
+    package typealias Handler = @Sendable (NodeRequest) async -> NodeAnswer
+    /// Queues a frame for a link. It is called with the lock held, so that it is never called after
+    /// `detach`, when the hub's event loop may have ended.
+    typealias Sender = @Sendable (QueryFrame, LinkID) -> Void
+
+    private struct State {
+        var router = QueryRouter()
+        var senders: [Int: Sender] = [:]
+        var lastHub = 0
+        var waiters: [UInt64: CheckedContinuation<Result<[UInt8], QueryFailure>, Never>] = [:]
+        var handler: Handler = { _ in .refused(.unavailable, "the node is starting") }
+    }
+
+    private let state = Mutex(State())
+
+    package init() {}
+
+    /// Sets the function that answers the requests of other nodes.
+    package func onRequest(_ handler: @escaping Handler) { state.withLock { $0.handler = handler } }
+
+    /// Sends a request to another node and returns its answer.
+    package func send(
+        _ request: NodeRequest, to node: NodeID, within time: Duration
+    ) async throws(QueryFailure) -> NodeAnswer {
+        let body = request.encode()
+        let result = await withCheckedContinuation { waiter in
+            run { state in
+                let (id, effects) = state.router.request(body, to: node, within: time)
+                state.waiters[id] = waiter
+                return effects
+            }
+        }
+        let reply = try result.get()
+        guard let answer = try? NodeAnswer(decoding: reply.span.bytes) else { throw .noAnswer }
+        return answer
+    }
+
+    // MARK: Hubs
+
+    /// Registers a hub and returns its number.
+    func attach(_ sender: @escaping Sender) -> Int {
+        state.withLock { state in
+            state.lastHub += 1
+            state.senders[state.lastHub] = sender
+            return state.lastHub
+        }
+    }
+
+    func detach(hub: Int) {
+        run { state in
+            state.senders[hub] = nil
+            return state.router.linksDown { $0.hub == hub }
+        }
+    }
+
+    func linkUp(_ link: Link, hub: Int) {
+        // Nodes dial servers only.
+        let peer = QueryRouter.Peer(
+            node: link.node, isServer: link.direction == .dialled,
+            answersQueries: link.version >= ProtocolRange.extended)
+        state.withLock { $0.router.linkUp(.init(hub: hub, link: link.id), to: peer) }
+    }
+
+    func linkDown(_ link: LinkID, hub: Int) {
+        run { $0.router.linksDown { $0 == .init(hub: hub, link: link) } }
+    }
+
+    func receive(_ frame: QueryFrame, on link: LinkID, hub: Int, own: NodeID) {
+        run { $0.router.receive(frame, on: .init(hub: hub, link: link), own: own) }
+    }
+
+    // MARK: Effects
+
+    private func run(_ event: (inout State) -> [QueryRouter.Effect]) {
+        state.withLock { state in
+            for effect in event(&state) { perform(effect, in: &state) }
+        }
+    }
+
+    private func perform(_ effect: QueryRouter.Effect, in state: inout State) {
+        switch effect {
+        case .send(let frame, let route): state.senders[route.hub]?(frame, route.link)
+        case .finish(let id, let result):
+            state.waiters.removeValue(forKey: id)?.resume(returning: result)
+        case .startTimer(let id, let time):
+            Task {
+                try? await Task.sleep(for: time)
+                run { $0.router.expire(id) }
+            }
+        case .answer(let body, let id, let route):
+            Task { [handler = state.handler] in
+                let reply = await Self.answer(body, with: handler).encode()
+                run { _ in [.send(.reply(id: id, .success(reply)), on: route)] }
+            }
+        }
+    }
+
+    private static func answer(_ body: [UInt8], with handler: Handler) async -> NodeAnswer {
+        guard let request = try? NodeRequest(decoding: body.span.bytes) else {
+            return .refused(.unsupported, "the node's version does not support this request")
+        }
+        return await handler(request)
+    }
+}

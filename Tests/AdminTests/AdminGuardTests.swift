@@ -12,9 +12,10 @@ import Testing
         _ method: AdminRequest.Method, _ path: String,
         _ headers: [String: [String]], body: [UInt8] = [], token: AdminToken? = nil
     ) -> Int? {
-        let accessGuard = AdminGuard(host: "ops.internal", token: token)
-        return accessGuard.refusal(
-            of: AdminRequest(method, path, headers: headers, body: body))?.status
+        let accessGuard = AdminGuard(host: "ops.internal", tokens: token.map { [$0] } ?? [])
+        let request = AdminRequest(method, path, headers: headers, body: body)
+        guard case .refused(let response, _) = accessGuard.verdict(on: request) else { return nil }
+        return response.status
     }
 
     @Test(arguments: [
@@ -103,8 +104,9 @@ import Testing
     @Test func `a token is one line of a file that only its owner may read`() throws {
         let folder = try TemporaryFolder()
         let file = folder.write("token", "0123456789abcdef\n")
-        #expect(try AdminToken(file: file).matches("0123456789abcdef"))
-        #expect(try !AdminToken(file: file).matches("0123456789abcdee"))
+        let tokens = try TokenFile(path: file).tokens
+        #expect(AdminToken.owner(of: "0123456789abcdef", among: tokens) == Operator())
+        #expect(AdminToken.owner(of: "0123456789abcdee", among: tokens) == nil)
     }
 
     @Test(
@@ -116,7 +118,7 @@ import Testing
     func `an invalid token file is refused`(text: String, mode: mode_t) throws {
         let folder = try TemporaryFolder()
         let file = folder.write("token", text, mode: mode)
-        #expect(throws: AdminToken.FileError.self) { _ = try AdminToken(file: file) }
-        #expect(throws: AdminToken.FileError.self) { _ = try AdminToken(file: "\(file).not") }
+        #expect(throws: TokenFile.FileError.self) { _ = try TokenFile(path: file) }
+        #expect(throws: TokenFile.FileError.self) { _ = try TokenFile(path: "\(file).not") }
     }
 }

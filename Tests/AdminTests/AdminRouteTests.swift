@@ -1,3 +1,4 @@
+import Link
 import Testing
 
 @testable import Admin
@@ -15,7 +16,7 @@ import Testing
             ("/readyz", .readiness),
             ("/v1/status", .status), ("/v1/members", .members), ("/v1/members?x=1", .members),
             ("/v1/rooms", .rooms(limit: 10_000)), ("/v1/rooms?limit=5", .rooms(limit: 5)),
-            ("/v1/rooms/0A1B2C", .room("0A1B2C")), ("/v1/scaling", .scaling),
+            ("/v1/rooms/0A1B2C", .room("0A1B2C")), ("/v1/scaling", .query(NodeQuery(.scaling))),
             ("/v1/scaling/trace", .scalingTrace), ("/v1/keys", .keys),
             ("/v1/log-level", .logLevel),
         ] as [(String, AdminRoute)])

@@ -166,7 +166,7 @@ import Testing
         do {
             let server = try await AdminServer.start(
                 configuration, group: MultiThreadedEventLoopGroup.singleton, source: FakeSource(),
-                metrics: MetricsRegistry(), log: quiet)
+                cluster: FakeCluster(), metrics: MetricsRegistry(), log: quiet)
             await server.stop()
             return nil
         } catch {
@@ -186,14 +186,14 @@ import Testing
         #expect(open?.description.contains("without TLS") == true)
         configuration.secure = { _ in [NoTLS()] }
         let address = try SocketAddress(ipAddress: host, port: 0)
-        #expect(try AdminServer.protection(configuration, address) != nil)
+        #expect(try AdminServer.protection(configuration, address).count == 1)
     }
 
     /// As the resolver gives 127.0.0.1 where a machine has IPv6 alone: there no node started.
     @Test func `loopback may come as an address of IPv6`() throws {
         let configuration = AdminConfiguration(host: "127.0.0.1", port: 0)
         let address = try SocketAddress(ipAddress: "::ffff:127.0.0.1", port: 0)
-        #expect(try AdminServer.protection(configuration, address) == nil)
+        #expect(try AdminServer.protection(configuration, address).isEmpty)
         #expect(!Loopback.includes("::ffff:10.0.0.1") && !Loopback.includes("::ffff:"))
     }
 
@@ -206,7 +206,7 @@ import Testing
         }
         let server = try await AdminServer.start(
             configuration, group: MultiThreadedEventLoopGroup.singleton, source: FakeSource(),
-            metrics: MetricsRegistry(), log: quiet)
+            cluster: FakeCluster(), metrics: MetricsRegistry(), log: quiet)
         let answer = try await get("/healthz", port: server.address.port ?? 0)
         await server.stop()
         #expect(answer.status == 200 && made.value == 1)

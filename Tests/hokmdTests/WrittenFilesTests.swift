@@ -52,11 +52,11 @@ import Testing
     @Test func `a token file is read in any encoding`() throws {
         let token = String(repeating: "t", count: 512)
         for bytes in Self.encodings(token) {
-            #expect(try with(bytes) { try AdminToken.text(ofFile: $0) } == token)
+            #expect(try with(bytes) { try TokenFile(path: $0).lines[0].bearer } == token)
         }
         for text in ["\(token)t", "\(token)\nmore", "short", "with a space in it"] {
-            #expect(throws: AdminToken.FileError.self) {
-                try with(Array(text.utf8)) { try AdminToken.text(ofFile: $0) }
+            #expect(throws: TokenFile.FileError.self) {
+                try with(Array(text.utf8)) { try TokenFile(path: $0) }
             }
         }
     }

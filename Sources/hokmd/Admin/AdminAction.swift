@@ -1,5 +1,5 @@
 /// An action that an operator can request.
-package enum AdminAction: Equatable, Sendable {
+package enum AdminAction: Hashable, Sendable {
     /// Moves a node's rooms and players to other nodes, so that it can be stopped. Nil means the
     /// node that receives the request.
     case drain(node: String?)
@@ -18,6 +18,9 @@ package enum AdminAction: Equatable, Sendable {
     /// lose their seats.
     case revokeKey(id: String)
     case setLogLevel(String)
+    /// Puts another policy in force without changing the policy file; nil returns to the file's
+    /// policy. `until` is an RFC 3339 time, and `by` the operator's name.
+    case switchPolicy(String?, until: String? = nil, by: String? = nil)
 
     /// The action's name in the audit log.
     package var name: String {
@@ -30,7 +33,16 @@ package enum AdminAction: Equatable, Sendable {
         case .removeKey: "keys remove"
         case .revokeKey: "keys remove --now"
         case .setLogLevel: "log-level"
+        case .switchPolicy: "policy switch"
         }
+    }
+
+    /// The action's fields in the audit log.
+    var fields: [(key: String, value: String)] {
+        var fields = [(key: "action", value: name)]
+        if let subject { fields.append(("subject", subject)) }
+        if case .switchPolicy(_, let until?, _) = self { fields.append(("until", until)) }
+        return fields
     }
 
     /// What the action applies to, as the logs may show it; nil if there is nothing to add or it is
@@ -43,6 +55,7 @@ package enum AdminAction: Equatable, Sendable {
         case .addKey: nil
         case .useKey(let id), .removeKey(let id), .revokeKey(let id): id
         case .setLogLevel(let level): level
+        case .switchPolicy(let policy, _, _): policy
         }
     }
 }

@@ -2,8 +2,8 @@ import Gossip
 
 /// The limits of the admin port.
 package enum AdminLimits {
-    /// Simultaneous connections: a few scrapers, dashboards and operators.
-    package static let connectionsMax = 128
+    /// Simultaneous connections: a hundred browsers with up to six each, and scrapers and commands.
+    package static let connectionsMax = 768
     /// Bytes of a request's header fields. A browser with many cookies sends a few thousand.
     package static let headBytesMax = 16 << 10
     /// Bytes of a request's body. The longest is a key or an announcement, with JSON escapes.
@@ -19,4 +19,10 @@ package enum AdminLimits {
     package static let announcementBytesMax = GossipLimits.announcementBytesMax
     /// Bytes of the token in a token file.
     package static let tokenBytes = 16...512
+    /// Bytes of a token file: several hundred operators.
+    static let tokenFileBytesMax = 64 << 10
+    /// Bytes of an operator's name.
+    static let nameBytesMax = 64
+    /// Bytes of a parameter that is forwarded to another node: a time, or the name of a policy.
+    static let parameterBytesMax = 200
 }

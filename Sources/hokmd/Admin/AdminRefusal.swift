@@ -9,6 +9,8 @@ package struct AdminRefusal: Error, Equatable, Sendable {
         case conflict
         /// Temporarily impossible: there is no quorum, or the node is not ready.
         case unavailable
+        /// No scaler runs in the cluster.
+        case noScaler = "no_scaler"
         /// This mode or version does not support it.
         case unsupported
         /// The audit log can't be written, so no action is allowed.

@@ -66,7 +66,8 @@ extension Failure {
         ProcessExit.now(code: failure.code.rawValue)
     }
 
-    private static func printError(_ reason: String) {
+    /// Writes one line to standard error.
+    static func printError(_ reason: String) {
         let line = reason.split(whereSeparator: \.isNewline).joined(separator: "; ")
         let bytes = Array("hokmd: \(line)\n".utf8)
         write(STDERR_FILENO, bytes, bytes.count)

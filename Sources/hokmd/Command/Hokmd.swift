@@ -19,7 +19,8 @@ struct Hokmd: AsyncParsableCommand {
         version: version,
         subcommands: [
             RunCommand.self, StatusCommand.self, TopCommand.self, MembersCommand.self,
-            RoomsCommand.self, DrainCommand.self, ForgetCommand.self, AnnounceCommand.self,
+            RoomsCommand.self, CostCommand.self, DrainCommand.self, ForgetCommand.self,
+            AnnounceCommand.self,
             KeysCommand.self, LogLevelCommand.self, AuditCommand.self, CheckCommand.self,
             KeygenCommand.self, VerifyCommand.self, PolicyCommand.self, LoadCommand.self,
         ],

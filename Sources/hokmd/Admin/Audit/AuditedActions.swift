@@ -3,11 +3,12 @@ internal import Synchronization
 
 /// Carries out operators' actions and records each one in the audit log, first the request and then
 /// the outcome. An action that can't be recorded is refused.
-struct AuditedActions: Sendable {
+final class AuditedActions: Sendable {
     /// Nil if the node has no audit log. Actions are then only in the daemon's log.
-    var audit: AuditLog?
-    var log: Logger
+    private let audit: AuditLog?
+    private let log: Logger
     private let throttle = RefusalThrottle()
+    private let logins = Mutex(LoginThrottle())
 
     init(audit: AuditLog?, log: Logger) {
         self.audit = audit
@@ -15,11 +16,9 @@ struct AuditedActions: Sendable {
     }
 
     func perform(
-        _ action: AdminAction, on source: any AdminSource, peer: String
+        _ action: AdminAction, on source: any AdminSource, for requester: Requester
     ) async throws(AdminRefusal) -> String {
-        var fields: [(key: String, value: String)] = [("action", action.name)]
-        if let subject = action.subject { fields.append(("subject", subject)) }
-        fields.append(("from", peer))
+        let fields = action.fields + requester.fields
         if let audit {
             do {
                 try await audit.record(AuditEvent("action", fields))
@@ -41,19 +40,19 @@ struct AuditedActions: Sendable {
     }
 
     /// Records a request that the admin port refused.
-    func refused(_ status: Int, path: String, peer: String) {
+    func refused(_ status: Int, path: String, of requester: Requester) {
         guard let suppressed = throttle.next(at: SystemClock.nanoseconds) else { return }
-        let fields = [
-            ("status", "\(status)"), ("path", String(path.prefix(100))), ("from", peer),
-            ("suppressed", "\(suppressed)"),
-        ].map { (key: $0.0, value: $0.1) }
+        var fields = [(key: "status", value: "\(status)"), ("path", String(path.prefix(100)))]
+        fields += requester.fields
+        fields.append(("suppressed", "\(suppressed)"))
         log.warning("admin request refused", metadata: metadata(fields))
         audit?.note(AuditEvent("denied", fields))
     }
 
-    /// Records a valid token on a new connection.
-    func loggedIn(peer: String) {
-        audit?.note(AuditEvent("login", [("from", peer)]))
+    /// Records a request with a valid token, unless one of this sender was recorded recently.
+    func loggedIn(_ requester: Requester) {
+        guard let audit, logins.withLock({ $0.admit(requester, at: .now) }) else { return }
+        audit.note(AuditEvent("login", requester.fields))
     }
 
     private func conclude(_ fields: [(key: String, value: String)]) async {

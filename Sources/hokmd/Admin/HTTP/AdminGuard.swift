@@ -10,19 +10,46 @@ internal import Gateway
 struct AdminGuard: Sendable {
     /// The host in the port's configuration.
     var host: String
-    var token: AdminToken?
+    /// Empty if the port requires no token.
+    var tokens: [AdminToken]
 
-    /// - Returns: the response that refuses the request; nil if the request is allowed.
-    func refusal(of request: AdminRequest) -> AdminResponse? {
+    enum Verdict {
+        /// The operator is nil if the request needed no token.
+        case allowed(Operator?)
+        /// The operator is set if the token is valid, but its role does not allow the request.
+        case refused(AdminResponse, Operator? = nil)
+    }
+
+    func verdict(on request: AdminRequest) -> Verdict {
         // Health probes send any `Host` or none, and the response reveals only the node's health.
-        guard !request.isHealthCheck else { return nil }
+        guard !request.isHealthCheck else { return .allowed(nil) }
+        if let refusal = refusal(ofOrigin: request) { return .refused(refusal) }
+        // The dashboard's page contains no data.
+        guard !tokens.isEmpty, request.path != "/" else { return .allowed(nil) }
+        guard let given = Self.bearer(request),
+            let owner = AdminToken.owner(of: given, among: tokens)
+        else {
+            return .refused(
+                AdminResponse(
+                    401, error: "unauthorized", reason: "needs the admin port's token",
+                    headers: [AdminResponse.Header("WWW-Authenticate", "Bearer")]))
+        }
+        guard owner.role == .operate || request.method != .post else {
+            let reason = "this token has the role look; actions need the role operate"
+            return .refused(AdminResponse(403, error: "forbidden", reason: reason), owner)
+        }
+        return .allowed(owner)
+    }
+
+    /// The response to a request that another web page may have caused; nil for any other request.
+    private func refusal(ofOrigin request: AdminRequest) -> AdminResponse? {
         guard let host = request.header("host") else {
             return AdminResponse(
                 400, error: "invalid", reason: "exactly one Host header is required")
         }
         // With a token, requests from other pages fail anyway, and a remote node can be reached
         // under many names.
-        guard token != nil || isOurs(host) else {
+        guard !tokens.isEmpty || isOurs(host) else {
             return AdminResponse(
                 421, error: "misdirected", reason: "this port answers to its own address only")
         }
@@ -33,13 +60,6 @@ struct AdminGuard: Sendable {
         if request.method == .post, !request.body.isEmpty, !hasJSON(request) {
             return AdminResponse(
                 415, error: "invalid", reason: "a body must be application/json")
-        }
-        // The dashboard's page contains no data.
-        guard let token, request.path != "/" else { return nil }
-        guard let given = Self.bearer(request), token.matches(given) else {
-            return AdminResponse(
-                401, error: "unauthorized", reason: "needs the admin port's token",
-                headers: [AdminResponse.Header("WWW-Authenticate", "Bearer")])
         }
         return nil
     }

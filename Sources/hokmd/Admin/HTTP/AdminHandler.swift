@@ -8,6 +8,8 @@ final class AdminHandler: ChannelInboundHandler {
     typealias OutboundOut = HTTPServerResponsePart
 
     private let responder: AdminResponder
+    /// The client's IP address.
+    private let peer: String
     private var state = State.awaitingHead
     private var isFirst = true
     /// The client has closed its sending direction, but may still wait for a response.
@@ -23,7 +25,8 @@ final class AdminHandler: ChannelInboundHandler {
         case draining
     }
 
-    init(responder: AdminResponder) {
+    init(responder: AdminResponder, peer: String) {
+        self.peer = peer
         self.responder = responder
     }
 
@@ -71,14 +74,21 @@ final class AdminHandler: ChannelInboundHandler {
     private func answer(
         _ request: AdminRequest, head: HTTPRequestHead, context: ChannelHandlerContext
     ) {
-        let (responder, loop) = (responder, context.eventLoop)
-        let peer = context.remoteAddress?.ipAddress ?? "?"
-        let isFirst = isFirst
-        self.isFirst = false
-        let promise = loop.makePromise(of: AdminResponse.self)
-        promise.completeWithTask {
-            await responder.respond(to: request, from: peer, isFirst: isFirst)
+        let reply = responder.reply(to: request, from: peer, isFirst: isFirst)
+        isFirst = false
+        switch reply {
+        case .ready(let response): finish(response, closes: !head.isKeepAlive, context: context)
+        case .later(let response): wait(for: response, head: head, context: context)
         }
+    }
+
+    private func wait(
+        for response: @escaping @Sendable () async -> AdminResponse, head: HTTPRequestHead,
+        context: ChannelHandlerContext
+    ) {
+        let loop = context.eventLoop
+        let promise = loop.makePromise(of: AdminResponse.self)
+        promise.completeWithTask { await response() }
         let bound = NIOLoopBound((self, context), eventLoop: loop)
         let deadline = loop.scheduleTask(in: TimeAmount(AdminLimits.answerTimeMax)) {
             let late = AdminResponse(504, error: "unavailable", reason: "no answer in time")

@@ -58,12 +58,29 @@ struct AdminRequest: Equatable, Sendable {
         return values[0]
     }
 
-    /// The value of a query parameter. Percent encoding is not decoded: no valid value needs it.
+    /// The value of a query parameter. A `+` stays what it is, because times contain it.
     func parameter(_ name: String) -> String? {
         for pair in query.split(separator: "&") {
             let parts = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-            if parts[0] == name { return parts.count > 1 ? String(parts[1]) : "" }
+            if parts[0] == name { return parts.count > 1 ? Self.decoded(parts[1]) : "" }
         }
         return nil
+    }
+
+    /// Decodes percent encoding (RFC 3986 section 2.1). A `%` without two hex digits is kept.
+    private static func decoded(_ text: Substring) -> String {
+        var rest = text.utf8
+        var bytes: [UInt8] = []
+        while let byte = rest.popFirst() {
+            let digits = rest.prefix(byte == UInt8(ascii: "%") ? 2 : 0)
+                .compactMap { Character(Unicode.Scalar($0)).hexDigitValue }
+            guard digits.count == 2 else {
+                bytes.append(byte)
+                continue
+            }
+            bytes.append(UInt8(digits[0] * 16 + digits[1]))
+            rest.removeFirst(2)
+        }
+        return String(decoding: bytes, as: UTF8.self)
     }
 }

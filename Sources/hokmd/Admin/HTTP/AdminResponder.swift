@@ -1,34 +1,65 @@
-internal import Logging
+internal import JSON
+internal import Link
 
 /// Answers admin requests: checks access, finds the route, and gets the data from the source. It
 /// handles no sockets.
 struct AdminResponder: Sendable {
-    var accessGuard: AdminGuard
+    /// The host in the port's configuration.
+    var host: String
+    /// Nil if the port requires no token.
+    var tokens: CurrentTokens?
     var source: any AdminSource
+    var cluster: any ClusterSource
     /// Returns the metrics in Prometheus' text format.
     var metrics: @Sendable () async -> [UInt8]
     var actions: AuditedActions
+    let cache = ResponseCache()
 
     /// - Parameter isFirst: whether this is the connection's first request.
-    func respond(
-        to request: AdminRequest, from peer: String, isFirst: Bool
-    ) async -> AdminResponse {
-        if let refusal = accessGuard.refusal(of: request) {
-            actions.refused(refusal.status, path: request.path, peer: peer)
-            return refusal
-        }
-        if isFirst, accessGuard.token != nil, request.headers["authorization"] != nil {
-            actions.loggedIn(peer: peer)
-        }
-        do throws(AdminRequestError) {
-            let route = try AdminRoute(request)
-            return await answer(route, peer: peer)
-        } catch {
-            return error.response
+    func reply(to request: AdminRequest, from peer: String, isFirst: Bool) -> AdminReply {
+        let accessGuard = AdminGuard(host: host, tokens: tokens?.tokens(at: .now) ?? [])
+        switch accessGuard.verdict(on: request) {
+        case .refused(let response, let owner):
+            let requester = Requester(address: peer, name: owner?.name)
+            actions.refused(response.status, path: request.path, of: requester)
+            return .ready(response)
+        case .allowed(let owner):
+            let requester = Requester(address: peer, name: owner?.name)
+            if owner != nil { actions.loggedIn(requester) }
+            do throws(AdminRequestError) {
+                let route = try AdminRoute(request)
+                let reply = reply(for: route, to: requester, isFirst: isFirst)
+                guard route == .status else { return reply }
+                let json = (owner ?? Operator()).json(hasTokens: tokens != nil)
+                return reply.map { $0.adding("operator", json) }
+            } catch {
+                return .ready(error.response)
+            }
         }
     }
 
-    private func answer(_ route: AdminRoute, peer: String) async -> AdminResponse {
+    private func reply(for route: AdminRoute, to requester: Requester, isFirst: Bool) -> AdminReply
+    {
+        let compute: @Sendable () async -> AdminResponse = { await answer(route, to: requester) }
+        guard let lifetime = Self.cacheLifetime(of: route, isFirst: isFirst) else {
+            return .later(compute)
+        }
+        return cache.reply(for: route, lifetime: lifetime, compute: compute)
+    }
+
+    /// How long a response is reused; nil if it is computed for this request alone.
+    private static func cacheLifetime(of route: AdminRoute, isFirst: Bool) -> Duration? {
+        switch route {
+        // Commands and scripts connect for each request, and act on the present state. Dashboards
+        // keep their connections.
+        case .status, .query(NodeQuery(.scaling), _): isFirst ? nil : .seconds(1)
+        // The live figures get a new point every 5 seconds.
+        case .query(let query, _): query.isLive ? .seconds(5) : .seconds(10)
+        default: nil
+        }
+    }
+
+    private func answer(_ route: AdminRoute, to requester: Requester) async -> AdminResponse {
         switch route {
         case .dashboard: return Dashboard.response
         case .metrics:
@@ -48,7 +79,7 @@ struct AdminResponder: Sendable {
                 return AdminResponse(404, error: "not_found", reason: "there is no room \(code)")
             }
             return AdminResponse(room)
-        case .scaling: return AdminResponse(await source.scaling())
+        case .query(let query, let node): return await answer(query, about: node)
         case .scalingTrace:
             guard let trace = await source.scalingTrace() else {
                 return AdminResponse(404, error: "not_found", reason: "this node runs no scaler")
@@ -57,13 +88,39 @@ struct AdminResponder: Sendable {
                 200, contentType: "text/csv; charset=utf-8", body: Array(trace.utf8))
         case .keys: return AdminResponse(await source.keys())
         case .logLevel: return AdminResponse(LogLevelReport(level: await source.logLevel()))
-        case .perform(let action):
-            do throws(AdminRefusal) {
-                let done = try await actions.perform(action, on: source, peer: peer)
-                return AdminResponse(ActionReport(done: done))
-            } catch {
+        case .perform(let action, let claimed):
+            var requester = requester
+            requester.claimed = claimed
+            return await perform(action, for: requester)
+        }
+    }
+
+    private func answer(_ query: NodeQuery, about node: String?) async -> AdminResponse {
+        do throws(AdminRefusal) {
+            let answer = try await cluster.answer(query, about: node)
+            return AdminResponse(object: answer.json).adding("answered_by", .string(answer.node))
+        } catch {
+            guard query.topic == .scaling, error.code != .invalid else {
                 return AdminResponse(error)
             }
+            // Every node has a summary from the load reports.
+            return AdminResponse(await source.scaling())
+        }
+    }
+
+    private func perform(_ action: AdminAction, for requester: Requester) async -> AdminResponse {
+        var action = action
+        if case .switchPolicy(let policy, let until, _) = action {
+            action = .switchPolicy(policy, until: until, by: requester.name ?? requester.claimed)
+        }
+        do throws(AdminRefusal) {
+            let done = try await actions.perform(action, on: source, for: requester)
+            let fields = action.fields + requester.fields
+            await cluster.recordAction(Dictionary(fields.map { ($0.key, $0.value) }) { $1 })
+            cache.removeAll()
+            return AdminResponse(ActionReport(done: done))
+        } catch {
+            return AdminResponse(error)
         }
     }
 }

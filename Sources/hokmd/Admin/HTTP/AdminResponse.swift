@@ -24,9 +24,11 @@ struct AdminResponse: Equatable, Sendable {
         self.headers = headers
     }
 
-    /// A report as JSON, with a line feed for people who use curl.
-    init(_ report: some AdminReport) {
-        self.init(200, contentType: Self.json, body: report.json + [UInt8(ascii: "\n")])
+    init(_ report: some AdminReport) { self.init(object: report.json) }
+
+    /// A JSON object, with a line feed for people who use curl.
+    init(object: [UInt8]) {
+        self.init(200, contentType: Self.json, body: object + [UInt8(ascii: "\n")])
     }
 
     init(_ status: Int, text: String) {
@@ -54,9 +56,19 @@ struct AdminResponse: Equatable, Sendable {
             case .notFound: 404
             case .conflict: 409
             case .unsupported: 501
-            case .unavailable, .unaudited: 503
+            case .unavailable, .noScaler, .unaudited: 503
             }
         self.init(status, error: refusal.code.rawValue, reason: refusal.reason)
+    }
+
+    /// The response with one more member in its JSON object, which is not parsed for this.
+    func adding(_ key: String, _ value: JSONValue) -> AdminResponse {
+        guard status == 200, let end = body.lastIndex(of: UInt8(ascii: "}")) else { return self }
+        let member = JSONValue.object([.init(key, value)]).bytes.dropFirst().dropLast()
+        let isEmpty = body[..<end].last == UInt8(ascii: "{")
+        var response = self
+        response.body.insert(contentsOf: (isEmpty ? [] : [UInt8(ascii: ",")]) + member, at: end)
+        return response
     }
 
     private static let json = "application/json"

@@ -1,8 +1,7 @@
-internal import Game
-internal import JSON
+internal import Link
 
 /// The resource or action that a request addresses.
-enum AdminRoute: Equatable, Sendable {
+enum AdminRoute: Hashable, Sendable {
     case dashboard
     case metrics
     case health
@@ -11,11 +10,13 @@ enum AdminRoute: Equatable, Sendable {
     case members
     case rooms(limit: Int)
     case room(String)
-    case scaling
+    /// A query about one node, or about the cluster, that another node may have to answer.
+    case query(NodeQuery, node: String? = nil)
     case scalingTrace
     case keys
     case logLevel
-    case perform(AdminAction)
+    /// `claimed` is the name that the client gave itself.
+    case perform(AdminAction, claimed: String? = nil)
 
     /// Throws the error to respond with if no route matches.
     init(_ request: AdminRequest) throws(AdminRequestError) {
@@ -31,12 +32,20 @@ enum AdminRoute: Equatable, Sendable {
         case "/v1/status": self = .status
         case "/v1/members": self = .members
         case "/v1/rooms": self = .rooms(limit: try Self.limit(request))
-        case "/v1/scaling": self = .scaling
+        case "/v1/scaling": self = .query(try NodeQuery(.scaling, from: request))
+        case "/v1/history": self = .query(try NodeQuery(.history, from: request))
+        case "/v1/events": self = .query(try NodeQuery(.events, from: request))
+        case "/v1/costs": self = .query(try NodeQuery(.costs, from: request))
+        case "/v1/policies": self = .query(try NodeQuery(.policies, from: request))
         case "/v1/scaling/trace": self = .scalingTrace
         case "/v1/keys": self = .keys
         case "/v1/log-level" where !isPost: self = .logLevel
         case let path where path.hasPrefix("/v1/rooms/"):
             self = .room(String(path.dropFirst("/v1/rooms/".count)))
+        case let path where path.hasPrefix("/v1/nodes/"):
+            let parts = path.split(separator: "/", omittingEmptySubsequences: false)
+            guard parts.count == 5, parts[4] == "history" else { throw .notFound }
+            self = .query(try NodeQuery(.nodeHistory, from: request), node: String(parts[3]))
         default:
             self = try Self.action(request)
             return
@@ -48,37 +57,50 @@ enum AdminRoute: Equatable, Sendable {
         guard actionPaths.contains(request.path) else { throw .notFound }
         guard request.method == .post else { throw .method("POST") }
         let fields = try ActionFields(request.body)
-        switch request.path {
-        case "/v1/drain": return .perform(.drain(node: try fields.optional("node")))
-        case "/v1/announce": return .perform(.announce(try announcement(fields)))
-        case "/v1/forget": return .perform(.forget(node: try fields.required("node")))
-        case "/v1/log-level": return .perform(.setLogLevel(try fields.required("level")))
-        case "/v1/keys/add": return .perform(.addKey(try fields.required("key")))
-        case "/v1/keys/use": return .perform(.useKey(id: try fields.required("id")))
+        return .perform(
+            try action(at: request.path, fields),
+            claimed: try fields.line("by", "a name", bytesMax: AdminLimits.nameBytesMax))
+    }
+
+    private static func action(
+        at path: String, _ fields: ActionFields
+    ) throws(AdminRequestError) -> AdminAction {
+        switch path {
+        case "/v1/drain": return .drain(node: try fields.optional("node"))
+        case "/v1/announce":
+            let bytesMax = AdminLimits.announcementBytesMax
+            guard let text = try fields.line("text", "an announcement", bytesMax: bytesMax) else {
+                throw .invalid("needs \"text\"")
+            }
+            return .announce(text)
+        case "/v1/forget": return .forget(node: try fields.required("node"))
+        case "/v1/log-level": return .setLogLevel(try fields.required("level"))
+        case "/v1/policy/switch": return try policySwitch(fields)
+        case "/v1/keys/add": return .addKey(try fields.required("key"))
+        case "/v1/keys/use": return .useKey(id: try fields.required("id"))
         default:
             let id = try fields.required("id")
-            return .perform(try fields.flag("now") ? .revokeKey(id: id) : .removeKey(id: id))
+            return try fields.flag("now") ? .revokeKey(id: id) : .removeKey(id: id)
         }
     }
 
     private static let actionPaths: Set<String> = [
-        "/v1/drain", "/v1/announce", "/v1/forget", "/v1/log-level", "/v1/keys/add",
-        "/v1/keys/use", "/v1/keys/remove",
+        "/v1/drain", "/v1/announce", "/v1/forget", "/v1/log-level", "/v1/policy/switch",
+        "/v1/keys/add", "/v1/keys/use", "/v1/keys/remove",
     ]
 
-    private static func announcement(
-        _ fields: ActionFields
-    ) throws(AdminRequestError) -> String {
-        let text = try fields.required("text")
-        guard (1...AdminLimits.announcementBytesMax).contains(text.utf8.count),
-            text.unicodeScalars.allSatisfy({ $0.properties.generalCategory != .control }),
-            PlayerText.isVisible(text)
-        else {
-            throw .invalid(
-                "an announcement must have 1 to \(AdminLimits.announcementBytesMax) bytes, visible text and no line break"
-            )
+    private static func policySwitch(_ fields: ActionFields) throws(AdminRequestError)
+        -> AdminAction
+    {
+        // A misspelled key must not end a switch.
+        guard fields.contains("policy") else {
+            throw .invalid("needs \"policy\": a name, or null to go back to the file")
         }
-        return text
+        let bytesMax = AdminLimits.parameterBytesMax
+        let policy = try fields.line("policy", "a policy's name", bytesMax: bytesMax)
+        let until = try fields.line("until", "a time", bytesMax: bytesMax)
+        guard policy != nil || until == nil else { throw .invalid("\"until\" needs a policy") }
+        return .switchPolicy(policy, until: until)
     }
 
     private static func limit(_ request: AdminRequest) throws(AdminRequestError) -> Int {
@@ -87,44 +109,5 @@ enum AdminRoute: Equatable, Sendable {
             throw .invalid("limit must be from 1 to \(AdminLimits.roomsMax)")
         }
         return limit
-    }
-}
-
-/// The JSON members in the body of an action's request.
-private struct ActionFields {
-    private let value: JSONValue
-
-    /// An empty body means `{}`.
-    init(_ body: [UInt8]) throws(AdminRequestError) {
-        guard !body.isEmpty else {
-            value = .object([])
-            return
-        }
-        do {
-            value = try JSONValue.parse(body, depthMax: 4)
-        } catch {
-            throw .invalid("\(error)")
-        }
-        guard value.members != nil else { throw .invalid("the body must be an object") }
-    }
-
-    func required(_ key: StaticString) throws(AdminRequestError) -> String {
-        guard let text = try optional(key) else { throw .invalid("needs \"\(key)\"") }
-        return text
-    }
-
-    /// False if the field is missing.
-    func flag(_ key: StaticString) throws(AdminRequestError) -> Bool {
-        guard let field = value["\(key)"], !field.isNull else { return false }
-        guard let flag = field.bool else { throw .invalid("\"\(key)\" must be true or false") }
-        return flag
-    }
-
-    func optional(_ key: StaticString) throws(AdminRequestError) -> String? {
-        guard let field = value["\(key)"], !field.isNull else { return nil }
-        guard let text = field.string, !text.isEmpty else {
-            throw .invalid("\"\(key)\" must be text")
-        }
-        return text
     }
 }

@@ -26,16 +26,18 @@ package final class AdminServer: Sendable {
     ///   - audit: where actions are recorded before they are carried out; nil for no audit log.
     package static func start(
         _ configuration: AdminConfiguration, group: any EventLoopGroup, source: any AdminSource,
-        metrics: MetricsRegistry, audit: AuditLog? = nil, log: Logger
+        cluster: any ClusterSource, metrics: MetricsRegistry, audit: AuditLog? = nil, log: Logger
     ) async throws -> AdminServer {
         guard
             let wanted = SocketAddress.listening(on: configuration.host, port: configuration.port)
         else {
             throw ListenError.unknownHost(configuration.host)
         }
-        let token = try protection(configuration, wanted)
+        let tokens = try protection(configuration, wanted)
         let responder = AdminResponder(
-            accessGuard: AdminGuard(host: configuration.host, token: token), source: source,
+            host: configuration.host,
+            tokens: configuration.tokenFile.map { CurrentTokens(tokens, path: $0, log: log) },
+            source: source, cluster: cluster,
             metrics: { await metrics.exposition() },
             actions: AuditedActions(audit: audit, log: log))
         let connections = AdminConnections()
@@ -66,25 +68,25 @@ package final class AdminServer: Sendable {
         await connections.closeAll()
     }
 
-    /// Reads the configured token. Throws if the address requires a token or TLS that the
+    /// Reads the configured tokens. Throws if the address requires a token or TLS that the
     /// configuration lacks.
     static func protection(
         _ configuration: AdminConfiguration, _ address: SocketAddress
-    ) throws(AdminStartError) -> AdminToken? {
-        var token: AdminToken?
+    ) throws(AdminStartError) -> [AdminToken] {
+        var tokens: [AdminToken] = []
         if let file = configuration.tokenFile {
-            do throws(AdminToken.FileError) {
-                token = try AdminToken(file: file)
+            do throws(TokenFile.FileError) {
+                tokens = try TokenFile(path: file).tokens
             } catch { throw .token(error) }
         }
-        guard !Loopback.includes(address.ipAddress ?? "") else { return token }
+        guard !Loopback.includes(address.ipAddress ?? "") else { return tokens }
         var lacks: [String] = []
-        if token == nil { lacks.append("a token file") }
+        if tokens.isEmpty { lacks.append("a token file") }
         if configuration.secure == nil { lacks.append("TLS") }
         guard lacks.isEmpty else {
             throw .unprotected(address: text(address), lacks: lacks)
         }
-        return token
+        return tokens
     }
 
     private static func configure(
@@ -102,7 +104,8 @@ package final class AdminServer: Sendable {
             withDecoderLimitConfiguration: limits)
         let encoder = try pipeline.handler(type: HTTPResponseEncoder.self)
         try pipeline.addHandler(DateHandler(), position: .after(encoder))
-        try pipeline.addHandler(AdminHandler(responder: responder))
+        let peer = channel.remoteAddress?.ipAddress ?? "?"
+        try pipeline.addHandler(AdminHandler(responder: responder, peer: peer))
     }
 
     private static func text(_ address: SocketAddress) -> String {

@@ -3,7 +3,7 @@ package enum AdminStartError: Error, Equatable, CustomStringConvertible {
     /// The address is not loopback, and the token or the TLS certificate that this requires is
     /// missing.
     case unprotected(address: String, lacks: [String])
-    case token(AdminToken.FileError)
+    case token(TokenFile.FileError)
 
     package var description: String {
         switch self {

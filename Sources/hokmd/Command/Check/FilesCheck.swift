@@ -97,8 +97,8 @@ struct FilesCheck {
     private var adminPort: [CheckFinding] {
         let subject = "admin port"
         if let path = settings.adminTokenFile?.text {
-            do throws(AdminToken.FileError) {
-                _ = try AdminToken.text(ofFile: path)
+            do throws(TokenFile.FileError) {
+                _ = try TokenFile(path: path)
             } catch { return [CheckFinding(subject, .error, error.description)] }
         }
         guard !Loopback.includes(settings.admin.host) else { return [] }

@@ -119,8 +119,8 @@ struct MachineCheck {
     /// The name of the node that answers at the admin port; nil if none does.
     private var runningNode: String? {
         guard settings.admin.port != 0 else { return nil }
-        let token = settings.adminTokenFile.flatMap { try? AdminToken.text(ofFile: $0.text) }
-        let client = AdminClient(address: settings.admin, token: token)
+        let tokens = settings.adminTokenFile.flatMap { try? TokenFile(path: $0.text) }
+        let client = AdminClient(address: settings.admin, token: tokens?.lineForReading.bearer)
         return (try? client.get("/v1/status"))?.value["self"]?.string
     }
 

@@ -7,9 +7,10 @@ extension OperatorOptions {
     /// - Parameter flags: fields of the request that are true.
     func perform(_ path: String, _ fields: [(String, String?)], flags: [String] = []) throws {
         let body = JSONValue.object(
-            fields.compactMap { key, value in value.map { JSONValue.Member(key, .string($0)) } }
-                + flags.map { JSONValue.Member($0, .bool(true)) })
-        let report = try client().post(path, body)
+            (fields + [("by", operatorName)]).map { key, value in
+                JSONValue.Member(key, value.map { .string($0) } ?? .null)
+            } + flags.map { JSONValue.Member($0, .bool(true)) })
+        let report = try client(isAction: true).post(path, body)
         guard !json else { return print(report.text) }
         print(TerminalStyle.clean(report.value["done"]?.string ?? "done"))
     }

@@ -67,7 +67,9 @@ struct AdminClient {
         guard let value = try? JSONValue.parse(answer.body) else { throw notAnAdminPort }
         guard answer.status == 200 else {
             guard let reason = value["reason"]?.string else { throw notAnAdminPort }
-            throw Failure(.failed, reason)
+            let isOld = answer.status == 404 && reason == "no such path"
+            throw Failure(
+                .failed, isOld ? "the node at \(address.text) is too old for this command" : reason)
         }
         var text = String(decoding: answer.body, as: UTF8.self)
         while text.hasSuffix("\n") { text.removeLast() }

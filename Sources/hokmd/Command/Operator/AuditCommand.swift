@@ -2,10 +2,11 @@ import Admin
 import ArgumentParser
 import Glibc
 
-/// `hokmd audit`: checks audit logs.
+/// `hokmd audit`: lists and checks audit logs.
 struct AuditCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "audit", abstract: "Checks audit logs.", subcommands: [Verify.self])
+        commandName: "audit", abstract: "Lists and checks audit logs.",
+        subcommands: [AuditListCommand.self, Verify.self], defaultSubcommand: AuditListCommand.self)
 
     struct Verify: ParsableCommand {
         static let configuration = CommandConfiguration(
@@ -47,7 +48,7 @@ struct AuditCommand: ParsableCommand {
             let end = head.flatMap { AuditHead(text: $0) } ?? log.head
             var verifier = AuditVerifier(key: key)
             let isWhole = files.count == 1
-            for part in try parts(isWhole ? log.rotated + named : named) {
+            for part in try AuditPart.sorted(isWhole ? log.rotated + named : named) {
                 verifier.read(part.bytes, file: part.file)
             }
             verifier.finish(head: end, isWhole: isWhole)
@@ -66,25 +67,6 @@ struct AuditCommand: ParsableCommand {
                 return
             }
             print("entries \(first) to \(newest): whole and as written")
-        }
-
-        /// The files in the order of their entries. A file without entries keeps its position after
-        /// the one before it.
-        private func parts(_ files: [String]) throws -> [(file: String, bytes: [UInt8])] {
-            var parts: [(file: String, bytes: [UInt8], first: UInt64)] = []
-            for file in files {
-                guard let bytes = AuditFiles.read(file) else {
-                    throw Failure(.failed, "\(file): \(SystemError.last)")
-                }
-                guard !AuditFiles.isCompressed(bytes) else {
-                    throw Failure(.failed, "\(file) is compressed: name it as <(zcat \(file))")
-                }
-                let first = AuditFiles.firstSequence(in: bytes) ?? parts.last?.first ?? 0
-                parts.append((file, bytes, first))
-            }
-            return parts.enumerated()
-                .sorted { ($0.element.first, $0.offset) < ($1.element.first, $1.offset) }
-                .map { ($0.element.file, $0.element.bytes) }
         }
     }
 }

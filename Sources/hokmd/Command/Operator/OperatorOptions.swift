@@ -12,17 +12,28 @@ struct OperatorOptions: ParsableArguments {
         help: "The file with the admin port's token; also HOKMD_ADMIN_TOKEN_FILE.")
     var tokenFile: String?
 
+    @Option(
+        name: .customLong("operator"),
+        help: "Your name: selects your line of the token file, or is recorded as claimed.")
+    var operatorName: String?
+
     @Flag(help: "Print JSON.")
     var json = false
 
     /// The client for the selected admin port. Throws a `Failure` if the address or the token file
     /// is invalid.
-    func client() throws(Failure) -> AdminClient {
-        AdminClient(address: try address(), token: try token())
+    ///
+    /// - Parameter isAction: whether the audit log will attribute an action to the token's owner.
+    func client(isAction: Bool = false) throws(Failure) -> AdminClient {
+        let node = nodeSettings()
+        return AdminClient(
+            address: try address(of: node), token: try token(of: node, isAction: isAction))
     }
 
     /// The address of the selected admin port.
-    func address() throws(Failure) -> HostPort {
+    func address() throws(Failure) -> HostPort { try address(of: nodeSettings()) }
+
+    private func address(of node: Settings) throws(Failure) -> HostPort {
         let (name, text) =
             if let admin {
                 ("--admin", admin)
@@ -41,21 +52,36 @@ struct OperatorOptions: ParsableArguments {
 
     /// The settings in the file that `HOKMD_CONFIG` names, so that a command in a node's container
     /// finds that node. They are the defaults if another node is selected or the file is unusable.
-    private var node: Settings {
+    private func nodeSettings() -> Settings {
         guard admin == nil else { return Settings() }
-        let settings = try? Settings(flags: [], variable: Self.variable, read: TextFile.read)
-        guard let settings, [nil, settings.admin.text].contains(Self.variable("HOKMD_ADMIN")) else {
+        guard let settings = Self.configured(),
+            [nil, settings.admin.text].contains(Self.variable("HOKMD_ADMIN"))
+        else {
             return Settings()
         }
         return settings
     }
 
-    private func token() throws(Failure) -> String? {
+    private func token(of node: Settings, isAction: Bool) throws(Failure) -> String? {
         let file = tokenFile ?? Self.variable("HOKMD_ADMIN_TOKEN_FILE") ?? node.adminTokenFile?.text
         guard let file else { return nil }
-        do throws(AdminToken.FileError) {
-            return try AdminToken.text(ofFile: file)
+        let tokens: TokenFile
+        do throws(TokenFile.FileError) {
+            tokens = try TokenFile(path: file)
         } catch { throw Failure(.badUsage, error.description) }
+        let name = operatorName ?? Self.variable("SUDO_USER") ?? Self.variable("USER")
+        if let line = tokens.line(of: name) ?? tokens.line(of: nil) { return line.bearer }
+        if let operatorName { throw Failure(.badUsage, "\(file) has no token of \(operatorName)") }
+        guard !isAction || tokens.lines.count == 1 else {
+            throw Failure(
+                .badUsage, "\(file) has several tokens: select yours with --operator NAME")
+        }
+        return tokens.lineForReading.bearer
+    }
+
+    /// The settings that the variables and `HOKMD_CONFIG` give; nil if they are unusable.
+    static func configured() -> Settings? {
+        try? Settings(flags: [], variable: variable, read: TextFile.read)
     }
 
     private static func variable(_ name: String) -> String? {

@@ -100,8 +100,8 @@ struct StatusScreen {
                 let severity = alarm["severity"]?.string ?? "warning"
                 let text = alarm["text"]?.string ?? alarm["name"]?.string ?? "?"
                 let age = alarm["age_seconds"]?.int.map { " (for \(Quantities.time(seconds: $0)))" }
-                return style.text(
-                    "\(severity): \(text)\(age ?? "")", severity == "critical" ? .bad : .warning)
+                let styles: [String: TextStyle] = ["critical": .bad, "info": .plain]
+                return style.text("\(severity): \(text)\(age ?? "")", styles[severity] ?? .warning)
             }
     }
 }

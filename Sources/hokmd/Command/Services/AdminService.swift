@@ -2,6 +2,7 @@ import Admin
 internal import Core
 import CoreMetrics
 import Gossip
+import Link
 import Logging
 import NIOCore
 import NIOPosix
@@ -52,11 +53,15 @@ struct AdminService: Service {
                     log: log)
             }
         if let tls { node.register(tls) }
+        let queries = NodeQueries(node: node, gossip: gossip)
+        node.reports.queries.onRequest { await queries.answerHere($0) }
+        let cluster = NodeClusterSource(queries: queries, courier: EventCourier(queries))
         let server = try await AdminServer.start(
             AdminConfiguration(
                 host: settings.admin.host, port: settings.admin.port,
                 tokenFile: settings.adminTokenFile?.text, secure: tls?.secure),
-            group: group, source: source, metrics: node.metrics, audit: audit, log: log)
+            group: group, source: source, cluster: cluster, metrics: node.metrics, audit: audit,
+            log: log)
         let address = HostPort(
             host: server.address.ipAddress ?? settings.admin.host,
             port: server.address.port ?? settings.admin.port)
@@ -70,6 +75,7 @@ struct AdminService: Service {
         }
         log.info("listening", metadata: ["admin": "\(address.text)"])
         audit?.note(AuditEvent("started", [("version", Hokmd.version)]))
+        let delivering = Task { await cluster.courier.run() }
         let auditor = audit.map(ClusterAuditor.init)
         let subscription = gossip.subscribe { auditor?.record($0.events) }
         let measuring = try await NodeSampler.start(
@@ -80,6 +86,8 @@ struct AdminService: Service {
         subscription.cancel()
         refreshing?.cancel()
         audit?.note(AuditEvent("stopped"))
+        delivering.cancel()
+        await delivering.value
         await server.stop()
     }
 }

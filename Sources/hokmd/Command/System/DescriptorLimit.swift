@@ -3,7 +3,7 @@ import Glibc
 /// The limit of files and sockets that this process may have open.
 enum DescriptorLimit {
     /// Descriptors that a node needs besides its players' connections: 256 connections that it
-    /// refuses with a response, as many requests from other nodes, 128 connections of operators, a
+    /// refuses with a response, as many requests from other nodes, 768 connections of operators, a
     /// link to each server from each event loop, and files. Without this reserve, many players
     /// could keep a voter from voting.
     private static let others = 2_048

@@ -1,7 +1,11 @@
 import Admin
 import Gossip
+import JSON
+import Link
 import NIOCore
+import Policy
 import Rooms
+import Scaler
 import Synchronization
 import YAML
 
@@ -22,6 +26,8 @@ struct OperatorActions {
         case .useKey(let id): return try await keys.useKey(id)
         case .removeKey(let id): return try await keys.removeKey(id)
         case .revokeKey(let id): return try await keys.revokeKey(id)
+        case .switchPolicy(let policy, let until, let name):
+            return try await switchPolicy(to: policy, until: until, by: name)
         case .setLogLevel(let text):
             guard let level = LogLevel(rawValue: text) else {
                 throw AdminRefusal(
@@ -72,6 +78,28 @@ struct OperatorActions {
         }
         gossip.forget(member.id)
         return "\(member.name) is forgotten"
+    }
+
+    private func switchPolicy(
+        to policy: String?, until: String?, by name: String?
+    ) async throws(AdminRefusal) -> String {
+        var query = NodeQuery(
+            .switchPolicy, ["policy": policy, "by": name].compactMapValues { $0 })
+        if let until {
+            guard let end = Moment(text: until) else {
+                throw AdminRefusal(
+                    .invalid,
+                    "\(quoted(until)) where a time such as 2027-03-21T18:00:00Z is expected")
+            }
+            guard end > .now else { throw AdminRefusal(.invalid, "\(end.text) is in the past") }
+            query.parameters["until"] = "\(end.milliseconds)"
+        }
+        guard gossip.snapshot.seesMajority else {
+            throw AdminRefusal(
+                .unavailable, "too few voters are reachable: no scaler acts before they are back")
+        }
+        let answer = try await NodeQueries(node: node, gossip: gossip).askActingScaler(query)
+        return (try? JSONValue.parse(answer.json))?["done"]?.string ?? "the policy is switched"
     }
 
     private func announce(_ text: String) -> String {

@@ -1,0 +1,79 @@
+internal import Glibc
+internal import Text
+
+/// The file with the tokens of the admin port, one on each line.
+package struct TokenFile: Sendable {
+    package enum FileError: Error, Equatable, CustomStringConvertible {
+        case unreadable(String, errno: CInt)
+        /// Other users may read or write it.
+        case exposed(String)
+        case malformed(String, line: Int, reason: String)
+
+        package var description: String {
+            switch self {
+            case .unreadable(let file, let errno):
+                "\(file): \(String(cString: strerror(errno)).lowercased())"
+            case .exposed(let file): "\(file): others may read this secret; chmod 600 \(file)"
+            case .malformed(let file, let line, let reason): "\(file):\(line): \(reason)"
+            }
+        }
+    }
+
+    /// Never empty.
+    package private(set) var lines: [TokenLine] = []
+
+    package init(path: String) throws(FileError) {
+        try self.init(try Self.read(path), path: path)
+    }
+
+    init(_ bytes: [UInt8], path: String) throws(FileError) {
+        let text: String
+        do throws(TextError) {
+            text = String(decoding: try TextDecoder.decode(bytes), as: UTF8.self)
+        } catch { throw .malformed(path, line: error.line, reason: error.reason) }
+        let rows = text.split(separator: "\n", omittingEmptySubsequences: false)
+        if rows.dropFirst().allSatisfy(\.isEmpty), let line = TokenLine(only: rows[0]) {
+            lines = [line]
+            return
+        }
+        for (index, row) in rows.enumerated() {
+            do throws(TokenLine.Mistake) {
+                if let line = try TokenLine(row) { try add(line) }
+            } catch { throw .malformed(path, line: index + 1, reason: error.reason) }
+        }
+        guard !lines.isEmpty else { throw .malformed(path, line: 1, reason: "there is no token") }
+    }
+
+    static func read(_ path: String) throws(FileError) -> [UInt8] {
+        let bytesMax = AdminLimits.tokenFileBytesMax
+        let bytes: [UInt8]
+        do throws(PrivateFile.Fault) {
+            bytes = try PrivateFile.read(path, bytesMax: bytesMax + 1)
+        } catch {
+            switch error {
+            case .unreadable(let errno): throw .unreadable(path, errno: errno)
+            case .exposed: throw .exposed(path)
+            }
+        }
+        guard bytes.count <= bytesMax else { throw .unreadable(path, errno: EFBIG) }
+        return bytes
+    }
+
+    private mutating func add(_ line: TokenLine) throws(TokenLine.Mistake) {
+        guard !lines.contains(where: { $0.secret == line.secret }) else {
+            throw TokenLine.Mistake(reason: "an earlier line has the same token")
+        }
+        guard line.owner.name != nil || self.line(of: nil) == nil else {
+            throw TokenLine.Mistake(reason: "only one token may have no name; write NAME:TOKEN")
+        }
+        lines.append(line)
+    }
+
+    var tokens: [AdminToken] { lines.map { AdminToken($0.secret, of: $0.owner) } }
+
+    /// The first line of an operator; with nil, the line without a name.
+    package func line(of name: String?) -> TokenLine? { lines.first { $0.owner.name == name } }
+
+    /// The line for a command that changes nothing.
+    package var lineForReading: TokenLine { lines.first { $0.owner.role == .look } ?? lines[0] }
+}

@@ -1,0 +1,141 @@
+import Admin
+internal import Core
+import Gossip
+import Link
+import Scaler
+import YAML
+
+/// Finds the node that can answer a query and asks it. Also answers the requests of other nodes.
+struct NodeQueries: Sendable {
+    typealias Answer = (json: [UInt8], node: String)
+
+    let node: LocalNode
+    let gossip: GossipService
+
+    /// How long a scaler may take if another one can be asked after it.
+    private static let attemptTimeMax = Duration.seconds(3)
+
+    /// The present scalers of this cluster, the acting one first.
+    var scalers: [ClusterMember] {
+        let snapshot = gossip.snapshot
+        let all = snapshot.present.filter {
+            $0.modes.contains(.scaler) && !snapshot.isOfOtherCluster($0)
+        }
+        // The scaler with the lowest ID acts.
+        return all.sorted { $0.id < $1.id }
+    }
+
+    /// - Parameter name: the node to ask; nil for a query about the whole cluster.
+    func answer(_ query: NodeQuery, about name: String?) async throws(AdminRefusal) -> Answer {
+        if let name { return try await ask(try presentMember(name), query) }
+        // A standby reports its own state, such as an error in its copy of the policy file.
+        let isOwn = query.isLive || (query == NodeQuery(.scaling) && node.scaler != nil)
+        if isOwn { return try await ask(gossip.snapshot.own, query) }
+        return try await askScalers(query)
+    }
+
+    /// Sends a query that changes something to the acting scaler, and to no other.
+    func askActingScaler(_ query: NodeQuery) async throws(AdminRefusal) -> Answer {
+        guard let acting = scalers.first else { throw Self.noScaler }
+        return try await ask(acting, query)
+    }
+
+    /// Sends a request to a node, which may be this one.
+    func send(
+        _ request: NodeRequest, to member: ClusterMember, within time: Duration
+    ) async throws(QueryFailure) -> NodeAnswer {
+        guard member.name != node.name else { return await answerHere(request) }
+        return try await node.reports.queries.send(request, to: member.id, within: time)
+    }
+
+    /// Answers a request with the data of this node.
+    func answerHere(_ request: NodeRequest) async -> NodeAnswer {
+        if case .query(let query) = request, query.isLive || query.topic == .nodeHistory {
+            return node.answer(query)
+        }
+        guard let scaler = node.scaler else {
+            return .refused(.unavailable, "the scaler of \(node.name) is starting")
+        }
+        switch request {
+        case .query(let query): return await scaler.answer(query)
+        case .record(let events):
+            scaler.record(events)
+            return .json(Array("{}".utf8))
+        }
+    }
+
+    private static let noScaler = AdminRefusal(
+        .noScaler, "no scaler runs in this cluster; start a node with --mode scaler")
+
+    private func presentMember(_ name: String) throws(AdminRefusal) -> ClusterMember {
+        guard let member = gossip.snapshot.member(named: name) else {
+            throw AdminRefusal(.notFound, "there is no member \(quoted(name))")
+        }
+        guard member.status.isPresent else {
+            throw AdminRefusal(.unavailable, "\(name) has \(member.status)")
+        }
+        return member
+    }
+
+    /// Asks one scaler after the other. If none answers, throws the reason of the first.
+    private func askScalers(_ query: NodeQuery) async throws(AdminRefusal) -> Answer {
+        let end = ContinuousClock.now + QueryLimits.answerTimeMax
+        let scalers = scalers
+        var first: AdminRefusal?
+        for scaler in scalers where ContinuousClock.now < end {
+            let rest = end - .now
+            let time = scaler == scalers.last ? rest : min(rest, Self.attemptTimeMax)
+            do throws(AdminRefusal) {
+                return try await ask(scaler, query, within: time)
+            } catch {
+                guard error.code == .unavailable || error.code == .unsupported else { throw error }
+                first = first ?? error
+            }
+        }
+        throw first ?? Self.noScaler
+    }
+
+    private func ask(
+        _ member: ClusterMember, _ query: NodeQuery,
+        within time: Duration = QueryLimits.answerTimeMax
+    ) async throws(AdminRefusal) -> Answer {
+        let answer: NodeAnswer
+        do throws(QueryFailure) {
+            answer = try await send(.query(query), to: member, within: time)
+        } catch { throw AdminRefusal(error, of: member) }
+        switch answer {
+        case .json(let json): return (json, member.name)
+        case .refused(let refusal, let reason): throw AdminRefusal(.init(refusal), reason)
+        }
+    }
+}
+
+extension AdminRefusal {
+    fileprivate init(_ failure: QueryFailure, of member: ClusterMember) {
+        let name = member.name
+        switch failure {
+        case .noRoute:
+            self.init(.unavailable, "\(name) is out of reach: no server has a link to it")
+        case .oldRelease:
+            self.init(.unsupported, "\(name) runs version \(member.version): upgrade it")
+        case .oldRelays:
+            self.init(
+                .unsupported,
+                "\(name) is out of reach: the servers run version 0.1.0, which forwards no queries")
+        case .busy: self.init(.unavailable, "too many queries are under way")
+        case .noAnswer: self.init(.unavailable, "\(name) did not answer")
+        }
+    }
+}
+
+extension AdminRefusal.Code {
+    fileprivate init(_ refusal: NodeAnswer.Refusal) {
+        switch refusal {
+        case .invalid: self = .invalid
+        case .notFound: self = .notFound
+        case .conflict: self = .conflict
+        case .unavailable: self = .unavailable
+        case .unsupported: self = .unsupported
+        }
+    }
+}

@@ -1,0 +1,47 @@
+import JSON
+import Testing
+
+@testable import hokmd
+
+@Suite struct CostScreenTests {
+    private func text(_ costs: String, _ comparison: String) throws -> String {
+        CostScreen(
+            costs: try JSONValue.parse(Array(costs.utf8)),
+            comparison: try JSONValue.parse(Array(comparison.utf8)),
+            style: TerminalStyle(hasColour: false)
+        ).lines.joined(separator: "\n")
+    }
+
+    @Test func `amounts have their currency, and a suggestion its command`() throws {
+        let costs = """
+            {"currency":"EUR","today":12.304,"forecast":20,"budget":null,"week":140,
+             "days":[{"day":"2027-03-01","cost":19.5,"player_hours":2000.4,"matches_completed":900}]}
+            """
+        let comparison = """
+            {"computed_at":"2027-03-02T04:00:00Z","spent":140,"deviation":-0.012,"suggestion":"lean",
+             "policies":[{"name":"calm","in_force":true,"cost":138.3,"short_minutes":0,"wanted_now":9},
+                         {"name":"lean","cost":120,"short_minutes":0,"scalings":80}]}
+            """
+        let expected = """
+            today     12.30 EUR so far, 20.00 EUR by midnight UTC
+            7 days    140.00 EUR spent
+            fixed     balancers and scalers are not included: set cost.fixedPerHour
+
+            DAY              COST  PLAYER-HOURS  MATCHES
+            2027-03-01  19.50 EUR          2000      900
+
+            POLICY      7 DAYS  MINUTES SHORT  WAITED  SCALINGS  SERVERS NOW
+            calm    138.30 EUR              0       -         -            9  in force
+            lean    120.00 EUR              0       -        80            -
+
+            Really spent: 140.00 EUR. The backtest differs from that by 1.2 %.
+            Cheaper, and not short more often: hokmd policy switch lean
+            """
+        #expect(try text(costs, comparison) == expected)
+    }
+
+    @Test func `a new cluster without prices is told what is missing`() throws {
+        let text = try text(#"{"today":null}"#, #"{"begins_at":"2027-03-10T08:00:00Z"}"#)
+        #expect(text.hasPrefix("The policy has no prices") && text.hasSuffix("on 2027-03-10."))
+    }
+}

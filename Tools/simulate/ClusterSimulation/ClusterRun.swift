@@ -36,16 +36,19 @@ package struct ClusterRun: FaultRun {
     /// - Parameters:
     ///   - interval: time between two faults; nil for the plan's own.
     ///   - scales: whether scalers launch and end servers.
+    ///   - hasFriends: whether the tables have level 2 and house rules.
     ///   - hasCipher: whether gossip is encrypted as in the product. Otherwise it only has a
     ///     checksum, which costs a twentieth of the time. The run is the same except for the
     ///     trace's hash.
     package init(
         seed: UInt64, minutes: Double = 1, interval: Duration? = nil, scales: Bool = false,
-        hasCipher: Bool = false, bug: InjectedClusterBug = .none, reader: ((String) -> Void)? = nil
+        hasFriends: Bool = false, hasCipher: Bool = false, bug: InjectedClusterBug = .none,
+        reader: ((String) -> Void)? = nil
     ) {
         var random = Randomness(seed: seed)
         let clients = SimulatedPlayers(
-            seed: random.next(), tables: random.pick(1...4), bug: bug, reader: reader)
+            seed: random.next(), tables: random.pick(1...4),
+            areFriends: hasFriends || bug.isOfFriends, bug: bug, reader: reader)
         self.clients = clients
         let cloud =
             scales || bug.isOfScalers
@@ -79,7 +82,8 @@ package struct ClusterRun: FaultRun {
     ) -> (seed: UInt64, finding: Violation)? {
         BugSearch.first(in: seeds) { seed, hasBug in
             ClusterRun(
-                seed: seed, minutes: minutes, scales: bug.isOfScalers, bug: hasBug ? bug : .none)
+                seed: seed, minutes: minutes, scales: bug.isOfScalers, hasFriends: bug.isOfFriends,
+                bug: hasBug ? bug : .none)
         }
     }
 

@@ -51,4 +51,17 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
     case everyScalerActs
     /// A failed server still counts as ready.
     case deathUnseen
+
+    // Bugs at tables of level 2, which `FriendBugs` injects.
+
+    /// The room does not recognise a person who returns, and gives that person another seat's cards.
+    case personForgotten
+    /// A player who moves is not sent the new seat.
+    case seatNotSent
+    /// A token becomes invalid when its person moves.
+    case tokenLostWithMove
+    /// A state contains a card of the stock or of another hand.
+    case foreignCardInState
+    /// The table stands still once a bot stands in.
+    case standInStalls
 }

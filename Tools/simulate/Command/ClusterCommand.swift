@@ -12,6 +12,7 @@ struct ClusterCommand {
     let minutes: Double
     let interval: Duration?
     let scales: Bool
+    let hasFriends: Bool
     let hasCipher: Bool
     let bug: InjectedClusterBug
     let isTraced: Bool
@@ -24,15 +25,17 @@ struct ClusterCommand {
         let start = Cores.seconds
         var (runs, failed, singleFaults) = (0, 0, 0)
         var (hours, faultDuration, hash) = (0.0, 0.0, UInt64(0))
+        var received: [String: Int] = [:]
         let count = seeds ?? (isTraced ? 1 : seconds == nil ? 100 : .max - first)
         for seed in first..<first + count {
             if let seconds, Cores.seconds - start > Double(seconds) { break }
             let reader: ((String) -> Void)? = isTraced ? { print($0) } : nil
             var run = ClusterRun(
                 seed: seed, minutes: minutes, interval: interval, scales: scales,
-                hasCipher: hasCipher, bug: bug, reader: reader)
+                hasFriends: hasFriends, hasCipher: hasCipher, bug: bug, reader: reader)
             let outcome = run.simulate()
             runs += 1
+            received.merge(outcome.players.received, uniquingKeysWith: +)
             hours += outcome.hours
             singleFaults += outcome.singleFaults
             faultDuration += outcome.faultDuration / .seconds(1)
@@ -43,6 +46,9 @@ struct ClusterCommand {
             print("seed=\(seed) FAILED \(violation)")
             print(outcome.line)
             fflush(nil)
+        }
+        if hasFriends {
+            print("received=" + received.map { "\($0):\($1)" }.sorted().joined(separator: ","))
         }
         let took = Cores.seconds - start
         print(

@@ -44,6 +44,9 @@ struct Simulate: ParsableCommand {
     @Flag(help: "With --cluster: scalers that launch servers and end them, too.")
     var scaling = false
 
+    @Flag(help: "With --cluster: tables of level 2, with hosts, rematches and house rules.")
+    var friends = false
+
     @Flag(help: "With --cluster: gossip is sealed as in the product, at a seventh more time.")
     var cipher = false
 
@@ -60,7 +63,7 @@ struct Simulate: ParsableCommand {
             try ClusterCommand(
                 seeds: seeds, first: seed ?? UInt64.random(in: 1...(1 << 40)), seconds: seconds,
                 minutes: minutes, interval: interval > 0 ? .seconds(interval) : nil,
-                scales: scaling, hasCipher: cipher,
+                scales: scaling, hasFriends: friends, hasCipher: cipher,
                 bug: chosenBug(or: InjectedClusterBug.none), isTraced: trace
             ).run(findsBugs: findBugs)
             return

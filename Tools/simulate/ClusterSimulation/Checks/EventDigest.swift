@@ -1,26 +1,31 @@
 /// Computes a hash of the public part of an event frame. It leaves out the cards that only one seat
 /// may see, and the remaining time. The hash is FNV-1a (Fowler, Noll, Vo) over the other bytes.
 enum EventDigest {
-    private static let cards = Array(#",{"type":"cards""#.utf8)
-    private static let deadline = Array(#""deadline_ms":"#.utf8)
+    private static let privateEvents = ["cards", "burned", "offer"].map {
+        Array(#",{"type":"\#($0)""#.utf8)
+    }
+    /// The end of `deadline_ms` and of `starts_ms`.
+    private static let deadline = Array(#"_ms":"#.utf8)
     private static let end = [UInt8(ascii: ","), UInt8(ascii: "}"), UInt8(ascii: "]")]
 
     static func of(_ message: [UInt8]) -> UInt64 {
         // Copied here, so that the static properties are not accessed for each byte.
-        let (cards, deadline) = (Self.cards, Self.deadline)
+        let (privateEvents, deadline) = (Self.privateEvents, Self.deadline)
         return message.withUnsafeBufferPointer { bytes in
             var hash: UInt64 = 0xCBF2_9CE4_8422_2325
             var index = 0
             while index < bytes.count {
                 let byte = bytes[index]
-                if byte == UInt8(ascii: ","), has(cards, in: bytes, at: index) {
+                if byte == UInt8(ascii: ","),
+                    privateEvents.contains(where: { has($0, in: bytes, at: index) })
+                {
                     // A list of cards contains no brace.
                     while index < bytes.count, bytes[index] != UInt8(ascii: "}") { index += 1 }
                     index += 1
                     continue
                 }
                 hash = (hash ^ UInt64(byte)) &* 0x100_0000_01B3
-                if byte == UInt8(ascii: "\""), has(deadline, in: bytes, at: index) {
+                if byte == UInt8(ascii: "_"), has(deadline, in: bytes, at: index) {
                     index += deadline.count
                     while index < bytes.count, !end.contains(bytes[index]) { index += 1 }
                     continue

@@ -12,6 +12,8 @@ final class RoomOracle {
     private struct RoomVersion: Hashable {
         var instance: UInt64
         var version: UInt64
+        /// Clients of the two levels get different events for one version.
+        var hasLevelTwo = false
 
         func _rawHashValue(seed: Int) -> Int { (instance &+ version).plainHash(seed: seed) }
     }
@@ -54,8 +56,16 @@ final class RoomOracle {
     private(set) var deck = DeckOracle()
     private var alive: [Int: ServerInstance] = [:]
     private let replicas: Int
+    /// Whether the rooms have level 2. Then `SightCheck` takes the place of `deck`.
+    private let hasLevelTwo: Bool
+    private var sessionsOfLevelTwo: Set<SessionID> = []
+    /// At level 2: the seed of each hand, by its commitment.
+    private(set) var seeds: [String: Seed] = [:]
 
-    init(replicas: Int) { self.replicas = replicas }
+    init(replicas: Int, hasLevelTwo: Bool) {
+        self.replicas = replicas
+        self.hasLevelTwo = hasLevelTwo
+    }
 
     func expect(
         _ condition: Bool, _ invariant: Violation.Invariant, _ text: @autoclosure () -> String
@@ -93,6 +103,9 @@ final class RoomOracle {
         case .attached(let session, let attached, let message):
             let recipient = Recipient(server: server, session: session)
             rooms[recipient] = attached.roomInstance
+            if hasLevelTwo, EventDigest.contains(#""level":2"#, in: message ?? []) {
+                sessionsOfLevelTwo.insert(session)
+            }
             deck.attached(recipient, as: attached.seat)
             checkSecrets(
                 message ?? [], to: [session], attached.version, of: attached.roomInstance,
@@ -106,7 +119,10 @@ final class RoomOracle {
             if let code = histories[instance]?.code {
                 checkSecrets(message, to: audience, version, of: instance, code, at: runner, table)
             }
-            let place = RoomVersion(instance: instance, version: version)
+            guard message.starts(with: #"{"type":"events""#.utf8) else { return }
+            let place = RoomVersion(
+                instance: instance, version: version,
+                hasLevelTwo: sessionsOfLevelTwo.contains(first))
             let digest = EventDigest.of(message)
             if let before = digests[place] {
                 expect(
@@ -134,8 +150,14 @@ final class RoomOracle {
         _ message: [UInt8], to audience: [SessionID], _ version: UInt64, of instance: UInt64,
         _ code: RoomCode, at runner: DeckOracle.Runner, _ table: (RoomCode) -> Table?
     ) {
+        guard !hasLevelTwo else {
+            if EventDigest.contains("commitment", in: message), let table = table(code) {
+                learnSeeds(of: table)
+            }
+            return
+        }
         if deck.lacks(version, of: instance, at: runner), let table = table(code),
-            table.identity.instance == instance
+            table.instance == instance
         {
             deck.learn(table, instance, at: runner)
         }
@@ -146,6 +168,14 @@ final class RoomOracle {
                 false, .secrets,
                 "\(code) at version \(version): \(leak), in \(String(decoding: message, as: UTF8.self))"
             )
+        }
+    }
+
+    private func learnSeeds(of table: Table) {
+        for hand in stride(from: 1, through: table.position.handNumber, by: 1) {
+            let seed = table.identity.secret.subkey(hand)
+            let commitment = Commitment(seed: seed, room: table.identity.room, hand: hand)
+            seeds[Hex.encode(commitment.bytes)] = seed
         }
     }
 
@@ -164,7 +194,8 @@ final class RoomOracle {
             guard let text = event["text"]?.string else { continue }
             if let before = chatTexts[text] {
                 expect(
-                    false, .inputOnce,
+                    before.version == place.version && before.hasLevelTwo != place.hasLevelTwo,
+                    .inputOnce,
                     "'\(text)' appeared at version \(before.version) and at \(place.version)")
             }
             chatTexts[text] = place

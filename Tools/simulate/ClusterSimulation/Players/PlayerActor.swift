@@ -19,7 +19,10 @@ final class PlayerActor {
 
     let viewer: Int
     let isSpectator: Bool
+    /// nil at a table of level 1.
+    let friend: FriendActor?
     private unowned let table: PlayerTable
+    private var bugs: FriendBugs
     private var stage: Stage
     private var node = 0
     /// How often the node had started when the connection was opened.
@@ -50,11 +53,16 @@ final class PlayerActor {
         self.viewer = viewer
         self.table = table
         self.isSpectator = isSpectator
+        bugs = FriendBugs(table.clients.bug)
+        friend = table.plan.map { FriendActor(viewer: viewer, table: table, plan: $0) }
         stage = .disconnected(until: start)
     }
 
     var isJoined: Bool { if case .joined = stage { true } else { false } }
-    var isQuiet: Bool { stage == .done || isJoined && unanswered.isEmpty }
+    var isQuiet: Bool {
+        if friend != nil, case .disconnected = stage { return true }
+        return stage == .done || isJoined && unanswered.isEmpty
+    }
 
     private var socket: SocketID? {
         switch stage {
@@ -67,7 +75,9 @@ final class PlayerActor {
         switch stage {
         case .disconnected(let until): table.isReady(for: self) ? until : .never
         case .joined:
-            min(thinkAt, disconnectAt, table.wantsBots(self, now: .never) ? botsAt : .never)
+            min(
+                thinkAt, disconnectAt, friend?.nextStepAt ?? .never,
+                table.wantsBots(self, now: .never) ? botsAt : .never)
         case .connecting: connectUntil
         case .greeting, .done: .never
         }
@@ -90,6 +100,7 @@ final class PlayerActor {
                 request(["type": "bots"])
             }
             if thinkAt <= now { move(now: now) }
+            if let friend, friend.nextStepAt <= now { friend.step(as: self, now: now) }
             if disconnectAt <= now {
                 disconnectAt = .never
                 if clients.faultsEndedAt == nil { drop(now: now) }
@@ -124,10 +135,10 @@ final class PlayerActor {
     }
 
     /// Drops the connection for no reason, and connects again later.
-    private func drop(now: Instant) {
+    func drop(for wait: ClosedRange<Int> = 0...1_000, now: Instant) {
         if let socket { clients.close(socket) }
         table.referee.disconnected(viewer)
-        reconnectLater(0...1_000, now: now)
+        reconnectLater(wait, now: now)
     }
 
     func quit() {
@@ -135,14 +146,15 @@ final class PlayerActor {
         stage = .done
     }
 
-    private func request(_ message: JSONValue) {
+    func request(_ message: JSONValue) {
         guard let socket else { return }
         var message = message
         message["id"] = .int(Int64(nextID))
         unanswered[nextID] = (message["type"]?.string ?? "", clients.now)
         nextID += 1
+        clients.reader?("player \(table.number).\(viewer) sends \(message)")
         table.referee.sent(message, by: viewer)
-        clients.send(message.bytes, on: socket)
+        clients.send(bugs.sending(message).bytes, on: socket)
     }
 
     // MARK: Messages from the server
@@ -154,21 +166,27 @@ final class PlayerActor {
         table.referee.connected(viewer)
         acknowledgedVersion = table.acknowledgedVersion
         guard let token = table.referee.token(of: viewer) else {
-            return request(table.greeting(of: self))
+            return greet(table.greeting(of: self))
         }
         let isAll = clients.generator.chance(0.2)
         let version = isAll ? 0 : table.referee.version(of: viewer)
-        request(["type": "resume", "token": .string(token), "version": .int(Int64(version))])
+        greet(["type": "resume", "token": .string(token), "version": .int(Int64(version))])
     }
 
+    private func greet(_ message: JSONValue) { request(friend?.greeting(message) ?? message) }
+
     func received(_ bytes: [UInt8], now: Instant) {
-        guard let message = try? JSONValue.parse(bytes) else {
+        guard let parsed = try? JSONValue.parse(bytes) else {
             return clients.expect(
                 false, .eventsInOrder, "a player received a message that is not JSON")
         }
+        guard let message = bugs.receiving(parsed, haveFaultsEnded: clients.faultsEndedAt != nil)
+        else { return }
         clients.reader?("player \(table.number).\(viewer) receives \(message)")
         table.referee.received(message, by: viewer)
-        if let re = message["re"]?.int, message["type"]?.string != "queued" {
+        friend?.received(message, now: now)
+        let requestType = message["re"]?.int.flatMap { unanswered[$0]?.type } ?? ""
+        if let re = message["re"]?.int, message["type"] != "queued" || requestType == "sit" {
             unanswered[re] = nil
         }
         switch message["type"]?.string {
@@ -176,7 +194,7 @@ final class PlayerActor {
         case "ok":
             table.acknowledged(message["version"]?.int ?? 0)
             if message["re"]?.int == moveID { moveID = nil }
-        case "error": refused(message, now: now)
+        case "error": refused(requestType, message, now: now)
         case "waiting": isWaiting = true
         case "running": isWaiting = false
         default: break
@@ -206,10 +224,12 @@ final class PlayerActor {
         table.joined(self, now: now)
     }
 
-    private func refused(_ message: JSONValue, now: Instant) {
+    private func refused(_ type: String, _ message: JSONValue, now: Instant) {
         if let moveID, message["re"]?.int == moveID { self.moveID = nil }
         let code = message["code"]?.string ?? ""
         guard !isJoined else {
+            let hasSeat = table.referee.seat(of: viewer) != nil
+            if friend != nil, Friend.mayBeRefused(type, with: code, hasSeat: hasSeat) { return }
             // The table may have changed while the player was thinking, for instance because a bot
             // moved for it.
             let isExpected = [
@@ -218,17 +238,20 @@ final class PlayerActor {
             .contains(code)
             return clients.expect(
                 isExpected, .inputOnce,
-                "table \(table.number) received the unexpected error \(message)")
+                "table \(table.number) received the unexpected error \(message) to \(type)")
         }
         switch code {
         case "unavailable", "overloaded":
             drop(now: now)
             stage = .disconnected(
                 until: now.advanced(by: .milliseconds(clients.generator.pick(300...2_000))))
-        case "room_full":
+        case "bad_token" where clients.lacksKey(table.referee.token(of: viewer) ?? "", at: node):
             table.referee.disconnected(viewer)
             quit()
-        case "bad_token" where clients.lacksKey(table.referee.token(of: viewer) ?? "", at: node):
+        case _ where friend?.recovers(from: code) == true:
+            outSince = .never
+            drop(now: now)
+        case "room_full":
             table.referee.disconnected(viewer)
             quit()
         case "no_such_room", "bad_token":
@@ -246,7 +269,7 @@ final class PlayerActor {
         let wasJoined = isJoined
         table.referee.disconnected(viewer)
         reconnectLater(now: now)
-        guard wasJoined else { return }
+        guard wasJoined, friend?.recovers(fromClose: code) != true else { return }
         switch code {
         case nil: clients.record(.dropped)
         case CloseCode.tryLater.rawValue: clients.record(.held)
@@ -268,14 +291,17 @@ final class PlayerActor {
     /// and of the one before. A player who missed more is sent the whole table.
     private var isLongBehind: Bool {
         guard let code = table.roomCode else { return false }
-        return Int(clients.oracle.newest(of: code)) >= table.referee.version(of: viewer) + 28
+        // The shortest hand has seven tricks, of three cards with house rules.
+        let hand = friend == nil ? 28 : 21
+        return Int(clients.oracle.newest(of: code)) >= table.referee.version(of: viewer) + hand
     }
 
     // MARK: Moves
 
     private func think(now: Instant) {
         guard isJoined, !isSpectator, thinkAt == .never, moveID == nil, canMove else { return }
-        thinkAt = now.advanced(by: .milliseconds(clients.generator.pick(clients.think)))
+        thinkAt = max(now, friend?.awakeAt ?? now).advanced(
+            by: .milliseconds(clients.generator.pick(clients.think)))
     }
 
     private var canMove: Bool {
@@ -306,6 +332,9 @@ final class PlayerActor {
             return "player \(viewer) has not joined: \(stage)"
         case .joined:
             if isWaiting { return "player \(viewer)'s room is still paused" }
+            if let duty = friend?.stall.overdue(at: clients.now) {
+                return "player \(viewer) still waits for \(duty)"
+            }
             // Recent requests may still be on their way.
             let late = unanswered.first { $0.value.at.duration(to: clients.now) > Self.answerMax }
             return late.map { "player \(viewer) has no answer to its \($0.value.type)" }

@@ -1,3 +1,5 @@
+internal import JSON
+
 /// Counts of what happened to the players of a run.
 package struct PlayerStatistics: Equatable, Sendable {
     enum Event { case acknowledged, resumed, held, lost, dropped }
@@ -12,6 +14,17 @@ package struct PlayerStatistics: Equatable, Sendable {
     package private(set) var lost = 0
     /// Connections that were lost with their gateways.
     package private(set) var dropped = 0
+
+    /// At tables of level 2: how often the players received each type of message and event.
+    package private(set) var received: [String: Int] = [:]
+
+    mutating func count(_ message: JSONValue) {
+        for each in message["type"] == "events" ? message["events"]?.array ?? [] : [message] {
+            var type = each["code"]?.string ?? each["type"]?.string ?? ""
+            if each["stand_in"] == true { type = each["open"] == true ? "open" : "stand_in" }
+            received[type, default: 0] += 1
+        }
+    }
 
     mutating func record(_ event: Event) {
         switch event {

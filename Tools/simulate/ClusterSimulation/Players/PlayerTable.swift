@@ -23,26 +23,33 @@ final class PlayerTable {
     let isQuick: Bool
     let hasSpectator: Bool
     let options: JSONValue
+    /// nil for a table of level 1.
+    let plan: TablePlan?
+    /// When the room's creator lost the connection, and the longest time without one.
+    private var creatorAbsence = (since: Instant.never, longest: Duration.zero)
     /// When the room's creator asks for bots in the free seats.
     private(set) var botsAt: Instant
 
     init(_ number: Int, clients: SimulatedPlayers, now: Instant) {
         self.number = number
         self.clients = clients
+        plan = clients.areFriends ? TablePlan(using: &clients.generator) : nil
         let count = clients.generator.pick(1...4)
         isQuick = clients.generator.chance(0.25)
-        hasSpectator = !isQuick && clients.generator.chance(0.3)
+        hasSpectator = plan == nil && !isQuick && clients.generator.chance(0.3)
         let seconds = clients.generator.chance(0.3) ? 0 : clients.generator.pick(2...40)
-        options = [
-            "target": .int(Int64(clients.generator.pick(1...2))),
-            "turn_seconds": .int(Int64(seconds)),
-        ]
+        options =
+            plan?.options(using: &clients.generator) ?? [
+                "target": .int(Int64(clients.generator.pick(1...2))),
+                "turn_seconds": .int(Int64(seconds)),
+            ]
         botsAt = now.advanced(by: .milliseconds(clients.generator.pick(500...5_000)))
         // A player who asks for any table does not know the others there, so there is only one.
-        let people = isQuick ? 1 : count + (hasSpectator ? 1 : 0)
+        let people = isQuick ? 1 : count + (plan?.latecomers ?? (hasSpectator ? 1 : 0))
         for index in 0..<people {
             let viewer = referee.addViewer()
-            let wait = clients.generator.pick(0...2_000)
+            let wait = clients.generator.pick(
+                plan != nil && index >= count ? 0...30_000 : 0...2_000)
             players.append(
                 PlayerActor(
                     viewer: viewer, table: self, isSpectator: hasSpectator && index == count,
@@ -64,6 +71,11 @@ final class PlayerTable {
     }
 
     func checkProgress(now: Instant) {
+        let since = min(creatorAbsence.since, now)
+        creatorAbsence = (
+            players[0].isJoined ? .never : since,
+            max(creatorAbsence.longest, since.duration(to: now))
+        )
         reportRefereeFault()
         concludeIfOver(now: now)
     }
@@ -77,8 +89,8 @@ final class PlayerTable {
     func greeting(of player: PlayerActor) -> JSONValue {
         let name = JSONValue.string("t\(number)p\(player.viewer)")
         if player.isSpectator { return ["type": "watch", "room": .string(code ?? "")] }
-        if isQuick { return ["type": "quick", "name": name] }
-        guard player.viewer > 0, let code else {
+        if isQuick, code == nil { return ["type": "quick", "name": name] }
+        guard let code else {
             return ["type": "create", "name": name, "options": options]
         }
         return ["type": "join", "room": .string(code), "name": name]
@@ -117,7 +129,7 @@ final class PlayerTable {
         guard let fault = referee.faults.first else { return }
         let invariant: Violation.Invariant =
             switch fault.requirement {
-            case .leak, .privateCards: .secrets
+            case .leak, .privateCards, .twoHands: .secrets
             case .differingEvents: .oneHistory
             case .okBeforeFrame, .okWithoutMove: .acknowledgedStays
             case .reply: .inputOnce
@@ -128,7 +140,15 @@ final class PlayerTable {
 
     // MARK: Rooms that ended
 
-    var isOver: Bool { referee.hasEnded() }
+    var isOver: Bool {
+        guard referee.hasEnded() else { return false }
+        guard let plan else { return true }
+        return clients.faultsEndedAt == nil && referee.chart(of: 0).match >= plan.matches
+    }
+
+    /// Whether a room of level 2 may have ended because it had no person left. The creator's seat
+    /// becomes free after two minutes, and a client notices a lost connection within one.
+    private var mayBeDeserted: Bool { plan != nil && creatorAbsence.longest >= .seconds(60) }
 
     /// Whether the room may be lost, given which servers have failed.
     var mayBeLost: Bool {
@@ -147,7 +167,7 @@ final class PlayerTable {
         guard ending == nil else { return }
         ending = how
         clients.expect(
-            isOver || code == nil || mayBeLost, .acknowledgedStays,
+            isOver || code == nil || mayBeLost || mayBeDeserted, .acknowledgedStays,
             "table \(number): \(code ?? "-") ended with \(how), although a holder is alive")
         clients.record(.lost)
     }
@@ -190,5 +210,5 @@ final class PlayerTable {
 // These methods change nothing. They are `mutating` because the referee would otherwise be copied.
 extension MatchReferee {
     fileprivate mutating func hasEnded() -> Bool { isOver }
-    fileprivate mutating func lags(_ viewer: Int) -> Bool { self.version(of: viewer) < version }
+    fileprivate mutating func lags(_ viewer: Int) -> Bool { isBehind(viewer) }
 }

@@ -13,6 +13,8 @@ package import Simulation
 package final class SimulatedPlayers: ExternalClients {
     let oracle: RoomOracle
     let bug: InjectedClusterBug
+    /// Whether the tables have level 2.
+    let areFriends: Bool
     let capacity = 200
     /// How many servers hold each room.
     let replicas: Int
@@ -57,17 +59,24 @@ package final class SimulatedPlayers: ExternalClients {
     static let lostRoomWaitMax = Duration.seconds(640)
 
     package init(
-        seed: UInt64, tables count: Int, bug: InjectedClusterBug = .none,
+        seed: UInt64, tables count: Int, areFriends: Bool = false, bug: InjectedClusterBug = .none,
         reader: ((String) -> Void)? = nil
     ) {
         generator = Randomness(seed: seed)
         self.bug = bug
+        self.areFriends = areFriends
         self.reader = reader
         replicas = generator.chance(0.2) ? 3 : 2
-        oracle = RoomOracle(replicas: replicas)
+        oracle = RoomOracle(replicas: replicas, hasLevelTwo: areFriends)
         let pace = generator.pick(0...3)
-        think = [50...800, 200...2_000, 500...6_000, 2_000...15_000][pace]
-        botThinkMilliseconds = generator.chance(0.5) ? 50...300 : 500...1_400
+        if areFriends {
+            // Fast enough for several matches while the faults last.
+            think = [80...150, 80...150, 80...400, 200...2_000][pace]
+            botThinkMilliseconds = generator.chance(0.8) ? 20...150 : 500...1_400
+        } else {
+            think = [50...800, 200...2_000, 500...6_000, 2_000...15_000][pace]
+            botThinkMilliseconds = generator.chance(0.5) ? 50...300 : 500...1_400
+        }
         disconnectDelays = generator.chance(0.3) ? 1_000...20_000 : nil
         for _ in 0..<count { addTable() }
     }
@@ -200,13 +209,19 @@ package final class SimulatedPlayers: ExternalClients {
     }
 
     func record(_ event: PlayerStatistics.Event) { statistics.record(event) }
+    func count(_ message: JSONValue) { statistics.count(message) }
 
     // MARK: Checks after the faults
 
     package func faultsEnded(now: Instant) -> [ClientEffect] {
         self.now = now
         faultsEndedAt = now
+        for friend in joinedFriends { friend.updateStall(now: now) }
         return []
+    }
+
+    private var joinedFriends: [FriendActor] {
+        tables.flatMap(\.players).filter(\.isJoined).compactMap(\.friend)
     }
 
     /// Whether at least one server and one open gateway are running. Without them no player can be
@@ -218,12 +233,15 @@ package final class SimulatedPlayers: ExternalClients {
 
     package var lossDetectionTime: Duration? {
         guard canServe else { return nil }
-        return tables.contains { $0.mayBeLost || $0.waitsForMissingRoom }
-            ? Self.lostRoomWaitMax : nil
+        if tables.contains(where: { $0.mayBeLost || $0.waitsForMissingRoom }) {
+            return Self.lostRoomWaitMax
+        }
+        return joinedFriends.contains(where: \.stall.isWaiting) ? StallCheck.waitMax : nil
     }
 
     package func remainingProblem(in world: World) -> String? {
         guard canServe else { return nil }
+        if areFriends { now = world.now }
         let hasWaited = faultsEndedAt.map { $0.advanced(by: Self.lostRoomWaitMax) <= now } ?? false
         for table in tables {
             guard let text = table.remainingProblem(isEndAwaited: hasWaited) else { continue }
@@ -286,6 +304,17 @@ package final class SimulatedPlayers: ExternalClients {
             }
         }
         return nil
+    }
+
+    /// Whether a person has a seat in the newest state of a room. False while no server runs that
+    /// state.
+    func hasSeat(_ name: String, in code: RoomCode) -> Bool {
+        let tables = runningNodes.values.compactMap { $0.actor.rooms?.host.table(of: code) }
+            .filter { $0.version >= oracle.newest(of: code) }
+        return !tables.isEmpty
+            && tables.allSatisfy { table in
+                Seat.all.contains { table.position.seats[$0.index]?.name == name }
+            }
     }
 
     /// Whether any running server has a room with this code.

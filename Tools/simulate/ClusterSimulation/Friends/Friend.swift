@@ -1,0 +1,125 @@
+internal import Core
+internal import JSON
+internal import Referee
+internal import Simulation
+
+/// Decides what one person at a table of level 2 does besides playing cards. Some of its requests
+/// are forbidden on purpose.
+///
+/// The creator never leaves for long, and only the creator removes others. So the room must go on
+/// while the creator can reach it.
+struct Friend {
+    enum Step {
+        case send(JSONValue)
+        /// Drops the connection, and returns after so many milliseconds.
+        case goAway(ClosedRange<Int>)
+        /// Makes no move for this long.
+        case doze(Duration)
+    }
+
+    /// The time between two steps, in milliseconds.
+    static let pause = 200...2_000
+
+    let hasLevelTwo: Bool
+    /// Whether the next connection without a token asks to watch.
+    var watchesFirst: Bool
+    /// Whether the server has a reason to close this connection with 1000.
+    var expectsClose = false
+    private let plan: TablePlan
+    private let table: Int
+    private let viewer: Int
+    private var names = 0
+
+    private var isCreator: Bool { viewer == 0 }
+
+    init(_ viewer: Int, at table: Int, plan: TablePlan, using generator: inout Randomness) {
+        self.plan = plan
+        self.table = table
+        self.viewer = viewer
+        hasLevelTwo = viewer == 0 || !plan.hasOldClients || generator.chance(0.5)
+        watchesFirst = viewer > 0 && generator.chance(0.3)
+    }
+
+    /// Adds the fields of level 2 to a request for a seat. Each request has a new name, since an
+    /// earlier one may have got a seat whose answer was lost.
+    mutating func introduce(_ request: JSONValue) -> JSONValue {
+        var request = request
+        if request["type"] != "resume", request["type"] != "watch" {
+            names += 1
+            request["name"] = .string("t\(table)p\(viewer)n\(names)")
+        }
+        guard hasLevelTwo else { return request }
+        request["level"] = 2
+        request["key"] = .int(Int64(table * 100 + viewer))
+        request["picture"] = .int(Int64(viewer % 7))
+        return request
+    }
+
+    mutating func nextStep(
+        on seat: Int?, at chart: SeatingChart, using generator: inout Randomness
+    ) -> Step? {
+        if generator.chance(0.02) {
+            // The longest absence lasts until the seat is open.
+            return .goAway(isCreator || generator.chance(0.7) ? 0...20_000 : 60_000...220_000)
+        }
+        if !isCreator, generator.chance(0.03) { return .send(["type": "leave"]) }
+        if generator.chance(0.02) { return .doze(.seconds(generator.pick(2...8))) }
+        guard hasLevelTwo else { return nil }
+        let types = generator.chance(0.1) ? Self.errors.keys.sorted() : usualRequests(seat, chart)
+        guard let type = types.randomElement(using: &generator), type != "remove" || isCreator
+        else { return nil }
+        return .send(request(type, on: seat, at: chart, using: &generator))
+    }
+
+    private func usualRequests(_ seat: Int?, _ chart: SeatingChart) -> [String] {
+        guard let seat else { return ["sit"] }
+        if chart[seat]?.hasStandIn == true { return ["back"] }
+        switch chart.phase {
+        case .waiting where chart.host == seat:
+            return ["start", "start", "arrange", "options", "remove", "sit"]
+        case .waiting: return chart.isHosted ? ["sit"] : ["sit", "bots"]
+        case .running: return []
+        case .over:
+            return ["again", "again", "again", "replay", chart.host == seat ? "arrange" : "sit"]
+        }
+    }
+
+    private mutating func request(
+        _ type: String, on seat: Int?, at chart: SeatingChart, using generator: inout Randomness
+    ) -> JSONValue {
+        var request: JSONValue = ["type": .string(type)]
+        let seats = chart.seats.indices.shuffled(using: &generator).map { JSONValue.int(Int64($0)) }
+        switch type {
+        case "sit":
+            if seat != nil || generator.chance(0.5) { request["seat"] = seats[0] }
+            if seat == nil { return introduce(request) }
+        case "remove", "report": request["seat"] = seats[0]
+        case "arrange": request["seats"] = .array(seats)
+        case "options": request["options"] = plan.options(using: &generator)
+        case "again": request["ready"] = .bool(generator.chance(0.9))
+        case "replay": request["hand"] = .int(Int64(generator.pick(1...2)))
+        default: break
+        }
+        return request
+    }
+
+    /// The errors that docs/protocol-tables.md allows for each request.
+    private static let errors: [String: Set<String>] = [
+        "sit": ["seat_taken", "seats_locked", "room_full", "removed", "bad_message"],
+        "arrange": ["not_the_host", "seats_locked", "seat_fixed", "bad_message"],
+        "options": ["not_the_host", "seats_locked", "seat_fixed", "room_full"],
+        "remove": ["not_the_host", "seats_locked", "bad_message"],
+        "start": ["not_the_host", "seats_locked"],
+        "bots": ["not_the_host"],
+        "again": ["not_started"],
+        "back": [],
+        "replay": ["no_replay"],
+        "report": ["bad_message"],
+    ]
+
+    /// Whether a request may get this error. A move may arrive after a rematch or with new options.
+    static func mayBeRefused(_ type: String, with code: String, hasSeat: Bool) -> Bool {
+        if code == "not_joined" { return !hasSeat }
+        return (errors[type] ?? ["not_started", "not_allowed", "must_follow_suit"]).contains(code)
+    }
+}

@@ -1,0 +1,113 @@
+internal import Core
+internal import JSON
+internal import PlayerProtocol
+internal import Referee
+internal import Simulation
+
+/// The part of a simulated player that exists only at tables of level 2. It carries out the steps
+/// of a `Friend`, handles the loss of the seat, and runs this viewer's checks.
+final class FriendActor {
+    private var friend: Friend
+    private let viewer: Int
+    private unowned let table: PlayerTable
+    private var sight = SightCheck()
+    private(set) var stall = StallCheck()
+    private(set) var nextStepAt = Instant.never
+    /// The player makes no move before this time.
+    private(set) var awakeAt = Instant.origin
+
+    private var clients: SimulatedPlayers { table.clients }
+
+    init(viewer: Int, table: PlayerTable, plan: TablePlan) {
+        self.viewer = viewer
+        self.table = table
+        friend = Friend(viewer, at: table.number, plan: plan, using: &table.clients.generator)
+    }
+
+    /// Turns the first request of a connection into this friend's.
+    func greeting(_ request: JSONValue) -> JSONValue {
+        friend.expectsClose = false
+        guard friend.watchesFirst, request["type"] == "join" else {
+            return friend.introduce(request)
+        }
+        return friend.introduce(["type": "watch", "room": request["room"] ?? .null])
+    }
+
+    func step(as player: PlayerActor, now: Instant) {
+        scheduleStep(now: now)
+        guard nextStepAt != .never, player.isQuiet, !friend.expectsClose else { return }
+        let (seat, chart) = (table.referee.seat(of: viewer), table.referee.chart(of: viewer))
+        switch friend.nextStep(on: seat, at: chart, using: &clients.generator) {
+        case .send(let request):
+            friend.expectsClose = request["type"] == "leave"
+            player.request(request)
+        case .goAway(let time): player.drop(for: time, now: now)
+        case .doze(let time): awakeAt = now.advanced(by: time)
+        case nil: break
+        }
+    }
+
+    private func scheduleStep(now: Instant) {
+        let pause = Duration.milliseconds(clients.generator.pick(Friend.pause))
+        nextStepAt = clients.faultsEndedAt == nil ? now.advanced(by: pause) : .never
+    }
+
+    /// Checks a message after the referee has applied it.
+    func received(_ message: JSONValue, now: Instant) {
+        let seat = table.referee.seat(of: viewer)
+        if let leak = sight.leak(in: message, seat: seat, seeds: clients.oracle.seeds) {
+            clients.expect(
+                false, .secrets, "table \(table.number) player \(viewer) gets \(leak) in \(message)"
+            )
+        }
+        clients.count(message)
+        switch message["type"]?.string {
+        case "joined":
+            scheduleStep(now: now)
+            stall = StallCheck()
+        case "notice" where message["code"] == "removed" || !friend.hasLevelTwo:
+            friend.expectsClose = true
+        case "running": stall = StallCheck()
+        default: break
+        }
+        if clients.faultsEndedAt != nil { updateStall(now: now) }
+    }
+
+    func updateStall(now: Instant) {
+        guard friend.hasLevelTwo else { return }
+        stall.update(
+            table.referee.chart(of: viewer), turn: table.referee.turn(of: viewer), now: now)
+    }
+
+    /// Handles an error to the first request.
+    ///
+    /// - Returns: whether the player should connect again, without a token.
+    func recovers(from code: String) -> Bool {
+        switch code {
+        case "room_full", "removed": friend.watchesFirst = true
+        case "bad_token": loseSeat(code)
+        default: return false
+        }
+        return true
+    }
+
+    /// - Returns: whether the close code means that the player has left or lost the seat.
+    func recovers(fromClose code: UInt16?) -> Bool {
+        let isExpected = code == CloseCode.left.rawValue && friend.expectsClose
+        // A gateway closes with 4001 if the seat was lost while it could not reach the room.
+        guard isExpected || code == CloseCode.takenOver.rawValue else { return false }
+        loseSeat("the close code \(code ?? 0)")
+        return true
+    }
+
+    /// Checks R2 for seats: a token is valid as long as the room shows its person.
+    private func loseSeat(_ how: String) {
+        if let name = table.referee.name(of: viewer), let code = table.roomCode {
+            clients.expect(
+                table.mayBeLost || !clients.hasSeat(name, in: code), .acknowledgedStays,
+                "\(name) has a seat in \(code), and gets \(how)")
+        }
+        table.referee.lostSeat(viewer)
+        friend.watchesFirst = clients.generator.chance(0.5)
+    }
+}

@@ -1,0 +1,123 @@
+import Game
+import JSON
+import Link
+import PlayerProtocol
+import Testing
+
+@testable import Rooms
+
+@Suite struct AbsenceTests {
+    /// A match in which the person on seat 1 is on turn.
+    private func match(persons: Int = 4, turnSeconds: Int = 0, level: Int = 2) -> TableStage {
+        let stage = TableStage(persons: 1, thinking: 1_400) { $0.turnSeconds = turnSeconds }
+        for _ in 1..<persons { stage.join(level: level) }
+        stage.ask(stage[0], .start)
+        stage.play { stage.room.table.turn?.seat == east && stage.room.table.turn?.kind == .play }
+        return stage
+    }
+
+    @Test func `a bot stands in after ten seconds and plays after 800 ms`() throws {
+        let stage = match()
+        let turn = stage.room.table.turn
+        stage.disconnect(stage[1])
+        stage.wait(9_999)
+        try stage.takeOver()
+        #expect(stage[0].seats[1]["stand_in"] == false)
+        stage.wait(800)
+        #expect(stage[0].seats[1]["stand_in"] == true && stage.room.table.turn == turn)
+        stage.wait(1)
+        #expect(stage.room.table.turn != turn)
+        let back = stage.resume(stage[1])
+        stage.play { stage.room.table.turn?.seat == east }
+        #expect(back.reply["resumed"] == true && back.seats[1]["stand_in"] == true)
+        stage.ask(back, .back)
+        #expect(back.seats[1]["stand_in"] == false && stage.room.nextDeadline == nil)
+    }
+
+    @Test(arguments: [1, 2])
+    func `a missed turn brings a stand-in at level 2, and a move ends it`(level: Int) {
+        let stage = match(turnSeconds: 30, level: level)
+        stage.wait(30_000)
+        #expect(stage[0].seats[1]["stand_in"] == .bool(level == 2))
+        stage.play { stage.room.table.turn?.seat == east }
+        stage.playOne()
+        #expect(stage[0].seats[1]["stand_in"] == false)
+    }
+
+    @Test func `a silent socket brings a stand-in at once, and never an error`() {
+        let stage = match()
+        for client in [stage[1], stage[1], stage.watch()] {
+            #expect(stage.ask(client, .silent) == "ok")
+        }
+        #expect(stage[0].events("presence").map { $0["stand_in"] } == [true])
+    }
+
+    @Test func `an old client gets its seat back by resuming`() {
+        let stage = match(level: 1)
+        stage.disconnect(stage[1])
+        stage.wait(10_000)
+        #expect(stage[0].seats[1]["stand_in"] == true)
+        stage.resume(stage[1])
+        #expect(stage[0].seats[1]["stand_in"] == false)
+    }
+
+    @Test func `without the option no bot stands in and no watcher sits down`() {
+        let stage = TableStage(persons: 2) { $0.hasStandIn = false }
+        stage.ask(stage[0], .start)
+        stage.disconnect(stage[1])
+        stage.wait(600_000)
+        #expect(stage[0].seats[1]["stand_in"] == false)
+        #expect(stage.sit(stage.watch(), on: west) == "seats_locked")
+    }
+
+    @Test func `the match pauses while no person is present`() throws {
+        let stage = match(persons: 2, turnSeconds: 30)
+        stage.wait(90_000)
+        let turn = stage.room.table.turn
+        try stage.takeOver()
+        stage.wait(3_600_000)
+        #expect(stage[0].state["paused"] == true && stage.room.table.turn == turn)
+        stage.ask(stage[1], .back)
+        #expect(
+            stage[0].events("paused").last == [
+                "type": "paused", "paused": false, "deadline_ms": 30_000,
+            ])
+        stage.wait(30_000)
+        #expect(stage.room.table.turn != turn)
+    }
+
+    @Test func `a late friend gets a bot's cards, and no second hand`() throws {
+        let stage = match(persons: 2)
+        #expect(stage.join().refusal == .roomFull)
+        let friend = stage.watch()
+        #expect(stage.sit(friend, on: east) == "seat_taken")
+        #expect(stage.sit(friend, on: west) == "joined")
+        #expect(friend.cards == Set(stage.position.hand!.held[3].map(\.description)))
+        #expect(stage[0].seats[3]["picture"] == 5)
+        #expect(stage.sit(friend, on: north) == "seats_locked")
+        let secondPage = stage.watch(key: friend.profile.key)
+        #expect(stage.sit(secondPage, on: north) == "seats_locked")
+        stage.send(friend, .leave)
+        try stage.takeOver()
+        #expect(stage.sit(secondPage, on: north) == "seats_locked")
+        #expect(stage.sit(secondPage) == "joined" && secondPage.seat == west)
+    }
+
+    @Test func `an absent person's seat opens after three minutes`() throws {
+        let stage = match()
+        let friend = stage.watch()
+        stage.disconnect(stage[1])
+        stage.wait(179_999)
+        let idle = stage.resume(stage[1])
+        let token = idle.token
+        try stage.takeOver()
+        #expect(stage.sit(friend, on: east) == "seat_taken")
+        stage.wait(1)
+        stage.framesLeft = 0
+        stage.sit(friend, on: east)
+        try stage.takeOver()
+        #expect(friend.reply["type"] == "joined" && friend.seat == east)
+        #expect(idle.isIn && idle.seat == nil && stage.ask(idle, .back) == "not_joined")
+        #expect(stage.resume(idle, token: token).refusal == .badToken)
+    }
+}

@@ -1,0 +1,152 @@
+import Game
+import JSON
+import Link
+import PlayerProtocol
+import Testing
+
+@testable import Rooms
+
+@Suite struct HostTests {
+    @Test func `only the host starts and arranges, and not during a match`() {
+        let stage = TableStage(persons: 4)
+        #expect(stage[0].reply["level"] == 2 && stage[0].reply["state"]?["host"] == 0)
+        let requests: [TableRequest] = [
+            .start, .remove(north), .options(options()), .arrange(SeatOrder([0, 2, 1, 3])!),
+        ]
+        for request in requests { #expect(stage.ask(stage[1], request) == "not_the_host") }
+        #expect(stage.send(stage[1], .bots) == "not_the_host")
+        #expect(stage.ask(stage.watch(), .start) == "not_joined")
+        #expect(stage.ask(stage[0], .arrange(SeatOrder([1, 0])!)) == "bad_message")
+        #expect(stage.ask(stage[0], .remove(south)) == "bad_message")
+        #expect(stage.position.isWaiting)
+        #expect(stage.ask(stage[0], .start) == "ok" && stage.position.isRunning)
+        for request in requests { #expect(stage.ask(stage[0], request) == "seats_locked") }
+    }
+
+    @Test func `a full table without a host starts by itself`() {
+        let stage = TableStage(persons: 4) { $0.isHosted = false }
+        #expect(stage.position.isRunning && stage.position.hostSeat == nil)
+    }
+
+    @Test func `a room without the new options has level 1`() {
+        let stage = TableStage(persons: 1) { $0 = TableOptions() }
+        #expect(stage[0].reply["level"]?.int == nil)
+        #expect(stage.ask(stage[0], .start) == "needs_level_2")
+    }
+
+    @Test(arguments: [false, true])
+    func `the person seated longest replaces the host until the creator returns in time`(
+        starts: Bool
+    ) throws {
+        let stage = TableStage(persons: 3)
+        stage.sit(stage[1], on: west)
+        stage.disconnect(stage[0])
+        stage.wait(59_999)
+        try stage.takeOver()
+        #expect(stage[2].state["host"] == 0)
+        stage.wait(1)
+        #expect(stage[2].state["host"] == 3)
+        if starts { stage.ask(stage[1], .start) }
+        stage.resume(stage[0])
+        #expect(stage[2].state["host"] == (starts ? 3 : 0))
+    }
+
+    @Test func `a host who leaves is replaced at once`() {
+        let stage = TableStage(persons: 2)
+        stage.send(stage[0], .leave)
+        #expect(stage[1].state["host"] == 1)
+    }
+
+    @Test func `a token follows its person to another seat`() {
+        let stage = TableStage(persons: 4)
+        stage.disconnect(stage[1])
+        stage.ask(stage[0], .arrange(SeatOrder([0, 2, 3, 1])!))
+        #expect(stage[2].seat == east && stage[2].names == ["P0", "P2", "P3", "P1"])
+        let back = stage.resume(stage[1])
+        #expect(back.seat == west && back.reply["resumed"] == false && stage[2].isIn)
+        stage.resume(back)
+        #expect(stage.resume(stage[1]).refusal == .badToken)
+    }
+
+    @Test func `no number of resumes reaches the tokens of the next person`() {
+        let stage = TableStage(persons: 2)
+        stage.room.tokens[0] = SeatTokensIssued(current: stage.room.tokens[1].current - 110)
+        var client = stage.resume(stage[0], token: stage.room.newestToken(for: south))
+        for _ in 0..<120 { client = stage.resume(client) }
+        #expect(client.seat == south && stage[1].isIn)
+    }
+
+    @Test func `a removed person can only watch`() throws {
+        let stage = TableStage(persons: 2)
+        stage.ask(stage[0], .remove(east))
+        #expect(stage[1].messages.last?["code"] == "removed" && stage[1].closeCode == .left)
+        try stage.takeOver()
+        #expect(stage.join().seat == east)
+        #expect(stage.resume(stage[1]).refusal == .badToken)
+        #expect(stage.join(key: stage[1].profile.key).refusal == .removed)
+        #expect(stage.sit(stage.watch(key: stage[1].profile.key)) == "removed")
+    }
+
+    @Test(arguments: [false, true])
+    func `a seat lapses after two minutes and returns if it is free`(isTaken: Bool) throws {
+        let stage = TableStage(persons: 1)
+        stage.disconnect(stage[0])
+        stage.wait(119_999)
+        #expect(stage.room.playerCount == 1)
+        stage.wait(1)
+        try stage.takeOver()
+        #expect(stage.room.playerCount == 0 && !stage.room.hasEnded)
+        if isTaken { stage.join() }
+        let back = stage.resume(stage[0])
+        #expect(isTaken ? back.refusal == .badToken : back.seat == south && back.state["host"] == 0)
+    }
+
+    @Test func `a smaller table keeps its persons if they fit`() {
+        let stage = TableStage(persons: 3)
+        stage.sit(stage[1], on: west)
+        stage.send(stage[0], .bots)
+        var small = options(target: 3)
+        small.houseRules.players = 2
+        #expect(stage.ask(stage[0], .options(small)) == "room_full")
+        small.houseRules.players = 3
+        let old = stage.watch(level: 1)
+        #expect(!Room.needsLevel2(record: stage.room.record(at: 0)))
+        #expect(stage.ask(stage[0], .options(small)) == "ok")
+        #expect(stage[1].names == ["P0", "P1", "P2"] && old.closeCode == .left)
+        #expect(
+            stage[1].state["options"]?["target"] == 3
+                && stage[1].state["options"]?["hosted"] == true)
+        #expect(Room.needsLevel2(record: stage.room.record(at: 0)))
+    }
+
+    @Test func `house rules or a removal take a table out of the lobby`() {
+        var small = options()
+        small.houseRules.players = 3
+        for request in [TableRequest.options(small), .remove(east)] {
+            let stage = TableStage(persons: 2) { $0.isPublic = true }
+            #expect(stage.room.announcedVacancy == 2)
+            stage.ask(stage[0], request)
+            #expect(stage.room.announcedVacancy == 0)
+        }
+    }
+
+    @Test func `a name is reported once`() throws {
+        let stage = TableStage(persons: 2)
+        #expect(stage.ask(stage.watch(), .report(east)) == "ok")
+        try stage.takeOver()
+        #expect(stage.ask(stage[0], .report(east)) == "ok")
+        #expect(stage.ask(stage[0], .report(west)) == "bad_message")
+        #expect(stage.reports == ["P1"])
+    }
+
+    @Test func `an old client stays on its seat and sees moves as left and seated`() {
+        let stage = TableStage(persons: 2)
+        let old = stage.join(level: 1)
+        #expect(stage.ask(stage[0], .arrange(SeatOrder([0, 2, 1, 3])!)) == "seat_fixed")
+        #expect(stage.ask(stage[0], .options(options(target: 2))) == "seat_fixed")
+        stage.ask(stage[0], .arrange(SeatOrder([1, 0, 2, 3])!))
+        #expect(old.messages.last?.eventTypes == ["left", "left", "seated", "seated"])
+        for index in 0...1 { stage.send(stage[index], .leave) }
+        #expect(stage.send(old, .bots) == "ok" && stage.position.isRunning)
+    }
+}

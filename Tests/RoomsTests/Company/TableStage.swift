@@ -1,0 +1,201 @@
+import Core
+import Game
+import JSON
+import Link
+import PlayerProtocol
+import Testing
+
+@testable import Rooms
+
+/// Drives one room of level 2, and can move it to a new owner at any moment.
+final class TableStage {
+    var room: Room
+    private(set) var now: Milliseconds = 5_000
+    private(set) var clients: [TableClient] = []
+    private(set) var reports: [String] = []
+    /// How many more frames arrive before the owner dies.
+    var framesLeft = Int.max
+    let sealer = SeatTokens(key: [UInt8](repeating: 7, count: 32))
+    private let gateway = GatewayID(1)
+
+    /// Seats persons with the names "P0", "P1" and so on.
+    init(
+        persons: Int, thinking: Milliseconds = 0,
+        _ configure: (inout TableOptions) -> Void = { _ in }
+    ) {
+        var options = options(target: 1, turnSeconds: 0)
+        (options.isHosted, options.hasStandIn) = (true, true)
+        configure(&options)
+        var settings = RoomSettings()
+        settings.botThinkMilliseconds = thinking...thinking
+        let identity = TableIdentity(
+            room: RoomCode("ABC234")!, options: options, secret: Seed(bytes: Array(1...32))!)
+        room = Room(identity, settings: settings, now: now)
+        for _ in 0..<persons { join() }
+    }
+
+    subscript(index: Int) -> TableClient { clients[index] }
+    var position: Position { room.table.position }
+
+    @discardableResult
+    func join(level: Int = 2, key: UInt64? = nil) -> TableClient {
+        let name = "P\(clients.count)"
+        return attach(connect(level, key)) {
+            try room.join($0, name: name, seat: nil, sealing: sealer, now: now)
+        }
+    }
+
+    @discardableResult
+    func watch(level: Int = 2, key: UInt64? = nil) -> TableClient {
+        attach(connect(level, key)) { try room.watch($0, now: now) }
+    }
+
+    @discardableResult
+    func resume(_ earlier: TableClient, token: String? = nil, level: Int? = nil) -> TableClient {
+        let client = connect(level ?? earlier.profile.level, earlier.profile.key)
+        client.inherit(from: earlier)
+        let claim = sealer.open(token ?? earlier.token!)!
+        return attach(client) {
+            try room.resume($0, claim, version: earlier.version, sealing: sealer, now: now)
+        }
+    }
+
+    func disconnect(_ client: TableClient) {
+        client.isIn = false
+        change { room.detach(gateway, client.session, now: now) }
+    }
+
+    /// - Returns: the code of an error, or else the type of the reply.
+    @discardableResult
+    func send(_ client: TableClient, _ input: PlayerInput) -> String {
+        client.inputCount += 1
+        (client.unanswered, client.reply) = (input, .null)
+        sendUnanswered(client)
+        return (client.reply["code"] ?? client.reply["type"])?.string ?? "nothing"
+    }
+
+    @discardableResult
+    func ask(_ client: TableClient, _ request: TableRequest) -> String {
+        send(client, .table(request))
+    }
+
+    @discardableResult
+    func sit(_ client: TableClient, on seat: Seat? = nil) -> String {
+        ask(client, .sit(seat, name: "P\(client.session.rawValue)", picture: 5))
+    }
+
+    func wait(_ time: Milliseconds) {
+        let end = now + time
+        while let next = room.nextDeadline, next <= end {
+            now = max(now, next)
+            var generator = SplitMix64(seed: room.table.version)
+            change { room.advance(to: now, using: &generator) }
+        }
+        now = end
+    }
+
+    /// Makes a move for the person on turn, if that person is connected.
+    func playOne() {
+        guard let seat = room.table.turn?.seat,
+            let client = clients.last(where: { $0.isIn && $0.seat == seat })
+        else { return }
+        var generator = SplitMix64(seed: room.table.version)
+        switch Bot(.easy).choose(room.table.view(for: .seat(seat)), using: &generator) {
+        case .trump(let suit): send(client, .trump(suit))
+        case .play(let card): send(client, .play(card, nil))
+        case .house(let move): send(client, .house(move, nil))
+        default: Issue.record("the bot found no move")
+        }
+    }
+
+    func play(until isDone: () -> Bool) {
+        for _ in 0..<10_000 {
+            if isDone() { return }
+            let version = room.table.version
+            playOne()
+            if room.table.version == version { wait(room.nextDeadline.map { $0 - now } ?? 0) }
+        }
+        Issue.record("the match does not advance")
+    }
+
+    func playMatch() {
+        if !position.isRunning { ask(clients[0], .start) }
+        play { position.isOver }
+    }
+
+    /// Continues the room from its record. The sessions rejoin and resend what has no answer.
+    func takeOver() throws {
+        let record = room.record(at: now)
+        now += 1_000_000  // Each server has its own clock.
+        room = try Room(record: record, revision: 0, settings: room.settings, now: now)
+        #expect(room.record(at: now) == record)
+        framesLeft = .max
+        change {}
+        for client in clients where client.isIn {
+            let rejoin = Rejoin(
+                viewer: Viewer(client.attachedSeat), roomInstance: room.instance,
+                version: client.version)
+            attach(client) { try room.rejoin($0, rejoin, now: now) }
+            sendUnanswered(client)
+        }
+    }
+
+    private func sendUnanswered(_ client: TableClient) {
+        guard let input = client.unanswered, let member = room.member(gateway, client.session)
+        else { return }
+        change { room.handle(input, id: 1, index: client.inputCount, of: member, now: now) }
+    }
+
+    private func connect(_ level: Int, _ key: UInt64?) -> TableClient {
+        let number = UInt64(clients.count)
+        let profile = ClientProfile(
+            level: 2, picture: UInt8(number % 7), key: key ?? 10_000 + number)
+        clients.append(
+            TableClient(session: SessionID(number), profile: level > 1 ? profile : ClientProfile()))
+        return clients.last!
+    }
+
+    @discardableResult
+    private func attach(_ client: TableClient, _ body: (Room.Arrival) throws -> Void) -> TableClient
+    {
+        change {
+            do {
+                try body(
+                    Room.Arrival(
+                        gateway: gateway, session: client.session, id: 1, wallClock: 0,
+                        profile: client.profile))
+            } catch { (client.refusal, client.isIn) = (error as? ErrorCode, false) }
+        }
+        return client
+    }
+
+    private func change(_ body: () -> Void) {
+        room.use(sealer, wallClock: 0)
+        body()
+        var (effects, generator) = ([RoomEffect](), SplitMix64(seed: 0))
+        room.updateAfterChange(now: now, using: &generator, effects: &effects)
+        room.outbox.release(through: .max, into: &effects)
+        for case .reported(_, let name) in effects { reports.append(name) }
+        for case .send(_, let frame) in effects where framesLeft > 0 {
+            framesLeft -= 1
+            deliver(frame)
+        }
+    }
+
+    private func deliver(_ frame: RoomFrame) {
+        func client(_ session: SessionID) -> TableClient { clients[Int(session.rawValue)] }
+        switch frame {
+        case .attached(let session, let attached, let message):
+            (client(session).isIn, client(session).attachedSeat) = (true, attached.seat)
+            if let message { client(session).reply = client(session).receive(message) }
+        case .output(let sessions, _, let message):
+            for session in sessions { client(session).receive(message) }
+        case .acknowledged(let session, _, let message?):
+            client(session).unanswered = nil
+            client(session).reply = client(session).receive(message)
+        case .close(let session, let code):
+            (client(session).isIn, client(session).closeCode) = (false, code)
+        default: Issue.record("unexpected: \(frame)")
+        }
+    }
+}

@@ -61,7 +61,9 @@ final class TLSServer: Sendable {
     ) async throws -> TLSServer {
         let eventLoop = group.next()
         let loop = try await eventLoop.submit {
-            NIOLoopBound(TLSLoop(eventLoop: eventLoop, logger: quiet), eventLoop: eventLoop)
+            NIOLoopBound(
+                TLSLoop(eventLoop: eventLoop, usesOwnRecords: true, logger: quiet),
+                eventLoop: eventLoop)
         }.get()
         let box = Mutex<TLSServer?>(nil)
         let holder = Holder(box)

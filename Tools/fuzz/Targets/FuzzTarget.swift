@@ -11,6 +11,8 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
     case origin
     /// A word list, and the players' texts that it filters.
     case words
+    /// A player's TLS records after the handshake.
+    case records
     case json
     /// A table's snapshot.
     case snapshot
@@ -34,6 +36,7 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
         case .websocket: WebSocketFuzz.parse(bytes)
         case .origin: OriginFuzz.parse(bytes)
         case .words: WordFilterFuzz.filter(bytes)
+        case .records: RecordFuzz.read(bytes)
         case .json: JSONFuzz.scan(bytes)
         case .snapshot: SnapshotFuzz.decode(bytes)
         case .figures: ReportFuzz.decode(bytes)

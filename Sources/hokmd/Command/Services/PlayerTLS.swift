@@ -22,12 +22,14 @@ final class PlayerTLS: Sendable {
     private let tickets: TicketKeys
     private let state: Mutex<State>
     private let limits: TLSLimits
+    private let usesOwnRecords: Bool
     private let counted: NodeMetrics
     private let log: Logger
 
     /// - Throws: a `Failure` with the file and the reason if the certificate is invalid.
     init(
         _ files: CertificateFiles, keyring: Keyring, timeScale: TimeScale,
+        usesOwnRecords: Bool = false,
         counted: NodeMetrics, log: Logger
     ) throws(Failure) {
         let day = Self.today
@@ -39,6 +41,7 @@ final class PlayerTLS: Sendable {
         var limits = TLSLimits()
         limits.handshakeTimeMax = timeScale.duration(limits.handshakeTimeMax)
         self.limits = limits
+        self.usesOwnRecords = usesOwnRecords
         self.counted = counted
         self.log = log
         exportExpiry()
@@ -62,7 +65,10 @@ final class PlayerTLS: Sendable {
             let id = ObjectIdentifier(eventLoop)
             if let loop = state.loops[id] { return loop }
             let loop = NIOLoopBound(
-                TLSLoop(eventLoop: eventLoop, limits: limits, logger: log) { [counted] in
+                TLSLoop(
+                    eventLoop: eventLoop, limits: limits, usesOwnRecords: usesOwnRecords,
+                    logger: log
+                ) { [counted] in
                     counted.tlsFailures.add()
                 }, eventLoop: eventLoop)
             state.loops[id] = loop

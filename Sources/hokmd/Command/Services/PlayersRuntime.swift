@@ -41,7 +41,8 @@ struct PlayersRuntime {
         do {
             let tls = try (settings.playersTLS ? settings.certificate() : nil).map {
                 try PlayerTLS(
-                    $0, keyring: keyring, timeScale: gossip.timeScale, counted: node.counted,
+                    $0, keyring: keyring, timeScale: gossip.timeScale,
+                    usesOwnRecords: settings.tlsOwnRecords, counted: node.counted,
                     log: log)
             }
             if let tls { node.register(tls) }

@@ -21,6 +21,7 @@ struct Settings: Sendable, Equatable {
     var tlsCertificate: FilePath?
     var tlsKey: FilePath?
     var playersTLS = true
+    var tlsOwnRecords = true
     var admin = HostPort(host: "127.0.0.1", port: 7801)
     var adminTokenFile: FilePath?
     var auditLog: FilePath?
@@ -139,6 +140,10 @@ struct Settings: Sendable, Equatable {
         Setting(
             "players-tls", \.playersTLS,
             "Whether the player port uses `tls-cert`. With `--players-tls=false` only the admin port does: for a node behind a proxy that ends TLS."
+        ),
+        Setting(
+            "tls-own-records", \.tlsOwnRecords,
+            "Whether hokmd takes a player's TLS 1.3 connection over from OpenSSL after the handshake, which saves memory. With `--tls-own-records=false` OpenSSL keeps it."
         ),
         Setting(
             "loops", \.loops, in: 0...256,

@@ -67,6 +67,7 @@ public final class TLSContext: @unchecked Sendable {
         try context.require(
             SSL_CTX_set_tlsext_ticket_key_evp_cb(context.pointer, TLSCallbacks.ticket) == 1)
         SSL_CTX_set_alpn_select_cb(context.pointer, TLSCallbacks.applicationProtocol, nil)
+        SSL_CTX_set_keylog_callback(context.pointer, TLSCallbacks.keyLog)
         for pair in certificates { try pair.load(into: context.pointer) }
         return context
     }

@@ -14,6 +14,9 @@ public final class TLSLoop {
     /// The size of a record's plaintext in bytes (RFC 8446, section 5.1).
     static let recordBytesMax = 16_384
 
+    /// `nil` if OpenSSL keeps the connections after their handshakes.
+    let cipher: RecordCipher?
+
     private let logger: Logger
     /// Called for each failed handshake, whatever the reason.
     private let failed: @Sendable () -> Void
@@ -30,11 +33,13 @@ public final class TLSLoop {
     private var timerAt = Instant.never
 
     public init(
-        eventLoop: any EventLoop, limits: TLSLimits = TLSLimits(), logger: Logger,
+        eventLoop: any EventLoop, limits: TLSLimits = TLSLimits(), usesOwnRecords: Bool = false,
+        logger: Logger,
         failed: @escaping @Sendable () -> Void = {}
     ) {
         self.eventLoop = eventLoop
         self.limits = limits
+        cipher = usesOwnRecords ? RecordCipher() : nil
         self.logger = logger
         self.failed = failed
     }

@@ -1,7 +1,7 @@
 internal import COpenSSL
 internal import NIOCore
 
-/// OpenSSL's state of one connection, with buffers instead of a socket.
+/// The TLS state of one connection, with buffers instead of a socket.
 ///
 /// The caller passes ciphertext in and takes ciphertext out; the type makes no calls to NIO's
 /// channels. Each OpenSSL call is preceded by `ERR_clear_error` and followed by `SSL_get_error`.
@@ -13,7 +13,12 @@ final class TLSMachine {
     /// The ID of the cluster key that the handshake named. Valid only after the handshake.
     var keyID: UInt32?
 
-    private let ssl: OpaquePointer
+    /// Set before the handshake if a `RecordLayer` may continue the connection.
+    var secrets: HandshakeSecrets?
+
+    /// `nil` once `records` has taken over.
+    private var ssl: OpaquePointer?
+    private(set) var records: RecordLayer?
     private var input = ByteBuffer()
     private var isInputEnded = false
     private var identity: UnsafeMutableBufferPointer<UInt8>?
@@ -21,14 +26,6 @@ final class TLSMachine {
     enum Step: Equatable {
         case done(TLSHandshakeDone)
         case wantsInput
-        case failed(TLSError)
-    }
-
-    enum Reading: Equatable {
-        case read
-        case wantsInput
-        /// The peer sent close_notify, or its transport has ended.
-        case ended
         case failed(TLSError)
     }
 
@@ -103,14 +100,34 @@ final class TLSMachine {
             // so it is not a node of this cluster.
             guard isResumed, keyID != nil else { return .failed(.unauthenticated) }
         }
+        defer { leaveOpenSSL() }
         return .done(
             TLSHandshakeDone(
                 version: SSL_version(ssl) == TLS1_2_VERSION ? .tls12 : .tls13,
                 isResumed: isResumed && keyID == nil, keyID: keyID))
     }
 
+    private func leaveOpenSSL() {
+        guard let ssl, let layer = secrets.take()?.recordLayer(after: ssl, tickets: output) else {
+            return
+        }
+        records = layer
+        SSL_free(ssl)
+        self.ssl = nil
+    }
+
     /// Decrypts one record, or as much of it as fits into `buffer`.
-    func read(into buffer: inout ByteBuffer) -> Reading {
+    func read(into buffer: inout ByteBuffer) -> TLSReading {
+        if let reading = records?.read(&input, into: &buffer, output: &output) {
+            guard reading == .wantsInput else { return reading }
+            // Keep only the start of the next record, not the channel's buffer around it.
+            if input.readerIndex > 0 {
+                input =
+                    input.readableBytes == 0
+                    ? ByteBuffer() : ByteBuffer(bytes: input.readableBytesView)
+            }
+            return isInputEnded ? .ended : .wantsInput
+        }
         var code = SSL_ERROR_NONE
         _ = buffer.writeWithUnsafeMutableBytes(minimumWritableBytes: 1) { room in
             ErrorQueue.clear()
@@ -129,6 +146,12 @@ final class TLSMachine {
     /// Encrypts all bytes into `output`, in records of at most 16 KiB.
     func write(_ bytes: UnsafeRawBufferPointer) -> TLSError? {
         guard bytes.count > 0 else { return nil }
+        guard let ssl else {
+            do throws(RecordAlert) {
+                try records?.write(bytes, output: &output)
+                return nil
+            } catch { return .connection(error.reason) }
+        }
         ErrorQueue.clear()
         let result = SSL_write(ssl, bytes.baseAddress, Int32(clamping: bytes.count))
         let code = result > 0 ? SSL_ERROR_NONE : SSL_get_error(ssl, result)
@@ -140,6 +163,8 @@ final class TLSMachine {
     /// Sends close_notify, after which this side sends nothing more. Call it only after a completed
     /// handshake, and not after an error.
     func shutDown() {
+        records?.end(with: .closeNotify, output: &output)
+        guard let ssl else { return }
         ErrorQueue.clear()
         _ = SSL_shutdown(ssl)
         ErrorQueue.clear()

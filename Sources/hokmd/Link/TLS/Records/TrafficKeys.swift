@@ -1,0 +1,72 @@
+internal import COpenSSL
+
+/// The secret of one direction of a TLS 1.3 connection, with the key and nonces that follow from it
+/// (RFC 8446, sections 5.3, 7.2 and 7.3). A class, so that no copy can repeat a nonce.
+package final class TrafficKeys {
+    let suite: RecordSuite
+    /// The number of records that were protected with the current key.
+    private(set) var sequence: UInt64
+
+    /// Holds the secret, the key, the IV and the last nonce. Wiped in `deinit`.
+    private let memory = UnsafeMutablePointer<UInt8>.allocate(capacity: Offset.end)
+
+    private enum Offset {
+        static let key = 48
+        static let vector = key + 32
+        static let nonce = vector + nonceBytes
+        static let end = nonce + nonceBytes
+    }
+
+    private static let nonceBytes = 12
+
+    package init(
+        suite: RecordSuite, secret: UnsafeRawBufferPointer, sequence: UInt64 = 0
+    ) throws(RecordAlert) {
+        self.suite = suite
+        self.sequence = sequence
+        guard secret.count == suite.secretBytes else { throw .internalError }
+        UnsafeMutableRawBufferPointer(start: memory, count: secret.count).copyMemory(from: secret)
+        try deriveKey()
+    }
+
+    deinit {
+        OPENSSL_cleanse(memory, Offset.end)
+        memory.deallocate()
+    }
+
+    var key: UnsafePointer<UInt8> { UnsafePointer(memory + Offset.key) }
+
+    /// Counts a record and returns its nonce, which is valid until the next call.
+    func nextNonce() -> UnsafePointer<UInt8> {
+        for index in 0..<Self.nonceBytes {
+            let counted = UInt8(truncatingIfNeeded: sequence >> (8 * (Self.nonceBytes - 1 - index)))
+            memory[Offset.nonce + index] = memory[Offset.vector + index] ^ counted
+        }
+        sequence += 1
+        return UnsafePointer(memory + Offset.nonce)
+    }
+
+    /// Replaces the secret by its successor, after a KeyUpdate.
+    package func update() throws(RecordAlert) {
+        try expand("traffic upd", count: suite.secretBytes, to: 0)
+        try deriveKey()
+        sequence = 0
+    }
+
+    private func deriveKey() throws(RecordAlert) {
+        try expand("key", count: suite.keyBytes, to: Offset.key)
+        try expand("iv", count: Self.nonceBytes, to: Offset.vector)
+    }
+
+    /// HKDF-Expand-Label of the secret with an empty context. One block of HMAC is always enough.
+    private func expand(_ label: String, count: Int, to offset: Int) throws(RecordAlert) {
+        let name = Array("tls13 \(label)".utf8)
+        let info: [UInt8] = [0, UInt8(count), UInt8(name.count)] + name + [0, 1]
+        var block = [UInt8](repeating: 0, count: Int(EVP_MAX_MD_SIZE))
+        defer { OPENSSL_cleanse(&block, Int(EVP_MAX_MD_SIZE)) }
+        guard
+            HMAC(suite.hash, memory, Int32(suite.secretBytes), info, info.count, &block, nil) != nil
+        else { throw .internalError }
+        (memory + offset).update(from: block, count: count)
+    }
+}

@@ -63,8 +63,8 @@ bootstrap-expect: 0
 # --admin HOST:PORT, HOKMD_ADMIN
 admin: 127.0.0.1:7801
 
-# A file with the admin port's token on one line, protected like the key file. Clients must send the
-# token as `Authorization: Bearer …`.
+# A file with the admin port's token on one line, or with a line `NAME:ROLE:TOKEN` for each
+# operator, protected like the key file. Clients must send the token as `Authorization: Bearer …`.
 # --admin-token-file FILE, HOKMD_ADMIN_TOKEN_FILE
 # admin-token-file: FILE
 
@@ -103,6 +103,11 @@ dry-run: false
 # --players-tls true|false, HOKMD_PLAYERS_TLS
 players-tls: true
 
+# Whether hokmd takes a player's TLS 1.3 connection over from OpenSSL after the handshake, which
+# saves memory. With `--tls-own-records=false` OpenSSL keeps it.
+# --tls-own-records true|false, HOKMD_TLS_OWN_RECORDS
+tls-own-records: true
+
 # The number of event loops for players' connections, each with a thread. 0: one for each core that
 # the process may use, in a container as many as its CPU limit allows. From 0 to 256.
 # --loops N, HOKMD_LOOPS
@@ -134,6 +139,21 @@ connections-max: 20000
 # address. From 1 to 1000000.
 # --connections-per-address-max N, HOKMD_CONNECTIONS_PER_ADDRESS_MAX
 connections-per-address-max: 256
+
+# How many rooms one address may open in a minute, with `create` or `quick`; one that its player
+# leaves is not counted. `auto`: 256, or `connections-per-address-max` if that is higher.
+# --rooms-per-address-max N|auto|off, HOKMD_ROOMS_PER_ADDRESS_MAX
+rooms-per-address-max: auto
+
+# How many invitations to rooms that do not exist one address may try in a minute. `auto`: 64, or a
+# quarter of `connections-per-address-max` if that is higher.
+# --wrong-codes-per-address-max N|auto|off, HOKMD_WRONG_CODES_PER_ADDRESS_MAX
+wrong-codes-per-address-max: auto
+
+# A file with the words that are refused in names and chat, one per line. An edit takes effect
+# within seconds; an empty file switches the filter off.
+# --word-filter FILE, HOKMD_WORD_FILTER
+# word-filter: FILE
 
 # An origin whose web pages may open game connections, besides the built-in client: scheme, host and
 # port, as in https://play.example.org. `*` allows every page. Needed if a proxy does not forward

@@ -68,9 +68,10 @@ extension GatewayFrame: BatchedFrame {
         case .attach:
             let id = try reader.id(if: head.hasFirst)
             let room = try reader.room()
-            self = .attach(
-                session, id: id, room, try Attach(room: room, from: &reader),
-                head.hasSecond ? try ClientProfile(from: &reader) : ClientProfile())
+            let attach = try Attach(room: room, from: &reader)
+            let profile = head.hasSecond ? try ClientProfile(from: &reader) : ClientProfile()
+            guard head.hasSecond == (profile.level > 1) else { throw .badValue }
+            self = .attach(session, id: id, room, attach, profile)
         case .input:
             self = .input(
                 session, id: try reader.id(if: head.hasFirst), try reader.room(),
@@ -141,6 +142,7 @@ extension Attach {
         case .create: self = .create(name: try reader.name(), try reader.options())
         case .createExtended:
             self = .create(name: try reader.name(), try TableOptions(whole: &reader))
+            guard self != atLevel1 else { throw .badValue }
         case .join: self = .join(name: try reader.name(), try reader.seat())
         case .quick, .quickNew: self = .quick(name: try reader.name(), isNew: kind == .quickNew)
         case .resume:

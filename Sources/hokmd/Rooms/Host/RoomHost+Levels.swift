@@ -39,10 +39,7 @@ extension RoomHost {
         for code in rooms.sortedCodes { endIfUnreadable(code) }
         for code in copies.sortedCodes {
             guard let owner = map.holders(of: code).first, peers.levelOne.contains(owner),
-                let copy = copies[code],
-                let room = try? Room(
-                    record: copy.record, revision: 0, settings: settings, now: turn.now),
-                !room.table.identity.options.houseRules.isStandard
+                let copy = copies[code], Room.needsLevel2(record: copy.record)
             else { continue }
             copies[code] = nil
         }

@@ -22,6 +22,9 @@ struct SessionMonitor {
     private let moderation: Moderation
     private let counters: GatewayCounters
     private var phase = Phase.outside
+    /// Whether the client asked for a seat in another's room and has not left it. If abandoned, that
+    /// seat keeps the room open after its creator has left, so it then counts as a room.
+    private var isGuest = false
 
     /// A resume counts as failed if its client gives up after waiting this long.
     private static let resumeWaitMax = Duration.seconds(3)
@@ -39,10 +42,14 @@ struct SessionMonitor {
         switch body {
         case .create(let name, _), .quick(let name):
             return screen(name: name) ?? begin(.newRoom, now: now)
-        case .join(_, let name, _): return screen(name: name) ?? begin(.byCode, now: now)
+        case .join(_, let name, _):
+            isGuest = true
+            return screen(name: name) ?? begin(.byCode, now: now)
         case .watch: return begin(.byCode, now: now)
         case .resume: return begin(.resume, now: now)
-        case .input(.table(.sit(_, let name?, _))): return screen(name: name)
+        case .input(.table(.sit(_, let name?, _))):
+            isGuest = true
+            return screen(name: name)
         case .input(.say(let text)), .input(.emote(let text)):
             guard moderation.filter.refuses(text, in: .chat) else { return nil }
             counters.count(.chatRefused)
@@ -56,6 +63,7 @@ struct SessionMonitor {
             counters.count(.namesReported)
         case .input(.leave):
             // A player who leaves keeps no room open.
+            isGuest = false
             guard case .inRoom(.newRoom, let since) = phase else { return nil }
             withQuotas { $0.rooms.count(-1, of: $1, now: now) }
             phase = .inRoom(.byCode, since: since)
@@ -86,7 +94,9 @@ struct SessionMonitor {
 
     mutating func closed(now: Instant) {
         switch phase {
-        case .inRoom(_, let since): counters.count(stay: since.duration(to: now))
+        case .inRoom(let request, let since):
+            counters.count(stay: since.duration(to: now))
+            if request == .byCode, isGuest { withQuotas { _ = $0.rooms.take($1, now: now) } }
         case .asking(.resume, let since) where since.duration(to: now) < Self.resumeWaitMax: break
         case .asking: answered(.unavailable, now: now)
         case .outside: break

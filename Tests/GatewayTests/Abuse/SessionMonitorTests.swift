@@ -1,0 +1,120 @@
+import Core
+import Game
+import Link
+import PlayerProtocol
+import Testing
+
+@testable import Gateway
+
+@Suite struct SessionMonitorTests {
+    private let moderation = Moderation(limits: GatewayLimits())
+    private let counters = GatewayCounters()
+    private let create = ClientMessage.Body.create(name: "Ana", TableOptions())
+    private let watch = ClientMessage.Body.watch(RoomCode("K7M2QX")!)
+
+    private func at(_ seconds: Int) -> Instant { Instant.origin.advanced(by: .seconds(seconds)) }
+
+    private func connect(_ address: UInt64? = 1) -> SessionMonitor {
+        SessionMonitor(
+            origin: address.map { Admission.Origin(isIPv6: false, bits: $0) },
+            moderation: moderation, counters: counters)
+    }
+
+    /// How many of 300 connections may send this request.
+    private func admitted(
+        _ body: ClientMessage.Body, from address: UInt64? = 1, second: Int = 0,
+        answer: ErrorCode? = nil, leaves: Bool = false
+    ) -> Int {
+        (0..<300).count { _ in
+            var monitor = connect(address)
+            guard monitor.screen(body, now: at(second)) == nil else { return false }
+            monitor.answered(answer, now: at(second))
+            if leaves { _ = monitor.screen(.input(.leave), now: at(second)) }
+            monitor.closed(now: at(second))
+            return true
+        }
+    }
+
+    @Test func `each address has a quota of rooms and regains it evenly`() {
+        #expect(admitted(create) == 256)
+        #expect(admitted(.quick(name: "Ana")) == 0)
+        #expect(admitted(create, from: 2) == 256)
+        #expect(admitted(create, from: nil) == 300)
+        #expect(admitted(create, second: 15) == 64)
+    }
+
+    @Test func `rooms that are refused or left are not counted`() {
+        #expect(admitted(create, answer: .overloaded) == 300)
+        #expect(admitted(create, leaves: true) == 300)
+        #expect(admitted(create) == 256)
+    }
+
+    @Test func `guests are never refused, but the seats that they abandon count as rooms`() {
+        let join = ClientMessage.Body.join(RoomCode("K7M2QX")!, name: "Ana", nil)
+        #expect(admitted(join, leaves: true) == 300 && admitted(create) == 256)
+        #expect(admitted(join, from: 2) == 300 && admitted(create, from: 2) == 0)
+    }
+
+    @Test func `only wrong codes count, and they never lock out a resume`() {
+        #expect(admitted(watch) == 300)
+        #expect(admitted(watch, answer: .noSuchRoom) == 64)
+        #expect(admitted(watch) == 0)
+        #expect(admitted(.resume(token: "t", version: 0)) == 300)
+        #expect(admitted(watch, second: 1) == 300)
+    }
+
+    @Test func `an address may send ten reports a minute`() {
+        var monitor = connect()
+        _ = monitor.screen(watch, now: at(0))
+        monitor.answered(nil, now: at(0))
+        let answers = (0..<11).map { _ in
+            monitor.screen(.input(.table(.report(Seat(0)!))), now: at(0))
+        }
+        #expect(answers.last == .rateLimited)
+        #expect(counters[.namesReported] == 10)
+    }
+
+    @Test func `resumes count by outcome, and stays from the answer to the close`() {
+        for answer in [nil, .badToken, .unavailable] as [ErrorCode?] {
+            var monitor = connect()
+            _ = monitor.screen(.resume(token: "t", version: 0), now: at(0))
+            monitor.answered(answer, now: at(1))
+            monitor.closed(now: at(61))
+        }
+        for waited in [1, 9] {
+            var monitor = connect()
+            _ = monitor.screen(.resume(token: "t", version: 0), now: at(0))
+            monitor.closed(now: at(waited))
+        }
+        #expect(counters[.resumesOk] == 1 && counters[.resumesBadToken] == 1)
+        #expect(counters[.resumesUnavailable] == 2)
+        #expect(counters.stays.counts == [0, 1, 0, 0, 0, 0, 0, 0, 0])
+        #expect(counters.stays.sumMilliseconds == 60_000)
+    }
+
+    @Test func `a request that no server answers counts as unavailable`() {
+        var bench = TableBench(isReady: false)
+        _ = bench.player(#"{"type":"watch","room":"K7M2QX"}"#)
+        bench.table.tick(bench.id, now: at(30))
+        #expect(
+            bench.table.effects.contains(.session(bench.id, .countAnswer(refusal: .unavailable))))
+    }
+
+    @Test func `a visit counts once, by the days since the last one`() {
+        var monitor = connect()
+        for days in [nil, nil, 0, 1, 1, 7, 8] as [Int?] {
+            _ = monitor.screen(.visit(id: "v\(days ?? -1)", daysSinceLast: days), now: at(0))
+        }
+        _ = monitor.screen(.visit(id: "v1", daysSinceLast: 1), now: at(86_400))
+        #expect(counters[.visitors] == 5 && counters[.visitorsNew] == 1)
+        #expect(counters[.visitorsBackIn1Day] == 2 && counters[.visitorsBackIn7Days] == 3)
+    }
+
+    @Test func `recent values are limited in number and age`() {
+        var values = RecentValues<Int, Int>(lifetime: .seconds(10), countMax: 100)
+        for key in 0..<1_000 { values.set(key, for: key, now: at(0)) }
+        #expect(values.count == 100)
+        #expect(values.value(for: 999, now: at(19)) == 999)
+        #expect(values.value(for: 999, now: at(20)) == nil)
+    }
+}

@@ -1,0 +1,77 @@
+import Core
+import FaultInjection
+import Testing
+
+@testable import Gateway
+
+@Suite struct WordFilterTests {
+    private let filter: WordFilter
+
+    init() throws {
+        filter = try WordFilter(
+            list: """
+                # Insults
+                "Ass", hell; loser  # three on one line
+                idiot*
+                *crap*
+                !scrap*
+                go away
+                🖕
+                \u{200F}احمق*\u{200F}
+                خر، کثیف
+                !خر در چمن
+                [Names]
+                admin
+                [chat]
+                http*
+                """)
+    }
+
+    @Test(arguments: [
+        "ASS", "you ass!", "a$$", "@ss", "4ss!!", "a.s.s", "a s s", "aaassss", "BigAss", "ass99",
+        "x_ass_x", "aSs", "he11", "1d10ts", "id!ot", "ídïöt", "i\u{301}diot", "id\u{200B}iot",
+        "ｉｄｉｏｔ", "𝐢𝐝𝐢𝐨𝐭", "ⓘⓓⓘⓞⓣ", "ɪᴅɪᴏᴛ", "l\u{43E}s\u{435}r", "lo-ser", "what a l o s e r",
+        "bullcrappy", "scrap crap", "go,  away", "ok🖕🏽", "loser's",
+        "احمق", "احـــمق", "اَحمَق", "أحمق", "ا ح م ق", "اح.مق", "اح\u{200C}مق", "احمق\u{200C}ها",
+        "احممق", "كثيف", "\u{FEA7}\u{FEAE}", "خر۱۲", "خ۱ر", "ای خررر؟",
+    ])
+    func `a listed word is found in its disguises`(text: String) {
+        #expect(filter.refuses(text, in: .chat) && filter.refuses(text, in: .names))
+    }
+
+    @Test(arguments: [
+        "Hassan", "pass", "as", "AS 5S", "as soon", "c l a s s", "hello", "he'll", "he’ll", "455",
+        "Michelle", "looser", "closer", "scrapbook", "music rap", "ago away", "👍", "", "!!!",
+        "آخر", "خرید", "خرم", "می\u{200C}خرم", "احمد", "سرخ رو", "آواز خر در چمن",
+    ])
+    func `ordinary words pass`(text: String) {
+        #expect(!filter.refuses(text, in: .chat))
+    }
+
+    @Test func `a heading limits the entries below it`() {
+        #expect(filter.refuses("Admin", in: .names) && !filter.refuses("Admin", in: .chat))
+        #expect(filter.refuses("https://x", in: .chat) && !filter.refuses("https://x", in: .names))
+    }
+
+    @Test(arguments: ["*", "**", "!", "a*b", "[name]", "---", "a$$"])
+    func `a bad entry is refused with its line`(entry: String) {
+        let error = #expect(throws: WordFilter.ListError.self) {
+            try WordFilter(list: "fine\r\n\r\n\(entry)")
+        }
+        #expect(error?.line == 3)
+    }
+
+    @Test func `every valid entry refuses its own text, unless it is also an exception`() throws {
+        var generator = SplitMix64(seed: TestSeed.value)
+        let signs = Array("aabé1۲ .-*'خريـ🖕\u{200C}".unicodeScalars)
+        for _ in 0..<1_000 {
+            let scalars = (0..<Int.random(in: 1...8, using: &generator)).map { _ in
+                signs.randomElement(using: &generator)!
+            }
+            let text = String(String.UnicodeScalarView(scalars))
+            guard let filter = try? WordFilter(list: text), filter.count > 0 else { continue }
+            #expect(filter.refuses("xx \(text) yy", in: .chat), "SEED=\(TestSeed.value)")
+            #expect(try !WordFilter(list: "\(text)\n!\(text)").refuses(text, in: .chat))
+        }
+    }
+}

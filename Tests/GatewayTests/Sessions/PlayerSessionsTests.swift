@@ -20,9 +20,12 @@ import Testing
                 switch frame {
                 case .echo(let session, _, let isBinary, let payload):
                     return .echoed(session, isBinary: isBinary, payload)
-                case .attach(let session, _, let room, _, _):
+                case .input(let session, _, _, let index, .table(.silent)):
+                    return .acknowledged(session, index: index, message: Array("silent".utf8))
+                case .attach(let session, _, let room, _, let profile):
                     let attached = Attached(
-                        room: room, seat: Seat(0), roomInstance: 1, version: 1)
+                        room: room, seat: Seat(0), roomInstance: 1, version: 1, level: profile.level
+                    )
                     return .attached(
                         session, attached, message: Array("joined \(room) on \(node)".utf8))
                 default: return nil
@@ -115,11 +118,25 @@ import Testing
         try await group.shutdownGracefully()
     }
 
-    private func withSessions(_ body: (PlayerListener) async throws -> Void) async throws {
+    @Test func `the room learns of a client of level 2 that answers no ping`() async throws {
+        var limits = GatewayLimits.patient
+        limits.presenceInterval = .milliseconds(10)
+        try await withSessions(limits: limits) { listener in
+            let client = try await upgraded(listener, "/v1/play")
+            try await client.send(textFrame(#"{"type":"watch","room":"K7M2QX","level":2}"#))
+            #expect(await client.receiveFrame() == .text("joined K7M2QX on \(anna)"))
+            #expect(await client.receiveFrame()?.payload == [], "a Ping")
+            #expect(await client.receiveFrame() == .text("silent"))
+        }
+    }
+
+    private func withSessions(
+        limits: GatewayLimits = .patient, _ body: (PlayerListener) async throws -> Void
+    ) async throws {
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         do {
             let listener = try await PlayerListener.start(
-                host: "127.0.0.1", port: 0, group: group, limits: .patient,
+                host: "127.0.0.1", port: 0, group: group, limits: limits,
                 routes: Routes(echo: true)
             ) { loop in
                 let server = AnsweringServer()

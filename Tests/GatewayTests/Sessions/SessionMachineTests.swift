@@ -137,7 +137,7 @@ private func error(_ id: Int64?, _ code: ErrorCode) -> SessionEffect {
         var bench = Bench()
         _ = bench.player(#"{"type":"create","id":1,"name":"Ana"}"#)
         let again = bench.rooms(.codeTaken(id))
-        guard case .toServer(_, .attach(id, 1, _, .create("Ana", TableOptions()))) = again.first
+        guard case .toServer(_, .attach(id, 1, _, .create("Ana", TableOptions()), _)) = again.first
         else {
             Issue.record("no second attempt: \(again)")
             return

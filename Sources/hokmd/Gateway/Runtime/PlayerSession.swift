@@ -9,6 +9,7 @@ public final class PlayerSession: WebSocketSession {
     let id: SessionID
     private let sessions: PlayerSessions
     private var connection: WebSocketConnection?
+    private var presence: PresenceProbe?
     var monitor: SessionMonitor
 
     init(id: SessionID, sessions: PlayerSessions, monitor: SessionMonitor) {
@@ -38,6 +39,13 @@ public final class PlayerSession: WebSocketSession {
 
     public func tick(now: Instant) {
         sessions.tick(id, now: now)
+        guard let connection, let activity = connection.lastActivity else { return }
+        switch presence?.tick(activity: activity, now: now) {
+        case .ping: connection.ping()
+        case .report: sessions.clientIsSilent(id)
+        case .wait, nil: break
+        }
+        if let presence { wake(at: presence.deadline) }
     }
 
     public func closed(_ ending: WebSocketMachine.Ending, now: Instant) {
@@ -66,6 +74,12 @@ extension PlayerSession: SessionSocket {
             if let connection { monitor.answered(refusal, now: connection.loop.now) }
         case .close(let code):
             connection?.close(WebSocketCloseCode(rawValue: code.rawValue), reason: code.reason)
+        case .watchPresence:
+            guard let loop = connection?.loop else { return }
+            let probe = PresenceProbe(
+                interval: loop.limits.presenceInterval / loop.timeScale.factor, now: loop.now)
+            presence = probe
+            wake(at: probe.deadline)
         case .pauseReading: connection?.pauseReading()
         case .resumeReading: connection?.resumeReading()
         case .countRateLimited: connection?.loop.counters.count(.rateLimited)

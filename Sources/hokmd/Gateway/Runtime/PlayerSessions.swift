@@ -94,6 +94,11 @@ extension PlayerSessions {
         performEffects()
     }
 
+    func clientIsSilent(_ id: SessionID) {
+        gateway.sessions.clientIsSilent(id)
+        performEffects()
+    }
+
     func closed(_ id: SessionID) {
         gateway.sessions.closed(id)
         sockets[id] = nil

@@ -65,7 +65,7 @@ extension RoomEchoSession: SessionSocket {
             connection?.close(WebSocketCloseCode(rawValue: code.rawValue), reason: code.reason)
         case .countHeldTooLong: connection?.loop.counters.count(.heldTooLong)
         case .send, .toServer, .withdraw, .countRateLimited, .countTooManyMessages, .countIdle,
-            .countLossNotice, .countAnswer:
+            .countLossNotice, .countAnswer, .watchPresence:
             preconditionFailure("this effect does not apply to an echo socket")
         }
     }

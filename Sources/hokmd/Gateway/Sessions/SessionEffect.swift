@@ -17,6 +17,8 @@ public enum SessionEffect: Equatable, Sendable {
     /// Stops reading from the player's socket until `resumeReading`.
     case pauseReading
     case resumeReading
+    /// Requires a call of `clientIsSilent` from now on whenever the client stops answering.
+    case watchPresence
     /// Sends an echo client's message back to it.
     case echo([UInt8], isBinary: Bool)
     /// Counts a message that was refused by the rate limit.

@@ -91,6 +91,14 @@ extension SessionMachine {
         }
     }
 
+    /// Tells the room that the client does not answer, so that a bot can stand in.
+    mutating func clientIsSilent(effects: inout [SessionEffect]) {
+        guard case .joined(let joined) = state, joined.membership.pending.inputs.isEmpty else {
+            return
+        }
+        submit(.table(.silent), id: nil, effects: &effects)
+    }
+
     mutating func leaveQueue(_ id: Int64?, effects: inout [SessionEffect]) {
         if let id { effects.append(.send(ServerMessage.ok(re: id, version: 0))) }
         close(.left, effects: &effects)

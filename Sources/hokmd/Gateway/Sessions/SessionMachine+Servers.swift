@@ -56,6 +56,7 @@ extension SessionMachine {
         switch frame {
         case .attached(_, let attached, let message):
             effects.append(.countAnswer(refusal: nil))
+            if attached.level > 1 { effects.append(.watchPresence) }
             if let message { effects.append(.send(message)) }
             var membership = RoomMembership(attached, session: id, pending: attaching.pending)
             membership.sendPendingInputs(to: node, router, reading: &reading, effects: &effects)

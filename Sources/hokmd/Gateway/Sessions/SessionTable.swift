@@ -118,6 +118,11 @@ extension SessionTable {
         finish(id)
     }
 
+    mutating func clientIsSilent(_ id: SessionID) {
+        sessions[id]?.machine.clientIsSilent(effects: &sessionEffects)
+        finish(id)
+    }
+
     /// Handles a socket that has closed or is closing.
     public mutating func closed(_ id: SessionID) {
         sessions[id]?.machine.ended(effects: &sessionEffects)

@@ -60,6 +60,12 @@ extension WebSocketConnection {
     /// Whether a message that is sent now can still reach the client.
     public var isOpen: Bool { machine.isOpen }
 
+    var lastActivity: Instant? { machine.lastActivity }
+
+    func ping() {
+        send(.ping, RawSpan())
+    }
+
     /// Sends a text message. The bytes must be valid UTF-8.
     public func send(text: RawSpan) {
         send(.text, text)

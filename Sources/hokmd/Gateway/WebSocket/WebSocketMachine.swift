@@ -93,6 +93,11 @@ public struct WebSocketMachine: Equatable {
         }
     }
 
+    /// When the latest bytes arrived; `nil` once the connection is closing.
+    var lastActivity: Instant? {
+        if case .open(_, let lastActivity) = state { lastActivity } else { nil }
+    }
+
     /// Records that bytes arrived, whatever they contain.
     public mutating func recordActivity(now: Instant) {
         guard case .open(let nextPing, _) = state else { return }

@@ -49,6 +49,9 @@ package struct RecordStore: Sendable {
                 records.history.add(figures, of: minute, now: now.minute)
             }
         }
+        if size(of: Self.versions) == 0, !minutes.files.days(at: now).isEmpty {
+            records.deploys.upgradedAt = now
+        }
         faults += readLines(of: Self.costs) { records.history.restore(line: $0, now: now) }
         faults += readLines(of: Self.versions) { records.deploys.restore($0) }
         faults += readLines(of: Self.events) { line in

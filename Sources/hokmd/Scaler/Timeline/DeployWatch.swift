@@ -12,6 +12,8 @@ struct DeployWatch: Sendable {
         var mode: Int
     }
 
+    /// When this scaler started on a state of version 0.1.0, which stored no versions.
+    var upgradedAt: Moment?
     private var known: [String: (node: Node, seenAt: Moment)] = [:]
     private var present: Set<String> = []
     private var hasChanged = false
@@ -29,12 +31,13 @@ struct DeployWatch: Sendable {
         let changed = nodes.filter { known[$0.name]?.node.version != $0.version }
         guard !changed.isEmpty else { return }
         let peers = nodes + known.values.filter { now - $0.seenAt <= Self.recent }.map(\.node)
+        let isUpgrade = upgradedAt.map { now - $0 <= Self.recent } ?? false
         for node in changed {
             let isKnown = known.updateValue((node, now), forKey: node.name) != nil
             let supersedes = peers.contains {
                 $0.mode == node.mode && Self.precedes($0.version, node.version)
             }
-            guard isKnown || supersedes else { continue }
+            guard isKnown || supersedes || isUpgrade && node.version != "0.1.0" else { continue }
             timeline.add(
                 TimelineEvent(
                     id: "deploy:\(node.name):\(node.version):\(now.minute)", at: now, kind: .deploy,

@@ -58,7 +58,8 @@ extension TimelineEvent {
         case ("drain", _): return "Drained \(subject ?? event.node)"
         case ("forget", let node?): return "Forgot \(node)"
         case ("announce", let text?): return "Announced “\(text)”"
-        case ("policy switch", let name?): return "Switched the policy to \(name)"
+        case ("policy switch", let name?):
+            return "Switched the policy to \(ScalingPolicy.label(of: name))"
         case ("policy switch", nil): return "Switched the policy back to the file"
         case ("log-level", let level?): return "Set the log level of \(event.node) to \(level)"
         default: return "Ran \(action)" + (subject.map { " \($0)" } ?? "")

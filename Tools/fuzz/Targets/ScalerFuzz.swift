@@ -9,6 +9,9 @@ enum ScalerFuzz {
     static func takeOver(_ bytes: [UInt8]) {
         guard let state = ScalerState(decoding: bytes) else { return }
         precondition(ScalerState(decoding: state.encode()) == state, "encoding changed a state")
+        let events = ScalerState.events(in: bytes)
+        let again = ScalerState.events(in: state.encode(events: events))
+        precondition(again.map(\.text) == events.map(\.text), "encoding changed events")
         guard let policy else { preconditionFailure("the fuzzer's policy is invalid") }
         let start = Moment(seconds: 1_800_000_000)
         var machine = ScalerMachine(policy, at: start)

@@ -1,0 +1,66 @@
+import Link
+import Policy
+import Testing
+
+@testable import Scaler
+
+@Suite struct PolicyOverrideTests {
+    private var fixture: ScalerFixture
+
+    init() throws {
+        fixture = ScalerFixture(try pricedPolicy())
+        fixture.run(2)
+        let until = (monday + .seconds(60)).milliseconds
+        _ = fixture.machine.switchPolicy(["policy": "busy", "until": "\(until)", "by": "ops"])
+        fixture.run(2)
+    }
+
+    @Test mutating func `an override decides until its time is over`() {
+        fixture.run(55)
+        #expect(fixture.machine.readyCount == 4)
+        fixture.run(2)
+        #expect(fixture.machine.readyCount == 2 && fixture.machine.state.override == nil)
+    }
+
+    @Test mutating func `an operator can choose a buffer and go back to the file`() {
+        for (parameters, active) in [(["policy": "buffer:10"], "buffer:10"), ([:], "calm")] {
+            _ = fixture.machine.switchPolicy(parameters)
+            fixture.run(1)
+            #expect(fixture.machine.policy.active == active)
+        }
+    }
+
+    @Test mutating func `an edit ends an override, and a reload of the same file does not`() throws
+    {
+        for (currency, active) in [("EUR", "busy"), ("USD", "calm")] {
+            fixture.machine.reload(try pricedPolicy(currency: currency))
+            fixture.run(1)
+            #expect(fixture.machine.policy.active == active)
+        }
+    }
+
+    @Test(arguments: [("calm", "busy"), ("lavish", "lavish")])
+    func `the next scaler keeps the override unless its file selects another policy`(
+        file: String, active: String
+    ) throws {
+        var next = ScalerFixture(try pricedPolicy(active: file))
+        next.machine.restore(try #require(ScalerState(decoding: fixture.machine.state.encode())))
+        next.run(1)
+        #expect(next.machine.policy.active == active)
+    }
+
+    @Test mutating func `an invalid switch changes nothing`() throws {
+        var standby = ScalerMachine(try pricedPolicy(), at: monday)
+        let answers = [
+            fixture.machine.switchPolicy(["policy": "buffer:11"]),
+            fixture.machine.switchPolicy(["policy": "lavish", "until": "5"]),
+            fixture.machine.switchPolicy(["policy": "lavish", "until": "soon"]),
+            standby.switchPolicy(["policy": "lavish"]),
+        ]
+        let refusals: [NodeAnswer.Refusal?] = answers.map {
+            if case .refused(let refusal, _) = $0 { refusal } else { nil }
+        }
+        #expect(refusals == [.notFound, .invalid, .invalid, .unavailable])
+        #expect(fixture.machine.state.override?.policy == "busy")
+    }
+}

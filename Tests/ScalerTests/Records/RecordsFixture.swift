@@ -1,0 +1,86 @@
+import JSON
+import Link
+import Policy
+import Testing
+
+@testable import Scaler
+
+/// A policy whose servers have 100 seats and cost a cent a minute.
+func pricedPolicy(active: String = "calm", currency: String = "EUR") throws -> ScalingPolicy {
+    let text = """
+        apiVersion: hokmd/v1
+        kind: ScalingPolicy
+        policy: \(active)
+        limits: {min: 2, max: 8}
+        capacity: {playersPerInstance: 100, startTime: 5s}
+        cost: {pricePerInstanceHour: 0.6, budgetPerDay: 200, currency: \(currency),
+          revenuePerMatch: 0.005, fixedPerHour: 0.5}
+        guards: {failedAction: {readyWithin: 20s}}
+        policies: {calm: {fixed: 2}, busy: {fixed: 4}, lavish: {fixed: 8}}
+        """
+    return try ScalingPolicy(Array(text.utf8).span, file: "p", zone: { _ in nil })
+}
+
+/// The figures of a minute in which two matches were completed.
+func minuteFigures(
+    players: Double, waiting: Double = 0, servers: Int, policy: ScalingPolicy
+) -> PeriodFigures {
+    var metrics = ClusterMetrics(ready: servers)
+    (metrics[.players], metrics[.queueLength]) = (
+        .even(players, servers: 1), .even(waiting, servers: 1)
+    )
+    var figures = PeriodFigures(metrics, servers: servers, seconds: 60, policy: policy)
+    (figures[.pauseMax], figures.counts[.matchesCompleted]) = (0, 2)
+    return figures
+}
+
+/// A scaler with its records, as `ScalerLoop` connects them.
+struct RecordsFixture {
+    var scaler: ScalerFixture
+    var records = ClusterRecords()
+    var comparisons = ComparisonSchedule()
+    var store: RecordStore?
+
+    init(active: String = "calm") throws {
+        scaler = ScalerFixture(try pricedPolicy(active: active))
+    }
+
+    mutating func run(_ seconds: Int) throws {
+        for _ in 0..<seconds {
+            scaler.turn()
+            for write in records.observe(scaler.machine) { try store?.perform(write) }
+        }
+    }
+
+    /// - Parameter minutes: relative to the present minute.
+    mutating func record(
+        _ minutes: Range<Int64>, players: Double, waiting: Double = 0, servers: Int
+    ) {
+        let figures = minuteFigures(
+            players: players, waiting: waiting, servers: servers, policy: scaler.machine.policy)
+        let now = scaler.now.minute
+        for minute in minutes { records.history.add(figures, of: now + minute, now: now) }
+    }
+
+    func answer(_ topic: NodeQuery.Topic, _ parameters: [String: String]) -> NodeAnswer {
+        RecordsSnapshot(
+            source: "sc1", records: records, comparisons: comparisons, machine: scaler.machine
+        )
+        .answer(NodeQuery(topic, parameters))
+    }
+
+    func ask(_ topic: NodeQuery.Topic, _ parameters: [String: String] = [:]) throws -> JSONValue {
+        let answer = answer(topic, parameters)
+        guard case .json(let bytes) = answer else {
+            Issue.record("\(answer)")
+            return .null
+        }
+        #expect(bytes.count < 255 << 10)
+        return try JSONValue.parse(bytes)
+    }
+
+    /// The sentences of the events, newest first.
+    func sentences(_ parameters: [String: String] = [:]) throws -> [String] {
+        try ask(.events, parameters)["events"]?.array?.compactMap { $0["text"]?.string } ?? []
+    }
+}

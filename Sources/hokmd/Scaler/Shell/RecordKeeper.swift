@@ -85,7 +85,10 @@ final class RecordKeeper {
         let nodes = snapshot.members.filter {
             $0.status.isPresent && !$0.version.isEmpty && !snapshot.isOfOtherCluster($0)
         }.map { DeployWatch.Node(name: $0.name, version: $0.version, mode: Int($0.modes.rawValue)) }
-        records.deploys.observe(nodes, at: now, in: &records.timeline)
+        // A copy, because two parts of a class property must not be changed at once.
+        var deploys = records.deploys
+        deploys.observe(nodes, at: now, in: &records.timeline)
+        records.deploys = deploys
     }
 
     func record(_ events: [NodeEvent], at now: Moment) {

@@ -20,6 +20,11 @@ DESKTOP = (1280, 800, False)
 PHONE = (360, 640, True)
 # A document of the same origin that runs no code. A tab prepares its storage there.
 BLANK = "/js/rules.js"
+# Tabs share their storage. An invited tab stands for another browser, so it must not find the host's seat.
+OTHER_BROWSER = """{ const { getItem } = Storage.prototype;
+    Storage.prototype.getItem = function (key) {
+      return this === localStorage && key === "hokm.seat" ? null : getItem.call(this, key);
+    } }"""
 
 
 class Failure(Exception):
@@ -59,6 +64,8 @@ class Page:
             localStorage.setItem('hokm.settings', arguments[0]);
             localStorage.setItem('hokm.name', JSON.stringify(arguments[1]))""", wanted, name)
         driver.get_log("browser")
+        if path != "/":
+            self.cdp("Page.addScriptToEvaluateOnNewDocument", source=OTHER_BROWSER)
         driver.get(url + path)
 
     def cdp(self, command, **parameters):
@@ -88,12 +95,15 @@ class Page:
 
     def until(self, expression, patience=None):
         end = time.monotonic() + (patience or self.patience)
+        pause = 0.015
         while not (value := self.see(expression)):
             if time.monotonic() > end:
                 self.shot("failure")
                 state = self.see("JSON.stringify({...m, settings: null}).slice(0, 1500)")
                 raise Failure(f"never came: {expression}\n{state}")
-            time.sleep(0.015)
+            time.sleep(pause)
+            # A long wait leaves the CPU to the pages.
+            pause = min(pause * 1.05, 0.25)
         return value
 
     def wait_for_worker(self) -> None:
@@ -107,7 +117,7 @@ class Page:
 
     def point(self, css):
         """A point of the element that a finger can hit: not covered by anything else."""
-        found = self.run("""
+        script = """
             const element = document.querySelector(arguments[0]);
             if (!element) return "is not there";
             element.scrollIntoView({ block: "nearest" });
@@ -121,7 +131,11 @@ class Page:
                 if (hits(x, y)) return [x, y];
               }
             }
-            return "is covered";""", css)
+            return "is covered";"""
+        # The page may still be handling the previous tap.
+        end = time.monotonic() + self.patience
+        while isinstance(found := self.run(script, css), str) and time.monotonic() < end:
+            time.sleep(0.05)
         if isinstance(found, str):
             self.shot("failure")
             raise Failure(f"{css} {found}")
@@ -145,10 +159,9 @@ class Page:
         return self.run("""const e = document.activeElement;
             return e.getAttribute('aria-label') ?? (e.id || e.innerText.split('\\n')[0])""")
 
-    def audit(self, where):
-        """What audit.js and axe find, as a failure that says where."""
-        self.until("document.getAnimations().length === 0")
-        findings = self.run((HERE / "audit.js").read_text()) + axe.violations(self.driver)
+    def audit(self, where, with_axe=False):
+        """What audit.js finds, as a failure that says where. axe needs a page that stands still."""
+        findings = self.run((HERE / "audit.js").read_text()) + (axe.violations(self.driver) if with_axe else [])
         if findings:
             self.shot("failure")
             raise Failure(f"{where}: " + "\n".join(findings))

@@ -1,4 +1,4 @@
-"""Use without a pointer and without sight. Each audit runs axe; other scenarios audit the front page."""
+"""Use without a pointer and without sight. Other scenarios run axe on the screens that are not staged here."""
 
 from random import Random
 
@@ -25,13 +25,13 @@ def audits(server: Server, driver: Chrome, draw: Random) -> None:
         page = StagedPage(server, driver, view, language, settings={"theme": theme})
         for name, frames in SCREENS.items():
             page.show(frames)
-            page.audit(f"{language} {name}")
+            page.audit(f"{language} {name}", with_axe=True)
             for buttons in DIALOGS.get(name, []):
                 for button in buttons:
                     before = page.see("String(m.panel)")
                     page.press(button)
                     panel = page.until(f"m.panel !== '{before}' && m.panel")
-                    page.audit(f"{language} {name} {panel}")
+                    page.audit(f"{language} {name} {panel}", with_axe=True)
                 page.keys(Keys.ESCAPE)
                 page.until("m.panel === null")
         page.close()
@@ -44,7 +44,7 @@ def queue(server: Server, driver: Chrome, draw: Random) -> None:
         this.onmessage({ data: '{"type":"queued","position":3}' }) }""")
     page.press("[data-way=quick]")
     page.until("m.screen === 'queue'")
-    page.audit("the queue")
+    page.audit("the queue", with_axe=True)
     page.close()
 
 

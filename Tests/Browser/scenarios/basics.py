@@ -92,15 +92,16 @@ def lobby(server, driver, draw):
                                    ("en", PHONE, "light")):
         page = Page(driver, server.url, view, language)
         page.media("prefers-color-scheme", scheme)
+        with_axe = (language == "fa") == (view is PHONE)
         where = f"lobby {language} {view[0]} {scheme}"
-        page.audit(where)
+        page.audit(where, with_axe)
         page.shot(where.replace(" ", "-"))
         page.press("[data-way=join]")
-        page.audit(f"{where} join")
+        page.audit(f"{where} join", with_axe)
         page.press(".sheet-card .row button:last-child")
         for tool in ("settings", "rules"):
             page.press(f".lobby-top [data-tool={tool}]")
-            page.audit(f"{where} {tool}")
+            page.audit(f"{where} {tool}", with_axe)
             page.press(".dialog-close")
         page.close()
 

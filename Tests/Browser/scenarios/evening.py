@@ -11,6 +11,8 @@ from selenium.webdriver import Chrome
 from server import Server
 
 ABSENT_TURN_MILLISECONDS_MAX = 2000
+# The rule is 10 s. The limit allows for a busy machine, but not for waiting until the socket times out.
+STAND_IN_SECONDS_MAX = 40
 # Times the turns of a seat from the moment when a bot stands in. A busy machine can make the cluster
 # pause the room; such a turn does not count.
 STOPWATCH = """const seat = arguments[0];
@@ -115,7 +117,8 @@ def close_laptop(friends: list[Friend], absent: Friend, laptop: Relay) -> str:
     host.to_front().until("s.hand === 3", MATCH_PATIENCE)
     expect(host.see("document.querySelectorAll('.seat.offline .bot-badge:not([hidden])').length") == 1, "no badge of a bot")
     absence = host.see("absence")
-    turns = absence["turns"]
+    turns, seconds = absence["turns"], (absence["replaced"] - absence["lost"]) / 1000
+    expect(seconds < STAND_IN_SECONDS_MAX, f"a bot stood in after {seconds} s")
     expect(len(turns) >= 7 and max(turns) < ABSENT_TURN_MILLISECONDS_MAX, f"the absent seat's turns took {turns} ms")
 
     laptop.awake.set()
@@ -125,8 +128,7 @@ def close_laptop(friends: list[Friend], absent: Friend, laptop: Relay) -> str:
     for friend in others:
         friend.play_while("true")
     absent.to_front().until(MINE)
-    return (f"a bot stood in after {(absence['replaced'] - absence['lost']) / 1000:.1f} s; "
-            f"the slowest of its {len(turns)} turns took {max(turns):.0f} ms")
+    return f"a bot stood in after {seconds:.1f} s; the slowest of its {len(turns)} turns took {max(turns):.0f} ms"
 
 
 def kill_server(cluster: Cluster, friends: list[Friend], room: str) -> None:

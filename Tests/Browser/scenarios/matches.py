@@ -72,7 +72,7 @@ def by_mouse(server, driver, draw):
 def by_finger(server, driver, draw):
     """English, a phone, a match to 3 at a table that was set up, by touch."""
     page = Page(driver, server.url, PHONE, "en", name="Sara")
-    open_table(page, target=3)
+    open_table(page, target=3, turn_seconds=0)
     expect(page.see("s.room") in page.text(".room-code"), "the code is there to be passed on")
     page.audit("waiting")
     page.shot("waiting-en-phone")

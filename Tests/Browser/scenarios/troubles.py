@@ -52,7 +52,7 @@ def room_lost(server, driver, draw):
     hear(page, {"type": "notice", "code": "room_lost", "text": "this room was lost"})
     page.run("wire.onclose({ code: 1013 })")
     page.until("m.screen === 'lost'")
-    page.audit("a lost table")
+    page.audit("a lost table", with_axe=True)
     page.shot("lost-fa-wide")
     expect("از دست رفت" in page.text("h1"), "the loss is said")
     expect(not page.text(".toast") and not page.text(".banner"), "and nothing beside it")
@@ -168,7 +168,7 @@ def by_hand(server, driver, draw):
         marked = page.run("const { value, selectionStart, selectionEnd } = document.activeElement;"
                           "return value?.slice(selectionStart, selectionEnd)")
         expect(marked == f"{server.url}/?room={page.see('s.room')}", f"the link is marked: {marked}")
-        page.audit("the link")
+        page.audit("the link", with_axe=True)
         page.press(".dialog-close")
         page.until("m.panel === null")
     page.close()

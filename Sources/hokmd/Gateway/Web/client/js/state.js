@@ -26,8 +26,8 @@ export const initial = Object.freeze({
 });
 
 /// Returns the parts of the state that the server does not send again after a reload.
-export const remembered = ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted, dealt }) =>
-  ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted, dealt });
+export const remembered = ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted }) =>
+  ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted });
 
 /// Applies a frame from the server. Frames without news of the table leave the state unchanged.
 export function reduce(state, frame, now) {
@@ -74,7 +74,7 @@ function joined(state, frame, now) {
     host: table.host ?? null, options: table.options ?? {}, deserted: Boolean(table.paused),
     ready: table.ready ?? [], startsAt: clock(table.starts_ms, now).endsAt,
     hands: table.hands?.map((row) => handOf(row, known.hands)) ?? known.hands, began: known.began,
-    ...(known.hand === table.hand && { lastTrick: known.lastTrick, dealt: known.dealt }),
+    lastTrick: known.hand === table.hand ? known.lastTrick : null, dealt: { seat, cards: table.cards ?? [] },
   };
   const match = table.phase === "over" ? known.match ?? resultOf(next, leader(table.score), null) : null;
   return { ...next, match, turn: turnOf(next, table, now) };
@@ -179,7 +179,7 @@ const EVENTS = {
 
   trump: (state, { suit }) => called(state, suit),
   no_trump: (state, { call }) => called(state, call),
-  redeal: (state, { cards }) => ({ ...state, turn: null, redealt: true, returned: cards, cards: [] }),
+  redeal: (state, { cards }) => ({ ...state, turn: null, redealt: true, returned: cards, cards: [], dealt: null }),
   discarded: (state, { seat }) => ({ ...state, turn: null, counts: withCount(state, seat, -1) }),
   drew: (state, { seat, stock }) => ({ ...state, turn: null, stock, offer: null, counts: withCount(state, seat, 1) }),
   burned: (state, { card }) => ({ ...state, burned: card }),

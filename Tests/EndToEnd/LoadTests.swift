@@ -310,7 +310,7 @@ extension EndToEnd {
 }
 
 /// A folder for one test. It is deleted with this object.
-private final class Folder {
+final class Folder {
     let path: String
 
     init() throws {

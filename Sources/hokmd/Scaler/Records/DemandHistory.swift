@@ -15,8 +15,10 @@ package struct DemandHistory: Equatable, Sendable {
 
     /// In ascending order, each minute once.
     private(set) var minutes: [Minute] = []
-    /// The servers that the scaler did not launch, as last recorded. They carry players for free.
-    private(set) var external = ExternalServers.none
+    /// The servers that the scaler did not launch, as moving averages over about a week. They
+    /// carry players for free.
+    private var externalCapacity = 0.0
+    private var externalWithinLimits = 0.0
 
     static let minutesPerDay: Int64 = 1_440
     static let minutesPerWeek = 7 * minutesPerDay
@@ -28,7 +30,10 @@ package struct DemandHistory: Equatable, Sendable {
 
     mutating func add(_ figures: PeriodFigures, of number: Int64) {
         guard let players = figures[.players] else { return }
-        setExternal(capacity: figures[.externalCapacity], limited: figures[.externalWithinLimits])
+        let span = Double(min(Int64(minutes.count) + 1, Self.minutesPerWeek / 2))
+        externalCapacity += ((figures[.externalCapacity] ?? 0) - externalCapacity) / span
+        externalWithinLimits +=
+            ((figures[.externalWithinLimits] ?? 0) - externalWithinLimits) / span
         let minute = Minute(
             number: number, players: Float(players), waiting: Float(figures[.waiting] ?? 0),
             cost: figures[.cost] ?? 0)
@@ -44,11 +49,11 @@ package struct DemandHistory: Equatable, Sendable {
         }
     }
 
-    private mutating func setExternal(capacity: Double?, limited: Double?) {
-        let (capacity, limited) = (min(max(capacity ?? 0, 0), 1e6), min(max(limited ?? 0, 0), 1e6))
-        external = ExternalServers(
-            count: Int(capacity.rounded(.up)), withinLimits: Int(limited.rounded()),
-            capacity: capacity)
+    private var external: ExternalServers {
+        let capacity = (min(max(externalCapacity, 0), 1e6) * 10).rounded() / 10
+        return ExternalServers(
+            count: Int(capacity.rounded(.up)),
+            withinLimits: Int(min(max(externalWithinLimits, 0), 1e6).rounded()), capacity: capacity)
     }
 
     /// The index of the first minute that is not before the given one.
@@ -122,9 +127,8 @@ package struct DemandHistory: Equatable, Sendable {
             older.add(figures, of: Int64(seconds / 60))
         }
         minutes = older.minutes + minutes
-        setExternal(
-            capacity: page["external_capacity"]?.double,
-            limited: page["external_within_limits"]?.double)
+        externalCapacity = page["external_capacity"]?.double ?? 0
+        externalWithinLimits = page["external_within_limits"]?.double ?? 0
         guard page["more"]?.bool == true, minutes.count < Self.minutesKept else { return nil }
         return older.minutes.first.map { Moment(minute: $0.number) }
     }

@@ -9,7 +9,14 @@ final class ComparisonThread: Sendable {
     private let isStopped = Atomic(false)
     private let threadID = Mutex<String?>(nil)
 
+    /// The limit is CPU time, so that on a busy machine a comparison ends late and not never.
     private static let timeMax = Duration.seconds(60)
+
+    private static var threadTime: Duration {
+        var time = timespec()
+        clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+        return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
+    }
 
     /// The name of the thread in /proc/self/task; nil before the first run.
     var id: String? { threadID.withLock { $0 } }
@@ -22,9 +29,9 @@ final class ComparisonThread: Sendable {
         pool.submit { [self] state in
             guard case .active = state else { return }
             lowerPriority()
-            let began = ContinuousClock.now
+            let (began, limit) = (ContinuousClock.now, Self.threadTime + Self.timeMax)
             var result = PolicyComparison(policy, history: history, startTime: startTime, at: now) {
-                !isStopped.load(ordering: .relaxed) && ContinuousClock.now - began < Self.timeMax
+                !isStopped.load(ordering: .relaxed) && Self.threadTime < limit
             }
             result.took = ContinuousClock.now - began
             if !isStopped.load(ordering: .relaxed) { deliver(result) }

@@ -1,0 +1,43 @@
+// Sums over the shown range: players, matches, and rooms that moved.
+
+import { moment } from "../cluster.js";
+import { text } from "../dom.js";
+import { DASH, count, duration, latency, minutes, percent, ratio, successRate } from "../format.js";
+import { shownHistory, shownRange, shownSeries } from "../history.js";
+import { peak } from "../plot.js";
+import { RANGES } from "../store.js";
+import { pairs, panel } from "../widgets.js";
+
+function playerTotals(totals) {
+  const [time, most] = peak(shownSeries("players_max"));
+  const returned = [totals.returned_1d, totals.returned_7d].map((visitors) => percent(ratio(visitors, totals.visitors)));
+  return [
+    ["Most at once", [count(most), most > 0 && ` at ${moment(time)}`]],
+    ["New connections", count(totals.connections_new)],
+    ["Back after a lost connection", successRate(totals.resumes - totals.resumes_failed, totals.resumes)],
+    ["Median stay", duration(totals.stay_median_seconds)],
+    ["Turned away", [count(totals.turned_away), totals.turned_away_reason && [", ", text(totals.turned_away_reason.replace("_", " "))]]],
+    ["Visitors, counted once a day", count(totals.visitors)],
+    ["Came back within 1 / 7 days", totals.visitors > 0 ? returned.join(" / ") : DASH],
+  ];
+}
+
+const matchTotals = (totals) => [
+  ["Started", count(totals.matches_started)],
+  ["Completed", count(totals.matches_completed)],
+  ["Abandoned", count(totals.matches_abandoned)],
+  totals.matches_lost > 0 && ["Lost in a failure", count(totals.matches_lost)],
+];
+
+const moveTotals = (totals) => [
+  ["Rooms moved to another server", count(totals.rooms_moved)],
+  ["Moved without a loss", successRate(totals.rooms_moved, totals.rooms_moved + totals.rooms_move_failed)],
+  ["Longest pause of a room", latency(totals.pause_max_seconds)],
+  ["Short of seats", minutes(totals.short_minutes)],
+];
+
+export function totalsPanels() {
+  const totals = shownHistory()?.totals ?? {};
+  const sums = (id, title, rows) => panel(id, `${title}, ${RANGES[shownRange()].period}`, null, pairs(rows(totals)));
+  return [sums("players", "Players", playerTotals), sums("matches", "Matches", matchTotals), sums("moves", "Moves and failures", moveTotals)];
+}

@@ -86,6 +86,23 @@ import Testing
         #expect(found == (isOpen ? [] : [.seatsLocked]))
     }
 
+    @Test func `a bot may play for a late friend before the cards arrive`() throws {
+        let found = try broken { script in
+            try script.play(moves: 1)
+            let seat = try #require(script.referee.turn(of: 4)).seat
+            let card = script.referee.cards(of: seat)[0].description
+            replace(seat, by: 4, &script)
+            script.send(
+                ["type": "played", "seat": .int(Int64(seat)), "card": .string(card)],
+                [
+                    "type": "turn", "seat": .int(Int64(seat + 1) % 4), "action": "play", "hand": 1,
+                    "ply": 1,
+                ])
+            #expect(script.referee.lacksCards(4))
+        }
+        #expect(found == [])
+    }
+
     @Test func `a person who gets the cards of a second seat is found`() throws {
         let found = try broken { script in
             try script.play(moves: 0)

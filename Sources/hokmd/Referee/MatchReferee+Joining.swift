@@ -45,7 +45,7 @@ extension MatchReferee {
             report(.ownSeat, "only one of seat and token is set: \(message)", index)
         }
         viewers[index].token = token
-        viewers[index].view.place.take(seat)
+        viewers[index].view.take(seat)
     }
 
     private mutating func checkSeat(
@@ -61,7 +61,8 @@ extension MatchReferee {
         if let known = viewers[index].view.seat, seat != known, !viewers[index].hasLevelTwo {
             report(.joining, "seat \(seat.map(String.init) ?? "none"), expected \(known)", index)
         }
-        if let requested = request?["seat"]?.int, seat != requested {
+        // After a failover, the host may have moved the player before the reply to `sit`.
+        if let requested = request?["seat"]?.int, seat != requested, request?["type"] != "sit" {
             report(.joining, "asked for seat \(requested): \(message)", index)
         }
         if request?["type"]?.string == "watch", seat != nil {

@@ -50,7 +50,7 @@ public struct MatchReferee: Sendable {
     /// The viewer has no seat any more, and discards its token. It stays the same person.
     public mutating func lostSeat(_ viewer: Int) {
         viewers[viewer].token = nil
-        viewers[viewer].view.place.take(nil)
+        viewers[viewer].view.take(nil)
     }
 
     /// The viewer sent a text frame. Without valid JSON and an id, no reply is expected.
@@ -146,6 +146,9 @@ extension MatchReferee {
 
     /// The cards that the viewer holds.
     public func cards(of viewer: Int) -> [RefereeCard] { viewers[viewer].view.cards }
+
+    /// Whether the viewer took a seat during a hand, and needs a state with its cards.
+    public func lacksCards(_ viewer: Int) -> Bool { viewers[viewer].view.lacksCards }
 
     /// The viewer's latest seat token.
     public func token(of viewer: Int) -> String? { viewers[viewer].token }

@@ -26,14 +26,14 @@ struct OwnPlace {
     /// Checks the seat after a frame or a state.
     mutating func check(holdsCards: Bool, _ findings: inout [Finding]) {
         _ = chart.endFrame()
-        guard let seat else { return }
+        // At level 1, a seat never changes and matches have no numbers.
+        guard let seat, chart.isHosted || chart.hasStandIns else { return }
         if holdsCards, chart.phase == .running {
             if let shown, shown.match == chart.match, shown.seat != seat {
                 findings.append(Finding(.twoHands, "seats \(shown.seat) and \(seat)"))
             }
             shown = (chart.match, seat)
         }
-        guard chart.isHosted || chart.hasStandIns else { return }
         name = name ?? chart[seat]?.name
         if chart[seat]?.isBot != false || chart[seat]?.name != name {
             let holder = chart[seat]?.name ?? "no player"

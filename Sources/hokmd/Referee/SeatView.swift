@@ -28,10 +28,19 @@ struct SeatView {
     /// The cards with which this seat began to play in this hand; nil before it has got them all.
     private(set) var dealt: Set<RefereeCard>?
 
+    /// Whether the viewer took a seat during a hand, and has not got its cards yet.
+    private(set) var lacksCards = false
+
     /// nil for a spectator.
     var seat: Int? { place.seat }
     /// The cards that the viewer holds.
     var cards: [RefereeCard] { held.cards }
+
+    /// Applies the frame `seat`.
+    mutating func take(_ new: Int?) {
+        if new != seat { lacksCards = new != nil && place.chart.phase == .running }
+        place.take(new)
+    }
 
     /// Starts from the state of a `joined`.
     mutating func adopt(state: JSONValue) -> [Finding] {
@@ -43,7 +52,7 @@ struct SeatView {
         hand = state.number("hand")
         trick = state.placed("trick") ?? []
         isRedealt = state["redealt"] == true
-        dealt = nil
+        (dealt, lacksCards) = (nil, false)
         held = HeldCards(cards(in: state, &findings), offer: state.card("offer"))
         if seat == nil, !cards.isEmpty {
             findings.append(Finding(.privateCards, "a spectator got \(cards)"))
@@ -65,11 +74,17 @@ struct SeatView {
         var findings: [Finding] = []
         if seat == nil { (held, dealt) = (HeldCards(), nil) }
         for event in events {
+            let known = findings.count
             if event.isPrivateEvent {
                 applyPrivate(event, &findings)
             } else {
                 held.checkComplete(&findings)
                 applyPublic(event, &findings)
+            }
+            if lacksCards {
+                // The event cannot be compared with cards that the viewer does not know.
+                findings.removeSubrange(known...)
+                lacksCards = event["type"] != "cards" && event["type"] != "hand"
             }
         }
         held.checkComplete(&findings)

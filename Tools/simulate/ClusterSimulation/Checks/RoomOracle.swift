@@ -212,7 +212,10 @@ final class RoomOracle {
                 histories[status.instance] = RoomHistory(code: status.code)
             }
             let history = histories[status.instance]
-            if wasTakenOver(status), let history {
+            // A server that was paused may take a room over in an outdated view. That is harmless
+            // as long as no successor accepts its copy.
+            let isFenced = !status.isSafe && status.epoch < history?.safe?.epoch ?? 0
+            if wasTakenOver(status), !isFenced, let history {
                 expect(
                     status.version >= history.acknowledged, .acknowledgedStays,
                     """

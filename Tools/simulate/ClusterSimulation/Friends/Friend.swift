@@ -13,7 +13,7 @@ struct Friend {
         case send(JSONValue)
         /// Drops the connection, and returns after so many milliseconds.
         case goAway(ClosedRange<Int>)
-        /// Makes no move for this long.
+        /// Does nothing for this long.
         case doze(Duration)
     }
 
@@ -58,8 +58,10 @@ struct Friend {
     mutating func nextStep(
         on seat: Int?, at chart: SeatingChart, using generator: inout Randomness
     ) -> Step? {
+        if plan.isLong, !isCreator, seat != nil, generator.chance(0.1) {
+            return generator.chance(0.5) ? .doze(.seconds(200)) : .goAway(180_000...220_000)
+        }
         if generator.chance(0.02) {
-            // The longest absence lasts until the seat is open.
             return .goAway(isCreator || generator.chance(0.7) ? 0...20_000 : 60_000...220_000)
         }
         if !isCreator, generator.chance(0.03) { return .send(["type": "leave"]) }

@@ -13,7 +13,7 @@ final class FriendActor {
     private var sight = SightCheck()
     private(set) var stall = StallCheck()
     private(set) var nextStepAt = Instant.never
-    /// The player makes no move before this time.
+    /// The player does nothing before this time.
     private(set) var awakeAt = Instant.origin
 
     private var clients: SimulatedPlayers { table.clients }
@@ -35,7 +35,9 @@ final class FriendActor {
 
     func step(as player: PlayerActor, now: Instant) {
         scheduleStep(now: now)
-        guard nextStepAt != .never, player.isQuiet, !friend.expectsClose else { return }
+        guard nextStepAt != .never, awakeAt <= now, player.isQuiet, !friend.expectsClose else {
+            return
+        }
         let (seat, chart) = (table.referee.seat(of: viewer), table.referee.chart(of: viewer))
         switch friend.nextStep(on: seat, at: chart, using: &clients.generator) {
         case .send(let request):
@@ -65,7 +67,7 @@ final class FriendActor {
         case "joined":
             scheduleStep(now: now)
             stall = StallCheck()
-        case "notice" where message["code"] == "removed" || !friend.hasLevelTwo:
+        case "notice" where message["code"] == "removed":
             friend.expectsClose = true
         case "running": stall = StallCheck()
         default: break
@@ -93,16 +95,21 @@ final class FriendActor {
 
     /// - Returns: whether the close code means that the player has left or lost the seat.
     func recovers(fromClose code: UInt16?) -> Bool {
-        let isExpected = code == CloseCode.left.rawValue && friend.expectsClose
+        // A client of level 1 is dismissed before a rematch, without a notice after a failover.
+        let isExpected =
+            code == CloseCode.left.rawValue && (friend.expectsClose || !friend.hasLevelTwo)
         // A gateway closes with 4001 if the seat was lost while it could not reach the room.
         guard isExpected || code == CloseCode.takenOver.rawValue else { return false }
         loseSeat("the close code \(code ?? 0)")
         return true
     }
 
-    /// Checks R2 for seats: a token is valid as long as the room shows its person.
+    /// Checks R2 for seats: a token is valid as long as the room shows its person. A player who
+    /// leaves is not checked: a gateway confirms `leave` itself if no server has the room.
     private func loseSeat(_ how: String) {
-        if let name = table.referee.name(of: viewer), let code = table.roomCode {
+        if !friend.expectsClose, let name = table.referee.name(of: viewer),
+            let code = table.roomCode
+        {
             clients.expect(
                 table.mayBeLost || !clients.hasSeat(name, in: code), .acknowledgedStays,
                 "\(name) has a seat in \(code), and gets \(how)")

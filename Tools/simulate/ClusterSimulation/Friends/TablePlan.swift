@@ -10,6 +10,8 @@ struct TablePlan {
     let latecomers: Int
     /// Whether some friends have clients of level 1. Such a table has the standard rules.
     let hasOldClients: Bool
+    /// Whether a match lasts until the seats of absent persons are open.
+    let isLong: Bool
     private let isHosted: Bool
     private let hasStandIns: Bool
 
@@ -17,6 +19,7 @@ struct TablePlan {
         matches = generator.pick(1...6)
         latecomers = generator.pick(0...3)
         hasOldClients = generator.chance(0.3)
+        isLong = generator.chance(0.2)
         isHosted = generator.chance(0.8)
         hasStandIns = !isHosted || generator.chance(0.8)
     }
@@ -24,7 +27,7 @@ struct TablePlan {
     /// Draws the options for `create` or `options`.
     func options(using generator: inout Randomness) -> JSONValue {
         var options: JSONValue = [
-            "target": generator.chance(0.8) ? 1 : 2,
+            "target": isLong ? 25 : generator.chance(0.8) ? 1 : 2,
             "turn_seconds": .int(Int64(generator.chance(0.2) ? 0 : generator.pick(1...5))),
             "hosted": .bool(isHosted), "stand_in": .bool(hasStandIns),
         ]

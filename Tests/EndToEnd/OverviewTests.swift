@@ -40,7 +40,8 @@ extension EndToEnd {
                 try await party.drop(guest)
                 try await party.reconnect(guest)
                 _ = try await party.ask(
-                    guest, ["type": "resume", "token": .string(try joined.text("token"))])
+                    guest,
+                    ["type": "resume", "version": 0, "token": .string(try joined.text("token"))])
                 #expect(try await party.provoke(guest, ["type": "bots"]) == "stale")
                 try await balancer.wait(until: "the player in the history") {
                     let live = try await json("/v1/history?range=live", balancer)

@@ -57,6 +57,31 @@ import Testing
         #expect(counts(waiting.host.counters) == [0, 0, 0, 0])
     }
 
+    @Test func `each rematch counts as a match`() throws {
+        var host = Stage().host
+        var (now, index): (Milliseconds, UInt64) = (0, 0)
+        func send(_ frame: GatewayFrame) {
+            host.receive(frame, from: GatewayID(1), now: now, wallClock: 1_700_000_000)
+            host.endTurn()
+        }
+        var options = options(target: 1)
+        options.isHosted = true
+        send(
+            .attach(
+                SessionID(1), id: 1, code, .create(name: "Ana", options), ClientProfile(level: 2)))
+        for request in [TableRequest.start, .again(isReady: true), .again(isReady: true)] {
+            index += 1
+            send(.input(SessionID(1), id: nil, code, index: index, .table(request)))
+            // The turn timer plays the person's cards.
+            while host.rooms[code]?.room.table.position.isRunning == true {
+                now = try #require(host.nextDeadline)
+                host.advance(to: now)
+                host.endTurn()
+            }
+        }
+        #expect(counts(host.counters) == [3, 3, 0, 0])
+    }
+
     @Test(arguments: [false, true])
     func `a start counts once when the owner dies`(isCommitted: Bool) {
         let stage = ClusterStage.hosting(code, servers: 3)

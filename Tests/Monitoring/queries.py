@@ -33,7 +33,7 @@ cost: {pricePerInstanceHour: 0.1, budgetPerDay: 32, currency: EUR, revenuePerMat
 VARIABLES = {"$instance": ".+", "$__rate_interval": "1m", "$__range": "5m", "$__interval_ms": "1000",
              "$__interval": "1s"}
 # Panels that are empty for a healthy node without a certificate.
-MAY_BE_EMPTY = {"Alarms", "Alerts that fire", "Time until the certificate expires"}
+MAY_BE_EMPTY = {"Alerts that fire", "Time until the certificate expires"}
 # Some kernels do not count the disk traffic of processes.
 MAY_BE_EMPTY |= set() if Path("/proc/self/io").exists() else {"Disk"}
 
@@ -89,7 +89,9 @@ def check(prometheus: str) -> None:
     targets = [(panel["title"], target["expr"]) for panel in dashboard["panels"]
                for target in panel.get("targets", [])]
     for title, expression in targets:
-        wait(f"data for '{title}': {expression}", lambda: query(expression) or title in MAY_BE_EMPTY)
+        query(expression)
+        with_zeros = expression.removesuffix(" > 0")
+        wait(f"data for '{title}': {expression}", lambda: query(with_zeros) or title in MAY_BE_EMPTY)
     for annotation in dashboard["annotations"]["list"]:
         query(annotation["expr"])
     groups = json.loads(get(prometheus, "/api/v1/rules"))["data"]["groups"]

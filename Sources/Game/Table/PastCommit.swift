@@ -9,12 +9,8 @@ public struct PastCommit: Sendable {
         seating.before.seat(of: guest) != seating.after.seat(of: guest)
     }
 
-    /// Whether a client of level 1 cannot follow the table beyond this action.
-    public var excludesLevel1: Bool {
-        if case .company(.options(let options)) = events.first {
-            return !options.houseRules.isStandard
-        }
-        return isRematch
+    public var changesOptions: Bool {
+        if case .company(.options) = events.first { true } else { false }
     }
 
     public var isRematch: Bool { if case .company(.rematch) = events.first { true } else { false } }

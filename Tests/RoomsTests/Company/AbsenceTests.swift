@@ -52,6 +52,16 @@ import Testing
         #expect(stage[0].events("presence").map { $0["stand_in"] } == [true])
     }
 
+    @Test func `a late friend whose answer was lost gets the cards by resuming`() {
+        let stage = match(persons: 2)
+        let friend = stage.watch()
+        stage.framesLeft = 2
+        stage.sit(friend, on: west)
+        #expect(friend.version == stage.room.table.version && friend.cards.isEmpty)
+        stage.framesLeft = .max
+        #expect(stage.resume(friend).cards.count == stage.position.hand?.held[3].count)
+    }
+
     @Test func `an old client gets its seat back by resuming`() {
         let stage = match(level: 1)
         stage.disconnect(stage[1])

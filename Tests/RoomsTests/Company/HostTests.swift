@@ -130,6 +130,26 @@ import Testing
         }
     }
 
+    @Test func `a client whose level changed gets the state, also if the first answer was lost`()
+        throws
+    {
+        let stage = TableStage(persons: 1)
+        let old = stage.join(level: 1)
+        for _ in 0..<2 {
+            #expect(stage.resume(old, level: 2).reply["state"]?["host"] == 0)
+            try stage.takeOver()
+        }
+    }
+
+    @Test func `an old watcher that missed a new target is closed`() throws {
+        let stage = TableStage(persons: 1)
+        let old = stage.watch(level: 1)
+        stage.framesLeft = 0
+        stage.ask(stage[0], .options(options(target: 2)))
+        try stage.takeOver()
+        #expect(old.closeCode == .left)
+    }
+
     @Test func `a name is reported once`() throws {
         let stage = TableStage(persons: 2)
         #expect(stage.ask(stage.watch(), .report(east)) == "ok")

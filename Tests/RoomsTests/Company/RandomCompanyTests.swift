@@ -58,7 +58,8 @@ import Testing
             let allowsLevel1 = stage.room.table.identity.options.houseRules.isStandard
             let level = allowsLevel1 && below(4) == 0 ? 1 : 2
             let gone = stage.clients.suffix(8).filter {
-                !$0.isIn && $0.token != nil && $0.closeCode == nil && $0.refusal == nil
+                !$0.isIn && $0.token != nil && !$0.wantsToLeave && $0.closeCode == nil
+                    && $0.refusal == nil
             }
             switch below(3) {
             case 0 where !gone.isEmpty: stage.resume(gone[below(gone.count)], level: level)

@@ -9,6 +9,7 @@ final class TableClient {
     let session: SessionID
     let profile: ClientProfile
     var isIn = false
+    var wantsToLeave = false
     var refusal: ErrorCode?
     var closeCode: CloseCode?
     /// The seat of the latest `attached` frame, which a gateway names in a rejoin.

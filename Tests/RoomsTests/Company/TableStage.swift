@@ -69,6 +69,7 @@ final class TableStage {
     @discardableResult
     func send(_ client: TableClient, _ input: PlayerInput) -> String {
         client.inputCount += 1
+        client.wantsToLeave = input == .leave
         (client.unanswered, client.reply) = (input, .null)
         sendUnanswered(client)
         return (client.reply["code"] ?? client.reply["type"])?.string ?? "nothing"
@@ -191,6 +192,8 @@ final class TableStage {
         case .output(let sessions, _, let message):
             for session in sessions { client(session).receive(message) }
         case .acknowledged(let session, _, let message?):
+            // A gateway does not rejoin after an acknowledged leave.
+            if client(session).unanswered == .leave { client(session).isIn = false }
             client(session).unanswered = nil
             client(session).reply = client(session).receive(message)
         case .close(let session, let code):

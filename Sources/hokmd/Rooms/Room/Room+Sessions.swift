@@ -71,14 +71,19 @@ extension Room {
             seatSessions[seat.index] = SeatSession(session: arrival.session)
         }
         isDirty = true
-        let (attendee, isOld) = (attendance?[seat], level(of: arrival) == 1)
+        let isOld = level(of: arrival) == 1
+        if attendance?[seat]?.hasOldClient == !isOld || attendance?[seat]?.needsStateThrough == .max
+        {
+            attendance?[seat]?.needsStateThrough = table.version
+        }
         attendance?[seat]?.hasOldClient = isOld
+        let attendee = attendance?[seat]
         // This fails if the player is online on another connection. Then nothing changes for the
         // others.
         try? commit(.presence(online: true), by: seat, now: now)
         let token = token(seat, generation, arrival, tokens)
         // A client whose level, seat or match has changed starts from the present state.
-        guard wasReached, attendee?.hasOldClient != !isOld,
+        guard wasReached, version > attendee?.needsStateThrough ?? 0,
             let missed = table.commits(after: version),
             !missed.contains(where: { $0.isRematch || $0.changesSeat(of: attendee?.number) })
         else {
@@ -113,7 +118,9 @@ extension Room {
             }
             return
         }
-        if level(of: arrival) == 1, missed.contains(where: \.excludesLevel1) {
+        if level(of: arrival) == 1,
+            missed.contains(where: { $0.isRematch || ($0.changesOptions && seat == nil) })
+        {
             return put(.close(arrival.session, .left), to: arrival.gateway)
         }
         put(

@@ -66,7 +66,8 @@ extension Attendee {
     fileprivate func encode(into writer: inout WireWriter, now: Milliseconds) {
         writer.count(Int(number))
         writer.fixed(key)
-        writer.flags([hasOldClient, isReported])
+        writer.flags([hasOldClient, isReported, needsStateThrough > 0])
+        if needsStateThrough > 0 { writer.varint(needsStateThrough) }
         // No rule looks further back, and a constant costs nothing in a compressed copy.
         writer.time(offlineSince.map { min(now - $0, RoomSettings.seatLapsesAfter) })
         writer.time(absentSince.map { now - $0 })
@@ -75,8 +76,9 @@ extension Attendee {
     fileprivate init(from reader: inout WireReader, now: Milliseconds) throws(WireError) {
         number = try reader.guestNumber()
         key = try reader.fixed()
-        let flags = try reader.flags(count: 2)
+        let flags = try reader.flags(count: 3)
         (hasOldClient, isReported) = (flags[0], flags[1])
+        if flags[2] { needsStateThrough = try reader.varint() }
         offlineSince = try reader.time().map { now - $0 }
         absentSince = try reader.time().map { now - $0 }
     }

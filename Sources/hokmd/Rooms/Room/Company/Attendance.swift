@@ -39,7 +39,10 @@ struct Attendance {
             guard let occupant = position.seats[seat.index], var attendee = self[seat] else {
                 continue
             }
-            attendee.offlineSince = occupant.isOnline ? nil : attendee.offlineSince ?? now
+            // Limited as in the record, so that overdue timeouts have one order on every server.
+            let earliest = now - RoomSettings.seatLapsesAfter
+            attendee.offlineSince =
+                occupant.isOnline ? nil : max(earliest, attendee.offlineSince ?? now)
             // A person who was gone before the match gets the full time in it.
             let since = max(attendee.offlineSince ?? now, now - RoomSettings.standInAfter)
             attendee.absentSince =

@@ -7,6 +7,9 @@ struct Attendee {
     let key: UInt64
     /// Whether the person's latest connection has level 1.
     var hasOldClient: Bool
+    /// A resume from this version or an earlier one gets the state, because the events would not
+    /// be enough. `.max` stands for the version of the next resume.
+    var needsStateThrough: UInt64 = 0
     var isReported = false
     /// When the connection was lost; nil while the person is connected.
     var offlineSince: Milliseconds?

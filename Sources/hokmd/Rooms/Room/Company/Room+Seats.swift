@@ -25,7 +25,9 @@ extension Room {
         guard attendance?.bans.removed.contains(key) == false else {
             throw profile.level > 1 ? .removed : .roomFull
         }
-        let attendee = Attendee(number: count + 1, key: key, hasOldClient: profile.level == 1)
+        var attendee = Attendee(number: count + 1, key: key, hasOldClient: profile.level == 1)
+        // Only `joined` has the cards of a hand in progress, and it may be lost.
+        if table.position.isRunning { attendee.needsStateThrough = .max }
         attendance?.guestCount = attendee.number
         if count == 0 { attendance?.creatorKey = key }
         let inputs = attendance?.watchers.remove(session)?.inputs ?? SeatSession(session: session)

@@ -103,6 +103,22 @@ import Testing
         #expect(found == [])
     }
 
+    @Test func `a late friend who resumes without cards is found`() throws {
+        let found = try broken { script in
+            try script.play(moves: 1)
+            replace(1, by: 4, &script)
+            let version = JSONValue.int(Int64(script.referee.version))
+            script.add(.connected(4))
+            script.add(.sent(4, ["type": "resume", "version": version]))
+            let joined: JSONValue = [
+                "type": "joined", "room": "K7M2QX", "seat": 1, "token": "next", "level": 2,
+                "version": version, "resumed": true,
+            ]
+            script.add(.received(4, joined))
+        }
+        #expect(found == [.dealing])
+    }
+
     @Test func `a person who gets the cards of a second seat is found`() throws {
         let found = try broken { script in
             try script.play(moves: 0)

@@ -89,6 +89,9 @@ extension MatchReferee {
             let request = viewers[index].resumeVersion.map { "version \($0)" } ?? "nothing"
             report(.joining, "resumed at \(version), but the client requested \(request)", index)
         }
+        if viewers[index].view.lacksCards {
+            report(.dealing, "resumed without the cards of the seat that was taken", index)
+        }
         if let state = message["state"], !state.isNull {
             report(.joining, "resumed with a state: \(message)", index)
         }

@@ -168,7 +168,7 @@ final class PlayerActor {
         guard let token = table.referee.token(of: viewer) else {
             return greet(table.greeting(of: self))
         }
-        let isAll = clients.generator.chance(0.2) || table.referee.lacksCards(viewer)
+        let isAll = clients.generator.chance(0.2)
         let version = isAll ? 0 : table.referee.version(of: viewer)
         greet(["type": "resume", "token": .string(token), "version": .int(Int64(version))])
     }

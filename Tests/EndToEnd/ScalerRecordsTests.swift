@@ -40,6 +40,10 @@ extension EndToEnd {
                     try await hokmd(["policy", "switch", "busy", "--admin", admin]).ending
                         == .exit(0)
                 }
+                // An earlier query would stay in the node's cache for ten seconds.
+                try await node.wait(until: "the second server is ready") {
+                    try await node.metric("hokmd_scaler_instances{state=\"ready\"}") == 2
+                }
                 var change = JSONValue.null
                 try await node.wait(until: "the decision has a result") {
                     change = try await ask("/v1/scaling?changes=1", node)["decisions"]?[0] ?? .null

@@ -33,7 +33,7 @@ final class ProtocolClient: Sendable {
     /// - Parameter connection: the number that this connection's events have in `mailbox`.
     static func connect(
         port: Int, path: String = "/v1/play", subprotocol: String? = "hokm.v1",
-        as connection: Int = 0, into mailbox: Mailbox<Arrival>
+        forwardedFor: String? = nil, as connection: Int = 0, into mailbox: Mailbox<Arrival>
     ) async throws -> ProtocolClient {
         let outcome: EventLoopFuture<any Channel> = try await ClientBootstrap(
             group: NIOSingletons.posixEventLoopGroup
@@ -51,6 +51,9 @@ final class ProtocolClient: Sendable {
                 }
                 var head = HTTPRequestHead(version: .http1_1, method: .GET, uri: path)
                 head.headers.add(name: "Host", value: "127.0.0.1:\(port)")
+                if let forwardedFor {
+                    head.headers.add(name: "X-Forwarded-For", value: forwardedFor)
+                }
                 if let subprotocol {
                     head.headers.add(name: "Sec-WebSocket-Protocol", value: subprotocol)
                 }

@@ -49,6 +49,12 @@ import Testing
         #expect(admitted(create) == 256)
     }
 
+    @Test func `leaving after a resume returns the room too`() {
+        #expect(admitted(create) == 256)
+        #expect(admitted(.resume(token: "t", version: 0), leaves: true) == 300)
+        #expect(admitted(create) == 256)
+    }
+
     @Test func `guests are never refused, but the seats that they abandon count as rooms`() {
         let join = ClientMessage.Body.join(RoomCode("K7M2QX")!, name: "Ana", nil)
         #expect(admitted(join, leaves: true) == 300 && admitted(create) == 256)

@@ -62,9 +62,11 @@ struct SessionMonitor {
             }
             counters.count(.namesReported)
         case .input(.leave):
-            // A player who leaves keeps no room open.
+            // A player who leaves keeps no room open. A resumed seat was counted earlier.
             isGuest = false
-            guard case .inRoom(.newRoom, let since) = phase else { return nil }
+            guard case .inRoom(let request, let since) = phase, request != .byCode else {
+                return nil
+            }
             withQuotas { $0.rooms.count(-1, of: $1, now: now) }
             phase = .inRoom(.byCode, since: since)
         case .visit(let id, let days):
@@ -96,7 +98,7 @@ struct SessionMonitor {
         switch phase {
         case .inRoom(let request, let since):
             counters.count(stay: since.duration(to: now))
-            if request == .byCode, isGuest { withQuotas { _ = $0.rooms.take($1, now: now) } }
+            if request == .byCode, isGuest { withQuotas { $0.rooms.count(1, of: $1, now: now) } }
         case .asking(.resume, let since) where since.duration(to: now) < Self.resumeWaitMax: break
         case .asking: answered(.unavailable, now: now)
         case .outside: break

@@ -1,7 +1,7 @@
 // What operators can do. Each action has a dialog that tells its consequences.
 
 import { refresh, request } from "./api.js";
-import { answering, hasMode, isOld, isSilent, members, moment, money, policyComparison, statusTime } from "./cluster.js";
+import { answering, hasMode, isLaunched, isOld, isSilent, members, moment, money, policyComparison, statusTime } from "./cluster.js";
 import { field, menu, openDialog } from "./dialog.js";
 import { cut, h, text } from "./dom.js";
 import { DAY, HOUR, comparison, count, known, minutes, plural, ratio } from "./format.js";
@@ -109,12 +109,18 @@ function drainConsequences(node) {
   const left = `Then ${plural(others, `${mode} is`, `${mode}s are`)} left`;
   if (mode === "balancer") return [`It takes no new players. Its ${plural(node.connections, "connection")} move when it stops.`, `${left}.`];
   const load = `Its ${plural(node.rooms, "room")} and ${plural(node.players, "player")}`;
-  const wanted = state.status.servers?.wanted;
   return [
     others ? `${load} move to other servers. Players stay connected.` : `${load} have no other server to move to.`,
-    !known(wanted) ? `${left}. No scaler replaces it.`
-      : `${left} and the policy needs ${count(wanted)}, so the scaler ${others < wanted ? "starts another one" : "does not replace it"}.`,
+    `${left}. ${replacement(node, others)}`,
   ];
+}
+
+function replacement(node, serversLeft) {
+  const { wanted, min } = state.status.servers ?? {};
+  if (!known(wanted)) return "No scaler replaces it.";
+  // The minimum includes the servers that operators started, so it can fall with this one.
+  if (wanted === min && !isLaunched(node)) return "The scaler starts another one only if the policy needs more.";
+  return `The policy needs ${count(wanted)}, so the scaler ${serversLeft < wanted ? "starts another one" : "does not replace it"}.`;
 }
 
 export const askForget = (chosen) => openAction("/v1/forget", ({ typed = "" }) => {

@@ -17,8 +17,6 @@ const RESOURCES_MAX = 40;
 const statusPoll = { due: 0, pending: false };
 const resources = new Map();
 const usedPaths = new Set();
-/// Until then, an answer may be older than the last change of the cluster.
-let cachedUntil = 0;
 
 const after = (seconds) => Date.now() + seconds * 1000;
 
@@ -60,10 +58,10 @@ export function refresh() {
   expireResources();
 }
 
-function expireResources() {
-  cachedUntil = after(CACHE_SECONDS);
+/// Until `cachedUntil`, an answer can be older than the change, so such a request is repeated.
+function expireResources(all = false) {
   for (const entry of resources.values()) {
-    if (entry.followsChanges || entry.error) entry.due = 0;
+    if (all || entry.followsChanges || entry.error) Object.assign(entry, { due: 0, cachedUntil: after(CACHE_SECONDS) });
   }
 }
 
@@ -86,14 +84,16 @@ async function loadStatus() {
   const { data, error } = await request("/v1/status");
   statusPoll.pending = false;
   if (!data) return update({ needsToken: error === "unauthorized" });
-  if (state.status && fingerprint(state.status) !== fingerprint(data)) expireResources();
+  if (state.status && fingerprint(state.status) !== fingerprint(data)) {
+    expireResources(state.status.scaler?.acting !== data.scaler?.acting);
+  }
   lastNodeName.set(data.self);
   update({ status: data, statusAt: Date.now() });
 }
 
 async function loadResource(path) {
   const entry = resources.get(path);
-  const mayBeCached = entry.followsChanges && Date.now() < cachedUntil;
+  const mayBeCached = Date.now() < entry.cachedUntil;
   Object.assign(entry, { pending: true, due: after(mayBeCached ? CACHE_SECONDS + 1 : entry.seconds) });
   Object.assign(entry, { pending: false, error: null }, await request(path));
   if (entry.error) entry.due = Math.min(entry.due, after(RETRY_SECONDS));

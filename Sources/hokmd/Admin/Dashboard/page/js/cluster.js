@@ -21,9 +21,10 @@ export const answering = (mode) => members().filter((node) => !isSilent(node) &&
 export const distinct = (field) => [...new Set(members().map((node) => node[field]))];
 export const hasAlarm = (name) => state.status.alarms.some((alarm) => alarm.name === name);
 
-export const addresses = () => resource("/v1/members", 300).data?.members ?? [];
+export const addresses = () => resource("/v1/members", 300, true).data?.members ?? [];
 export const costs = () => resource("/v1/costs", 300);
 export const scaling = () => resource("/v1/scaling?changes=1", 60, true);
+export const isLaunched = (node) => scaling().data?.instances.some((instance) => instance.node === node.node);
 
 /// The scaler's comparison of policies, with the policy in force and a lookup by name.
 export function policyComparison() {

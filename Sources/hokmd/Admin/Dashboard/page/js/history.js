@@ -1,13 +1,17 @@
 // The history and the events of the range that the page shows.
 
 import { resource } from "./api.js";
-import { statusTime } from "./cluster.js";
+import { answering, statusTime } from "./cluster.js";
 import { h, text } from "./dom.js";
 import { HOUR, known, parseTime } from "./format.js";
 import { measured, series } from "./plot.js";
 import { RANGES, TABS, state } from "./store.js";
 
-export const historyOf = (range) => resource(`/v1/history?range=${range}`, RANGES[range].refresh);
+export function historyOf(range) {
+  const entry = resource(`/v1/history?range=${range}`, RANGES[range].refresh);
+  // The status tells of the loss of all scalers before the next request fails.
+  return range !== "live" && state.status && !answering("scaler").length ? { ...entry, error: "no_scaler" } : entry;
+}
 
 /// The history that the operator chose, or the tab's default.
 export const chosenHistory = () => historyOf(state.place.range ?? TABS[state.place.tab].range);

@@ -58,13 +58,21 @@ export const valueAxis = (values, format, { y, left, right }) => [
   values.map((value) => [rule("grid", left, y(value), right, y(value)), caption(format(value), left - 8, y(value) + 4, "end")]),
 ];
 
-/// A small chart without axes, below its title and present value. `second` is drawn in grey.
-export function trend(title, value, points, note, second = []) {
+/// At most `length` points, each the highest of those that it replaces.
+function thinned(points, length) {
+  const size = Math.ceil(points.length / length);
+  return points.flatMap(([time], index) => index % size ? [] : [[time, peak(points.slice(index, index + size))[1]]]);
+}
+
+/// A small chart without axes, below its title and present value. The series `grey` is a second line.
+/// The scale reaches at least `top`, so that small values look small.
+export function trend(title, value, all, note, { grey = [], top = 0 } = {}) {
   const [width, height] = [240, 52];
+  const [points, second] = [all, grey].map((line) => thinned(line, width / 2));
   const end = points.at(-1)?.[0];
   const frame = {
     x: scale(Math.min(measured(points)[0]?.[0], end - 1), end, 0, width),
-    y: scale(0, peak([...points, ...second])[1] || 1, height, 6),
+    y: scale(0, Math.max(peak([...points, ...second])[1], top) || 1, height, 6),
   };
   return h("div",
     h("div.row", h("span.soft", title), h("b.end", value)),

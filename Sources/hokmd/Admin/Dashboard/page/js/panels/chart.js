@@ -14,6 +14,7 @@ const NARROW_PIXELS = 600;
 /// The cursor names events within this distance. An arrow key moves it by twice as much.
 const REACH_PIXELS = 5;
 const TIP_EVENTS_MAX = 3;
+const SEATS_ALWAYS_DRAWN = 1000;
 
 /// The policy whose backtest the chart shows: the chosen one, else the suggested one.
 export function drawnPolicy() {
@@ -37,11 +38,17 @@ function shortages() {
   });
 }
 
+/// Without a policy, a server has thousands of seats. Their line would flatten that of a few players.
+function seatsInScale() {
+  const limit = Math.max(SEATS_ALWAYS_DRAWN, 10 * peak(untilNow("players"))[1]);
+  return untilNow("seats").map(([time, seats]) => [time, seats > limit ? NaN : seats]);
+}
+
 function chartLines() {
   const line = (kind, label, points, draw = curve) => ({ kind, label, points, draw });
   const lines = [
     line("players", "players", untilNow("players")),
-    line("seats", "seats on ready servers", untilNow("seats"), stairs),
+    line("seats", "seats on ready servers", seatsInScale(), stairs),
     line("waiting", "with those who waited", shortages()),
   ];
   if (state.place.tab === "scaling") {
@@ -70,9 +77,12 @@ function presentMark({ x, y, top, bottom, right, isNarrow }) {
   const { players, seats } = state.status;
   const at = x(statusTime());
   const above = (value) => y(Math.min(value, top)) - 8;
+  // The label of the seats clears the part of their line below it.
+  const highest = Math.max(seats, peak(seatsInScale().filter(([time]) => x(time) > at - 70))[1] ?? 0);
+  const hasLabel = !isNarrow && known(seats) && ["live", "24h"].includes(shownRange());
   return [
     rule("now", at, 6, at, bottom),
-    !isNarrow && known(seats) && caption(plural(seats, "seat"), at - 7, above(seats), "end", seats < players && "crit"),
+    hasLabel && caption(plural(seats, "seat"), at - 7, above(highest), "end", seats < players && "crit"),
     right - at > 40 && caption(count(players), at + 7, above(players) - 10, "start", "strong"),
   ];
 }
@@ -128,7 +138,7 @@ export function chartPanel() {
   return panel("history", "Players and seats", head,
     h("div.plot", { id: "plot", tabindex: 0, role: "group", "aria-label": label, ...cursorHandlers(frame) },
       h("svg.chart", { height: frame.bottom + TIMELINE_HEIGHT, "aria-hidden": "true" },
-        h("g", valueAxis(lines.length ? gridValues(frame.top, frame.isNarrow ? 3 : 5) : [], count, frame)),
+        h("g", valueAxis(lines.length ? gridValues(frame.top, frame.isNarrow ? 4 : 5) : [], count, frame)),
         area("area", players, frame),
         lines.map((line) => line.draw(line.kind, line.points, frame)).reverse(),
         timeAxis(frame),

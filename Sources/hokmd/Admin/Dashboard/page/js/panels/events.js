@@ -31,8 +31,7 @@ function foldNote(hidden) {
   const show = (label, eventsShown) => h("button.link", { id: "fold", onclick: () => update({ eventsShown }) }, label);
   if (!hidden.length) return state.eventsShown > 0 && h("p.foot", show("Fold the list", 0));
   const noun = hidden.every((event) => event.kind === "scaling") ? "scaling" : "event";
-  const [first, last] = [hidden.at(-1), hidden[0]].map((event) => moment(event.time));
-  return h("p.foot", `${plural(hidden.length, noun)} ${first === last ? "at" : `between ${first} and`} ${last} folded. `,
+  return h("p.foot", `${plural(hidden.length, noun)} since ${moment(hidden.at(-1).time)} ${hidden.length > 1 ? "are" : "is"} folded. `,
     show(hidden.length > EVENTS_PER_CLICK ? "Show more" : "Show all", (state.eventsShown || FOLDED_EVENTS) + EVENTS_PER_CLICK));
 }
 

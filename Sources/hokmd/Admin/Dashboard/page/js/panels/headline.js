@@ -53,7 +53,8 @@ export function headline() {
 /// A standby scaler answers in place of one that is out of reach.
 function standbyInfo() {
   const { data, error } = chosenHistory();
-  if (error || !data?.source || state.place.range === "live" || state.status.scaler?.acting) return [];
+  const isInReach = !error && answering("scaler").some(({ node }) => node === data?.source);
+  if (!isInReach || state.place.range === "live" || state.status.scaler?.acting) return [];
   return [{ name: "history_source", severity: "info", summary: `History comes from ${data.source}, which does not act`, todo: "Nothing to do" }];
 }
 

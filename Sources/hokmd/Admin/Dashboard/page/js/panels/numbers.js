@@ -9,7 +9,16 @@ import { peak, series } from "../plot.js";
 import { state } from "../store.js";
 import { figure, meter } from "../widgets.js";
 
-function playersNumber({ players, seats, players_paused: paused }) {
+/// The players or rooms of silent servers that the view still has. The status counts neither, and
+/// without a majority no other server takes them over.
+function stranded(name) {
+  const { quorum, view } = state.status;
+  return members().filter((node) => !quorum && node.status === "failed" && view?.serving.includes(node.node))
+    .reduce((sum, node) => sum + (node.before?.[name] ?? 0), 0);
+}
+
+function playersNumber({ seats, ...status }) {
+  const [players, paused] = [status.players, status.players_paused].map((value) => value + stranded("players"));
   const shared = { value: count(players), unit: known(seats) && `of ${plural(seats, "seat")}` };
   if (paused > 0) {
     return { ...shared, tone: "crit", bar: meter(1 - paused / players, { kind: "split" }), note: `${count(paused)} of them cannot play on` };
@@ -35,13 +44,15 @@ function serversNumber({ servers }) {
   const silent = members().filter((node) => isSilent(node) && hasMode(node, "server")).length;
   const shared = { value: count(ready), unit: starting > 0 ? `+ ${count(starting)} starting` : ready < wanted && `of ${count(wanted)} wanted` };
   if (silent && !(known(wanted) && ready >= wanted)) return { ...shared, tone: "crit", note: `${plural(silent, "does", "do")} not answer` };
+  const limits = state.place.tab === "scaling" ? `${count(min)} to ${count(max)} allowed` : `at most ${count(max)}`;
   return {
     ...shared, tone: hasAlarm("scaler_at_maximum") && "crit",
-    note: known(wanted) ? `${count(wanted)} wanted, ${count(min)} to ${count(max)} allowed` : "no scaler decides",
+    note: known(wanted) ? `${count(wanted)} wanted, ${limits}` : "no scaler decides",
   };
 }
 
-function roomsNumber({ rooms: { total, paused, unreplicated } }) {
+function roomsNumber({ rooms: { unreplicated, ...rooms } }) {
+  const [total, paused] = [rooms.total, rooms.paused].map((value) => value + stranded("rooms"));
   if (paused > 0) return { value: count(paused), unit: `of ${count(total)}`, tone: "crit", note: "stand still" };
   if (unreplicated > 0) return { value: count(total), tone: hasAlarm("rooms_unreplicated") && "warn", note: `${count(unreplicated)} without a copy` };
   return { value: count(total), note: total > 0 && "every one has a copy" };
@@ -51,10 +62,15 @@ const answerNumber = ({ commit_p99_seconds: seconds, commit_alarm_seconds: limit
   ? { value: latency(seconds), unit: "p99", tone: seconds > limit && "warn", note: `alarm above ${latency(limit)}` }
   : { value: DASH, note: "no move was measured" };
 
-const matchesNumber = ({ matches_today: matches }) => ({
-  value: successRate(matches?.completed, matches?.ended),
-  note: matches?.ended > 0 ? `${count(matches.completed)} of ${count(matches.ended)} today` : "none ended today",
-});
+function matchesNumber({ matches_today: matches, scaler, uptime_seconds: uptime }) {
+  // Without a scaler, the node has only the matches since its own start.
+  const start = statusTime() - uptime;
+  const period = !scaler?.acting && start > midnight(statusTime()) ? `since ${clock(start)}` : "today";
+  return {
+    value: successRate(matches?.completed, matches?.ended),
+    note: matches?.ended > 0 ? `${count(matches.completed)} of ${count(matches.ended)} ${period}` : `none ended ${period}`,
+  };
+}
 
 function costNumber({ cost, scaler }) {
   const { today, forecast, budget } = cost ?? costs().data ?? {};

@@ -3,7 +3,7 @@
 import { actionButton, askSwitch, askSwitchBack, switchObstacle } from "../actions.js";
 import { answering, moment, money, policyComparison, scaling } from "../cluster.js";
 import { h, text } from "../dom.js";
-import { DASH, count, duration, known, minutes, parseTime, percent, ratio } from "../format.js";
+import { DASH, count, date, duration, known, minutes, parseTime, percent, ratio } from "../format.js";
 import { absence } from "../history.js";
 import { go, state } from "../store.js";
 import { cells, nameList, panel, soft, swatch, table } from "../widgets.js";
@@ -60,7 +60,7 @@ export function policiesPanel() {
   const { from, to, computed_at: computed, took_seconds: took } = answer.data ?? {};
   const cheapestFirst = [...answer.policies].sort((one, other) => other.in_force - one.in_force || (one.cost ?? Infinity) - (other.cost ?? Infinity));
   return panel("policies", "What each policy would have cost",
-    from && soft(`${moment(parseTime(from))} to ${moment(parseTime(to))}, with your players`),
+    from && soft(`${date(parseTime(from))} to ${date(parseTime(to))}, with your players`),
     table(POLICY_COLUMNS, cheapestFirst.map((policy) =>
       h("tr.opens", { key: policy.name, class: policy === drawnPolicy() && "chosen", onclick: () => go({ policy: policy.name }) },
         cells(POLICY_COLUMNS, policy)))),

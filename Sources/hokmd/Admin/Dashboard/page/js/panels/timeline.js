@@ -19,7 +19,9 @@ export function timeAxis({ x, from, to, bottom, right }) {
   for (let time = Math.ceil(from / step) * step; x(time) < right - 16; time += step) {
     const startsDay = step < DAY && time % DAY === 0;
     const format = step > DAY ? date : step === DAY || startsDay ? fullDate : clock;
-    ticks.push(rule("base", x(time), bottom, x(time), bottom + 4), caption(format(time), x(time), bottom + 15, "middle", startsDay && "strong"));
+    // A day's name stands between its two ticks.
+    const middle = step === DAY ? Math.min(x(time + DAY / 2), right - 28) : x(time);
+    ticks.push(rule("base", x(time), bottom, x(time), bottom + 4), caption(format(time), middle, bottom + 15, "middle", startsDay && "strong"));
   }
   return h("g", ticks);
 }

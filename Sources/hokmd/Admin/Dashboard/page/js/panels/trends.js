@@ -11,7 +11,7 @@ function answerTrend() {
   const points = shownSeries("commit_p99_seconds");
   const [time, worst] = peak(points);
   const failure = shownEvents().events.find((event) =>
-    event.kind === "failure" && event.node && Math.abs(event.time - time) <= shownHistory()?.step_seconds);
+    event.kind === "failure" && event.text.startsWith(`${event.node} failed`) && Math.abs(event.time - time) <= shownHistory()?.step_seconds);
   return trend("Answer time, p99", latency(state.status?.commit_p99_seconds), points,
     known(worst) && [`${latency(worst)} at ${moment(time)}`, failure && [", when ", text(failure.node), " failed"]]);
 }
@@ -26,14 +26,15 @@ function connectionsTrend(totals) {
 
 function cpuTrend() {
   const [mean, busiest] = [shownSeries("cpu"), shownSeries("cpu_max")];
-  return trend("Server CPU", percent(latest(mean)[1]), mean, `mean; the busiest server in grey, ${percent(latest(busiest)[1])}`, busiest);
+  return trend("Server CPU", percent(latest(mean)[1]), mean,
+    `mean; the busiest server in grey, ${percent(latest(busiest)[1])}`, { grey: busiest, top: 1 });
 }
 
 function refusedTrend(totals) {
   const points = shownSeries("refused");
   const [rate, share] = [latest(points)[1], ratio(totals.refused, totals.messages)];
   return trend("Refused", known(rate) ? `${count(rate, 1)} a minute` : DASH, points,
-    known(share) ? `${percent(share, 2)} of the players' requests` : "requests of players");
+    known(share) ? `${percent(share, 2)} of the players' requests` : "requests of players", { top: 5 });
 }
 
 export function trendsPanel() {

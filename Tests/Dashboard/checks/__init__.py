@@ -1,0 +1,1 @@
+"""The checks of Tests/Dashboard/run. Each takes a cluster and the browser."""

@@ -1,0 +1,88 @@
+"""What the panels show of a working cluster with eight players and eight days of history."""
+
+import threading
+from typing import Any
+
+from cluster import PATIENCE, Cluster, wait
+from proxy import Proxy
+from samples import replace, with_backtest
+from selenium.webdriver import Chrome
+from tab import Tab
+
+
+def outline(tab: Tab, line: str) -> str:
+    return tab.run("return document.querySelector(arguments[0])?.getAttribute('d') ?? ''", f"#plot path.{line}")
+
+
+def the_overview_shows_the_cluster_and_its_past(cluster: Cluster, driver: Chrome) -> None:
+    with Tab(driver, cluster.entry.url) as tab:
+        tab.shows("#players-number", r"Players 8 of \d+0 seats \d % full")
+        tab.shows("#rooms-number", "every one has a copy")
+        tab.shows("#cost-number", r"€\d+\.\d\d of €32 €\d+\.\d\d expected")
+        tab.shows("#headline", r"on all \d nodes")
+        tab.shows("#nodes", r"Node Zone State Players, of 150 .* s1 b ready\D+\d \d \d+ % \d+ MiB .* sc1 a ready acts")
+        tab.shows("#players", r"Median stay \d+ min .* 1 / 7 days \d+ % / \d+ %")
+        tab.shows("#matches", r"Started [\d,]+ Completed [\d,]+ Abandoned \d+")
+        tab.shows("#totals", r"Revenue from 1,000 matches €6.50 .* €14.40 a day Suggestions begin on \d")
+        tab.shows("#events", r"Drained b2 by ops .* \d+ (scalings|events) since")
+        for mark in ("#scaling-lane .up", "#scaling-lane .down", "#failure-lane .fail", "#deploy-lane rect", "#operator-lane .op"):
+            tab.has(mark)
+        tab.click("#fold")
+        wait("the list unfolds", lambda: tab.count("#events :is(.up, .down)") > 10)
+
+
+def a_reload_keeps_the_history_and_the_view(cluster: Cluster, driver: Chrome) -> None:
+    with Tab(driver, cluster.entry.url) as tab:
+        for control in (".range [value='7d']", ".filters [value=failure]", "#nodes [value=s1]"):
+            tab.click(control)
+        driver.refresh()
+        tab.has(".range [value='7d'][aria-pressed=true]")
+        wait("the chart has a week", lambda: outline(tab, "players").count("L") > 600)
+        tab.shows("#events", "failed with 29 rooms")
+        assert tab.count(".events .icon:not(.fail)") == 0
+        tab.has(".details path.players[d^=M]")
+
+
+def policies_and_decisions_can_be_compared(cluster: Cluster, driver: Chrome) -> None:
+    # From the sources, which also shows that they work as separate modules.
+    with Proxy(cluster.entry.addresses["admin"], with_backtest, serves_sources=True) as proxy, Tab(driver, proxy.url) as tab:
+        tab.shows("#suggestion", "target would have cost 20 % less last week, €120.00 instead of €150.00.* 1 % off")
+        tab.click("#suggestion a")
+        tab.shows("#policies", "€150.00 .* in force target €120.00 −20 % 0 min 5 % 186 28 Switch")
+        tab.click("#policies [value='buffer:10']")
+        tab.shows(".legend", r"10 % free \(backtest\)")
+        assert outline(tab, "backtest")
+        wait("each day has a bar", lambda: tab.count("#days .up") >= 8)
+        tab.shows("#decisions", r"\d+ → \d+ buffer .* (ready|gone) after")
+        tab.click("#decisions td button")
+        tab.shows("#evidence", r"Evidence at .* players \d")
+        tab.click("#older")
+        tab.lacks("#evidence")
+        tab.shows("#decisions", r"\d+ → \d+")
+        tab.click("#newest")
+        tab.has("#evidence")
+
+
+def loading_names_the_node_and_gaps_stay_gaps(cluster: Cluster, driver: Chrome) -> None:
+    released = threading.Event()
+
+    def change(path: str, answer: Any) -> Any:
+        released.wait(PATIENCE)
+        if path == "/v1/history" and answer.get("range") == "24h":
+            replace(answer, players=[None] * 100 + [500] * 100 + [None] * 100 + [500] * 420)
+        if path == "/v1/status":
+            replace(answer, alarms=[{"name": "note", "severity": "info", "text": "only a note"}])
+        return answer
+
+    with Proxy(cluster.entry.addresses["admin"], change) as proxy, Tab(driver, proxy.url) as tab:
+        tab.shows(".figures", "Players – Waiting for a seat –")
+        tab.skip(2)
+        tab.shows("#headline", "Waiting for 127.0.0.1")
+        released.set()
+        wait("the line starts at the axis and has one gap",
+             lambda: (line := outline(tab, "players")).startswith("M64,") and line.count("M") == 2)
+        tab.shows("main", "Everything works .* Info Only a note")
+
+
+CHECKS = [the_overview_shows_the_cluster_and_its_past, a_reload_keeps_the_history_and_the_view,
+          policies_and_decisions_can_be_compared, loading_names_the_node_and_gaps_stay_gaps]

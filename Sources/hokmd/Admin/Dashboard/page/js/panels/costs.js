@@ -1,7 +1,7 @@
 // What the servers cost: for each day, for each unit, and with the suggested policy.
 
 import { shortage } from "../actions.js";
-import { costs, hasAlarm, moment, money, policyComparison, roundMoney } from "../cluster.js";
+import { costs, moment, money, policyComparison, roundMoney } from "../cluster.js";
 import { h, text } from "../dom.js";
 import { DAY, date, fullDate, known, parseTime, percent, plural } from "../format.js";
 import { absence } from "../history.js";
@@ -59,11 +59,8 @@ export function backtestNote() {
   if (data.begins_at) return `Suggestions begin on ${date(parseTime(data.begins_at))}, when the scaler has nine days of history.`;
   if (!data.computed_at) return "The scaler has not compared the policies yet.";
   if (!known(data.deviation)) return "No cost is on record to check the backtest against.";
-  // After a switch, the deviation is still that of the file's policy, which caused the cost.
-  const isSwitched = hasAlarm("policy_overridden");
   const deviation = percent(Math.abs(data.deviation), 1);
-  return isSwitched ? `${money(data.spent)} were spent; the backtest of the file's policy is ${deviation} off.`
-    : `The backtest gives ${money(inForce?.cost)} for the policy in force; ${money(data.spent)} were spent, so it is ${deviation} off.`;
+  return `The backtest gives ${money(inForce?.cost)} for the policy in force; ${money(data.spent)} were spent, so it is ${deviation} off.`;
 }
 
 export function suggestionBox() {

@@ -83,7 +83,7 @@ export function decisionsPanel() {
   // Without a scaler, the route answers with what the node itself knows.
   const missing = absence(answer.error ? answer : { ...chosenHistory(), data: null }, "decisions");
   return panel("decisions", "Decisions", soft("those that changed nothing are left out"),
-    last && h("p", soft("Now: "), text(last.reason)),
+    last && h("p", soft("Latest: "), text(last.reason)),
     table(DECISION_COLUMNS, shown.map(decisionRows)),
     missing ?? (answer.data && !shown.length && h("p.foot", "No decision has changed the number of servers.")),
     h("div.row.foot",

@@ -137,6 +137,17 @@ extension EndToEnd {
             }
         }
 
+        @Test func `a table that opens as the run ends does not fail it`() async throws {
+            try await withServer { server in
+                let clients = try await SimulatedClients(SimulatedClients.Options())
+                let address = try SocketAddress(ipAddress: "127.0.0.1", port: server.port)
+                try await clients.setEndpoints([Endpoint(address: address, authority: "127.0.0.1")])
+                try await clients.grow(to: 1)
+                let (statistics, error) = try await LoadRun.conclude(clients)
+                #expect(statistics.unseated == 0 && statistics.problems == [] && error == nil)
+            }
+        }
+
         @Test func `players whom the server has no seat for fail the run`() async throws {
             try await withServer(["--capacity", "4"]) { server in
                 let outcome = try await load(

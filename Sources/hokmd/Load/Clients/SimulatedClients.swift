@@ -25,6 +25,8 @@ package final class SimulatedClients: Sendable {
 
     /// How much later one player may get a frame than another.
     private static let lastFramesMax = TimeAmount.seconds(5)
+    /// How long a player may wait for a seat at the end of a run.
+    private static let lastSeatsMax = TimeAmount.seconds(10)
 
     private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     private let loop: any EventLoop
@@ -93,8 +95,23 @@ package final class SimulatedClients: Sendable {
         }
     }
 
-    /// Closes all tables at which a player never got a seat.
+    /// Closes all tables at which a player never got a seat. Tables that have just opened get time
+    /// to fill, unless the server refuses a player. No new match starts after this.
     package func closeUnseatedTables() async throws {
+        let refusals = try await loop.submit { [pool] in
+            pool.value.isOver = true
+            return pool.value.statistics.refusals
+        }.get()
+        do {
+            try await until("the last seats", within: Self.lastSeatsMax) {
+                try await loop.submit { [pool] in
+                    pool.value.tables.allSatisfy(\.isSeated)
+                        || pool.value.statistics.refusals != refusals
+                }.get()
+            }
+        } catch is ConditionNotMet {
+            // The players without a seat are counted below.
+        }
         try await loop.submit { [pool] in
             let pool = pool.value
             for table in pool.tables { pool.statistics.unseated += table.closeIfUnseated() }

@@ -38,6 +38,7 @@ final class SimulatedTable: CustomStringConvertible {
     }
 
     var isEnded: Bool { ending != nil }
+    var isSeated: Bool { isEnded || players.allSatisfy(\.hasSeat) }
     var isPlaying: Bool { isEnded || players.allSatisfy(\.hasMoved) }
     /// Whether no reply and no move is pending.
     var isIdle: Bool { isEnded || players.allSatisfy(\.isIdle) }

@@ -28,7 +28,7 @@ extension NodeQuery.Topic {
         case .history: ["range", "minutes", "before"]
         case .nodeHistory: ["range"]
         case .events: ["range", "kind"]
-        case .scaling: ["changes", "before"]
+        case .scaling: ["changes", "before", "limit"]
         case .costs: ["days"]
         case .policies, .switchPolicy: []
         }

@@ -28,13 +28,15 @@ struct NodeQueries: Sendable {
     /// - Parameter name: the node to ask; nil for a query about the whole cluster.
     func answer(_ query: NodeQuery, about name: String?) async throws(AdminRefusal) -> Answer {
         if let name { return try await ask(try presentMember(name), query) }
-        // A standby reports its own state, such as an error in its copy of the policy file.
-        let isOwn = query.isLive || (query == NodeQuery(.scaling) && node.scaler != nil)
-        if isOwn { return try await ask(gossip.snapshot.own, query) }
-        return try await askScalers(query)
+        if query.isLive { return try await ask(gossip.snapshot.own, query) }
+        guard query == NodeQuery(.scaling) else { return try await askScalers(query) }
+        // A standby reports its own state, such as an error in its copy of the policy file. It does
+        // not answer for other nodes, because it lacks the acting scaler's latest decision.
+        guard node.scaler != nil else { return try await askActingScaler(query) }
+        return try await ask(gossip.snapshot.own, query)
     }
 
-    /// Sends a query that changes something to the acting scaler, and to no other.
+    /// Sends a query to the acting scaler, and to no other.
     func askActingScaler(_ query: NodeQuery) async throws(AdminRefusal) -> Answer {
         guard let acting = scalers.first else { throw Self.noScaler }
         return try await ask(acting, query)

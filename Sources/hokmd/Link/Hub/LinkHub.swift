@@ -73,11 +73,9 @@ public final class LinkHub {
     /// Lets the links carry the queries of admin ports. Must be called before the first link exists.
     package func carry(_ service: QueryService) {
         let bound = NIOLoopBound(self, eventLoop: eventLoop)
-        let number = service.attach { frame, link in
-            bound.eventLoop.execute {
-                let payload = frame.encode()
-                bound.value.send(.query, payload.span.bytes, on: link)
-            }
+        let number = service.attach(on: eventLoop) { frame, link in
+            let payload = frame.encode()
+            bound.value.send(.query, payload.span.bytes, on: link)
         }
         queries = (service, number)
     }

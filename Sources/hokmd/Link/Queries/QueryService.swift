@@ -1,17 +1,22 @@
 package import Core
+internal import NIOCore
 internal import Synchronization
 
 /// Sends requests to other nodes and answers theirs, over the links of all hubs of this node. It
 /// carries out the effects of a `QueryRouter`, and may be used on any thread.
 package final class QueryService: Sendable {
     package typealias Handler = @Sendable (NodeRequest) async -> NodeAnswer
-    /// Queues a frame for a link. It is called with the lock held, so that it is never called after
-    /// `detach`, when the hub's event loop may have ended.
-    typealias Sender = @Sendable (QueryFrame, LinkID) -> Void
+
+    /// A hub's event loop, and the function that sends a frame there. The loop gets tasks only with
+    /// the lock held, and so never after `detach`, when it may have ended.
+    private struct Hub {
+        let loop: any EventLoop
+        let send: @Sendable (QueryFrame, LinkID) -> Void
+    }
 
     private struct State {
         var router = QueryRouter()
-        var senders: [Int: Sender] = [:]
+        var hubs: [Int: Hub] = [:]
         var lastHub = 0
         var waiters: [UInt64: CheckedContinuation<Result<[UInt8], QueryFailure>, Never>] = [:]
         var handler: Handler = { _ in .refused(.unavailable, "the node is starting") }
@@ -44,17 +49,19 @@ package final class QueryService: Sendable {
     // MARK: Hubs
 
     /// Registers a hub and returns its number.
-    func attach(_ sender: @escaping Sender) -> Int {
+    func attach(on loop: any EventLoop, send: @escaping @Sendable (QueryFrame, LinkID) -> Void)
+        -> Int
+    {
         state.withLock { state in
             state.lastHub += 1
-            state.senders[state.lastHub] = sender
+            state.hubs[state.lastHub] = Hub(loop: loop, send: send)
             return state.lastHub
         }
     }
 
     func detach(hub: Int) {
         run { state in
-            state.senders[hub] = nil
+            state.hubs[hub] = nil
             return state.router.linksDown { $0.hub == hub }
         }
     }
@@ -85,13 +92,15 @@ package final class QueryService: Sendable {
 
     private func perform(_ effect: QueryRouter.Effect, in state: inout State) {
         switch effect {
-        case .send(let frame, let route): state.senders[route.hub]?(frame, route.link)
+        case .send(let frame, let route):
+            guard let hub = state.hubs[route.hub] else { return }
+            hub.loop.execute { hub.send(frame, route.link) }
         case .finish(let id, let result):
             state.waiters.removeValue(forKey: id)?.resume(returning: result)
         case .startTimer(let id, let time):
-            Task {
-                try? await Task.sleep(for: time)
-                run { $0.router.expire(id) }
+            // Any loop will do. If it ends first, the node is stopping, and its links end too.
+            state.hubs.values.first?.loop.scheduleTask(in: TimeAmount(time)) {
+                self.run { $0.router.expire(id) }
             }
         case .answer(let body, let id, let route):
             Task { [handler = state.handler] in

@@ -2,6 +2,7 @@ import Admin
 internal import Core
 import Gossip
 import Link
+import NIOCore
 import Synchronization
 
 /// Sends this node's events to every scaler, and repeats them until they are acknowledged.
@@ -22,11 +23,15 @@ final class EventCourier: Sendable {
         observe([], in: queries.gossip.snapshot)
         let subscription = queries.gossip.subscribe { self.observe($0.events, in: $0.snapshot) }
         defer { subscription.cancel() }
+        var retry: Scheduled<Void>?
         for await _ in wakeUps.stream {
-            while !Task.isCancelled, !(await deliver()) {
-                try? await Task.sleep(for: Self.retryInterval)
+            retry?.cancel()
+            guard !(await deliver()) else { continue }
+            retry = queries.gossip.eventLoop.scheduleTask(in: TimeAmount(Self.retryInterval)) {
+                _ = self.wakeUps.continuation.yield()
             }
         }
+        retry?.cancel()
     }
 
     /// Adds an operator's action. It returns after one attempt to deliver it, so that the operator

@@ -6,9 +6,16 @@ const PAGE = "/";
 // How long a player waits for the server before the copy is shown, in milliseconds.
 const ANSWER_WITHIN = 3000;
 
-// All invitation links share one URL in the browser's cache, so the usual answer is a 304.
-async function download(event) {
-  const response = await fetch(PAGE, { redirect: "manual" });
+const storedPage = () => caches.match(PAGE).catch(() => null);
+
+// All invitation links share the stored copy, so the usual answer is a 304.
+async function download(event, url = PAGE) {
+  const stored = await storedPage();
+  const version = stored?.headers.get("ETag");
+  const response = await fetch(url, { redirect: "manual", headers: version ? { "If-None-Match": version } : {} });
+  if (version && response.status === 304) {
+    return new Response(stored.body, { headers: Object.fromEntries([...stored.headers, ...response.headers]) });
+  }
   if (response.ok) {
     const copy = response.clone();
     // If the storage is full or forbidden, the page still works online.
@@ -22,12 +29,15 @@ async function page(event) {
   const usable = fresh.then((response) => (response.status < 500 ? response : null), () => null);
   event.waitUntil(usable);
   const late = new Promise((resolve) => setTimeout(resolve, ANSWER_WITHIN));
-  return await Promise.race([usable, late]) ?? await caches.match(PAGE).catch(() => null) ?? fresh;
+  return await Promise.race([usable, late]) ?? await storedPage() ?? fresh;
 }
 
+const openTabs = () => clients.matchAll({ type: "window", includeUncontrolled: true });
+
+// The browser has cached the page under the address of its tab. Another address would load it again.
 addEventListener("install", (event) => {
   skipWaiting();
-  event.waitUntil(download(event));
+  event.waitUntil(openTabs().then((tabs) => download(event, tabs.find(({ url }) => new URL(url).pathname === PAGE)?.url)));
 });
 
 addEventListener("fetch", (event) => {
@@ -37,7 +47,7 @@ addEventListener("fetch", (event) => {
 
 // A tap on "Your turn" shows the tab of that table. The notification's tag is the room code.
 async function showTable(room) {
-  const tabs = await clients.matchAll({ type: "window", includeUncontrolled: true });
+  const tabs = await openTabs();
   // Some browsers report the address with which a tab was loaded, not its current one.
   const tab = tabs.find(({ url }) => url.includes(room)) ?? tabs[0];
   return tab ? tab.focus() : clients.openWindow(`/?room=${room}`);

@@ -178,3 +178,13 @@ test("a reconnect uses the token of the latest seat, and watches after the seat 
     equal([socket.sent[0].type, socket.sent[0].token], [type, token]);
   }
 }));
+
+test("a watcher who got a seat but not yet its cards resumes with the complete state", () => withSockets(({ next, pass }) => {
+  const socket = next().join();
+  socket.hear({ type: "seat", seat: null, token: null });
+  socket.hear({ type: "seat", seat: 2, token: "late" });
+  socket.hear({ type: "events", version: 9, events: [] });
+  socket.close();
+  pass(5_000);
+  equal(next().join().sent[0].version, 0);
+}));

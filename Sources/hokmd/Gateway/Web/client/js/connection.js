@@ -34,6 +34,8 @@ export class Connection {
   #deadline = null;
   #over = false;
   #joined = false;
+  // A watcher who gets a seat receives its cards only with a complete state.
+  #needsState = false;
 
   /// `first` is the message that requests a seat: create, join, quick or watch. To resume a seat
   /// instead, pass null with a `token` and the last `version` seen, or 0 for none. The fields of `client`
@@ -99,7 +101,7 @@ export class Connection {
 
   #opened() {
     const message = this.#token
-      ? { type: "resume", token: this.#token, version: this.#version }
+      ? { type: "resume", token: this.#token, version: this.#needsState ? 0 : this.#version }
       : this.#first;
     this.#greeting = this.#nextId++;
     this.#write({ ...message, ...this.#client, id: this.#greeting });
@@ -116,7 +118,10 @@ export class Connection {
       return;
     }
     if (frame.type === "joined") this.#take(frame);
-    if (frame.type === "seat") this.#token = frame.token;
+    if (frame.type === "seat") {
+      this.#needsState ||= !this.#token;
+      this.#token = frame.token;
+    }
     if (frame.type === "events") {
       if (frame.version <= this.#version) return;
       this.#version = frame.version;
@@ -131,6 +136,7 @@ export class Connection {
 
   #take(frame) {
     this.#joined = true;
+    this.#needsState = false;
     this.#attempt = 0;
     // A connection without a token returns as a watcher, also after it has lost a seat.
     this.#first = { type: "watch", room: frame.room };

@@ -43,6 +43,12 @@ import Testing
         #expect(try #require(fixture.ask(.costs)["today"]?.double) > 0.1)
     }
 
+    @Test func `the minutes in a backup can be read years later`() throws {
+        let backup = HistoryStore(directory: "\(Self.tests)/Released/0.1.0/state/history")
+        let later = try #require(Moment(text: "2030-01-01T00:00Z"))
+        #expect(backup.loadNewest(upTo: later).minutes.count == 10)
+    }
+
     @Test mutating func `the upgrade from release 0_1_0 is a deploy`() throws {
         try load("Released/0.1.0/state", at: "2026-12-22T10:00Z")
         var records = fixture.records

@@ -35,7 +35,7 @@ struct PolicyRecordCommand: ParsableCommand {
     }
 
     private static func trace(in folder: String) throws(Failure) -> String {
-        let contents = HistoryStore(directory: "\(folder)/history").load(upTo: .now)
+        let contents = HistoryStore(directory: "\(folder)/history").loadNewest(upTo: .now)
         if contents.minutes.isEmpty, let fault = contents.faults.first {
             throw Failure(.failed, fault.description)
         }

@@ -137,7 +137,7 @@ struct DayFiles: Sendable {
     }
 
     /// The days that have a file, in ascending order.
-    private func days() -> [Moment] {
+    func days() -> [Moment] {
         guard let stream = opendir(directory) else { return [] }
         defer { closedir(stream) }
         var days: [Moment] = []

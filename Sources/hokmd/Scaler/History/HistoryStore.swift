@@ -31,6 +31,12 @@ package struct HistoryStore: Sendable {
         return contents
     }
 
+    /// Reads the newest five weeks that were stored, however long ago that was, as in a backup.
+    package func loadNewest(upTo now: Moment) -> Contents {
+        let lastDay = files.days().last { $0 <= now } ?? now
+        return load(upTo: min(now, lastDay + .seconds(86_400)))
+    }
+
     /// Reads the minutes of one day at a time, oldest first, which needs less memory than `load`.
     /// If a minute was stored twice, for instance after the clock was set back, the later record
     /// counts.

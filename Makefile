@@ -81,6 +81,7 @@ end-to-end-tests:
 upgrades:
 	$(if $(RELEASED_PACKAGES),Tests/Upgrade/run $(or $(BINARY),.build/debug/hokmd) $(RELEASED_PACKAGES),\
 		@echo 'upgrades: no package of an earlier release in RELEASED_PACKAGES, nothing was tested')
+	Tests/Upgrade/admin $(or $(BINARY),.build/debug/hokmd) $(RELEASED_PACKAGES)
 
 other-tests:
 	$(FEW) $(TEST) --skip '$(COMPUTING)|EndToEnd'
@@ -88,7 +89,7 @@ other-tests:
 # Tests with external programs: conformance suites, a browser, promtool, proxies, and the commands in
 # the documents. They mostly wait, so two run at a time.
 EXTERNAL_TESTS := Tests/Browser/run Tests/Conformance/autobahn Tests/Conformance/tls Tests/Docs/run \
-	Tests/Proxies/run packaging/monitoring/check Examples/check
+	Tests/Dashboard/run Tests/Proxies/run packaging/monitoring/check Examples/check
 external-tests: $(EXTERNAL_TESTS)
 $(EXTERNAL_TESTS): FORCE
 	$@

@@ -55,7 +55,8 @@ public final class GatewayLinks: ServerPort {
     /// Sends this node's load report to one server, which forwards it to every scaler.
     private func sendReport() {
         guard let server = sessions?.reportReceiver, let report = reports.own else { return }
-        hub.send(.nodeReport, report.encode().span.bytes, to: server)
+        hub.send(
+            .nodeReport, report.encode().span.bytes, to: hub.reportForwarder(preferring: server))
     }
 
     /// Closes all links in an orderly way.

@@ -168,7 +168,8 @@ final class ScalerLoop {
         case .publishStatus: recordAndPublish()
         case .log(let entry): ScalerLog(log: log, ports: options.ports).write(entry)
         case .send(let type, let payload, let server):
-            hub.send(type, payload.span.bytes, to: server)
+            let receiver = type == .nodeReport ? hub.reportForwarder(preferring: server) : server
+            hub.send(type, payload.span.bytes, to: receiver)
         case .storeLoad(let load, let server): reports.store(load, of: server)
         case .setOwnWeight(let weight): reports.setWeight(weight)
         case .confirmAlive(let server): gossip.confirmAlive(server)

@@ -1,6 +1,7 @@
 import Admin
 import Gossip
 import Logging
+import NIOCore
 import ServiceLifecycle
 import UnixSignals
 
@@ -80,6 +81,8 @@ struct Daemon: Sendable {
             }, logger: log)
         configuration.maximumGracefulShutdownDuration = settings.stopTimeMax
         let group = ServiceGroup(configuration: configuration)
+        // The services have started by then.
+        gossip.eventLoop.scheduleTask(in: .seconds(1)) { StartupPages.release() }
         let outcome = await result {
             try await withThrowingTaskGroup(of: Void.self) { tasks in
                 tasks.addTask {

@@ -1,7 +1,7 @@
 import Glibc
 
-/// The first segment of the program and of each library. It holds symbol tables, relocations and
-/// constants, most of which only the start needs.
+/// The symbol tables, constants and code of the program and its libraries. The start touches
+/// megabytes of them that a running node never needs again.
 enum StartupPages {
     /// Removes these pages from the process's resident set. They stay in the page cache, where the
     /// kernel can reclaim them early, and are mapped again if they are read.
@@ -15,11 +15,18 @@ enum StartupPages {
             guard line[1] == "r--p", UInt(line[2], radix: 16) == 0, line[4] != "0",
                 next[1] == "r-xp", next[4] == line[4]
             else { continue }
-            let bounds = line[0].split(separator: "-").compactMap { Int($0, radix: 16) }
-            guard bounds.count == 2 else { continue }
-            madvise(
-                UnsafeMutableRawPointer(bitPattern: bounds[0]), bounds[1] - bounds[0], MADV_DONTNEED
-            )
+            release(line[0])
+            // This would also remove a debugger's breakpoints.
+            #if !DEBUG
+                release(next[0])
+            #endif
         }
+    }
+
+    private static func release(_ addresses: Substring) {
+        let bounds = addresses.split(separator: "-").compactMap { Int($0, radix: 16) }
+        guard bounds.count == 2 else { return }
+        madvise(
+            UnsafeMutableRawPointer(bitPattern: bounds[0]), bounds[1] - bounds[0], MADV_DONTNEED)
     }
 }

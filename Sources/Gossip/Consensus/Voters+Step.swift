@@ -21,7 +21,10 @@ extension Voters {
         let goal = grown.filter { $0 != removed }
         guard !isFinal(goal) else { return nil }
         let shrunk = members.filter { $0 != removed }
-        let options = Voters.options(among: [members, grown, shrunk, goal])
+        // Five voters survive the loss of two, and so do six, but four do not. Two voters may have
+        // died unnoticed, so a replacement in an odd set adds first.
+        let addsFirst = members.count % 2 == 1
+        let options = Voters.options(among: [members, grown, goal] + (addsFirst ? [] : [shrunk]))
         // Dijkstra's algorithm. A pair without a casting vote costs more than any detour around it.
         let costs = options.map { option in
             option.isPairWithoutCastingVote

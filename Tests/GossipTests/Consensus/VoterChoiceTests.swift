@@ -214,4 +214,18 @@ import Testing
         let names = ["auto-1", "auto-20", "auto-", "auto-01", "auto-x", "auto1", "s1"]
         #expect(names.filter(LaunchedServer.isName) == ["auto-1", "auto-20"])
     }
+
+    @Test func `no running voter is removed while others are missing`() {
+        var observer = Observer(["s1", "s2", "s3", "s4", "s5"])
+        observer.record("s1", state: .draining)
+        for name in ["s4", "s5"] {
+            observer.record(name)
+            observer.record(name, .failed)
+        }
+        #expect(observer.applyPlans().isEmpty)
+        for voters in observer.pass(.seconds(2)) {
+            #expect(voters.isQuorum { ids("s1", "s2", "s3").contains($0.node) }, "\(voters)")
+        }
+        #expect(observer.names.isSubset(of: ids("s2", "s3")))
+    }
 }

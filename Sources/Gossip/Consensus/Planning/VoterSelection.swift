@@ -18,8 +18,11 @@ struct VoterSelection {
         let removed = view.voters.members.filter { !target.contains($0) }
         // Remove a dead voter before adding a new one. If the new one died too, the remaining
         // voters could be too few for a quorum.
+        let lacksVoter = view.voters.members.contains(where: isMissing)
+        // Until a missing voter is back or gone, the quorum may need each of the others.
+        if lacksVoter, !removed.isEmpty, !removed.contains(where: isGone) { return nil }
         let added =
-            view.voters.members.contains(where: isMissing)
+            lacksVoter
             ? nil : target.first { !view.voters.contains($0) && !view.voters.contains($0.node) }
         return view.voters.step(
             adding: added, removing: removed.first(where: isGone) ?? removed.first,

@@ -25,6 +25,7 @@ extension Settings {
             program: plan.program ?? ProcessProvisioner.Template.ownProgram,
             flags: serverFlags(beside: plan.flags), scope: serverScope,
             logFolder: serverLogFolder, endWithScaler: serversEndWithScaler)
+        template.programs = plan.programs
         template.stopTimeMax = plan.stopTimeMax
         return template
     }

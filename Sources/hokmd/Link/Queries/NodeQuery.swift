@@ -9,10 +9,14 @@ package struct NodeQuery: Hashable, Sendable {
         case policies = 4
         /// The instances and decisions of a scaler.
         case scaling = 5
-        /// The only topic that changes something. Only the acting scaler receives it.
+        /// Puts another policy in force. Only the acting scaler receives it.
         case switchPolicy = 6
         /// The figures of the node that receives the query.
         case nodeHistory = 7
+        /// The running or the latest rollout, from a scaler.
+        case rollout = 8
+        /// Starts, pauses, resumes or undoes a rollout. Only the acting scaler receives it.
+        case changeRollout = 9
     }
 
     package var topic: Topic

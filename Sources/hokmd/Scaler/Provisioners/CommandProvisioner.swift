@@ -32,7 +32,8 @@ package struct CommandProvisioner: Provisioner {
                 "HOKMD_INSTANCE=\(request.instance)",
                 "HOKMD_JOIN=\(request.join.joined(separator: ","))",
                 "HOKMD_LABELS=\(labels)", "HOKMD_VERSION=\(request.version ?? "")",
-            ])
+                "HOKMD_INSTANCE_OPTIONS=\(request.optionAssignments.joined(separator: " "))",
+            ] + request.optionAssignments)
         guard try await list().contains(where: { $0.id == request.instance }) else {
             throw .notLaunched(
                 "\(script.words[0]) reported that it launched \(request.instance), but does not list it"

@@ -12,6 +12,8 @@ package final class ProcessProvisioner: Provisioner {
         package static let ownProgram = "/proc/self/exe"
 
         package var program: String
+        /// The programs of named versions.
+        package var programs: ProgramPaths?
         /// All flags except the server's name and the addresses to join.
         package var flags: [String]
         /// The environment variables that a server inherits from this process.
@@ -76,14 +78,32 @@ package final class ProcessProvisioner: Provisioner {
         state = Mutex(State(table: ProcessTable(scope: template.scope)))
     }
 
+    package var defaultVersion: String? { template.programs?.version(of: template.program) }
+
     package func launch(_ request: LaunchRequest) async throws(ProvisionerError) -> String {
         precondition(request.instance.isPlain, "invalid server name: \(request.instance)")
+        let (program, version) = try await program(for: request)
         return try await blocking { provisioner throws(SystemFailure) in
             if let found = try provisioner.servers().first(where: { $0.id == request.instance }) {
                 return "pid \(found.identity.pid)"
             }
-            return try provisioner.start(request)
+            var request = request
+            request.version = version
+            return try provisioner.start(program, for: request)
         }
+    }
+
+    private func program(for request: LaunchRequest) async throws(ProvisionerError)
+        -> (path: String, version: String?)
+    {
+        guard let version = request.version, let programs = template.programs else {
+            return (template.program, request.version ?? defaultVersion)
+        }
+        let path = programs.path(of: version)
+        guard let path, try await blocking({ _ in access(path, X_OK) == 0 }) else {
+            throw .failed("processes: version \(version) has no program \(path ?? "of that name")")
+        }
+        return (path, version)
     }
 
     package func list() async throws(ProvisionerError) -> [ListedInstance] {
@@ -165,7 +185,9 @@ package final class ProcessProvisioner: Provisioner {
         }
     }
 
-    private func start(_ request: LaunchRequest) throws(SystemFailure) -> String {
+    private func start(_ program: String, for request: LaunchRequest) throws(SystemFailure)
+        -> String
+    {
         let log = try ServerLog.open(request.instance.name, in: template.logFolder)
         defer { close(log) }
         let flags =
@@ -175,10 +197,10 @@ package final class ProcessProvisioner: Provisioner {
             if template.endWithScaler, state.lifeline == nil { state.lifeline = try LifelinePipe() }
             let lifeline = state.lifeline
             let pid = try Spawning(
-                program: template.program,
-                name: template.program == Template.ownProgram ? "hokmd" : nil, arguments: flags,
+                program: program,
+                name: program == Template.ownProgram ? "hokmd" : nil, arguments: flags,
                 environment: Spawning.inherited(template.inherited)
-                    + state.table.variables(for: request)
+                    + state.table.variables(for: request) + request.optionAssignments
                     + (lifeline == nil ? [] : ["\(Self.lifelineVariable)=1"]),
                 input: lifeline?.readEnd, output: log, errors: log
             ).start()

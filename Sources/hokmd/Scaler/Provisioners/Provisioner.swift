@@ -18,4 +18,12 @@ package protocol Provisioner: Sendable {
 
     /// Ends a server. It is no error if there is none of this name.
     func terminate(_ instance: InstanceID) async throws(ProvisionerError)
+
+    /// The version that a launch without one starts, as of the last list; nil if it has no name or
+    /// is not known. No launch changes it.
+    var defaultVersion: String? { get }
+}
+
+extension Provisioner {
+    package var defaultVersion: String? { nil }
 }

@@ -18,6 +18,8 @@ package enum ProvisionerPlan: Equatable, Sendable {
     package struct Process: Equatable, Sendable {
         /// The program to run; nil for the running hokmd itself.
         package var program: String?
+        /// The programs of named versions.
+        package var programs: ProgramPaths?
         /// Flags in addition to those that every server gets.
         package var flags: [String] = []
         package var stopTimeMax = ProcessProvisioner.Template.stopTimeMaxDefault
@@ -72,6 +74,22 @@ package enum ProvisionerPlan: Equatable, Sendable {
         return settings
     }
 
+    /// Why the provisioner can't launch a version of this name; nil if it can try.
+    package func refusal(ofVersion version: String) -> String? {
+        switch self {
+        case .process(let process):
+            guard let programs = process.programs else {
+                return "the process provisioner has one program: "
+                    + "set its programs to a path such as /opt/hokmd/{version}/hokmd"
+            }
+            return programs.path(of: version) == nil ? "\(version) can't be part of a path" : nil
+        case .command: return nil
+        case .systemd:
+            return "the systemd provisioner starts the installed program: upgrade the package"
+        case .docker, .kubernetes, .nomad, .ecs: return ContainerImage.refusal(ofTag: version)
+        }
+    }
+
     /// Whether a running scaler can change the settings, which replaces the provisioner.
     var isReloadable: Bool {
         switch self {
@@ -101,8 +119,11 @@ package enum ProvisionerPlan: Equatable, Sendable {
         case .process:
             var process = Process()
             if let node {
-                _ = try node.mapping(allowedKeys: ["type", "program", "flags", "stopTime"])
+                _ = try node.mapping(allowedKeys: [
+                    "type", "program", "programs", "flags", "stopTime",
+                ])
                 process.program = try node["program"]?.string()
+                process.programs = try node["programs"].map(ProgramPaths.init)
                 process.flags = try node["flags"]?.words() ?? []
                 process.stopTimeMax = try node["stopTime"]?.timeLimit() ?? process.stopTimeMax
             }

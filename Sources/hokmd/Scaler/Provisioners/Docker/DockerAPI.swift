@@ -78,7 +78,7 @@ final class DockerAPI: Sendable {
         if ![404, 409].contains(response.status) { try response.checked() }
     }
 
-    func pull(_ image: DockerImage, authFile: String?, timeMax: Duration)
+    func pull(_ image: ContainerImage, authFile: String?, timeMax: Duration)
         async throws(ProvisionerError)
     {
         var request = EngineRequest(

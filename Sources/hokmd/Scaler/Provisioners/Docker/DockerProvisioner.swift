@@ -31,6 +31,8 @@ struct DockerProvisioner: Provisioner {
         }
     }
 
+    var defaultVersion: String? { settings.image.effectiveTag }
+
     func launch(_ request: LaunchRequest) async throws(ProvisionerError) -> String {
         precondition(request.instance.isPlain, "invalid server name: \(request.instance)")
         let api = try api.get()
@@ -79,14 +81,16 @@ struct DockerProvisioner: Provisioner {
         }
     }
 
-    /// If the image of a former version is not available, the configured one is used. Otherwise
-    /// the scaler, which asks for the former version after failed launches, could launch nothing.
+    /// If the image of a version is neither available nor required, the configured one is used.
+    /// Otherwise the scaler, which asks for the former version after failed launches, could launch
+    /// nothing.
     private func create(_ request: LaunchRequest, until deadline: inout NIODeadline)
         async throws(ProvisionerError) -> DockerAPI.Creation
     {
-        if let former = request.version.flatMap(settings.image.withVersion),
-            former != settings.image
-        {
+        if request.isVersionRequired, let version = request.version {
+            return try await create(request, from: settings.image.tagged(version), until: &deadline)
+        }
+        if let former = try? request.version.map(settings.image.tagged), former != settings.image {
             let creation = try await create(request, from: former, until: &deadline)
             guard case .imageMissing = creation else { return creation }
         }
@@ -94,7 +98,7 @@ struct DockerProvisioner: Provisioner {
     }
 
     private func create(
-        _ request: LaunchRequest, from image: DockerImage, until deadline: inout NIODeadline
+        _ request: LaunchRequest, from image: ContainerImage, until deadline: inout NIODeadline
     ) async throws(ProvisionerError) -> DockerAPI.Creation {
         let api = try api.get()
         let name = name(of: request.instance)

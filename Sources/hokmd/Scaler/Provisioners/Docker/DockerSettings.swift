@@ -5,7 +5,7 @@ package struct DockerSettings: EngineSettings {
     /// The engine's address; nil for `DOCKER_HOST` or the usual socket.
     var host: EngineEndpoint?
     var tls: EngineTLS
-    var image: DockerImage
+    var image: ContainerImage
     /// The time for pulling a missing image; nil if it is not pulled.
     var pullTimeMax: Duration?
     var registryAuthFile: String?
@@ -25,7 +25,7 @@ package struct DockerSettings: EngineSettings {
         guard let name = node["image"] else {
             throw YAMLError(at: (node["type"] ?? node).mark, "a docker provisioner needs its image")
         }
-        guard let image = DockerImage(try name.string()) else {
+        guard let image = ContainerImage(try name.string()) else {
             throw name.expected("an image such as hokmd:1.2.3")
         }
         self.image = image

@@ -27,7 +27,7 @@ struct DockerTemplate: Equatable, Sendable {
     var stopSeconds: Int64 { (stopTimeMax + .milliseconds(999)).components.seconds }
 
     /// The body of `POST /containers/create`.
-    func body(for request: LaunchRequest, image: DockerImage, cluster: String, scope: String)
+    func body(for request: LaunchRequest, image: ContainerImage, cluster: String, scope: String)
         -> JSONValue
     {
         let name = request.instance.name
@@ -35,11 +35,12 @@ struct DockerTemplate: Equatable, Sendable {
         var variables = ["HOKMD_MODE": "server", "HOKMD_NAME": name, "HOKMD_CLUSTER": cluster]
         if !request.join.isEmpty { variables["HOKMD_JOIN"] = request.join.joined(separator: ",") }
         variables.merge(environment) { $1 }
+        variables.merge(request.optionVariables) { $1 }
         var labels = labels
         for (key, value) in request.labels { labels[DockerContainer.labelPrefix + key] = value }
         labels[DockerContainer.scopeLabel] = scope
         labels[DockerContainer.instanceLabel] = name
-        labels[DockerContainer.versionLabel] = image.version
+        labels[DockerContainer.versionLabel] = image.effectiveTag
         var body: JSONValue = [
             "Image": .string(image.description),
             "Cmd": Self.list(["--mode", "server"] + flags),

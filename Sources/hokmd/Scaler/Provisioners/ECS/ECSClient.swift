@@ -35,7 +35,14 @@ struct ECSClient: Sendable {
     ) async throws(ProvisionerError) -> EngineResponse {
         var body = parameters
         body["cluster"] = .string(cluster)
-        return try await http.send(until: deadline) { attempt throws(ProvisionerError) in
+        return try await sendToRegion(action, body, until: deadline)
+    }
+
+    /// The same for an action that belongs to no cluster.
+    func sendToRegion(
+        _ action: String, _ body: JSONValue, until deadline: NIODeadline
+    ) async throws(ProvisionerError) -> EngineResponse {
+        try await http.send(until: deadline) { attempt throws(ProvisionerError) in
             var request = EngineRequest(
                 "POST", "/",
                 headers: [

@@ -12,6 +12,7 @@ final class ECSProvisioner: Provisioner {
     private let startedBy: String
     private let client: Result<ECSClient, ProvisionerError>
     private let known = Mutex(ECSKnownTasks())
+    private let configuredVersion = Mutex<String?>(nil)
 
     private enum Attempt {
         case started(ECSTask)
@@ -30,11 +31,14 @@ final class ECSProvisioner: Provisioner {
         client = Result { () throws(ProvisionerError) in try ECSClient(settings, in: context) }
     }
 
+    var defaultVersion: String? { configuredVersion.withLock { $0 } }
+
     func launch(_ request: LaunchRequest) async throws(ProvisionerError) -> String {
         let deadline = try client.get().http.deadline
         // Client tokens expire within a day, so they only cover the time until a task is listed.
         let existing = try await tasks(until: deadline).first { $0.instance == request.instance }
         if let existing { return existing.place }
+        let definition = try await definitions(until: deadline).name(for: request.version)
 
         var placements = known.withLock { $0.reserve(request.instance, settings) }[...]
         defer { known.withLock { $0.release(request.instance) } }
@@ -42,7 +46,9 @@ final class ECSProvisioner: Provisioner {
         // and passes a token only if no task runs under it. So at most one task runs.
         var token = 0
         while token < Self.tokensMax, let placement = placements.first {
-            switch try await run(request, at: placement, token: token, until: deadline) {
+            switch try await run(
+                request, from: definition, at: placement, token: token, until: deadline)
+            {
             case .started(let task):
                 let hasEnded = known.withLock {
                     $0.record([task], at: .now())
@@ -60,8 +66,16 @@ final class ECSProvisioner: Provisioner {
     }
 
     func list() async throws(ProvisionerError) -> [ListedInstance] {
-        try await tasks(until: client.get().http.deadline).map {
-            ListedInstance(id: $0.instance, launchedAt: $0.createdAt)
+        let deadline = try client.get().http.deadline
+        let running = try await tasks(until: deadline)
+        // The list is valid even if this fails.
+        if let definition = try? await definitions(until: deadline).configured() {
+            configuredVersion.withLock { $0 = definition.image.effectiveTag }
+        }
+        return running.map {
+            ListedInstance(
+                id: $0.instance, launchedAt: $0.createdAt, version: $0.imageTags[settings.container]
+            )
         }
     }
 
@@ -74,6 +88,11 @@ final class ECSProvisioner: Provisioner {
                 until: deadline
             ).checked()
         }
+    }
+
+    private func definitions(until deadline: NIODeadline) throws(ProvisionerError) -> ECSDefinitions
+    {
+        ECSDefinitions(client: try client.get(), settings: settings, deadline: deadline)
     }
 
     private func tasks(until deadline: NIODeadline) async throws(ProvisionerError) -> [ECSTask] {
@@ -89,12 +108,13 @@ final class ECSProvisioner: Provisioner {
     }
 
     private func run(
-        _ request: LaunchRequest, at placement: ECSPlacement, token: Int,
+        _ request: LaunchRequest, from definition: String, at placement: ECSPlacement, token: Int,
         until deadline: NIODeadline
     ) async throws(ProvisionerError) -> Attempt {
         let client = try client.get()
         let response = try await client.send(
-            "RunTask", parameters(request, at: placement, token: token), until: deadline)
+            "RunTask", parameters(request, from: definition, at: placement, token: token),
+            until: deadline)
         if ECSClient.errorType(response) == "ConflictException" {
             // An earlier launch of this name had another placement or other addresses to join.
             guard let arn = try response.json()["resourceIds"]?[0]?.string else {
@@ -123,7 +143,7 @@ final class ECSProvisioner: Provisioner {
     }
 
     private func parameters(
-        _ request: LaunchRequest, at placement: ECSPlacement, token: Int
+        _ request: LaunchRequest, from definition: String, at placement: ECSPlacement, token: Int
     ) -> JSONValue {
         func pairs(_ key: String, _ values: [(String, String)]) -> JSONValue {
             .array(values.map { [key: .string($0.0), "value": .string($0.1)] })
@@ -133,7 +153,8 @@ final class ECSProvisioner: Provisioner {
         let join = request.join + settings.join
         if !join.isEmpty { variables.append(("HOKMD_JOIN", join.joined(separator: ","))) }
         let container: JSONValue = [
-            "name": .string(settings.container), "environment": pairs("name", variables),
+            "name": .string(settings.container),
+            "environment": pairs("name", variables + request.optionVariables),
         ]
         let network: JSONValue = [
             "subnets": [.string(placement.subnet)],
@@ -142,7 +163,7 @@ final class ECSProvisioner: Provisioner {
         ]
         let labels = request.labels.merging(["instance": name]) { _, own in own }
         var parameters: JSONValue = [
-            "taskDefinition": .string(settings.taskDefinition),
+            "taskDefinition": .string(definition),
             "startedBy": .string(startedBy),
             "clientToken": .string(AWSSigner.digest(Array("\(startedBy) \(name) \(token)".utf8))),
             "networkConfiguration": ["awsvpcConfiguration": network],

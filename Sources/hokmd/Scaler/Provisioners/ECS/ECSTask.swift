@@ -9,6 +9,8 @@ struct ECSTask: Equatable, Sendable {
     var createdAt: Moment?
     /// Whether its containers have exited. A task that was told to stop may still be draining.
     var hasEnded = false
+    /// The tag of each container's image, by the container's name.
+    var imageTags: [String: String] = [:]
 
     static let nameVariable = "HOKMD_NAME"
     static let zoneVariable = "HOKMD_ZONE"
@@ -48,5 +50,9 @@ extension ECSTask {
             createdAt: seconds.map { Moment(seconds: Int64($0)) },
             hasEnded: ["DEPROVISIONING", "STOPPED", "DELETED"].contains(value["lastStatus"]?.string)
         )
+        for container in value["containers"]?.array ?? [] {
+            guard let name = container["name"]?.string else { continue }
+            imageTags[name] = container["image"]?.string.flatMap(ContainerImage.init)?.effectiveTag
+        }
     }
 }

@@ -42,19 +42,41 @@ struct KubernetesAPI: Sendable {
             ])
     }
 
+    /// The container in the Deployment's template.
+    func templateContainer() async throws(ProvisionerError) -> KubernetesContainer? {
+        let response = try await send(EngineRequest("GET", deploymentPath)).checked()
+        return KubernetesContainer(podSpec: try response.json()["spec"]?["template"]?["spec"])
+    }
+
+    /// Gives a waiting pod its name, options and image in one write. The kubelet restarts a container
+    /// whose image has changed.
+    ///
     /// - Returns: false if the pod has changed since it was read, or is gone.
-    func name(_ pod: KubernetesPod, _ instance: InstanceID, atSeconds seconds: Int)
+    func assign(_ pod: KubernetesPod, to request: LaunchRequest, atSeconds seconds: Int)
         async throws(ProvisionerError) -> Bool
     {
-        let metadata: JSONValue = [
-            "resourceVersion": .string(pod.resourceVersion),
-            "labels": [KubernetesPod.instanceLabel: .string(instance.name)],
-            "annotations": [
-                KubernetesPod.launchAnnotation: .string("\(seconds)"),
-                KubernetesPod.costAnnotation: "100",
-            ],
+        var change: JSONValue = [:]
+        var annotations: JSONValue = [
+            KubernetesPod.launchAnnotation: .string("\(seconds)"),
+            KubernetesPod.costAnnotation: "100",
+            KubernetesPod.optionsAnnotation: .string(
+                request.optionAssignments.joined(separator: " ")),
         ]
-        return try await patch(path(of: pod), ["metadata": metadata])
+        if let version = request.version, version != pod.container?.image.effectiveTag {
+            guard let container = pod.container else {
+                throw .failed("kubernetes: the pod \(pod.name) has no valid image")
+            }
+            let image = JSONValue.string(try container.image.tagged(version).description)
+            change["spec"] = ["containers": [["name": .string(container.name), "image": image]]]
+            annotations[KubernetesPod.imageAnnotation] = image
+        }
+        change["metadata"] = [
+            "resourceVersion": .string(pod.resourceVersion),
+            "labels": [KubernetesPod.instanceLabel: .string(request.instance.name)],
+            "annotations": annotations,
+        ]
+        // A plain merge patch would replace the whole list of containers.
+        return try await patch(path(of: pod), change, kind: "strategic-merge")
     }
 
     /// Gives the pod a lower deletion cost than all others.
@@ -141,10 +163,12 @@ struct KubernetesAPI: Sendable {
     }
 
     /// - Returns: false after a conflict, or if the object is gone.
-    private func patch(_ path: String, _ change: JSONValue) async throws(ProvisionerError) -> Bool {
+    private func patch(_ path: String, _ change: JSONValue, kind: String = "merge")
+        async throws(ProvisionerError) -> Bool
+    {
         let response = try await send(
             EngineRequest(
-                "PATCH", path, headers: [("Content-Type", "application/merge-patch+json")],
+                "PATCH", path, headers: [("Content-Type", "application/\(kind)-patch+json")],
                 json: change, isIdempotent: true))
         guard response.status != 404, response.status != 409 else { return false }
         try response.checked()

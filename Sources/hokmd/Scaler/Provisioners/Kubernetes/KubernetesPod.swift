@@ -10,6 +10,7 @@ struct KubernetesPod: Sendable {
     let launchedAt: Moment?
     /// Identifies the revision of the Deployment that the pod belongs to.
     let templateHash: String?
+    let container: KubernetesContainer?
     let isRunning: Bool
     let hasEnded: Bool
     let isTerminating: Bool
@@ -21,6 +22,11 @@ struct KubernetesPod: Sendable {
     static let instanceLabel = "hokmd/instance"
     /// When the pod got its name, in seconds since 1970. It may have been created long before.
     static let launchAnnotation = "hokmd/launched-at"
+    /// The image that a launch has put in the place of the template's. A container that began before
+    /// this annotation existed starts no server.
+    static let imageAnnotation = "hokmd/image"
+    /// The pod reads further environment variables from this annotation.
+    static let optionsAnnotation = "hokmd/options"
     /// Of equally ready pods, a ReplicaSet removes those with the lowest cost. The default is 0.
     static let costAnnotation = "controller.kubernetes.io/pod-deletion-cost"
 
@@ -35,6 +41,7 @@ struct KubernetesPod: Sendable {
         let seconds = metadata["annotations"]?[Self.launchAnnotation]?.string ?? ""
         launchedAt = UInt32(seconds).map { Moment(seconds: Int64($0)) }
         templateHash = metadata["labels"]?["pod-template-hash"]?.string
+        container = KubernetesContainer(podSpec: pod["spec"])
         isTerminating = metadata["deletionTimestamp"]?.string != nil
 
         let status = pod["status"]

@@ -20,6 +20,7 @@ final class KubernetesProvisioner: Provisioner {
     /// Nil if neither the settings nor the environment name an API server.
     private let client: EngineClient?
     private let state = Mutex(State())
+    private let templateVersion = Mutex<String?>(nil)
 
     /// Pods that wait for a name are removed after so many lists, which take a minute. The scaler
     /// launches a replacement within seconds if it needs one.
@@ -44,11 +45,13 @@ final class KubernetesProvisioner: Provisioner {
         return EngineEndpoint("https://\(host.contains(":") ? "[\(host)]" : host):\(port)")
     }
 
+    var defaultVersion: String? { templateVersion.withLock { $0 } }
+
     func launch(_ request: LaunchRequest) async throws(ProvisionerError) -> String {
         precondition(request.instance.isPlain, "invalid server name: \(request.instance)")
         let api = try await makeAPI()
         let pod = try await change(api) { () throws(ProvisionerError) in
-            try await self.namePod(request.instance, api)
+            try await self.namePod(for: request, api)
         }
         return "pod \(api.namespace)/\(pod.name)"
     }
@@ -56,10 +59,16 @@ final class KubernetesProvisioner: Provisioner {
     func list() async throws(ProvisionerError) -> [ListedInstance] {
         let api = try await makeAPI()
         let workload = try await api.workload()
-        // The list is valid even if this fails, and a later list tries again.
+        // The list is valid even if these fail, and a later list tries again.
         if isTimeToRemoveSpares(of: workload) { try? await removeSpares(api) }
+        if let container = try? await api.templateContainer() {
+            templateVersion.withLock { $0 = container.image.effectiveTag }
+        }
         return workload.pods.compactMap { pod in
-            pod.instance.map { ListedInstance(id: $0, launchedAt: pod.launchedAt) }
+            pod.instance.map {
+                ListedInstance(
+                    id: $0, launchedAt: pod.launchedAt, version: pod.container?.image.effectiveTag)
+            }
         }
     }
 
@@ -76,17 +85,19 @@ final class KubernetesProvisioner: Provisioner {
     // MARK: Changes
 
     /// Like the other loops, this one ends at the deadline, when requests throw.
-    private func namePod(_ instance: InstanceID, _ api: KubernetesAPI)
+    private func namePod(for request: LaunchRequest, _ api: KubernetesAPI)
         async throws(ProvisionerError) -> KubernetesPod
     {
         var looks = 0
         while true {
             let workload = try await api.workload()
-            if let pod = workload.pods.first(where: { $0.instance == instance }) { return pod }
+            if let pod = workload.pods.first(where: { $0.instance == request.instance }) {
+                return pod
+            }
             if workload.replicas <= workload.named.count {
                 _ = try await api.scale(workload, to: workload.named.count + 1)
             } else if let pod = workload.nextUnnamed {
-                if try await api.name(pod, instance, atSeconds: time(nil)) { return pod }
+                if try await api.assign(pod, to: request, atSeconds: time(nil)) { return pod }
             } else {
                 looks += 1
                 if looks >= Self.looksBeforeFailure { try await api.requirePodCreation() }

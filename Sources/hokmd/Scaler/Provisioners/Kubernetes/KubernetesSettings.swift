@@ -39,7 +39,7 @@ package struct KubernetesSettings: EngineSettings {
     package var answersWithin: Duration { timeMax + .seconds(5) }
 
     package func adjust(_ settings: inout ScalerSettings) {
-        // The Deployment's template has the version.
+        // An image's tag need not be the version that its server reports.
         settings.choosesVersion = false
     }
 

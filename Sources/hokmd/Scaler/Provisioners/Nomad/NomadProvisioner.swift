@@ -1,13 +1,16 @@
 internal import JSON
 internal import NIOCore
 internal import Policy
+internal import Synchronization
 
 /// Runs each server as a dispatched instance of a parameterized Nomad job. Unlike an allocation of
 /// a group with a count, such a job can be given a name and can be stopped alone.
-struct NomadProvisioner: Provisioner {
+final class NomadProvisioner: Provisioner {
     private let parent: String
     private let cluster: String
     private let client: Result<NomadClient, ProvisionerError>
+    /// The `version` in the metadata of the parameterized job, which a dispatch may override.
+    private let parentVersion = Mutex<String?>(nil)
 
     private struct Job {
         let id: String
@@ -26,6 +29,8 @@ struct NomadProvisioner: Provisioner {
         client = Result { () throws(ProvisionerError) in try NomadClient(settings, in: context) }
     }
 
+    var defaultVersion: String? { parentVersion.withLock { $0 } }
+
     func launch(_ request: LaunchRequest) async throws(ProvisionerError) -> String {
         let client = try client.get()
         let deadline = client.http.deadline
@@ -35,10 +40,14 @@ struct NomadProvisioner: Provisioner {
         // may use the name again before that.
         let token = "\(cluster):\(request.instance):\(earlier.map(\.index).max() ?? 0)"
         let name = JSONValue.string(request.instance.name)
-        let meta: JSONValue = [
+        var meta: JSONValue = [
             "name": name, "cluster": .string(cluster),
             "join": .string(request.join.joined(separator: ",")),
         ]
+        meta["version"] = request.version.map(JSONValue.string)
+        if !request.options.isEmpty {
+            meta["options"] = .string(request.optionAssignments.joined(separator: " "))
+        }
         let dispatch = EngineRequest(
             "POST", "/v1/job/\(parent)/dispatch", query: [("idempotency_token", token)],
             json: ["Meta": meta, "IdPrefixTemplate": name], isIdempotent: true)
@@ -81,7 +90,7 @@ struct NomadProvisioner: Provisioner {
     /// The dispatched jobs of this cluster, including those that have ended.
     private func jobs(until deadline: NIODeadline) async throws(ProvisionerError) -> [Job] {
         let query = [
-            ("prefix", "\(parent)/dispatch-"), ("meta", "true"), ("per_page", "\(Self.pageSize)"),
+            ("prefix", parent), ("meta", "true"), ("per_page", "\(Self.pageSize)"),
         ]
         var request = EngineRequest("GET", "/v1/jobs", query: query)
         var jobs: [Job] = []
@@ -105,12 +114,16 @@ struct NomadProvisioner: Provisioner {
                 throw response.invalid(
                     "has a job without ID, Status, CreateIndex or Meta; hokmd needs Nomad 1.6")
             }
-            guard meta["cluster"]?.string == cluster else { continue }
+            let version = meta["version"]?.string
+            if id == parent { parentVersion.withLock { $0 = version } }
+            guard id.hasPrefix("\(parent)/dispatch-"), meta["cluster"]?.string == cluster else {
+                continue
+            }
             let server = ListedInstance(
                 id: InstanceID(meta["name"]?.string ?? id),
                 launchedAt: stub["SubmitTime"]?.int.map {
                     Moment(milliseconds: Int64($0 / 1_000_000))
-                })
+                }, version: version)
             // A job is dead as soon as it is told to stop, while its server may still be draining.
             let isRunning = (stub["JobSummary"]?["Summary"]?.members ?? []).contains {
                 $0.value["Running"]?.int ?? 0 > 0

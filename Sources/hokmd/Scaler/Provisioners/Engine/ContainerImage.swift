@@ -1,5 +1,5 @@
 /// A reference to a container image: `REPOSITORY[:TAG][@DIGEST]`.
-struct DockerImage: Equatable, Sendable, CustomStringConvertible {
+struct ContainerImage: Equatable, Sendable, CustomStringConvertible {
     private var repository: Substring
     private var tag: Substring?
     private var digest: Substring?
@@ -34,12 +34,24 @@ struct DockerImage: Equatable, Sendable, CustomStringConvertible {
         return isVersion ? String(tag) : nil
     }
 
-    /// The image of another version; nil unless this repository's tags are versions.
-    func withVersion(_ other: String) -> DockerImage? {
-        guard version != nil, let image = DockerImage("\(repository):\(other)"),
-            image.version == other
-        else { return nil }
+    /// The tag with which this image can be launched again; nil if a digest overrides it.
+    var effectiveTag: String? { digest == nil ? tag.map(String.init) : nil }
+
+    /// The image with another tag in the same repository.
+    func tagged(_ other: String) throws(ProvisionerError) -> ContainerImage {
+        if let reason = Self.refusal(ofTag: other) { throw .failed(reason) }
+        var image = self
+        (image.tag, image.digest) = (other[...], nil)
         return image
+    }
+
+    /// Why a text is not a tag by the OCI distribution specification; nil if it is one.
+    static func refusal(ofTag text: String) -> String? {
+        let isTag =
+            (1...128).contains(text.count) && !text.hasPrefix(".") && !text.hasPrefix("-")
+            && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-._".contains($0)) }
+        return isTag
+            ? nil : "\(text) is not an image's tag, which has letters, digits, '-', '_' and '.'"
     }
 
     var description: String {

@@ -2,13 +2,17 @@ public import Core
 
 extension View {
     private static let format: UInt8 = 1
+    /// Adds `isRegional` to each server. Only regional views have this format: version 0.1.0 would
+    /// compute other owners from them, so it must reject them.
+    private static let regionalFormat: UInt8 = 2
     /// The most entries to reserve memory for. A larger count may be invalid input, so arrays then
     /// grow only as entries are read.
     private static let usualMax = 8
 
     /// Writes the view. Equal views have equal bytes: each view has exactly one encoding.
     public func encode(into writer: inout WireWriter) {
-        writer.byte(View.format)
+        let isRegional = isRegional
+        writer.byte(isRegional ? View.regionalFormat : View.format)
         writer.varint(number)
         writer.fixed(lineage)
         let zones = View.zones(of: servers)
@@ -21,6 +25,7 @@ extension View {
             writer.byte(server.state.rawValue)
             writer.count(zones.firstIndex(of: server.zone) ?? 0)
             writer.varint(UInt64(server.weight))
+            if isRegional { writer.count(server.isRegional ? 1 : 0) }
         }
         writer.count(voters.members.count)
         for voter in voters.members {
@@ -34,7 +39,9 @@ extension View {
     /// view that it understands only in part. Another format would have another first byte.
     @_lifetime(reader: copy reader)
     public init(from reader: inout WireReader) throws(WireError) {
-        guard try reader.byte() == View.format else { throw .badValue }
+        let format = try reader.byte()
+        let isRegional = format == View.regionalFormat
+        guard format == View.format || isRegional else { throw .badValue }
         let number = try reader.varint()
         let lineage: UInt64 = try reader.fixed()
         let count = try reader.count(max: GossipLimits.serversMax)
@@ -45,7 +52,8 @@ extension View {
             if let last = zones.last, zone <= last { throw .badValue }
             zones.append(zone)
         }
-        let servers = try View.servers(zones: zones, from: &reader)
+        let servers = try View.servers(zones: zones, hasFlags: isRegional, from: &reader)
+        guard servers.contains(where: \.isRegional) == isRegional else { throw .badValue }
         let voters = try View.voters(from: &reader)
         guard
             ViewRules.isWellFormed(
@@ -59,7 +67,7 @@ extension View {
 
     @_lifetime(reader: copy reader)
     private static func servers(
-        zones: [String], from reader: inout WireReader
+        zones: [String], hasFlags: Bool, from reader: inout WireReader
     ) throws(WireError) -> [Server] {
         let count = try reader.count(max: GossipLimits.serversMax)
         var servers: [Server] = []
@@ -72,11 +80,12 @@ extension View {
             let zone = try reader.count(max: zones.count)
             let weight = try reader.count(max: Int(GossipLimits.weightMax))
             guard zone < zones.count, weight > 0 else { throw .badValue }
+            let isRegional = hasFlags ? try reader.count(max: 1) == 1 : false
             isUsed[zone] = true
             servers.append(
                 Server(
                     id: id, instance: instance, zone: zones[zone], weight: UInt32(weight),
-                    state: state))
+                    state: state, isRegional: isRegional))
         }
         guard !isUsed.contains(false) else { throw .badValue }
         return servers

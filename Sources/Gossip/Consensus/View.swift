@@ -13,7 +13,8 @@ public struct View: Equatable, Sendable {
             /// The server receives copies of the rooms that it will hold. It owns no room yet.
             case warming = 0
             case serving = 1
-            /// The server is leaving. Its rooms move to other servers, and it gets no new ones.
+            /// The server is leaving or on standby. Its rooms move to other servers, and it gets
+            /// no new ones.
             case draining = 2
         }
 
@@ -21,22 +22,32 @@ public struct View: Equatable, Sendable {
         /// Tells the node's starts apart. A restarted server has lost its rooms, so it counts as
         /// another server.
         public let instance: UInt64
-        /// The failure domain; empty if the operator configured none.
+        /// The label of the server's `NodeLocation`; empty if the operator configured none.
         public let zone: String
         /// The server's share of the rooms, relative to the other weights: 1...`GossipLimits.weightMax`.
-        public let weight: UInt32
+        public internal(set) var weight: UInt32
         public var state: State
+        /// Whether placement follows the server's region. Otherwise its label is only a zone.
+        public var isRegional: Bool
 
         /// Clamps `weight` to its range.
         public init(
             id: NodeID, instance: UInt64, zone: String = "", weight: UInt32 = 1,
-            state: State = .serving
+            state: State = .serving, isRegional: Bool = false
         ) {
             self.id = id
             self.instance = instance
             self.zone = zone
-            self.weight = min(max(weight, 1), GossipLimits.weightMax)
+            self.weight = Self.clamped(weight)
             self.state = state
+            self.isRegional = isRegional
+        }
+
+        public var location: NodeLocation { NodeLocation(label: zone) }
+
+        /// The nearest weight that a view can have.
+        public static func clamped(_ weight: UInt32) -> UInt32 {
+            min(max(weight, 1), GossipLimits.weightMax)
         }
     }
 
@@ -60,6 +71,9 @@ public struct View: Equatable, Sendable {
     public func server(_ id: NodeID) -> Server? {
         servers.first { $0.id == id }
     }
+
+    /// Whether placement follows regions. Version 0.1.0 can't read such a view.
+    public var isRegional: Bool { servers.contains(where: \.isRegional) }
 
     /// The ids of all servers and voters.
     public var nodes: Set<NodeID> {

@@ -3,10 +3,13 @@
 public struct PlacementKey: Hashable, Sendable {
     /// The key's hash, evenly distributed over 64 bits.
     let hash: UInt64
+    /// The first character of a room's code (`RegionMap`); nil for a singleton.
+    let prefix: UInt32?
 
     /// The key of a room: the 30 bits of its six-character code.
     public init(code: UInt32) {
         hash = PlacementKey.mix(UInt64(code))
+        prefix = code >> RegionMap.suffixBits
     }
 
     /// The key of a named singleton, such as `lobby`. Hashes the name with FNV-1a; the highest bit
@@ -16,6 +19,7 @@ public struct PlacementKey: Hashable, Sendable {
             ($0 ^ UInt64($1)) &* 0x0000_0100_0000_01B3
         }
         hash = PlacementKey.mix(bits | 1 << 63)
+        prefix = nil
     }
 
     /// A bijection in which each bit of the input changes half of the output bits on average (the

@@ -10,6 +10,8 @@ public import Core
 /// So each server owns the share wᵢ / Σw of the rooms. A server that joins takes over only the
 /// rooms that it will own, and a server that leaves gives away only its own. The successor is the
 /// server with the lowest value outside the owner's zone, if there is another zone.
+///
+/// If the servers have regions, `RegionMap` first narrows the choice of owner and successors.
 public struct Rendezvous: Sendable {
     /// A server that may hold rooms.
     private struct Candidate {
@@ -29,6 +31,7 @@ public struct Rendezvous: Sendable {
     }
 
     private let candidates: [Candidate]
+    private let regions: RegionMap?
     private let weightsDiffer: Bool
     private let replicas: Int
     private let logarithms = BinaryLogarithm.table
@@ -53,17 +56,26 @@ public struct Rendezvous: Sendable {
                 weight: UInt64(server.weight),
                 zone: zones.count < 2 ? index : zones.firstIndex(of: server.zone) ?? 0)
         }
+        regions = RegionMap(servers)
         weightsDiffer = servers.contains { $0.weight != servers[0].weight }
         self.replicas = replicas
     }
 
     public func owner(of key: PlacementKey) -> NodeID? {
-        best(key) { _ in true }.map { candidates[$0.index].id }
+        ownerIndex(key).map { candidates[$0].id }
+    }
+
+    private func ownerIndex(_ key: PlacementKey) -> Int? {
+        guard let regions, let home = regions.home(of: key) else {
+            return best(key) { _ in true }?.index
+        }
+        return best(key) { regions.region(of: $0) == home }?.index
     }
 
     /// The servers that hold the key; nil if the view has no server that can.
     public func place(_ key: PlacementKey) -> Placement? {
         guard !candidates.isEmpty else { return nil }
+        if let regions { return place(key, in: regions) }
         var first = bid(0, key)
         var second: Bid?
         for index in candidates.indices.dropFirst() {
@@ -85,18 +97,57 @@ public struct Rendezvous: Sendable {
             third: replicas == 3 ? third(key, owner, successor) : nil)
     }
 
+    private func place(_ key: PlacementKey, in regions: RegionMap) -> Placement? {
+        guard let owner = ownerIndex(key) else { return nil }
+        func holder(after successor: Int?) -> Int? {
+            for rank in RegionMap.ranks {
+                let found = best(key) {
+                    $0 != owner && $0 != successor
+                        && regions.rank($0, owner: owner, successor: successor) == rank
+                }
+                if let found { return found.index }
+            }
+            return nil
+        }
+        let successor = holder(after: nil)
+        let third = replicas == 3 ? holder(after: successor) : nil
+        return Placement(
+            owner: candidates[owner].id, successor: successor.map { candidates[$0].id },
+            third: third.map { candidates[$0].id })
+    }
+
     /// Draws random room codes until `wanted` owns one. New rooms are directed to a server by the
     /// choice of their code, so no directory is needed. Returns nil after `triesMax` draws without
     /// success.
+    ///
+    /// - Parameter region: the region whose prefix the code gets; empty for any code.
     public func code(
-        ownedBy wanted: NodeID, triesMax: Int = 4_096,
+        ownedBy wanted: NodeID, region: String = "", triesMax: Int = 4_096,
         using generator: inout some RandomNumberGenerator
     ) -> UInt32? {
+        guard let index = candidates.firstIndex(where: { $0.id == wanted }) else { return nil }
+        let codes = Self.codes(of: region)
         for _ in 0..<triesMax {
-            let code = UInt32.random(in: 0..<1 << 30, using: &generator)
-            if owner(of: PlacementKey(code: code)) == wanted { return code }
+            let code = UInt32.random(in: codes, using: &generator)
+            if isOwner(index, of: PlacementKey(code: code)) { return code }
         }
         return nil
+    }
+
+    /// The room codes with a region's prefix; all codes if the name is empty.
+    public static func codes(of region: String) -> Range<UInt32> {
+        guard !region.isEmpty else { return 0..<1 << 30 }
+        let prefix = RegionMap.prefix(of: region)
+        return prefix << RegionMap.suffixBits..<(prefix + 1) << RegionMap.suffixBits
+    }
+
+    /// Faster than `ownerIndex`, because it stops at the first better server.
+    private func isOwner(_ index: Int, of key: PlacementKey) -> Bool {
+        let home = regions?.home(of: key)
+        func competes(_ other: Int) -> Bool { home == nil || regions?.region(of: other) == home }
+        let own = bid(index, key)
+        return competes(index)
+            && !candidates.indices.contains { competes($0) && precedes(bid($0, key), own) }
     }
 
     /// The best server in a third zone, or the best of the remaining servers if there is no third
@@ -104,8 +155,9 @@ public struct Rendezvous: Sendable {
     private func third(_ key: PlacementKey, _ owner: Candidate, _ successor: Candidate) -> NodeID? {
         let zones = [owner.zone, successor.zone]
         let elsewhere = candidates.contains { !zones.contains($0.zone) }
-        let found = best(key) { candidate in
-            elsewhere
+        let found = best(key) { index in
+            let candidate = candidates[index]
+            return elsewhere
                 ? !zones.contains(candidate.zone)
                 : candidate.id != owner.id && candidate.id != successor.id
         }
@@ -114,9 +166,9 @@ public struct Rendezvous: Sendable {
 
     /// The eligible server with the lowest value.
     @inline(__always)
-    private func best(_ key: PlacementKey, among isEligible: (Candidate) -> Bool) -> Bid? {
+    private func best(_ key: PlacementKey, among isEligible: (Int) -> Bool) -> Bid? {
         var best: Bid?
-        for index in candidates.indices where isEligible(candidates[index]) {
+        for index in candidates.indices where isEligible(index) {
             let bid = bid(index, key)
             if best.map({ precedes(bid, $0) }) ?? true { best = bid }
         }

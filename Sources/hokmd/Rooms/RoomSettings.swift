@@ -11,11 +11,19 @@ public struct RoomSettings: Sendable {
     public var replicas = 2
     /// This server's share of the new players, in percent of a normal server's share.
     public var weight: UInt32 = NodeReport.Load.usualWeight
+    /// Whether the server takes no rooms until the scaler assigns it another role.
+    public var startsOnStandby = false
     public var botStrength = BotStrength.normal
     /// The delay before a bot's move is shown; 0...0 in tests.
     public var botThinkMilliseconds: ClosedRange<Milliseconds> = 500...1_400
 
     public init() {}
+
+    /// This server's usual weight in the view: the number of rooms that it can host, multiplied by
+    /// its `weight` in percent.
+    public var viewWeight: UInt32 {
+        UInt32(clamping: max(1, capacity * Int(weight) / 100 / Seat.all.count))
+    }
 
     /// A room ends when no person has been connected for this long: 4 hours.
     static let endAfterDesertion: Milliseconds = 4 * 3_600_000

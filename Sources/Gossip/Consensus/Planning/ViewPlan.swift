@@ -8,7 +8,7 @@ struct ViewPlan {
     /// The view that should follow `view`, or nil if nothing needs to change.
     func next(after view: View) -> View? {
         let present = evidence.present
-        let servers = servers(after: view, of: present)
+        let servers = markRegional(servers(after: view, of: present), after: view, of: present)
         let step = VoterSelection(evidence: evidence, now: now).step(after: view, of: present)
         guard servers != view.servers || step != nil else { return nil }
         return View(
@@ -45,8 +45,10 @@ struct ViewPlan {
                 switch member.metadata.state {
                 case .draining: next.state = .draining
                 case .ready: next.state = .serving
-                case .joining, .warming: break
+                case .warming: if server.state == .serving { next.state = .draining }
+                case .joining: break
                 }
+                next.weight = View.Server.clamped(member.metadata.capacity)
             }
             return next
         }
@@ -60,13 +62,38 @@ struct ViewPlan {
             if let server = newServer(member, state: .warming) { servers.append(server) }
         }
         // If no server is serving, no server has rooms to copy, so the warming servers can serve at
-        // once.
+        // once. Servers on standby take over too.
         if !servers.contains(where: { $0.state == .serving }) {
-            for index in servers.indices where servers[index].state == .warming {
+            for index in servers.indices where isSpare(servers[index]) {
                 servers[index].state = .serving
             }
         }
         return servers.sorted { $0.id < $1.id }
+    }
+
+    private func isSpare(_ server: View.Server) -> Bool {
+        server.state == .warming || evidence.member(server.id)?.metadata.isOnStandby ?? false
+    }
+
+    /// Switches the rules for regions on once all nodes support them, and off when a node appears
+    /// that does not.
+    private func markRegional(
+        _ servers: [View.Server], after view: View, of present: [Member]
+    ) -> [View.Server] {
+        var marked = servers
+        for index in marked.indices {
+            marked[index].isRegional = !marked[index].location.region.isEmpty
+        }
+        guard marked.contains(where: \.isRegional) else { return marked }
+        let isSupported =
+            present.allSatisfy {
+                $0.metadata.supportsRegions || !evidence.mayTakePart($0, in: view)
+            }
+            && view.nodes.allSatisfy {
+                evidence.member($0)?.metadata.supportsRegions ?? view.isRegional
+            }
+        if !isSupported { for index in marked.indices { marked[index].isRegional = false } }
+        return marked
     }
 
     private func newServer(_ member: Member, state: View.Server.State) -> View.Server? {

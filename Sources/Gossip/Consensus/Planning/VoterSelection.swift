@@ -9,7 +9,7 @@ struct VoterSelection {
     func founding() -> [VoterID] {
         let candidates = evidence.present.compactMap { voter($0) }
         return best(
-            Voters.count(among: candidates.count), of: candidates, current: nil)
+            Voters.count(among: candidates.count), of: candidates, after: nil)
     }
 
     /// The voters of the next view: one step towards the desired ones. Nil if nothing needs to change.
@@ -51,7 +51,7 @@ struct VoterSelection {
             // Only servers that a scaler launched would remain. A member that is not stable yet is
             // a better voter than none.
             let all = staying + stable + unstable
-            return best(Voters.count(among: all.count), of: all, current: view.voters)
+            return best(Voters.count(among: all.count), of: all, after: view)
         }
         // An offer of a launched server may count on members that have crashed since. Accept only
         // as many offers as leave the other voters a majority.
@@ -64,7 +64,7 @@ struct VoterSelection {
         // Keep voters that will be needed again as soon as a new member is stable.
         let kept = min(staying.count, Voters.count(among: candidates.count + unstable.count))
         return best(
-            max(kept, Voters.count(among: candidates.count)), of: candidates, current: view.voters)
+            max(kept, Voters.count(among: candidates.count)), of: candidates, after: view)
     }
 
     /// Whether a launched server should offer its vote. It should if the nodes that no scaler
@@ -114,18 +114,31 @@ struct VoterSelection {
     }
 
     /// The `size` best candidates. The order is: nodes with long-lived modes, then current voters,
-    /// then the lowest id.
+    /// then the lowest id. In a regional view, an even spread over the regions comes first.
     ///
     /// A single voter that can stay is replaced only if it is a server that a scaler launched. To
     /// replace it, the cluster would pass through a pair of voters without a casting vote.
-    private func best(_ size: Int, of candidates: [VoterID], current: Voters?) -> [VoterID] {
+    private func best(_ size: Int, of candidates: [VoterID], after view: View?) -> [VoterID] {
         let ranked = candidates.map { voter in
             (
                 size == 1 ? (evidence.isLaunched(voter.node) ? 1 : 0) : rank(voter.node),
-                current?.contains(voter) ?? false ? 0 : 1, voter
+                view?.voters.contains(voter) ?? false ? 0 : 1, voter
             )
         }
-        return ranked.sorted { $0 < $1 }.prefix(size).map(\.2)
+        let sorted = ranked.sorted { $0 < $1 }.map(\.2)
+        return Array((view?.isRegional == true ? spreadOverRegions(sorted) : sorted).prefix(size))
+    }
+
+    /// Puts the best candidate of each region first, then the second best of each, and so on.
+    /// Launched servers stay last.
+    private func spreadOverRegions(_ sorted: [VoterID]) -> [VoterID] {
+        var counts: [String: Int] = [:]
+        let ranked = sorted.enumerated().map { position, voter in
+            let region = evidence.member(voter.node)?.metadata.region ?? ""
+            counts[region, default: 0] += 1
+            return (evidence.isLaunched(voter.node) ? 1 : 0, counts[region, default: 0], position)
+        }
+        return ranked.sorted { $0 < $1 }.map { sorted[$0.2] }
     }
 
     /// How likely it is that a node with these modes is removed soon; 0 is the least likely.

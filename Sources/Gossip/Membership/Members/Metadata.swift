@@ -17,6 +17,7 @@ public struct Metadata: Equatable, Sendable {
     /// The stage of a node in joining or leaving the cluster.
     public enum State: UInt8, Sendable, CaseIterable {
         case joining = 0
+        /// The server is on standby. Voters of version 0.1.0 leave its state in the view as it is.
         case warming = 1
         case ready = 2
         case draining = 3
@@ -31,7 +32,7 @@ public struct Metadata: Equatable, Sendable {
     public var linkPort: UInt16
     /// The port for players, at the member's address; 0 if there is none.
     public var playerPort: UInt16
-    /// The failure domain that the operator configured; empty if there is only one.
+    /// The label of the node's `NodeLocation`; empty if the operator configured none.
     public var zone: String
     /// The program's version.
     public var version: String
@@ -59,6 +60,16 @@ public struct Metadata: Equatable, Sendable {
         self.adminPort = adminPort
         self.lineage = lineage
     }
+
+    public var location: NodeLocation { NodeLocation(label: zone) }
+    /// Empty if the operator configured none.
+    public var region: String { location.region }
+
+    /// Whether the server could take rooms, but asks for none.
+    public var isOnStandby: Bool { state == .warming }
+
+    /// Whether the node can read a view whose placement follows regions.
+    var supportsRegions: Bool { version != "0.1.0" }
 
     public func encode(into writer: inout WireWriter) {
         writer.run { body in

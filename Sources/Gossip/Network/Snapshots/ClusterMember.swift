@@ -23,7 +23,10 @@ public struct ClusterMember: Sendable, Equatable {
     public var instance: UInt64 { incarnation.instance }
     public var modes: Metadata.Modes { metadata.modes }
     public var state: Metadata.State { metadata.state }
-    public var zone: String { metadata.zone }
+    /// The zone, after the region if there is one: `eu/a`.
+    public var zone: String { metadata.location.name }
+    public var region: String { metadata.region }
+    public var isOnStandby: Bool { metadata.isOnStandby }
     public var version: String { metadata.version }
     public var linkAddress: Address? { address(port: metadata.linkPort) }
     public var playerAddress: Address? { address(port: metadata.playerPort) }

@@ -64,8 +64,9 @@ public struct ClusterSnapshot: Sendable, Equatable {
         guard own.modes.contains(.server) else { return nil }
         let place = view.server(own.id)
         // The view may list an earlier instance of this server, whose rooms are lost.
-        let isServing = place?.state == .serving && place?.instance == own.instance
-        return isServing ? nil : "not given any rooms yet"
+        let isListed = place?.instance == own.instance
+        return isListed && (place?.state == .serving || own.isOnStandby)
+            ? nil : "not given any rooms yet"
     }
 
     /// Whether another server is present that has rooms or will get some.

@@ -1,6 +1,7 @@
 internal import Core
 import Gossip
 import Link
+import Rooms
 
 extension Settings {
     /// The options for this node's part in gossip.
@@ -14,14 +15,8 @@ extension Settings {
         options.stateDirectory = stateDirectory?.text
         options.timeScale = timeScale
         options.metadata = Metadata(
-            modes: mode.modes, capacity: placementWeight, zone: zone?.text ?? "", version: version)
+            modes: mode.modes, capacity: rooms.viewWeight, zone: location.label, version: version)
         return options
-    }
-
-    /// This server's weight in the placement of rooms: the number of rooms that it can host,
-    /// multiplied by its `weight` in percent.
-    private var placementWeight: UInt32 {
-        UInt32(clamping: max(1, capacity * weight / 100 / Settings.seatsPerRoom))
     }
 
     /// How this node identifies itself on links, with its current instance number.
@@ -38,8 +33,6 @@ extension Settings {
         let isIPv6 = wanted.host.contains(":")
         return HostPort(host: isIPv6 ? "::1" : "127.0.0.1", port: wanted.port)
     }
-
-    private static let seatsPerRoom = 4
 }
 
 extension HostPort {

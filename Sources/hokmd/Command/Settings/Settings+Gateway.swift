@@ -62,6 +62,7 @@ extension Settings {
         rooms.capacity = capacity
         rooms.replicas = replicas
         rooms.weight = UInt32(clamping: weight)
+        rooms.startsOnStandby = standby
         rooms.botStrength = botStrength
         rooms.botThinkMilliseconds = botThink.milliseconds
         return rooms

@@ -45,6 +45,9 @@ extension Settings {
         ]
         if let keyFile { flags.append(("--key-file", keyFile.text)) }
         if let zone { flags.append(("--zone", zone.text)) }
+        if let region {
+            flags += [("--region", region.text), ("--region-copies", regionCopies.text)]
+        }
         if let advertise { flags.append(("--advertise", advertise.text)) }
         let given = Set(more.map { $0.split(separator: "=").first.map(String.init) ?? $0 })
         return flags.filter { !given.contains($0.flag) }.flatMap { [$0.flag, $0.value] } + more

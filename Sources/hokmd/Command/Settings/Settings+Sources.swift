@@ -19,6 +19,7 @@ extension Settings {
         try apply(flags)
         guard let file = config?.text else {
             try requireTest(variable)
+            try checkLocation()
             return
         }
         let bytes = try read(file)
@@ -33,6 +34,7 @@ extension Settings {
         keepAdminPort(of: ofFile)
         try apply(flags)
         try requireTest(variable)
+        try checkLocation()
     }
 
     private mutating func apply(_ flags: FlagParser) throws(SettingsError) {

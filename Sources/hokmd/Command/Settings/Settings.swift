@@ -14,6 +14,8 @@ struct Settings: Sendable, Equatable {
     var link = HostPort(host: "0.0.0.0", port: 7947)
     var advertise: HostName?
     var zone: ZoneName?
+    var region: RegionName?
+    var regionCopies = NodeLocation.Copies.same
     var keyFile: FilePath?
     var stateDirectory: FolderPath?
     var bootstrapExpect = 0
@@ -32,6 +34,7 @@ struct Settings: Sendable, Equatable {
     var capacity = 5_000
     var replicas = 2
     var weight = 100
+    var standby = false
     var connectionsMax = 20_000
     var connectionsPerAddressMax = 256
     var roomsPerAddressMax = QuotaSetting.auto
@@ -89,6 +92,14 @@ struct Settings: Sendable, Equatable {
         Setting(
             "zone", optional: \.zone, absent: "none",
             "The failure domain, such as a rack or a data centre: a room's copy is kept in another zone if there is one."
+        ),
+        Setting(
+            "region", optional: \.region, absent: "none",
+            "The part of the world that this node is in: rooms run in the region of the balancer that opened them. Region and zone together may have 31 characters."
+        ),
+        Setting(
+            "region-copies", \.regionCopies,
+            "The region that holds the copies of this server's rooms. With `other`, rooms survive the loss of their region, and each move waits for a round trip between regions."
         ),
         Setting(
             "key-file", optional: \.keyFile, absent: "none: loopback only",
@@ -164,6 +175,10 @@ struct Settings: Sendable, Equatable {
         Setting(
             "weight", \.weight, in: 1...1_000,
             "This server's share of new rooms, in percent of a normal server's share: 10 for a canary that tests a new version. It also applies to rooms that move when servers join or leave."
+        ),
+        Setting(
+            "standby", \.standby,
+            "Join without taking rooms, until the scaler assigns some or no other server is left. The scaler sets this for the servers that it launches in a rollout."
         ),
         Setting(
             "connections-max", \.connectionsMax, in: 1...1_000_000,

@@ -81,7 +81,7 @@ public final class GatewayLinks: ServerPort {
         }
         hub.keepLinks(to: update.snapshot, except: local == nil ? nil : own)
         guard let sessions, let view = update.snapshot.view else { return }
-        sessions.install(view)
+        sessions.install(view, region: update.snapshot.own.region)
         hub.view = sessions.viewNumber
     }
 

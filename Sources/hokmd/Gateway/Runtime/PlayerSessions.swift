@@ -136,7 +136,8 @@ extension PlayerSessions {
         performEffects()
     }
 
-    public func install(_ view: View) {
+    public func install(_ view: View, region: String = "") {
+        gateway.sessions.setRegion(region)
         gateway.install(view, now: loop.now)
         performEffects()
     }

@@ -23,6 +23,12 @@ public struct Router {
         }
     }
 
+    /// The region of this gateway, where new rooms are placed; empty if it has none.
+    public var region = ""
+    /// If not empty, new rooms go to these servers in turn, whatever their load and role. Synthetic
+    /// matches use this to check servers that get no players yet.
+    public var pinnedServers: [NodeID] = []
+    private var pinnedRoomCount = 0
     private var placement = RoomPlacement()
     private(set) var reachable: Set<NodeID> = []
     /// The reachable servers that read only level 1 of the player protocol.
@@ -92,9 +98,15 @@ public struct Router {
     public mutating func placeNewRoom(
         except full: Set<NodeID>, using generator: inout some RandomNumberGenerator
     ) -> RoomCode? {
+        if !pinnedServers.isEmpty {
+            guard full.isEmpty else { return nil }
+            defer { pinnedRoomCount += 1 }
+            let node = pinnedServers[pinnedRoomCount % pinnedServers.count]
+            return placement.newRoom(on: node, using: &generator)
+        }
         for node in full { placement.markFull(node) }
         let reachable = reachable
-        return placement.newRoom(using: &generator) { node, _ in
+        return placement.newRoom(in: region, using: &generator) { node, _ in
             reachable.contains(node) && !full.contains(node)
         }
     }

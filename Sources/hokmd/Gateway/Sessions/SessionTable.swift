@@ -55,6 +55,9 @@ public struct SessionTable {
         for id in Array(sessions.keys) { sessions[id]?.machine.tokens = tokens }
     }
 
+    /// Sets the region in which new rooms are placed.
+    public mutating func setRegion(_ region: String) { router.region = region }
+
     /// The number of player sessions and echo sessions.
     public var count: Int { sessions.count + echoes.count }
 

@@ -23,6 +23,8 @@ extension NodeReport {
         public var queue: Int
         /// The status of this server and of the nodes without rooms that reported to it.
         public var statuses: [NodeID: Status]
+        /// Nil if the server was never given a role, which is the same as `active`.
+        public var role: ServerRole?
 
         /// The limit of statuses: more than the balancers and scalers that report to one server.
         static let statusesMax = 256
@@ -67,6 +69,7 @@ extension NodeReport {
             }
             writer.count(pausedRooms)
             for (_, status) in sorted { status.encodeSupplement(to: &writer) }
+            if let role { writer.byte(role.code) }
             return writer.bytes
         }
 
@@ -91,6 +94,7 @@ extension NodeReport {
             // Older nodes do not send this field.
             if reader.remaining > 0 { pausedRooms = try reader.count(max: 1 << 31) }
             for node in nodes { try statuses[node]?.readSupplement(from: &reader) }
+            if reader.remaining > 0 { role = ServerRole(code: try reader.byte()) }
         }
     }
 }

@@ -11,9 +11,13 @@ internal import PlayerProtocol
 /// server with the most free capacity. When all servers are full, players wait in a queue and are
 /// told their position. A player who finds his seat taken keeps his place in the queue. The queue
 /// is not replicated: gateways ask again for each player without an answer.
+///
+/// Only tables in the region of the player's gateway count, while that region has free seats.
 public struct Lobby {
     private struct WaitingPlayer {
         var gateway: GatewayID
+        /// The region of the gateway; empty if it has none.
+        var region: String
         var session: SessionID
         /// The `quick` that has not been answered yet.
         var id: Int64?
@@ -78,7 +82,7 @@ public struct Lobby {
     /// - Returns: the frames to send, in order.
     public mutating func seek(
         _ session: SessionID, of gateway: GatewayID, id: Int64?, wasFull: Bool = false,
-        using generator: inout some RandomNumberGenerator
+        region: String = "", using generator: inout some RandomNumberGenerator
     ) -> [LobbyEffect] {
         guard !waiting.contains(where: { $0.session == session && $0.gateway == gateway }) else {
             return []
@@ -103,7 +107,8 @@ public struct Lobby {
             }
             lastTicket += 1
             waiting.append(
-                WaitingPlayer(gateway: gateway, session: session, id: id, ticket: lastTicket))
+                WaitingPlayer(
+                    gateway: gateway, region: region, session: session, id: id, ticket: lastTicket))
         }
         return assignSeats(using: &generator)
     }
@@ -170,7 +175,7 @@ public struct Lobby {
         announcePositions(&effects)
         var seated = 0
         for player in waiting {
-            guard let room = nextRoom(using: &generator) else { break }
+            guard let room = nextRoom(in: player.region, using: &generator) else { break }
             var vacancy = vacancies[room] ?? Vacancy(host: host(of: room))
             vacancy.reserved += 1
             vacancies[room] = vacancy
@@ -187,12 +192,17 @@ public struct Lobby {
     }
 
     /// The table that needs the fewest players, else a new one; nil if all servers are full.
-    private mutating func nextRoom(using generator: inout some RandomNumberGenerator) -> RoomCode? {
+    private mutating func nextRoom(
+        in region: String, using generator: inout some RandomNumberGenerator
+    ) -> RoomCode? {
         guard placement.hasSeats else { return nil }
         var open = vacancies.filter { $0.value.free > $0.value.reserved }
+        if !region.isEmpty, placement.hasSeats(in: region) {
+            open = open.filter { $0.value.host.flatMap(placement.region) == region }
+        }
         if let best = fullest(of: open), !hasSeat(best) { open = open.filter { hasSeat($0.key) } }
         guard let best = fullest(of: open) else {
-            return placement.newRoom(using: &generator) { _, isFull in !isFull }
+            return placement.newRoom(in: region, using: &generator) { _, isFull in !isFull }
         }
         if let host = host(of: best) { placement.takeSeat(at: host) }
         return best

@@ -30,7 +30,10 @@ extension RoomHost {
                 turn.effects.append(.closeMisbehavingLink(peer))
             }
         case .viewsRequested(let first, let last):
-            let views = map.views(from: first, through: last).prefix(PeerFrame.viewsMax)
+            // Version 0.1.0 would close the link on a regional view.
+            let views = map.views(from: first, through: last)
+                .filter { !$0.isRegional || !peers.levelOne.contains(peer) }
+                .prefix(PeerFrame.viewsMax)
             guard !views.isEmpty else { return }
             // Sent first, so that the peer never has a view without knowing whether it was
             // replicated.

@@ -105,6 +105,8 @@ final class RoomsLoop {
 
     func setWeightFactor(_ factor: UInt32) { server.reporter.weightFactor = factor }
 
+    func setRole(_ role: ServerRole) { run { $0.setRole(role, now: $1) } }
+
     /// Completes the promise at the end of the drain, with whether all rooms have left.
     func whenDrained(_ promise: EventLoopPromise<Bool>) {
         drainWaiters.append(promise)
@@ -129,9 +131,11 @@ final class RoomsLoop {
         if let view = snapshot.view { views.append(view) }
         let draining = snapshot.present.filter { $0.state == .draining }
             .map { ServerInstance(id: $0.id, instance: $0.instance) }
+        let regions = snapshot.members.reduce(into: [:]) { $0[$1.id] = $1.region }
         run {
             $0.updateCluster(
-                views: views, draining: Set(draining), seesMajority: snapshot.seesMajority, now: $1)
+                views: views, draining: Set(draining), seesMajority: snapshot.seesMajority,
+                regions: regions, now: $1)
         }
     }
 
@@ -189,7 +193,7 @@ final class RoomsLoop {
                 self?.run { $0.botMoved(action, for: request, now: $1) }
             }
         case .cancelBotMove(let room): botWorkers.cancel(room)
-        case .ready: gossip.update { if $0.state == .joining { $0.state = .ready } }
+        case .ready: gossip.update { [readiness = server.readiness] in readiness.apply(to: &$0) }
         case .fetchView(let number, let node): gossip.newerView(number, at: node)
         case .confirmAlive(let node): gossip.confirmAlive(node)
         case .sendLoadToLocalGateway(let load, let gateway): localGateways[gateway]?.record(load)

@@ -88,6 +88,11 @@ public final class RoomsService: RoomsPort {
         }
     }
 
+    /// Assigns a role to this node's server.
+    public func setRole(_ role: ServerRole) {
+        loop.execute { [state] in state.value.setRole(role) }
+    }
+
     /// Registers a gateway's event loop. Call this before it sends anything.
     public func register(_ gateway: GatewayID, _ port: any GatewayPort) {
         loop.execute { self.state.value.register(gateway, port) }

@@ -1,3 +1,4 @@
+internal import Core
 internal import DequeModule
 internal import Link
 
@@ -8,7 +9,10 @@ struct GatewayTable {
         case loss(of: GatewayID)
     }
 
-    private var connected: Set<GatewayID> = []
+    /// The node of each connected gateway.
+    private var nodes: [GatewayID: NodeID] = [:]
+    /// The region of each member.
+    var regions: [NodeID: String] = [:]
     /// The gateways that read only level 1 of the player protocol.
     private var levelOne: Set<GatewayID> = []
     /// The events that no turn has handled yet, in order.
@@ -17,15 +21,17 @@ struct GatewayTable {
     private var isBacklogScheduled = false
     private var outgoing = OutgoingFrames<GatewayID, RoomFrame>()
 
-    var sorted: [GatewayID] { connected.sorted { $0.rawValue < $1.rawValue } }
+    var sorted: [GatewayID] { nodes.keys.sorted { $0.rawValue < $1.rawValue } }
 
-    mutating func add(_ gateway: GatewayID, version: UInt16) {
-        connected.insert(gateway)
+    func region(of gateway: GatewayID) -> String { nodes[gateway].flatMap { regions[$0] } ?? "" }
+
+    mutating func add(_ gateway: GatewayID, on node: NodeID, version: UInt16) {
+        nodes[gateway] = node
         if version < ProtocolRange.extended { levelOne.insert(gateway) }
     }
 
     mutating func remove(_ gateway: GatewayID) {
-        connected.remove(gateway)
+        nodes[gateway] = nil
         levelOne.remove(gateway)
         backlog.append(.loss(of: gateway))
     }
@@ -74,7 +80,7 @@ struct GatewayTable {
     }
 
     private func route(to gateway: GatewayID) -> RoomServerEffect.GatewayRoute {
-        guard connected.contains(gateway) else { return .disconnected }
+        guard nodes[gateway] != nil else { return .disconnected }
         return gateway.link.map { .link($0) } ?? .local(gateway)
     }
 }

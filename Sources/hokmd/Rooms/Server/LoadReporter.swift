@@ -7,6 +7,9 @@ struct LoadReporter {
     private let weight: UInt32
     /// The scaler multiplies `weight` by it: 0 for a server whose release it rolls back.
     var weightFactor: UInt32 = 1
+    /// Nil until the server is given a role.
+    private(set) var role: ServerRole?
+    private let viewWeight: UInt32
     /// The latest measurements of this node.
     var ownReport: NodeReport?
     /// Links of scalers. They receive load reports, and each other's messages.
@@ -18,6 +21,20 @@ struct LoadReporter {
     init(settings: RoomSettings) {
         capacity = settings.capacity
         weight = settings.weight
+        viewWeight = settings.viewWeight
+        role = settings.startsOnStandby ? .standby : nil
+    }
+
+    /// Returns whether the role has changed.
+    mutating func assign(_ new: ServerRole) -> Bool {
+        defer { role = new }
+        return role != new
+    }
+
+    func readiness(servers: Int) -> ServerReadiness {
+        ServerReadiness(
+            isOnStandby: role == .standby,
+            weight: role?.viewWeight(usual: viewWeight, servers: servers))
     }
 
     mutating func addScaler(_ link: LinkID) { scalers.append(link) }
@@ -29,7 +46,11 @@ struct LoadReporter {
 
     /// The part of the load that the lobby needs to place players.
     func load(players: Int) -> NodeReport.Load {
-        NodeReport.Load(players: players, capacity: capacity, weight: weight &* weightFactor)
+        let weight = role?.reportedWeight(usual: weight) ?? weight
+        var load = NodeReport.Load(
+            players: players, capacity: capacity, weight: weight &* weightFactor)
+        load.role = role
+        return load
     }
 
     func load(of host: borrowing RoomHost, on node: NodeID, queueLength: Int) -> NodeReport.Load {

@@ -73,6 +73,8 @@ public struct RoomServer {
     public mutating func updateOwnRecord(
         instance number: UInt64, state: Metadata.State, now: Milliseconds
     ) {
+        // The role may have changed since the announcement that ended the joining.
+        if isJoining, state != .joining, reporter.role != nil { effects.append(.ready) }
         isJoining = state == .joining
         guard number > instance.instance else { return }
         effects.append(.adoptedInstance(number, rooms: host.roomCount))
@@ -88,8 +90,10 @@ public struct RoomServer {
     ///     next only if none is missing.
     ///   - draining: the present members that drain according to gossip.
     public mutating func updateCluster(
-        views: [View], draining: Set<ServerInstance>, seesMajority: Bool, now: Milliseconds
+        views: [View], draining: Set<ServerInstance>, seesMajority: Bool,
+        regions: [NodeID: String] = [:], now: Milliseconds
     ) {
+        gateways.regions = regions
         host.seesMajority = seesMajority
         if draining != host.draining {
             host.update(draining: draining, now: now)
@@ -123,6 +127,16 @@ public struct RoomServer {
         if isJoining, host.map.view != nil, awaitedServers.isEmpty { effects.append(.ready) }
     }
 
+    /// The announcement for a `ready` effect.
+    public var readiness: ServerReadiness { reporter.readiness(servers: host.map.servers.count) }
+
+    /// Takes the role that the scaler assigned.
+    public mutating func setRole(_ role: ServerRole, now: Milliseconds) {
+        guard reporter.assign(role) else { return }
+        if !isJoining { effects.append(.ready) }
+        reportLoad(now: now)
+    }
+
     /// Whether a draining server may stop: it holds no room or copy, or waiting would not help.
     ///
     /// - Parameter canHandOver: whether another server is present that can take over rooms.
@@ -132,7 +146,7 @@ public struct RoomServer {
 
     public mutating func linkUp(_ link: ServerLink, now: Milliseconds) {
         switch link.purpose {
-        case .gateway: register(GatewayID(link: link.id), version: link.version)
+        case .gateway: register(GatewayID(link: link.id), on: link.peer.id, version: link.version)
         case .scaler: reporter.addScaler(link.id)
         default:
             if let replaced = peers.connectedServer(link.peer.id) { lost(replaced, now: now) }
@@ -181,6 +195,7 @@ public struct RoomServer {
             effects.append(.sendToLocalScaler(message))
             sendToScalers(.scaler, encoded, except: link)
         case .weight(let factor): reporter.weightFactor = factor
+        case .role(let role): setRole(role, now: now)
         case .unknown: break
         }
     }
@@ -213,9 +228,10 @@ public struct RoomServer {
     // MARK: Gateways
 
     /// Adds an event loop of a gateway, and sends it this server's load.
-    public mutating func register(_ gateway: GatewayID, version: UInt16 = ProtocolRange.ours.newest)
-    {
-        gateways.add(gateway, version: version)
+    public mutating func register(
+        _ gateway: GatewayID, on node: NodeID? = nil, version: UInt16 = ProtocolRange.ours.newest
+    ) {
+        gateways.add(gateway, on: node ?? instance.id, version: version)
         send(load, to: gateway)
     }
 
@@ -265,7 +281,10 @@ public struct RoomServer {
         switch frame {
         case .seek(let session, let id, _, let wasFull):
             guard isLobbyHere else { return gateways.send(.moved(session), to: gateway) }
-            updateLobby { $0.seek(session, of: gateway, id: id, wasFull: wasFull, using: &$1) }
+            let region = gateways.region(of: gateway)
+            updateLobby {
+                $0.seek(session, of: gateway, id: id, wasFull: wasFull, region: region, using: &$1)
+            }
         case .abandon(let session):
             updateLobby { $0.abandon(session, of: gateway, using: &$1) }
         case .echo(let session, _, let isBinary, let payload):

@@ -33,7 +33,7 @@ public enum RoomServerEffect: Equatable, Sendable {
 
     // MARK: Gossip
 
-    /// This server can take rooms: change its state from `joining` to `ready`.
+    /// This server can take rooms, or has a new role: announce `RoomServer.readiness`.
     case ready
     /// That node has a newer view.
     case fetchView(UInt64, from: NodeID)

@@ -12,6 +12,7 @@ public enum ServerLinkMessage: Sendable {
     indirect case nodeReport(NodeReport, encoded: [UInt8])
     indirect case scaler(ScalerMessage, encoded: [UInt8])
     case weight(factor: UInt32)
+    case role(ServerRole)
     /// A frame of a newer version, which is ignored.
     case unknown
 
@@ -23,7 +24,9 @@ public enum ServerLinkMessage: Sendable {
         case .nodeReport:
             self = .nodeReport(try NodeReport(decoding: bytes), encoded: Self.array(bytes))
         case .scaler: self = .scaler(try ScalerMessage(decoding: bytes), encoded: Self.array(bytes))
-        case .weight: self = .weight(factor: try ServerWeight.decode(bytes))
+        case .weight:
+            let factor = try ServerWeight.decode(bytes)
+            self = try ServerRole.decode(bytes).map { .role($0) } ?? .weight(factor: factor)
         default: self = .unknown
         }
     }

@@ -36,20 +36,29 @@ extension ClusterState {
             servers.append(
                 Server(
                     member, inView: view?.server(id), rooms: recentLoad(id, Self.loadAgeMax)?.rooms,
-                    share: latestLoad(id).map { Double($0.capacity) * Double($0.weight) }))
+                    load: latestLoad(id)))
         }
     }
 }
 
 extension ClusterState.Server {
-    fileprivate init(_ member: some MemberRecord, inView: View.Server?, rooms: Int?, share: Double?)
-    {
+    fileprivate init(
+        _ member: some MemberRecord, inView: View.Server?, rooms: Int?, load: NodeReport.Load?
+    ) {
+        let metadata = member.metadata
+        // The view lists a server on standby as warming or draining, also for a moment after its
+        // role has changed.
+        let followsRole =
+            inView?.instance == member.incarnation.instance
+            && (metadata.isOnStandby || metadata.state == .ready && load?.role != nil)
         let state: State =
             switch member.status {
             case .left: .left
             case .failed: .failed
             case .alive, .suspect:
-                if member.metadata.state == .draining || inView?.state == .draining {
+                if followsRole {
+                    .ready
+                } else if metadata.state == .draining || inView?.state == .draining {
                     .draining
                 } else if let inView, inView.instance == member.incarnation.instance {
                     inView.state == .serving ? .ready : .warming
@@ -59,10 +68,15 @@ extension ClusterState.Server {
             }
         // Views contain a draining server until it has left. If it reports that it runs no room, it
         // may be ended, since it gets no new ones.
-        let isEmptied = inView?.state == .draining && rooms == 0
+        let isEmptied = inView?.state == .draining && rooms == 0 && !followsRole
         self.init(
             name: member.name, version: member.metadata.version, state: state,
             isInView: inView != nil && !isEmptied, rooms: rooms,
-            isCombined: member.metadata.modes != .server, share: share)
+            isCombined: member.metadata.modes != .server,
+            share: load.map { Double($0.capacity) * Double($0.weight) })
+        role = load?.role ?? (metadata.isOnStandby ? .standby : nil)
+        if let role {
+            isRoleInEffect = inView.map { role.isInEffect(for: $0, metadata: metadata) } ?? false
+        }
     }
 }

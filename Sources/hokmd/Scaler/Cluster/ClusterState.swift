@@ -1,5 +1,6 @@
 package import Core
 internal import Gossip
+package import Link
 
 /// The state of the cluster that the scaler decides on, as its own node sees it.
 package struct ClusterState: Equatable, Sendable {
@@ -26,6 +27,10 @@ package struct ClusterState: Equatable, Sendable {
         /// Its capacity in players times its weight: new players are distributed in this
         /// proportion. Nil until it has reported them.
         package var share: Double?
+        /// The role in its latest load report; nil if it was never given one.
+        package var role: ServerRole?
+        /// Whether the view has followed that role.
+        package var isRoleInEffect = true
 
         package init(
             name: String, version: String, state: State, isInView: Bool, rooms: Int? = nil,
@@ -49,7 +54,7 @@ package struct ClusterState: Equatable, Sendable {
             case joining
             /// In the view, but not serving yet.
             case warming
-            /// In the view, and serving.
+            /// In the view, and serving or on standby.
             case ready
             /// Draining according to the view or to the server itself.
             case draining

@@ -57,9 +57,11 @@ extension Target {
             swiftSettings: commonSettings)
     }
 
-    static func program(_ name: String, _ path: String, _ uses: [String]) -> Target {
+    static func program(
+        _ name: String, _ path: String, _ uses: [String], exclude: [String] = []
+    ) -> Target {
         executableTarget(
-            name: name, dependencies: uses.map(dependency), path: path,
+            name: name, dependencies: uses.map(dependency), path: path, exclude: exclude,
             swiftSettings: commonSettings)
     }
 
@@ -133,7 +135,8 @@ var tools: [Target] = [
 
     .program(
         "hokmd-bench", "Tools/bench",
-        ["CMalloc", "Gateway", "Load", "Policy", "ArgumentParser", "NIOWebSocket"]),
+        ["CMalloc", "Gateway", "Load", "Policy", "ArgumentParser", "NIOWebSocket"],
+        exclude: ["cluster", "peers"]),
 
     .module("FuzzTargets", "Tools/fuzz/Targets", ["Gateway", "Scaler", "Simulation"]),
 ]

@@ -29,7 +29,7 @@ DEBUG_FLAGS := $(if $(CI),-Xswiftc -whole-module-optimization -Xswiftc -num-thre
 BUILD_DEBUG = echo '$(DEBUG_FLAGS)' | cmp --silent - .build/flags || \
 	{ rm -rf .build/*/debug/*.build && mkdir -p .build && echo '$(DEBUG_FLAGS)' >.build/flags; } && \
 	swift build $(DEBUG_FLAGS)
-# More flags for `make run`, as in: make run FLAGS='--players 0.0.0.0:8080'
+# More flags for `make run` and the benchmarks, as in: make run FLAGS='--players 0.0.0.0:8080'
 FLAGS ?=
 
 # How long each parser is fuzzed, and how long fresh seeds are simulated.
@@ -42,7 +42,7 @@ RELEASED_PACKAGES ?= $(wildcard ../*/released/*/hokmd_*.deb)
 .PHONY: run test build-tests computing-tests waiting-tests end-to-end-tests other-tests external-tests FORCE \
 	upgrades ci debug optimised build-optimised computing build-fuzz simulate simulate-clusters profile fuzz conformance \
 	bench mutations release deb check-package check-docs example lint format clean dependencies package-dependencies test-dependencies \
-	image image-dependencies engines-dependencies
+	image image-dependencies engines-dependencies bench-dependencies bench-peers bench-moves budgets
 
 run: dependencies
 	@$(BUILD_DEBUG) --product hokmd
@@ -95,17 +95,18 @@ $(EXTERNAL_TESTS): FORCE
 	$@
 FORCE:
 
-# CI runs `make test`, the simulators, fuzzing, upgrades, the package in Debian 12 and the image (Debian 13).
+# CI runs `make test`, the simulators, fuzzing, upgrades, budgets, the package in Debian 12 and the image (Debian 13).
 # The simulators' new seeds are derived from the commit, so you can try them first:
 # `make simulate SIMULATE_COMMIT=HEAD`.
 #
 # Two jobs run at a time, and the CPU-bound one has the lowest priority: first the debug tests beside the
 # optimised build, then the end-to-end tests beside the simulators. The package test measures times, so it
 # runs alone.
-ci: test-dependencies package-dependencies lint
+ci: test-dependencies package-dependencies bench-dependencies lint
 	$(MAKE) --jobs=2 --output-sync=target debug optimised
 	BINARY=$(CURDIR)/$(BUILT)/hokmd $(MAKE) --jobs=2 --output-sync=target end-to-end-tests computing
 	BINARY=$(CURDIR)/$(BUILT)/hokmd $(MAKE) upgrades
+	Tools/bench/cluster/budgets $(BUILT)/hokmd
 	$(call check-package,$(BUILT)/hokmd,bookworm)
 	$(MAKE) ci-engines
 
@@ -150,11 +151,14 @@ mutations: dependencies
 
 # Records a new profile for release builds (docs/decisions/build-flags.md).
 PROFILING := .build/profiling
-profile: dependencies
-	$(BUILD) $(COMMON_FLAGS) --scratch-path $(PROFILING) --product hokmd-simulate \
-		-Xswiftc -Xfrontend -Xswiftc -ir-profile-generate \
-		-Xlinker -u__llvm_profile_runtime -Xlinker $$(packaging/profile runtime)
-	packaging/profile take $(PROFILING)/release/hokmd-simulate
+COUNTING := $(COMMON_FLAGS) --scratch-path $(PROFILING) -Xswiftc -Xfrontend -Xswiftc -ir-profile-generate \
+	-Xlinker --wrap=_exit -Xlinker $(CURDIR)/$(PROFILING)/profile-exit.o \
+	-Xlinker -u__llvm_profile_runtime -Xlinker $$(packaging/profile runtime)
+profile: bench-dependencies
+	mkdir -p $(PROFILING) && $(CC) -c -fPIC packaging/profile-exit.c -o $(PROFILING)/profile-exit.o
+	$(BUILD) $(COUNTING) --product hokmd-simulate
+	$(BUILD) $(COUNTING) --product hokmd
+	packaging/profile take $(PROFILING)/release
 
 build-fuzz:
 	export HOKMD_FUZZ=1 && $(BUILD_RELEASE) $(FUZZ)
@@ -178,6 +182,18 @@ release: dependencies
 bench: dependencies
 	$(BUILD_RELEASE) $(RELEASE_FLAGS) --product hokmd-bench
 	install -D -t artifacts $(OPTIMISED)/release/hokmd-bench
+
+# The balancer beside HAProxy and nginx. One row: make bench-peers FLAGS='--loads busy --schemes ws'
+bench-peers: bench-dependencies release
+	Tools/bench/peers/run $(PROGRAM) $(FLAGS)
+
+# The CPU time of a move with 10,000 players.
+bench-moves: bench-dependencies release
+	Tools/bench/cluster/moves $(PROGRAM) $(FLAGS)
+
+# Fails if a message costs more instructions or allocations than before. FLAGS=--update accepts them.
+budgets: bench-dependencies release
+	Tools/bench/cluster/budgets $(PROGRAM) $(FLAGS)
 
 # artifacts/hokmd_VERSION_amd64.deb, and its debug symbols beside it.
 deb: dependencies
@@ -255,5 +271,5 @@ clean:
 dependencies:
 	@packaging/install-build-dependencies
 
-package-dependencies test-dependencies image-dependencies engines-dependencies:
+package-dependencies test-dependencies image-dependencies engines-dependencies bench-dependencies:
 	@packaging/install-build-dependencies $(@:-dependencies=)

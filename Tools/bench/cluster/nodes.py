@@ -73,4 +73,5 @@ class Cluster:
     def start_players(self, balancer: Node, scheme: str, *flags: object) -> Process:
         """Starts `hokmd load burst` with these flags."""
         url = f"{scheme}://127.0.0.1:{balancer.port('players')}"
-        return self.workspace.start("players", [self.program, "load", "burst", "--url", url, "--insecure", *flags])
+        trust = ["--insecure"] if scheme == "wss" else []
+        return self.workspace.start("players", [self.program, "load", "burst", "--url", url, *trust, *flags])

@@ -27,6 +27,8 @@ public struct GossipOptions: Sendable {
     public var viewTiming = ViewTiming()
     /// The speed of this node's clock. Other components of the node must use the same.
     public var timeScale = TimeScale.real
+    /// Set if this process takes the node over from a running one.
+    package var inheritance: GossipInheritance?
 
     public init(name: String, cluster: String, listen: SeedAddress, keyring: Keyring) {
         self.name = name

@@ -229,6 +229,26 @@ public final class GossipService: Sendable {
         return try await promise.futureResult.get()
     }
 
+    // MARK: Handing over to a new process
+
+    /// Stops gossip, and returns when the write in progress is on disk; nil if gossip is closed.
+    package func suspend() async -> GossipSuspension? {
+        await withCheckedContinuation { continuation in
+            run { [pool] driver in
+                let suspension = GossipSuspension(driver)
+                pool.submit { _ in continuation.resume(returning: suspension) }
+                suspension.block(driver)
+            } orElse: {
+                continuation.resume(returning: nil)
+            }
+        }
+    }
+
+    /// Lets a process that has inherited the node write and vote, once the old one has retired.
+    package func beginVoting() {
+        run { $0.store.queue.isHeld = false }
+    }
+
     // MARK: Closing
 
     /// Leaves the cluster in an orderly way. The node announces that it is draining, waits at most
@@ -251,7 +271,8 @@ public final class GossipService: Sendable {
     public func close() async {
         let closed = eventLoop.submit { [driver] in
             driver.value.close()
-            return driver.value.store.directory
+            // Releasing a shared lock would release it for the other process too.
+            return driver.value.store.queue.isHeld ? nil : driver.value.store.directory
         }
         let state = try? await closed.get()
         failing.finish()

@@ -206,12 +206,14 @@ extension GossipDriver {
     }
 
     private func persist(_ promises: Promises, token: UInt64) {
-        guard let state = store.directory else {
+        let state = store.directory
+        store.promisesInMemory = promises
+        guard state != nil || store.queue.isHeld else {
             viewInputs.append(.persisted(token: token))
             return
         }
         store.queue.write(.promises) {
-            try state.save(promises)
+            try state?.save(promises)
         } report: { error in
             if let error {
                 self.log.error("promises not written", metadata: ["reason": "\(error)"])

@@ -193,7 +193,7 @@ final class GossipDriver {
     // MARK: Leaving and closing
 
     func depart(within drainTime: Duration, promise: EventLoopPromise<[String]>) {
-        guard !isClosed, departure == nil, !swim.isLeaving else {
+        guard !isClosed, departure == nil, !swim.isLeaving, !store.queue.isHeld else {
             promise.succeed([])
             return
         }

@@ -24,7 +24,7 @@ struct GossipStart: Sendable {
     ) throws(GossipError) {
         var options = options
         let state = try options.stateDirectory.map { path throws(GossipError) in
-            try StateDirectory(path: path)
+            try StateDirectory(path: path, lock: options.inheritance?.lock)
         }
         let owner = StateDirectory.Owner(
             name: options.name, cluster: options.cluster, hasKeyFile: options.keyFile != nil)
@@ -36,7 +36,8 @@ struct GossipStart: Sendable {
                     "key-file": former.hasKeyFile ? "yes" : "no",
                 ])
         }
-        let contents = try state?.load() ?? StateDirectory.Contents()
+        var contents = try state?.load() ?? StateDirectory.Contents()
+        options.inheritance?.complete(&contents)
         if contents.isDamaged {
             log.error("promises damaged", metadata: ["consequence": "this node is a new voter"])
         }
@@ -49,7 +50,7 @@ struct GossipStart: Sendable {
         } catch {
             throw .stateDirectory(path: options.stateDirectory ?? "", errno: error.errno)
         }
-        sockets = try Sockets(try options.listen.ownAddress())
+        sockets = try Sockets(try options.listen.ownAddress(), inheriting: options.inheritance)
         options.metadata.disk = options.isLaunched ? 0 : promises.disk
         var configuration = SWIMConfiguration(
             name: options.name, cluster: options.cluster,
@@ -77,7 +78,7 @@ struct GossipStart: Sendable {
         return OwnAddress(bound: bound).towards(seeds: options.numericSeeds, members: peers)
     }
 
-    private static var wallMicroseconds: UInt64 {
+    static var wallMicroseconds: UInt64 {
         var time = timespec()
         clock_gettime(CLOCK_REALTIME, &time)
         return UInt64(time.tv_sec) * 1_000_000 + UInt64(time.tv_nsec) / 1_000

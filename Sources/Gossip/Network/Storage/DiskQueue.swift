@@ -27,6 +27,8 @@ final class DiskQueue {
     private var waiting: [Job] = []
     private var isBusy = false
     private var isOutOfResources = false
+    /// Whether jobs wait, because the node's files belong to another process.
+    var isHeld = false { didSet { next() } }
 
     init(eventLoop: any EventLoop, pool: NIOThreadPool, log: Logger) {
         self.eventLoop = eventLoop
@@ -44,7 +46,7 @@ final class DiskQueue {
     }
 
     private func next() {
-        guard !isBusy, !waiting.isEmpty else { return }
+        guard !isBusy, !isHeld, !waiting.isEmpty else { return }
         // A vote waits for the promises. The other files are less urgent.
         let index = waiting.firstIndex { $0.kind == .promises } ?? 0
         let job = waiting.remove(at: index)

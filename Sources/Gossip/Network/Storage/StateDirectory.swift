@@ -1,5 +1,6 @@
 internal import Core
 internal import Glibc
+internal import Synchronization
 
 /// The files that a node keeps between restarts. A lock ensures that no other process uses them at
 /// the same time.
@@ -29,16 +30,18 @@ final class StateDirectory: Sendable {
     }
 
     private let path: String
-    private let lock: CInt
+    private let lock: Atomic<CInt>
 
     private static let promisesBytesMax = 64 * 1_024
     private static let peersMax = 64
 
     /// Creates the directory if necessary, and locks it.
-    init(path: String) throws(GossipError) {
+    ///
+    /// - Parameter inherited: the locked file of the process that this one takes over from.
+    init(path: String, lock inherited: CInt? = nil) throws(GossipError) {
         self.path = path
         try StateDirectory.makeFolder(path)
-        lock = open(path + "/lock", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
+        let lock = inherited ?? open(path + "/lock", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         guard lock >= 0 else { throw .stateDirectory(path: path + "/lock", errno: errno) }
         guard flock(lock, LOCK_EX | LOCK_NB) == 0 else {
             let code = errno
@@ -46,13 +49,22 @@ final class StateDirectory: Sendable {
             guard code == EWOULDBLOCK else { throw .stateDirectory(path: path, errno: code) }
             throw .stateDirectoryInUse(path: path)
         }
+        self.lock = Atomic(lock)
     }
 
-    deinit { close(lock) }
+    deinit { closeLock() }
+
+    var lockDescriptor: CInt { lock.load(ordering: .relaxed) }
+
+    /// Leaves the lock to the process that has inherited it, if there is one.
+    func closeLock() {
+        let descriptor = lock.exchange(-1, ordering: .relaxed)
+        if descriptor >= 0 { close(descriptor) }
+    }
 
     /// Releases the lock, so that another process can use the directory. Nothing may be written
     /// after this.
-    func release() { flock(lock, LOCK_UN) }
+    func release() { flock(lockDescriptor, LOCK_UN) }
 
     /// Renames the state of another member to `promises.old` and `peers.old`, so that this node
     /// starts without it.

@@ -8,12 +8,16 @@ final class StateWriter {
     let queue: DiskQueue
     private let log: Logger
     private var savedInstance: UInt64
+    /// The latest promises. Without a directory, a new process inherits these.
+    var promisesInMemory: Promises
 
     init(_ start: GossipStart, queue: DiskQueue) {
         directory = start.state
         self.queue = queue
         log = start.log
         savedInstance = start.configuration.instance
+        promisesInMemory = start.promises
+        queue.isHeld = start.options.inheritance != nil
     }
 
     func save(instance: UInt64) {

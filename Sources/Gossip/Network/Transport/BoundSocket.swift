@@ -30,6 +30,9 @@ package struct BoundSocket: Sendable {
     /// The caller must close it or pass it to a channel.
     package let descriptor: CInt
 
+    /// A socket that was bound before, by this process or another.
+    package init(adopting descriptor: CInt) { self.descriptor = descriptor }
+
     /// - Parameter open: creates a socket of a family and type, like socket(2).
     /// - Throws: `IOError` with the system's error number.
     package init(

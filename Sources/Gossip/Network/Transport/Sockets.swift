@@ -24,7 +24,14 @@ final class Sockets: @unchecked Sendable {
     private static let triesMax = 32
 
     /// Binds both sockets. Port 0 chooses a port that is free for both.
-    init(_ requested: Address) throws(GossipError) {
+    init(_ requested: Address, inheriting old: GossipInheritance? = nil) throws(GossipError) {
+        if let old {
+            datagrams = BoundSocket(adopting: old.descriptors[0])
+            streams = BoundSocket(adopting: old.descriptors[1])
+            address = Address(boundTo: old.descriptors[0]) ?? requested
+            sender = fcntl(old.descriptors[0], F_DUPFD_CLOEXEC, 0)
+            return
+        }
         var tries = 0
         while true {
             let datagrams = try Sockets.bound(.datagram, requested)
@@ -47,8 +54,7 @@ final class Sockets: @unchecked Sendable {
     /// Creates a new datagram socket after NIO has closed the old one.
     func rebindDatagrams() throws(GossipError) {
         // The duplicate keeps the port in use, so it must be closed first.
-        if sender >= 0 { close(sender) }
-        sender = -1
+        closeSender()
         datagrams = try Sockets.bound(.datagram, address)
         sender = fcntl(datagrams.descriptor, F_DUPFD_CLOEXEC, 0)
     }
@@ -57,7 +63,12 @@ final class Sockets: @unchecked Sendable {
         streams = try Sockets.bound(.stream, address)
     }
 
-    deinit { if sender >= 0 { close(sender) } }
+    func closeSender() {
+        if sender >= 0 { close(sender) }
+        sender = -1
+    }
+
+    deinit { closeSender() }
 
     /// Whether this socket can send to the address at all.
     func reaches(_ target: Address) -> Bool {

@@ -38,6 +38,16 @@ link: 0.0.0.0:7947
 # --zone ZONE, HOKMD_ZONE
 # zone: ZONE
 
+# The part of the world that this node is in: rooms run in the region of the balancer that opened
+# them. Region and zone together may have 31 characters.
+# --region REGION, HOKMD_REGION
+# region: REGION
+
+# The region that holds the copies of this server's rooms. With `other`, rooms survive the loss of
+# their region, and each move waits for a round trip between regions.
+# --region-copies same|other, HOKMD_REGION_COPIES
+region-copies: same
+
 # The file with the cluster's keys, one per line; the first one encrypts. `hokmd keygen` creates it.
 # Only its owner may read it, and its group if root owns it. SIGHUP reloads it.
 # --key-file FILE, HOKMD_KEY_FILE
@@ -129,6 +139,11 @@ replicas: 2
 # 1000.
 # --weight N, HOKMD_WEIGHT
 weight: 100
+
+# Join without taking rooms, until the scaler assigns some or no other server is left. The scaler
+# sets this for the servers that it launches in a rollout.
+# --standby true|false, HOKMD_STANDBY
+standby: false
 
 # The maximum number of player connections; more are refused with 503. From 1 to 1000000.
 # --connections-max N, HOKMD_CONNECTIONS_MAX

@@ -10,6 +10,8 @@ public enum GossipError: Error, Equatable, CustomStringConvertible {
     case stateDirectory(path: String, errno: Int32)
     /// Another process uses the directory.
     case stateDirectoryInUse(path: String)
+    /// A newer release stored state that this one can't read.
+    case newerState(path: String, release: String?)
     /// The cluster already has a node with this name.
     case nameTaken(String, at: String)
 
@@ -25,6 +27,10 @@ public enum GossipError: Error, Equatable, CustomStringConvertible {
             "state directory \(path): \(GossipError.text(errno))"
         case .stateDirectoryInUse(let path):
             "state directory \(path): another node uses it; each node needs one of its own"
+        case .newerState(let path, let release):
+            "\(path) was written by \(release.map { "hokmd \($0)" } ?? "a newer release") "
+                + "in a format that this release cannot read; run that release, or join the cluster "
+                + "with an empty state-dir"
         case .nameTaken(let name, let address):
             "a node named \(name) is in the cluster already, at \(address); choose another name with --name"
         }

@@ -42,9 +42,7 @@ public struct Promises: Equatable, Sendable {
     public init(decoding bytes: [UInt8]) throws(WireError) {
         guard bytes.count > Promises.checksumBytes else { throw .truncated }
         let body = Array(bytes.dropLast(Promises.checksumBytes))
-        guard Promises.checksum(body) == Array(bytes.suffix(Promises.checksumBytes)) else {
-            throw .badValue
-        }
+        guard Promises.isIntact(bytes) else { throw .badValue }
         var reader = WireReader(body.span.bytes)
         guard try reader.fixed(UInt32.self) == Promises.magic,
             try reader.byte() == Promises.format
@@ -60,6 +58,12 @@ public struct Promises: Equatable, Sendable {
         self.init(
             disk: disk, view: view,
             voter: Voter(number: number, promised: promised, accepted: accepted))
+    }
+
+    /// Distinguishes a file of a newer release from a damaged one, so every format MUST end with
+    /// this checksum.
+    static func isIntact(_ bytes: [UInt8]) -> Bool {
+        checksum(Array(bytes.dropLast(checksumBytes))) == Array(bytes.suffix(checksumBytes))
     }
 
     private static func checksum(_ bytes: [UInt8]) -> [UInt8] {

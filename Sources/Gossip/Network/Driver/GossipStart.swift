@@ -26,6 +26,7 @@ struct GossipStart: Sendable {
         let state = try options.stateDirectory.map { path throws(GossipError) in
             try StateDirectory(path: path, lock: options.inheritance?.lock)
         }
+        try state?.checkFormat(for: options.metadata.version)
         let owner = StateDirectory.Owner(
             name: options.name, cluster: options.cluster, hasKeyFile: options.keyFile != nil)
         if let former = try state?.claim(for: owner) {

@@ -32,6 +32,9 @@ final class StateDirectory: Sendable {
     private let path: String
     private let lock: Atomic<CInt>
 
+    /// The version of the directory's layout and of its text files. Release 0.1.0 stored none, and
+    /// has version 1 too.
+    private static let format = 1
     private static let promisesBytesMax = 64 * 1_024
     private static let peersMax = 64
 
@@ -66,6 +69,27 @@ final class StateDirectory: Sendable {
     /// after this.
     func release() { flock(lockDescriptor, LOCK_UN) }
 
+    /// Refuses state of a newer format, and otherwise stores the format and the release.
+    ///
+    /// It MUST be called before anything is written. To treat newer promises as damaged would cost
+    /// the cluster a voter with each node that goes back.
+    func checkFormat(for release: String) throws(GossipError) {
+        let stored = try lines("format").map(String.init)
+        let writer = stored.dropFirst().first.flatMap { $0 == release ? nil : $0 }
+        if let format = stored.first.flatMap({ Int($0) }), format > Self.format {
+            throw .newerState(path: path, release: writer)
+        }
+        let promises = try read("promises", bytesMax: Self.promisesBytesMax)
+        // The file and the views in it have versions of their own.
+        if let promises, Promises.isIntact(promises), (try? Promises(decoding: promises)) == nil {
+            throw .newerState(path: path + "/promises", release: writer)
+        }
+        guard stored != ["\(Self.format)", release] else { return }
+        // A node must also start on a full disk, and a missing file means the same format.
+        let text = "\(Self.format)\n\(release)\n"
+        try? AtomicFile.write(Array(text.utf8), to: path + "/format", mode: 0o600)
+    }
+
     /// Renames the state of another member to `promises.old` and `peers.old`, so that this node
     /// starts without it.
     ///
@@ -93,7 +117,7 @@ final class StateDirectory: Sendable {
 
     private func owner() throws(GossipError) -> Owner? {
         let lines = try lines("owner")
-        guard lines.count == 3 else { return nil }
+        guard lines.count >= 3 else { return nil }
         return Owner(
             name: String(lines[0]), cluster: String(lines[1]), hasKeyFile: lines[2] == "keys")
     }

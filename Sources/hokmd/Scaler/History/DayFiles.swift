@@ -23,6 +23,14 @@ struct DayFiles: Sendable {
         /// Twice the minutes of a day: after the clock was set back, some are recorded again.
         var bytesMax: Int { header.count + 2 * 1_440 * recordBytes }
 
+        /// The format of a file that a newer release wrote; nil for any other file.
+        func newerFormat(of bytes: [UInt8]) -> Int? {
+            // The format follows the magic number, and three more bytes end the header.
+            let place = header.count - 4
+            guard bytes.count > place, bytes.starts(with: header[..<place]) else { return nil }
+            return bytes[place] > header[place] ? Int(bytes[place]) : nil
+        }
+
         /// The complete records of a file, and how many were damaged. An incomplete record at the
         /// end is not counted as damage, since a crash may leave one.
         func decode<Record>(
@@ -60,7 +68,11 @@ struct DayFiles: Sendable {
     ) -> [Record] {
         let path = path(of: day)
         do throws(Fault) {
-            let (records, damaged) = layout.decode(try read(path), record)
+            let bytes = try read(path)
+            if let format = layout.newerFormat(of: bytes) {
+                throw Fault(path: path, reason: "it has format \(format) of a newer release")
+            }
+            let (records, damaged) = layout.decode(bytes, record)
             if damaged > 0 {
                 faults.append(Fault(path: path, reason: "\(damaged) minutes are damaged"))
             }
@@ -82,6 +94,10 @@ struct DayFiles: Sendable {
         let header = pread(descriptor, &start, start.count, 0)
         let end = lseek(descriptor, 0, SEEK_END)
         guard header >= 0, end >= 0 else { throw fault(path) }
+        if let format = layout.newerFormat(of: start) {
+            guard rename(path, "\(path).format-\(format)") == 0 else { throw fault(path) }
+            return try append(record, at: time)
+        }
         var bytes = record
         var place = 0
         if header == start.count, start == layout.header {

@@ -32,6 +32,9 @@ package final class ScalerService: Sendable {
             let store = try options.stateFolder.map { path throws(SystemFailure) in
                 try ScalerStore(path)
             }
+            if let file = try store?.putNewerStateAside() {
+                log.warning("state of a newer release put aside", metadata: ["file": "\(file)"])
+            }
             var machine = ScalerMachine(options.policy, settings: options.settings, at: .now)
             var minutes = MinuteTable()
             let records = options.stateFolder.map(RecordStore.init)

@@ -1,4 +1,5 @@
 internal import Glibc
+internal import JSON
 package import Policy
 
 /// Reads and writes the scaler's files in the state directory. Every call blocks on the disk, so
@@ -22,6 +23,19 @@ struct ScalerStore: Sendable {
     func state() -> ScalerState? {
         ProcFile.read("\(folder)/\(Self.stateFile)", bytesMax: ScalerLimits.stateBytesMax + 1)
             .flatMap { ScalerState(decoding: $0) }
+    }
+
+    /// Renames a state that has the format of a newer release, so that `save` does not replace it.
+    ///
+    /// - Returns: the file's new path; nil if there is no such state.
+    func putNewerStateAside() throws(SystemFailure) -> String? {
+        let path = "\(folder)/\(Self.stateFile)"
+        guard let bytes = ProcFile.read(path, bytesMax: ScalerLimits.stateBytesMax),
+            let format = (try? JSONValue.parse(bytes))?["format"]?.int, format > ScalerState.format
+        else { return nil }
+        let aside = "\(path).format-\(format)"
+        guard rename(path, aside) == 0 else { throw .last }
+        return aside
     }
 
     func save(_ state: [UInt8]) throws(SystemFailure) { try replace(Self.stateFile, with: state) }

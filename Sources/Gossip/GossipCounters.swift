@@ -4,8 +4,10 @@ public struct GossipCounters: Equatable, Sendable {
     public var bytesSent: UInt64 = 0
     public var packetsReceived: UInt64 = 0
     public var bytesReceived: UInt64 = 0
-    /// Packets that are too short or too long, or have another magic number or version.
+    /// Packets that are too short or too long, or have another magic number.
     public var packetsMalformed: UInt64 = 0
+    /// Packets of a version that this node can't read.
+    public var packetsOtherVersion: UInt64 = 0
     /// Packets that are corrupt, or sealed with an unknown key or for another cluster.
     public var packetsForeign: UInt64 = 0
     /// Packets that were received before.

@@ -73,6 +73,7 @@ final class Node: Sendable {
         switch event {
         case .up(let link):
             lines.yield("up \(link.peer.name) \(link.direction.rawValue) view \(link.peer.view)")
+        case .incompatible: break
         case .down(let link, let ending):
             lines.yield("down \(link.peer.name) \(link.direction.rawValue): \(ending)")
         case .frame(let type, let payload, let id, _):

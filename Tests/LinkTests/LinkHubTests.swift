@@ -132,10 +132,12 @@ import Testing
             try await a.dial(b)
             #expect(
                 await a.next()
-                    == "log link failed: no protocol version in common: we speak 1-2, they 3-4")
+                    == "log link failed: no protocol version in common with b: we speak 1-2, they 3-4"
+            )
             #expect(
                 await b.next()
-                    == "log link refused: no protocol version in common: we speak 3-4, they 1-2")
+                    == "log link refused: no protocol version in common with a: we speak 3-4, they 1-2"
+            )
         }
     }
 

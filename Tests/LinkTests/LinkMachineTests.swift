@@ -79,11 +79,11 @@ import Testing
         var other = listener(new)
         _ = one.secured(now: at(0))
         _ = other.secured(now: at(0))
-        let refusal = LinkEnding.versions(ours: new.protocols, theirs: old.protocols)
+        let refusal = LinkEnding.versions(ours: new.protocols, theirs: old.protocols, peer: "a")
         #expect(receive(&other, .hello, bytes(old), at: 1) == .end(refusal, sendHello: true))
-        let mirrored = LinkEnding.versions(ours: old.protocols, theirs: new.protocols)
+        let mirrored = LinkEnding.versions(ours: old.protocols, theirs: new.protocols, peer: "b")
         #expect(receive(&one, .hello, bytes(new), at: 2) == .end(mirrored))
-        #expect("\(mirrored)" == "no protocol version in common: we speak 1-2, they 3-4")
+        #expect("\(mirrored)" == "no protocol version in common with b: we speak 1-2, they 3-4")
     }
 
     @Test func `a peer with the wrong identity is refused`() {

@@ -150,6 +150,16 @@ public final class GossipService: Sendable {
         run { driver in driver.input { driver.swim.hint(id, now: $0) } }
     }
 
+    /// Reports that the node has no version of the link protocol in common with this one.
+    public func linkRefused(by node: String, ours: ClosedRange<UInt16>, theirs: ClosedRange<UInt16>)
+    {
+        run { driver in
+            driver.input { _ in
+                driver.versions.linkRefused(by: node, ours: ours, theirs: theirs, driver: driver)
+            }
+        }
+    }
+
     /// Reports that something was received from the node over a link.
     public func confirmAlive(_ id: NodeID) {
         run { driver in driver.input { _ in driver.viewInputs.append(.confirmAlive(id)) } }

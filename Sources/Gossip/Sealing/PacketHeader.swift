@@ -17,6 +17,7 @@ public struct PacketHeader: Equatable, Sendable {
     /// The number of bytes that sealing adds to a message.
     public static let overheadBytes = openBytes + nonceBytes + tagBytes
 
+    var version = PacketHeader.version
     public var keyID: UInt32
     public var sender: NodeID
     public var instance: UInt64
@@ -33,23 +34,28 @@ public struct PacketHeader: Equatable, Sendable {
     func write(into bytes: UnsafeMutableRawBufferPointer) {
         bytes[0] = PacketHeader.magic.0
         bytes[1] = PacketHeader.magic.1
-        bytes[2] = PacketHeader.version
+        bytes[2] = version
         bytes.storeBytes(of: keyID.littleEndian, toByteOffset: 3, as: UInt32.self)
         bytes.storeBytes(of: sender.rawValue.littleEndian, toByteOffset: 7, as: UInt64.self)
         bytes.storeBytes(of: instance.littleEndian, toByteOffset: 15, as: UInt64.self)
         bytes.storeBytes(of: sequence.littleEndian, toByteOffset: 23, as: UInt64.self)
     }
 
+    /// The version of a packet of any release; nil if the bytes are not a packet.
+    static func version(of packet: RawSpan) -> UInt8? {
+        guard packet.byteCount >= overheadBytes,
+            packet.unsafeLoad(as: (UInt8, UInt8).self) == magic
+        else { return nil }
+        return packet.unsafeLoad(fromByteOffset: 2, as: UInt8.self)
+    }
+
     /// Reads the header of a packet, which may contain anything. Returns nil if it is not a packet
-    /// of this protocol.
-    public init?(packet: RawSpan) {
-        guard packet.byteCount >= PacketHeader.overheadBytes else { return nil }
-        var reader = WireReader(packet)
+    /// of this version.
+    public init?(packet: RawSpan, version: UInt8 = PacketHeader.version) {
+        guard PacketHeader.version(of: packet) == version else { return nil }
+        self.version = version
+        var reader = WireReader(packet.extracting(3...))
         do throws(WireError) {
-            guard try reader.byte() == PacketHeader.magic.0,
-                try reader.byte() == PacketHeader.magic.1,
-                try reader.byte() == PacketHeader.version
-            else { return nil }
             keyID = try reader.fixed()
             sender = NodeID(rawValue: try reader.fixed())
             instance = try reader.fixed()

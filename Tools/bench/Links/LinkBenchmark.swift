@@ -97,6 +97,7 @@ private final class BatchSender {
         case .frame:
             outstanding -= 1
             if outstanding == 0 { send(hub) }
+        case .incompatible: break
         case .down(_, let ending): promise.fail(ending)
         }
     }

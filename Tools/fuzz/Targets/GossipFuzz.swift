@@ -5,6 +5,10 @@ import Simulation
 enum PacketFuzz {
     /// A decoded message must be equal after it was encoded and decoded again.
     static func decode(_ bytes: [UInt8]) {
+        if let notice = try? VersionNotice(decoding: bytes) {
+            let again = try? VersionNotice(decoding: notice.encode())
+            precondition(again == notice, "encoding changed a notice")
+        }
         var reader = WireReader(bytes.span.bytes)
         do throws(WireError) {
             while reader.remaining > 0 {

@@ -40,7 +40,12 @@ struct PacketOpener: Sendable {
         node.counters.packetsReceived += 1
         node.counters.bytesReceived += UInt64(packet.byteCount)
         guard packet.byteCount <= max, let header = PacketHeader(packet: packet) else {
-            node.counters.packetsMalformed += 1
+            switch PacketHeader.version(of: packet) {
+            case nil, PacketHeader.version: node.counters.packetsMalformed += 1
+            // The shell has already answered the notices of this cluster.
+            case VersionNotice.packetVersion: node.counters.packetsForeign += 1
+            default: node.counters.packetsOtherVersion += 1
+            }
             return .dropped
         }
         let place = node.peers.position(of: header.sender)

@@ -13,6 +13,8 @@ public struct SeedFinding: Equatable, Sendable {
         case hasOtherKey(UInt32)
         /// Like `refuses`, and the seed uses a key that this node has.
         case hasOtherClusterName
+        /// The seed belongs to this cluster, but reads only packets of other versions.
+        case hasOtherVersion(VersionConflict)
         /// The seed would admit this node, but no datagram arrives.
         case answersByStreamOnly
         /// Another node answers at the address that this node announces as its own.
@@ -26,7 +28,7 @@ public struct SeedFinding: Equatable, Sendable {
     /// Whether the seed certainly rejects this node.
     var isRefusal: Bool {
         switch outcome {
-        case .refuses, .hasOtherKey, .hasOtherClusterName, .hasOurAddress: true
+        case .refuses, .hasOtherKey, .hasOtherClusterName, .hasOtherVersion, .hasOurAddress: true
         case .unknownHost, .nothingListens, .silent, .answersByStreamOnly: false
         }
     }
@@ -45,6 +47,7 @@ extension SeedFinding: CustomStringConvertible {
             "\(seed) refuses this node: it uses the key \(Key.text(of: id)), which this node's key-file lacks"
         case .hasOtherClusterName:
             "\(seed) refuses this node: its cluster has another name; compare cluster"
+        case .hasOtherVersion(let conflict): "\(seed) refuses this node: \(conflict)"
         case .answersByStreamOnly:
             "\(seed) answers by TCP and not by UDP: let UDP through, both ways"
         case .hasOurAddress:
@@ -65,6 +68,7 @@ extension ClusterSnapshot {
             return "this node reaches other nodes, but they can't reach it at \(own.address): "
                 + "open that port for UDP, or set advertise to an address of this node"
         }
+        if let blockingConflict { return "incompatible versions: \(blockingConflict)" }
         return seedFindings.first(where: \.isRefusal)?.description
     }
 

@@ -100,6 +100,22 @@ final class SeedInquiry {
     private func probe(
         _ address: Address, driver: GossipDriver, _ report: @escaping (SeedFinding.Outcome?) -> Void
     ) {
+        request(inquiryPacket(driver: driver), to: address, driver: driver) { result in
+            let outcome = self.outcome(of: result, at: address, driver: driver)
+            guard outcome == .refuses, !driver.isClosed else { return report(outcome) }
+            // A seed that can't read this version of packets still answers a notice.
+            let notice = driver.versions.ownNotice(key: driver.swim.keyring.primary, driver: driver)
+            self.request(notice, to: address, driver: driver) { result in
+                let answer = try? driver.versions.receive(result.get(), driver: driver)
+                report(answer?.conflict.map { .hasOtherVersion($0) } ?? .refuses)
+            }
+        }
+    }
+
+    private func request(
+        _ packet: [UInt8], to address: Address, driver: GossipDriver,
+        _ report: @escaping (Result<[UInt8], any Error>) -> Void
+    ) {
         let answer = driver.eventLoop.makePromise(of: [UInt8].self)
         let limit = driver.options.timeScale.amount(SeedInquiry.answerMax)
         let timer = driver.eventLoop.assumeIsolated().scheduleTask(in: limit) {
@@ -107,12 +123,11 @@ final class SeedInquiry {
         }
         answer.futureResult.assumeIsolated().whenComplete { result in
             timer.cancel()
-            report(self.outcome(of: result, at: address, driver: driver))
+            report(result)
         }
         guard driver.transport.sockets.reaches(address), let target = address.socketAddress else {
             return answer.fail(ChannelError.connectTimeout(limit))
         }
-        let packet = inquiryPacket(driver: driver)
         let meter = driver.transport.sockets.meter
         ClientBootstrap(group: driver.eventLoop)
             .connectTimeout(limit)

@@ -29,6 +29,7 @@ final class GossipDriver {
     let transport: GossipTransport
     let discovery: AddressDiscovery
     let inquiry = SeedInquiry()
+    let versions = VersionWatch()
     let keys: KeyService
     let store: StateWriter
     let publisher: SnapshotPublisher
@@ -99,6 +100,10 @@ final class GossipDriver {
 
     /// Returns the answer to a stream request, or nil if it gets none.
     func answer(_ request: [UInt8], from source: Address) -> [UInt8]? {
+        if let key = versions.receive(request, driver: self)?.key {
+            flush()
+            return versions.ownNotice(key: key, driver: self)
+        }
         var reply: [UInt8] = []
         let isAnswered = swim.receive(
             request: request.span.bytes, from: source, now: now, into: &reply)
@@ -179,6 +184,7 @@ final class GossipDriver {
             nextAddressCheck = now.advanced(by: Self.addressCheckInterval)
             discovery.updateOwnAddress(now, driver: self)
             discovery.warnOfLoopback(now, driver: self)
+            versions.expire(now: now, driver: self)
             inquiry.inquire(now: now, driver: self)
         }
         flush()

@@ -26,6 +26,7 @@ struct RejectionLog {
         guard now >= next else { return nil }
         let counts: [(String, UInt64)] = [
             ("malformed", counters.packetsMalformed), ("foreign", counters.packetsForeign),
+            ("other-version", counters.packetsOtherVersion),
             ("undecodable", counters.packetsUndecodable),
             ("challenges-refused", counters.challengesRefused),
             ("outbox-overflows", counters.outboxOverflows),

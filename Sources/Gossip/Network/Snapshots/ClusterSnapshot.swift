@@ -22,6 +22,8 @@ public struct ClusterSnapshot: Sendable, Equatable {
     public var isKeyFileStale = false
     /// The address of a live node that has this node's name and so prevents it from joining.
     public var nameTakenBy: Address?
+    /// The nodes whose versions are incompatible with this node's.
+    public var versionConflicts: [VersionConflict] = []
     /// The reasons that this node has found why it can't join through its seeds.
     public var seedFindings: [SeedFinding] = []
     /// Whether this node knows present members of a cluster, but the packets that they send to it

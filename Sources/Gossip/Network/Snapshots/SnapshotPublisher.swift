@@ -46,6 +46,7 @@ final class SnapshotPublisher {
             isIsolated: driver.swim.isIsolated, hasJoined: driver.swim.hasJoined,
             isLeaving: driver.departure != nil || driver.swim.isLeaving,
             isKeyFileStale: driver.swim.isKeyFileStale, nameTakenBy: driver.nameTaken?.by,
+            versionConflicts: driver.versions.conflicts,
             seedFindings: driver.inquiry.findings, isUnreached: driver.inquiry.isUnreached)
     }
 }

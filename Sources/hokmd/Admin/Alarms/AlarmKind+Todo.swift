@@ -4,7 +4,7 @@ extension AlarmKind {
         switch self {
         case .isolated: "Check its network: UDP and TCP, both ways."
         case .nameTaken: "Stop one of the two nodes."
-        case .refused: "Correct the option that the reason names."
+        case .refused: "Correct the option or release that the reason names."
         case .noCluster: "Check join, bootstrap-expect, and the cluster's name and key."
         case .noQuorum: "Bring the missing voters back."
         case .noServers: "Start a server."
@@ -13,6 +13,7 @@ extension AlarmKind {
         case .serverReplaced: "Look for the reason in the log of each failed server."
         case .votingDisabled: "Repair the disk and start the node again."
         case .foundedApart: "To move it to this one, start it with an empty state-dir and join."
+        case .incompatibleVersion: "Run at most two consecutive releases in a cluster."
         case .roomsUnreplicated: "Start another server."
         case .roomsPaused: "Bring that server back. The rooms then continue by themselves."
         case .playersLockedOut: "Bring failed servers back, and check the balancers' links to them."

@@ -13,6 +13,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case nodeFailed = "node_failed"
     case votingDisabled = "mute_voter"
     case foundedApart = "founded_apart"
+    case incompatibleVersion = "incompatible_version"
     case roomsUnreplicated = "rooms_unreplicated"
     case roomsPaused = "rooms_paused"
     case playersLockedOut = "players_locked_out"
@@ -51,7 +52,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
             .scalerPlayersCollapsed, .noScaler, .scalerAtMaximum, .playersLockedOut:
             .critical
         case .answersSlow, .nodeFailed, .votingDisabled, .foundedApart, .roomsUnreplicated,
-            .policyRefused,
+            .policyRefused, .incompatibleVersion,
             .scalerNotSaved, .scalerTerminationsFail, .scalerDrainSlow, .scalerBadRelease,
             .scalerForeignInstances, .scalerBudgetSpent, .scalerBudgetBelowMinimum,
             .scalerFlapping, .scalerMetricsMissing:

@@ -150,6 +150,7 @@ package enum Collectors {
             ("malformed", counters.packetsMalformed), ("foreign", counters.packetsForeign),
             ("replayed", counters.packetsReplayed), ("former_life", counters.packetsFormerInstance),
             ("undecodable", counters.packetsUndecodable), ("unproven", counters.packetsUnproven),
+            ("other_version", counters.packetsOtherVersion),
             ("challenge_refused", counters.challengesRefused),
         ]
         let overflows: [(String, UInt64)] = [

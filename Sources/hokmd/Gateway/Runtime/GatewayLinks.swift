@@ -90,6 +90,7 @@ public final class GatewayLinks: ServerPort {
         guard let sessions else { return }
         switch event {
         case .up(let link): sessions.linkUp(link.node, version: link.version)
+        case .incompatible: break
         case .down(let link, _): sessions.linkDown(link.node)
         case .frame(let type, let payload, let link, let node):
             switch sessions.receive(type, payload.readableBytesSpan, from: node) {

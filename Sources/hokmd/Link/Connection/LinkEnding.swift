@@ -5,7 +5,7 @@ public enum LinkEnding: Error, Equatable, Sendable, CustomStringConvertible {
     case tls(TLSError)
     /// TLS was established, but no hello arrived in time.
     case noHello
-    case versions(ours: ProtocolRange, theirs: ProtocolRange)
+    case versions(ours: ProtocolRange, theirs: ProtocolRange, peer: String)
     case cluster(String)
     case wrongNode(String)
     /// The peer has this node's own name.
@@ -67,8 +67,8 @@ public enum LinkEnding: Error, Equatable, Sendable, CustomStringConvertible {
         case .unreachable(let reason): "unreachable: \(reason)"
         case .tls(let error): error.description
         case .noHello: "no hello in time"
-        case .versions(let ours, let theirs):
-            "no protocol version in common: we speak \(ours), they \(theirs)"
+        case .versions(let ours, let theirs, let peer):
+            "no protocol version in common with \(peer): we speak \(ours), they \(theirs)"
         case .cluster(let name): "the peer belongs to another cluster: \(name)"
         case .wrongNode(let name): "another node answers: \(name)"
         case .sameName: "the peer has this node's name"

@@ -133,7 +133,7 @@ extension LinkMachine {
 
     private func refusal(to peer: Hello) -> LinkEnding? {
         guard hello.protocols.common(with: peer.protocols) != nil else {
-            return .versions(ours: hello.protocols, theirs: peer.protocols)
+            return .versions(ours: hello.protocols, theirs: peer.protocols, peer: peer.name)
         }
         guard peer.cluster == hello.cluster else { return .cluster(peer.cluster) }
         guard peer.node != hello.node else { return .sameName }

@@ -20,5 +20,7 @@ public struct ProtocolRange: Equatable, Sendable, CustomStringConvertible {
         return version >= max(oldest, other.oldest) ? version : nil
     }
 
+    var versions: ClosedRange<UInt16> { oldest...newest }
+
     public var description: String { "\(oldest)-\(newest)" }
 }

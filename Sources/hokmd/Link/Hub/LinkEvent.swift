@@ -7,6 +7,8 @@ public enum LinkEvent {
     /// An established link has ended, and the frames sent on it may not have arrived. Gossip should
     /// probe the node, unless the ending is `closed` or `superseded`.
     case down(Link, LinkEnding)
+    /// No link was established, because the peer has no protocol version in common with this node.
+    case incompatible(peer: String, ProtocolRange)
     /// A frame. The payload is valid only during the call, so copy it to keep it.
     case frame(FrameType, ByteBuffer, on: LinkID, from: NodeID)
 }

@@ -235,6 +235,9 @@ extension LinkHub {
         registry.ended(connection.id, ending, now: now, using: &generator)
         if connection.role != .accepted { wake(at: registry.deadline) }
         counters.count(ending, role: connection.role, wasUp: link != nil)
+        if case .versions(_, let theirs, let peer) = ending {
+            onEvent(.incompatible(peer: peer, theirs))
+        }
         guard let link else { return log.failed(connection, ending, now: now) }
         log.down(link, ending)
         if let queries { queries.service.linkDown(link.id, hub: queries.hub) }
@@ -245,7 +248,7 @@ extension LinkHub {
 // MARK: - Hints for gossip
 
 extension LinkHub {
-    /// Informs gossip of a link that was established or lost.
+    /// Informs gossip of a link that was established, refused or lost.
     public func informGossip(_ event: LinkEvent, to gossip: GossipService) {
         switch event {
         case .up(let link):
@@ -254,6 +257,8 @@ extension LinkHub {
             }
         case .down(let link, let ending):
             pass(registry.probeAfterLinkLoss(to: link.node, ending), to: gossip)
+        case .incompatible(let peer, let theirs):
+            gossip.linkRefused(by: peer, ours: identity.protocols.versions, theirs: theirs.versions)
         case .frame: break
         }
     }

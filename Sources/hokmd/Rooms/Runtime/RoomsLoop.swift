@@ -145,6 +145,7 @@ final class RoomsLoop {
         case .up(let link):
             refreshOwnReport()
             run { $0.linkUp(ServerLink(link), now: $1) }
+        case .incompatible: break
         case .down(let link, _): run { $0.linkDown(ServerLink(link), now: $1) }
         case .frame(let type, let payload, let link, let node):
             do throws(WireError) {

@@ -130,6 +130,7 @@ final class ScalerLoop {
         hub.informGossip(event, to: gossip)
         switch event {
         case .up(let link): handle(.linkUp(link.node))
+        case .incompatible: break
         case .down(let link, _): handle(.linkDown(link.node))
         case .frame(let type, let payload, let link, let server):
             do throws(WireError) {

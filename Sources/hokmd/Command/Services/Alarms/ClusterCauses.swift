@@ -14,6 +14,14 @@ struct ClusterCauses {
 
     var all: [AlarmTracker.Cause] {
         membership + FailedNodes(snapshot: snapshot, replaced: replaced).causes + disks + rooms
+            + versions
+    }
+
+    private var versions: [AlarmTracker.Cause] {
+        guard let first = snapshot.versionConflicts.first else { return [] }
+        let nodes = snapshot.versionConflicts.map(\.node)
+        let summary = "This node cannot work with \(nodes.joined(separator: ", ")): \(first)."
+        return [.advising(.incompatibleVersion, summary, about: nodes)]
     }
 
     private var membership: [AlarmTracker.Cause] {

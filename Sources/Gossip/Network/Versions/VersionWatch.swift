@@ -1,0 +1,82 @@
+internal import Core
+internal import Logging
+
+/// Records the nodes whose versions are incompatible with this one, for the log, the alarms and
+/// the readiness check. Membership and views do not depend on it.
+final class VersionWatch {
+    /// A node that can't join repeats its notice every 5 s, and dials links every second.
+    private static let lifetime = Duration.seconds(15)
+
+    private var entries: [String: (conflict: VersionConflict, until: Instant)] = [:]
+
+    /// Sorted by the node's name.
+    var conflicts: [VersionConflict] { entries.values.map(\.conflict).sorted { $0.node < $1.node } }
+
+    // MARK: Gossip
+
+    func ownNotice(key: Key, driver: GossipDriver) -> [UInt8] {
+        VersionNotice(node: driver.options.name, release: driver.options.metadata.version)
+            .sealed(cluster: driver.options.cluster, key: key, using: &driver.generator)
+    }
+
+    /// Records the conflict that a notice shows. Returns nil unless it is a notice of this cluster.
+    func receive(_ packet: [UInt8], driver: GossipDriver) -> (conflict: VersionConflict?, key: Key)?
+    {
+        guard
+            let (notice, key) = VersionNotice.open(
+                packet, cluster: driver.options.cluster, keyring: driver.swim.keyring)
+        else { return nil }
+        guard !notice.versions.overlaps(VersionNotice.ownVersions) else { return (nil, key) }
+        let conflict = VersionConflict(
+            node: notice.node, layer: .gossip,
+            theirs: .init(release: notice.release, versions: notice.versions),
+            ours: .init(
+                release: driver.options.metadata.version, versions: VersionNotice.ownVersions))
+        record(conflict, driver: driver)
+        return (conflict, key)
+    }
+
+    // MARK: Links
+
+    /// A hello names no release, so it is taken from the member's record. If that has not arrived
+    /// yet, a later attempt to link records the conflict.
+    func linkRefused(
+        by node: String, ours: ClosedRange<UInt16>, theirs: ClosedRange<UInt16>,
+        driver: GossipDriver
+    ) {
+        guard let release = release(of: node, driver: driver) else { return }
+        let conflict = VersionConflict(
+            node: node, layer: .link, theirs: .init(release: release, versions: theirs),
+            ours: .init(release: driver.options.metadata.version, versions: ours))
+        record(conflict, driver: driver)
+    }
+
+    // MARK: Entries
+
+    /// Removes the conflicts that were not seen again, or whose node has another release by now.
+    func expire(now: Instant, driver: GossipDriver) {
+        for (node, entry) in entries {
+            let release = release(of: node, driver: driver) ?? entry.conflict.theirs.release
+            guard entry.until <= now || release != entry.conflict.theirs.release else { continue }
+            entries[node] = nil
+            driver.publisher.isChanged = true
+        }
+    }
+
+    /// Nil unless the node is a present member.
+    private func release(of node: String, driver: GossipDriver) -> String? {
+        guard let member = driver.swim.table[NodeID(name: node)]?.member, member.status.isPresent
+        else { return nil }
+        return member.metadata.version
+    }
+
+    private func record(_ conflict: VersionConflict, driver: GossipDriver) {
+        let former = entries[conflict.node]?.conflict
+        guard former != nil || entries.count < GossipLimits.membersMax else { return }
+        entries[conflict.node] = (conflict, driver.now.advanced(by: Self.lifetime))
+        guard conflict != former else { return }
+        driver.publisher.isChanged = true
+        driver.log.error(
+            "incompatible version", metadata: ["node": "\(conflict.node)", "reason": "\(conflict)"])
+    }
+}

@@ -37,18 +37,21 @@ package struct ClusterRun: FaultRun {
     ///   - interval: time between two faults; nil for the plan's own.
     ///   - scales: whether scalers launch and end servers.
     ///   - hasFriends: whether the tables have level 2 and house rules.
+    ///   - mixesVersions: whether half of the nodes have only version 1 of the link protocol.
     ///   - hasCipher: whether gossip is encrypted as in the product. Otherwise it only has a
     ///     checksum, which costs a twentieth of the time. The run is the same except for the
     ///     trace's hash.
     package init(
         seed: UInt64, minutes: Double = 1, interval: Duration? = nil, scales: Bool = false,
-        hasFriends: Bool = false, hasCipher: Bool = false, bug: InjectedClusterBug = .none,
+        hasFriends: Bool = false, mixesVersions: Bool = false, hasCipher: Bool = false,
+        bug: InjectedClusterBug = .none,
         reader: ((String) -> Void)? = nil
     ) {
         var random = Randomness(seed: seed)
         let clients = SimulatedPlayers(
             seed: random.next(), tables: random.pick(1...4),
-            areFriends: hasFriends || bug.isOfFriends, bug: bug, reader: reader)
+            areFriends: hasFriends || bug.isOfFriends,
+            mixesVersions: mixesVersions || bug == .versionIgnored, bug: bug, reader: reader)
         self.clients = clients
         let cloud =
             scales || bug.isOfScalers
@@ -83,7 +86,7 @@ package struct ClusterRun: FaultRun {
         BugSearch.first(in: seeds) { seed, hasBug in
             ClusterRun(
                 seed: seed, minutes: minutes, scales: bug.isOfScalers, hasFriends: bug.isOfFriends,
-                bug: hasBug ? bug : .none)
+                mixesVersions: bug == .versionIgnored, bug: hasBug ? bug : .none)
         }
     }
 

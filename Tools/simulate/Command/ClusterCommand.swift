@@ -13,6 +13,7 @@ struct ClusterCommand {
     let interval: Duration?
     let scales: Bool
     let hasFriends: Bool
+    let mixesVersions: Bool
     let hasCipher: Bool
     let bug: InjectedClusterBug
     let isTraced: Bool
@@ -32,7 +33,8 @@ struct ClusterCommand {
             let reader: ((String) -> Void)? = isTraced ? { print($0) } : nil
             var run = ClusterRun(
                 seed: seed, minutes: minutes, interval: interval, scales: scales,
-                hasFriends: hasFriends, hasCipher: hasCipher, bug: bug, reader: reader)
+                hasFriends: hasFriends, mixesVersions: mixesVersions, hasCipher: hasCipher,
+                bug: bug, reader: reader)
             let outcome = run.simulate()
             runs += 1
             received.merge(outcome.players.received, uniquingKeysWith: +)

@@ -47,6 +47,9 @@ struct Simulate: ParsableCommand {
     @Flag(help: "With --cluster: tables of level 2, with hosts, rematches and house rules.")
     var friends = false
 
+    @Flag(help: "With --cluster: each node starts with link protocol 1 or with the newest.")
+    var mixedVersions = false
+
     @Flag(help: "With --cluster: gossip is sealed as in the product, at a seventh more time.")
     var cipher = false
 
@@ -59,11 +62,15 @@ struct Simulate: ParsableCommand {
     var interval = 5.0
 
     mutating func run() throws {
+        guard !(friends && mixedVersions) else {
+            throw ValidationError("--friends needs protocol 2 on all nodes; omit --mixed-versions")
+        }
         if cluster || findBugs {
             try ClusterCommand(
                 seeds: seeds, first: seed ?? UInt64.random(in: 1...(1 << 40)), seconds: seconds,
                 minutes: minutes, interval: interval > 0 ? .seconds(interval) : nil,
-                scales: scaling, hasFriends: friends, hasCipher: cipher,
+                scales: scaling, hasFriends: friends, mixesVersions: mixedVersions,
+                hasCipher: cipher,
                 bug: chosenBug(or: InjectedClusterBug.none), isTraced: trace
             ).run(findsBugs: findBugs)
             return

@@ -119,8 +119,8 @@ final class GatewayActor {
         performEffects(now)
     }
 
-    func linkUp(_ node: NodeID, now: Instant) {
-        gateway.linkUp(node, now: now)
+    func linkUp(_ node: NodeID, version: UInt16, now: Instant) {
+        gateway.linkUp(node, version: version, now: now)
         performEffects(now)
     }
 

@@ -14,6 +14,8 @@ final class NodeLinks {
         let purpose: LinkPurpose
         /// The instance number of the peer.
         let instance: UInt64
+        /// The protocol version that both sides use.
+        var version: UInt16
     }
 
     enum Event: Equatable {
@@ -65,6 +67,7 @@ final class NodeLinks {
 
     private static let timing = LinkTiming()
 
+    let protocols: ProtocolRange
     private let own: NodeID
     private let listeningHub: Hub
     private let diallingHubs: [Hub]
@@ -78,7 +81,8 @@ final class NodeLinks {
     private(set) var nextDeadline = Instant.never
 
     /// - Parameter purposes: the node dials every server once for each of these.
-    init(own: NodeID, instance: UInt64, purposes: [LinkPurpose]) {
+    init(own: NodeID, instance: UInt64, purposes: [LinkPurpose], protocols: ProtocolRange = .ours) {
+        self.protocols = protocols
         self.own = own
         diallingHubs = purposes.map { Hub($0, instance: instance) }
         listeningHub = diallingHubs.first { $0.purpose == .node } ?? Hub(.node, instance: instance)
@@ -253,17 +257,22 @@ final class NodeLinks {
 
     private func sendHello(of hub: Hub, on link: WorldLinkID) {
         let hello = SimulatedHello(
-            purpose: hub.purpose, instance: hub.registry.instance, view: hub.registry.view)
+            purpose: hub.purpose, instance: hub.registry.instance, view: hub.registry.view,
+            protocols: protocols)
         effects.append(.send(link, hello.bytes))
     }
 
     private func establish(_ connection: Connection, on link: WorldLinkID, _ hello: SimulatedHello)
     {
         let hub = connection.hub
+        guard let version = protocols.common(with: hello.protocols) else {
+            preconditionFailure("all simulated nodes support the oldest version")
+        }
         if !connection.isDialled { sendHello(of: hub, on: link) }
         let route = Route(
             id: link, node: connection.node, isDialled: connection.isDialled,
-            purpose: connection.isDialled ? hub.purpose : hello.purpose, instance: hello.instance)
+            purpose: connection.isDialled ? hub.purpose : hello.purpose, instance: hello.instance,
+            version: version)
         connection.state = .up(route)
         pending.removeAll { $0 === connection }
         routes.append(route)

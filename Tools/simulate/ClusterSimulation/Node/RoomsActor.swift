@@ -61,7 +61,9 @@ final class RoomsActor {
     // MARK: Events
 
     func use(_ tokens: SeatTokens) { run { $0.use(tokens) } }
-    func register(_ gateway: GatewayID) { run { $0.register(gateway) } }
+    func register(_ gateway: GatewayID, version: UInt16) {
+        run { $0.register(gateway, version: version) }
+    }
     func reportLoad(now: Milliseconds) { run { $0.reportLoad(now: now) } }
 
     func wake(now: Milliseconds) {

@@ -6,8 +6,10 @@ struct SimulatedHello {
     var purpose: LinkPurpose
     var instance: UInt64
     var view: UInt64
+    var protocols = ProtocolRange.ours
 
-    init(purpose: LinkPurpose, instance: UInt64, view: UInt64) {
+    init(purpose: LinkPurpose, instance: UInt64, view: UInt64, protocols: ProtocolRange) {
+        self.protocols = protocols
         self.purpose = purpose
         self.instance = instance
         self.view = view
@@ -20,6 +22,7 @@ struct SimulatedHello {
             purpose = LinkPurpose(rawValue: try reader.byte())
             instance = try reader.varint()
             view = try reader.varint()
+            if reader.remaining > 0 { protocols.newest = try reader.fixed() }
         } catch { return nil }
     }
 
@@ -29,6 +32,7 @@ struct SimulatedHello {
         writer.byte(purpose.rawValue)
         writer.varint(instance)
         writer.varint(view)
+        if protocols != .ours { writer.fixed(protocols.newest) }
         return writer.bytes
     }
 }

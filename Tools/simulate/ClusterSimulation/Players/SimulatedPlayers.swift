@@ -15,6 +15,8 @@ package final class SimulatedPlayers: ExternalClients {
     let bug: InjectedClusterBug
     /// Whether the tables have level 2.
     let areFriends: Bool
+    /// Whether some nodes have only version 1 of the link protocol.
+    let mixesVersions: Bool
     let capacity = 200
     /// How many servers hold each room.
     let replicas: Int
@@ -59,12 +61,14 @@ package final class SimulatedPlayers: ExternalClients {
     static let lostRoomWaitMax = Duration.seconds(640)
 
     package init(
-        seed: UInt64, tables count: Int, areFriends: Bool = false, bug: InjectedClusterBug = .none,
+        seed: UInt64, tables count: Int, areFriends: Bool = false, mixesVersions: Bool = false,
+        bug: InjectedClusterBug = .none,
         reader: ((String) -> Void)? = nil
     ) {
         generator = Randomness(seed: seed)
         self.bug = bug
         self.areFriends = areFriends
+        self.mixesVersions = mixesVersions
         self.reader = reader
         replicas = generator.chance(0.2) ? 3 : 2
         oracle = RoomOracle(replicas: replicas, hasLevelTwo: areFriends)

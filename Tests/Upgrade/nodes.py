@@ -35,6 +35,7 @@ class Node:
         self.folder, self.name, self.mode, self.seed = folder, name, mode, seed
         self.flags, self.token = flags, token
         self.ports: dict[str, int] = {}
+        self.environment = {"PATH": os.environ["PATH"], "SWIFT_BACKTRACE": "enable=no"}
         self.process = None
 
     def start(self, binary: str) -> None:
@@ -49,8 +50,7 @@ class Node:
         for port in ("gossip", "link", "admin") + (("players",) if self.mode == "balancer" else ()):
             words += [f"--{port}", self.address(port) if port in self.ports else "127.0.0.1:0"]
         with open(log, "ab") as output:
-            self.process = subprocess.Popen(
-                words, stdout=output, stderr=output, env={"PATH": os.environ["PATH"], "SWIFT_BACKTRACE": "enable=no"})
+            self.process = subprocess.Popen(words, stdout=output, stderr=output, env=self.environment)
 
         def listening() -> bool:
             assert self.process.poll() is None, f"{self.name} ended:\n{self.text(before)}"
@@ -88,6 +88,10 @@ class Node:
         status, text = self.request(path)
         return json.loads(text) if status == 200 else None
 
+    def metric(self, name: str) -> float:
+        """The sum of the series that begin with `name`."""
+        return sum(float(line.split()[-1]) for line in self.request("/metrics")[1].splitlines() if line.startswith(name))
+
     def is_ready(self) -> bool:
         return self.request("/readyz")[0] == 200
 
@@ -113,6 +117,47 @@ def agree(nodes: list[Node]) -> bool:
     """Whether every node is ready, sees all others, and none is short of copies of its rooms."""
     names = {node.name for node in nodes}
     return all(node.is_ready() and members(node) == names for node in nodes)
+
+
+def unpack(package: str, folder: str) -> str:
+    """Extracts a release's package, and returns the path of its program."""
+    subprocess.run(["dpkg-deb", "-x", package, folder], check=True)
+    return f"{folder}/usr/bin/hokmd"
+
+
+def release(program: str) -> str:
+    return subprocess.check_output([program, "--version"], text=True).strip()
+
+
+class Players:
+    """A load generator whose players stay in matches until `finish`."""
+
+    def __init__(self, program: str, url: str, count: int, flags: Sequence[str] = ()) -> None:
+        self.process = subprocess.Popen(
+            [program, "load", "ramp", "--url", url, "--players", f"1-{count}", "--duration", "1s",
+             "--plateau", "10m", "--think", "100ms..300ms", "--json", *flags],
+            stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
+
+    def __enter__(self) -> "Players":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.process.kill()
+        self.process.wait()
+
+    def finish(self) -> dict[str, Any]:
+        """Returns the report. The generator's referee must have found nothing wrong."""
+        self.process.send_signal(signal.SIGINT)
+        report = json.loads(self.process.communicate(timeout=PATIENCE)[0])
+        assert self.process.returncode == 0, json.dumps(report, indent=1)[:4000]
+        return report
+
+
+def summary(report: dict[str, Any]) -> str:
+    event = report["latency"]["event"]
+    return (f"{report['players']} players, {report['moves']} moves, {report['lost_moves']} lost, "
+            f"{report['closed_sockets']} sockets closed; move to event p50 {event['p50_ms']} ms, "
+            f"p99 {event['p99_ms']} ms, at most {event['max_ms']} ms")
 
 
 def write_secret(path: str, text: str) -> None:

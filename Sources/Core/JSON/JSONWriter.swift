@@ -34,14 +34,36 @@ public struct JSONWriter: Sendable {
         close(UInt8(ascii: "]"))
     }
 
-    /// Writes the key of a member. Its value must follow.
+    /// Writes the key of a member, which must need no escapes. Its value must follow.
     public mutating func key(_ name: StaticString) {
-        separate()
-        bytes.append(UInt8(ascii: "\""))
-        name.withUTF8Buffer { escape($0) }
-        bytes.append(UInt8(ascii: "\""))
-        bytes.append(UInt8(ascii: ":"))
-        needsComma = false
+        name.withUTF8Buffer { quote($0, isKey: true) }
+    }
+
+    /// Writes a string that needs no escapes.
+    public mutating func word(_ text: StaticString) {
+        text.withUTF8Buffer { quote($0, isKey: false) }
+    }
+
+    /// Writes a string of two ASCII characters that need no escapes.
+    public mutating func word(_ first: UInt8, _ second: UInt8) {
+        withUnsafeBytes(of: (first, second)) {
+            quote($0.assumingMemoryBound(to: UInt8.self), isKey: false)
+        }
+    }
+
+    /// Checks the array's capacity and uniqueness once, instead of once for each part.
+    private mutating func quote(_ text: UnsafeBufferPointer<UInt8>, isKey: Bool) {
+        bytes.append(addingCapacity: text.count + 4) { [needsComma] output in
+            if needsComma { output.append(UInt8(ascii: ",")) }
+            output.append(UInt8(ascii: "\""))
+            for byte in text {
+                assert(Self.isPlain(byte), "keys and words are not escaped")
+                output.append(byte)
+            }
+            output.append(UInt8(ascii: "\""))
+            if isKey { output.append(UInt8(ascii: ":")) }
+        }
+        needsComma = !isKey
     }
 
     /// Writes a key that is only known at run time. Its value must follow.
@@ -84,19 +106,21 @@ public struct JSONWriter: Sendable {
     public mutating func int(_ value: UInt64) { digits(value) }
 
     private mutating func digits(_ value: some FixedWidthInteger) {
-        separate()
-        if value < 0 { bytes.append(UInt8(ascii: "-")) }
-        var (first, rest) = (bytes.count, value.magnitude)
-        repeat {
-            let (quotient, digit) = rest.quotientAndRemainder(dividingBy: 10)
-            bytes.append(UInt8(ascii: "0") + UInt8(truncatingIfNeeded: digit))
-            rest = quotient
-        } while rest > 0
-        var last = bytes.count - 1
-        while first < last {
-            bytes.swapAt(first, last)
-            first += 1
-            last -= 1
+        // A digit holds more than three bits. The rest is for rounding, the comma and the sign.
+        bytes.append(addingCapacity: value.bitWidth / 3 + 3) { [needsComma] output in
+            if needsComma { output.append(UInt8(ascii: ",")) }
+            if value < 0 { output.append(UInt8(ascii: "-")) }
+            var (first, rest) = (output.count, value.magnitude)
+            repeat {
+                output.append(UInt8(ascii: "0") + UInt8(truncatingIfNeeded: rest % 10))
+                rest /= 10
+            } while rest > 0
+            var last = output.count - 1
+            while first < last {
+                output.swapAt(first, last)
+                first += 1
+                last -= 1
+            }
         }
         needsComma = true
     }
@@ -152,7 +176,7 @@ public struct JSONWriter: Sendable {
         var (start, index) = (0, 0)
         while index < text.count {
             let byte = text[index]
-            if byte >= 0x20, byte != UInt8(ascii: "\""), byte != UInt8(ascii: "\\"), byte != 0xE2 {
+            if Self.isPlain(byte) {
                 index += 1
                 continue
             }
@@ -197,6 +221,11 @@ public struct JSONWriter: Sendable {
         for shift: UInt16 in [12, 8, 4, 0] {
             bytes.append(Self.hexDigit(UInt8(truncatingIfNeeded: unit >> shift & 0xF)))
         }
+    }
+
+    /// Whether a byte never begins a character that is escaped.
+    private static func isPlain(_ byte: UInt8) -> Bool {
+        byte >= 0x20 && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\") && byte != 0xE2
     }
 
     private static func hexDigit(_ value: UInt8) -> UInt8 {

@@ -5,21 +5,24 @@ extension ClientMessage {
     /// Parses one text frame. It allocates only the strings that the message holds.
     public init(json bytes: RawSpan) throws(ClientMessageError) {
         var head = MessageHead()
+        let scanner: JSONScanner
         do throws(JSONError) {
-            let scanner = try JSONScanner(bytes)
+            scanner = try JSONScanner(bytes)
             guard scanner.kind == .object else { throw JSONError.notAnInteger(at: 0) }
             try head.read(scanner)
         } catch {
             throw ClientMessageError(id: head.id, code: error.isSyntax ? .badJSON : .badMessage)
         }
         do throws(ErrorCode) {
-            self = try Self.message(head, bytes)
+            self = try Self.message(head, bytes, scanner)
         } catch {
             throw ClientMessageError(id: head.id, code: error)
         }
     }
 
-    private static func message(_ head: MessageHead, _ bytes: RawSpan) throws(ErrorCode) -> Self {
+    private static func message(_ head: MessageHead, _ bytes: RawSpan, _ scanner: JSONScanner)
+        throws(ErrorCode) -> Self
+    {
         guard let type = head.type, let kind = ClientMessageKind(word: type) else {
             throw .unknownType
         }
@@ -28,7 +31,7 @@ extension ClientMessage {
         do throws(JSONError) {
             if kind.entersRoom { profile = try ClientProfile(json: bytes) }
             fields.level = profile.level
-            try fields.read(try JSONScanner(bytes), for: kind)
+            try fields.read(scanner, for: kind)
         } catch { throw .badMessage }
         return Self(id: head.id, body: try fields.body(kind), profile: profile)
     }

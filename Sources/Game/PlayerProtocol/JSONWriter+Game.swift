@@ -5,7 +5,7 @@ internal import JSON
 extension JSONWriter {
     mutating func type(_ name: StaticString) {
         key("type")
-        string("\(name)")
+        word(name)
     }
 
     mutating func seat(_ name: StaticString, _ seat: Seat?) {
@@ -29,7 +29,7 @@ extension JSONWriter {
 
     mutating func card(_ card: Card) {
         let (rank, suit) = card.ascii
-        raw([UInt8(ascii: "\""), rank, suit, UInt8(ascii: "\"")])
+        word(rank, suit)
     }
 
     mutating func cards(_ name: StaticString, _ cards: CardSet) {

@@ -77,7 +77,7 @@ extension Position {
         let hand = Hand(
             number: handNumber, hakem: hakem, seed: identity.secret.subkey(handNumber),
             room: identity.room, variant: identity.variant)
-        phase = .choosingTrump(hand)
+        enter(.choosingTrump(hand))
         return [
             .hakem(hakem, draw: draw),
             .deal(hand: handNumber, commitment: hand.commitment),
@@ -99,7 +99,7 @@ extension Position {
         case .choosingTrump(var hand):
             guard seat == hand.hakem else { throw .notTheHakem }
             hand.name(trump: suit)
-            phase = .playing(hand)
+            enter(.playing(hand))
             return [.trump(seat, suit)] + hand.cardsEvents + turnEvent(identity)
         }
     }
@@ -110,7 +110,7 @@ extension Position {
         if case .over = phase { throw .matchOver }
         guard var hand else { throw .notStarted }
         var events = try hand.apply(move, by: seat)
-        phase = hand.turnKind == .trump ? .choosingTrump(hand) : .playing(hand)
+        enter(hand.turnKind == .trump ? .choosingTrump(hand) : .playing(hand))
         if let offer = hand.offer { events.append(.house(hand.turn, .offer(offer))) }
         return events + turnEvent(identity)
     }
@@ -125,15 +125,14 @@ extension Position {
         case .playing(var hand):
             try hand.check(card, by: seat)
             let winner = hand.play(card)
-            phase = .playing(hand)
-            var events: [Event] = [.played(seat, card)]
-            if let winner {
-                events.append(.trick(winner: winner, tricks: hand.tricks))
-                if let team = hand.winner {
-                    return events + end(hand, wonBy: team, identity)
-                }
+            enter(.playing(hand))
+            guard let next = turn(limitMilliseconds: identity.turnMilliseconds) else {
+                preconditionFailure("a running hand has a turn")
             }
-            return events + turnEvent(identity)
+            guard let winner else { return [.played(seat, card), .turn(next)] }
+            let trick = Event.trick(winner: winner, tricks: hand.tricks)
+            guard let team = hand.winner else { return [.played(seat, card), trick, .turn(next)] }
+            return [.played(seat, card), trick] + end(hand, wonBy: team, identity)
         }
     }
 
@@ -149,7 +148,7 @@ extension Position {
                 winner: team, points: points, kot: kot, score: score, room: identity.room,
                 hand: hand.number, seed: identity.secret.subkey(hand.number)))
         guard score[team] < identity.options.target else {
-            phase = .over(winner: team)
+            enter(.over(winner: team))
             return [result, .match(winner: team, score: score)]
         }
         let next = identity.variant.nextHakem(after: hand.hakem, winner: team)

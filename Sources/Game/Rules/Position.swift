@@ -4,15 +4,18 @@
 /// `apply` is a pure function: it reads no clock and draws no random numbers. All deals follow from
 /// the room's secret in `TableIdentity`.
 public struct Position: Sendable {
+    /// The hand is boxed, because Swift copies the payload for each test of the case.
     public enum Phase: Sendable {
         case waiting
-        case choosingTrump(Hand)
-        case playing(Hand)
+        indirect case choosingTrump(Hand)
+        indirect case playing(Hand)
         case over(winner: Team)
     }
 
     public internal(set) var seats: InlineArray<4, Occupant?> = InlineArray(repeating: nil)
-    public internal(set) var phase = Phase.waiting
+    public private(set) var phase = Phase.waiting
+    /// Follows from `phase`, and has no time limit. It is stored because a move reads it six times.
+    private(set) var currentTurn: Turn?
     public internal(set) var score: TeamCounts
     /// The hakem of the current hand, or of the last one.
     public internal(set) var hakem: Seat?
@@ -43,24 +46,23 @@ public struct Position: Sendable {
         }
     }
 
-    public var isRunning: Bool {
-        switch phase {
-        case .choosingTrump, .playing: true
-        case .waiting, .over: false
-        }
-    }
+    public var isRunning: Bool { currentTurn != nil }
 
     /// The seat that must act now, if any.
     public func turn(limitMilliseconds: Int?) -> Turn? {
+        currentTurn?.limited(to: limitMilliseconds)
+    }
+
+    mutating func enter(_ phase: Phase) {
+        self.phase = phase
         switch phase {
         case .choosingTrump(let hand), .playing(let hand):
-            Turn(
-                seat: hand.turn, kind: hand.turnKind,
-                mark: TurnMark(
-                    hand: hand.number,
-                    ply: hand.turnKind == .play ? hand.ply : hand.houseMoves.count),
-                limitMilliseconds: limitMilliseconds)
-        case .waiting, .over: nil
+            let kind = hand.turnKind
+            let ply = kind == .play ? hand.ply : hand.houseMoves.count
+            currentTurn = Turn(
+                seat: hand.turn, kind: kind, mark: TurnMark(hand: hand.number, ply: ply),
+                limitMilliseconds: nil)
+        case .waiting, .over: currentTurn = nil
         }
     }
 }

@@ -7,4 +7,8 @@ public struct Turn: Hashable, Sendable {
     public var mark: TurnMark
     /// The time for the whole turn, not what is left of it; `nil` without a limit.
     public var limitMilliseconds: Int?
+
+    func limited(to milliseconds: Int?) -> Turn {
+        Turn(seat: seat, kind: kind, mark: mark, limitMilliseconds: milliseconds)
+    }
 }

@@ -66,14 +66,14 @@ extension Position {
         case Code.waiting:
             guard handNumber == 0 else { throw .badValue }
         case Code.choosingTrump:
-            phase = .choosingTrump(try hand(hakem: try reader.byte(), identity))
+            enter(.choosingTrump(try hand(hakem: try reader.byte(), identity)))
         case Code.playing:
             let packed = try reader.byte()
             guard let trump = Suit(rawValue: packed >> 2) else { throw .badValue }
             var hand = try hand(hakem: packed & 3, identity)
             hand.name(trump: trump)
             for card in try reader.bytes(max: 51) { try Self.play(card, in: &hand) }
-            phase = .playing(hand)
+            enter(.playing(hand))
         case Code.houseHand:
             var hand = try hand(hakem: try reader.byte(), identity)
             let trump = Suit(rawValue: try reader.byte())
@@ -83,12 +83,12 @@ extension Position {
                 (try? hand.restore(trump: trump, houseMoves: moves)) != nil
             else { throw .badValue }
             for card in try reader.bytes(max: 51) { try Self.play(card, in: &hand) }
-            phase = hand.turnKind == .trump ? .choosingTrump(hand) : .playing(hand)
+            enter(hand.turnKind == .trump ? .choosingTrump(hand) : .playing(hand))
         case Code.over:
             guard let winner = Team(rawValue: try reader.byte()),
                 identity.variant.teams.contains(winner), let seat = Seat(Int(try reader.byte()))
             else { throw .badValue }
-            phase = .over(winner: winner)
+            enter(.over(winner: winner))
             hakem = seat
         default: throw .badValue
         }

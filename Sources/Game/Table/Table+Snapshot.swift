@@ -30,14 +30,16 @@ extension Table {
         let rules = identity.options.houseRules
         if !rules.isStandard { body.byte(rules.rawValue) }
         identity.encode(into: &body)
-        if let company = history.base.company {
-            TableHistory(base: position, version: version).encode(into: &body)
+        if history.start.isLevel2 {
+            body.varint(version)
+            position.encode(into: &body)
+            body.count(0)  // This history has no entries.
             // Release 0.1.0 has no pause, so its clock must run.
             body.timeLeft(
                 position.isPaused
                     ? identity.turnMilliseconds.map { Milliseconds($0) } : remaining(at: now))
             body.byte(Self.level2Mark)
-            history.encode(company, into: &body)
+            history.encode(into: &body)
             log.encode(into: &body)
         } else {
             history.encode(into: &body)
@@ -117,9 +119,9 @@ private struct SnapshotParts {
 }
 
 extension TableHistory {
-    fileprivate func encode(_ company: Company? = nil, into writer: inout WireWriter) {
+    fileprivate func encode(into writer: inout WireWriter) {
         writer.varint(baseVersion)
-        if let company { base.encode(company, into: &writer) } else { base.encode(into: &writer) }
+        writer.raw(start.encoded)
         writer.bytes(entries)
         for text in texts { writer.text(text) }
     }
@@ -152,9 +154,12 @@ extension WireWriter {
 /// own.
 public func snapshotChecksum(_ body: [UInt8]) -> UInt32 {
     Sodium.ready
-    var digest = [UInt8](repeating: 0, count: Int(crypto_shorthash_BYTES))
-    let key = [UInt8](repeating: 0, count: Int(crypto_shorthash_KEYBYTES))
-    let status = crypto_shorthash(&digest, body, UInt64(body.count), key)
+    var digest: UInt64 = 0
+    let status = withUnsafeMutableBytes(of: &digest) { digest in
+        digest.baseAddress.map { crypto_shorthash($0, body, UInt64(body.count), checksumKey) }
+    }
     precondition(status == 0, "crypto_shorthash always succeeds")
-    return digest.prefix(4).reduce(0) { $0 << 8 | UInt32($1) }
+    return UInt32(digest.bigEndian >> 32)
 }
+
+private let checksumKey = [UInt8](repeating: 0, count: Int(crypto_shorthash_KEYBYTES))

@@ -48,7 +48,7 @@ public struct Table: Sendable {
     public mutating func apply(
         _ action: Action, by seat: Seat, at now: Milliseconds
     ) throws(RuleViolation) -> [Event] {
-        let before = position.turn(limitMilliseconds: nil)
+        let before = position.currentTurn
         let handBefore = position.handNumber
         let (hakem, wasPaused) = (position.hakem, position.isPaused)
         let events = try position.perform(action, by: seat, of: identity)
@@ -59,14 +59,14 @@ public struct Table: Sendable {
         history.record(
             action, by: seat, position: position, beginsHand: position.handNumber > handBefore)
         if history.isTooLong { history.dropOlderHalf(identity) }
-        if position.turn(limitMilliseconds: nil) != before || position.isPaused != wasPaused {
+        if position.currentTurn != before || position.isPaused != wasPaused {
             startClock(at: now)
         }
         return events
     }
 
     private mutating func startClock(at now: Milliseconds) {
-        guard turn != nil, !position.isPaused, let limit = identity.turnMilliseconds else {
+        guard position.isRunning, !position.isPaused, let limit = identity.turnMilliseconds else {
             deadline = nil
             return
         }
@@ -90,8 +90,8 @@ public struct Table: Sendable {
     ///
     /// - Returns: `nil` if `mark` is the current turn, so that the play is new.
     public func wasPlayed(_ card: Card, by seat: Seat, at mark: TurnMark) -> Bool? {
+        if let turn = position.currentTurn, turn.kind == .play, turn.mark == mark { return nil }
         let current = position.hand
-        if let turn, turn.kind == .play, turn.mark == mark { return nil }
         let plays: Plays
         if mark.hand == position.handNumber, case .over = position.phase {
             plays = position.lastPlays

@@ -6,7 +6,8 @@
 public struct TableHistory: Sendable {
     /// The table's version at `base`.
     public private(set) var baseVersion: UInt64
-    public private(set) var base: Position
+    public var base: Position { start.position }
+    private(set) var start: PastPosition
     public private(set) var entries: [Entry] = []
     /// The texts of those entries that have one, in order.
     public private(set) var texts: [String] = []
@@ -17,7 +18,7 @@ public struct TableHistory: Sendable {
 
     /// A moment in this history: the position, and the number of entries and texts before it.
     private struct Checkpoint {
-        var position: Position
+        var position: PastPosition
         var entryCount: Int
         var textCount: Int
     }
@@ -37,8 +38,8 @@ public struct TableHistory: Sendable {
 
     public init(base: Position, version: UInt64) {
         baseVersion = version
-        self.base = base
-        handStart = Checkpoint(position: base, entryCount: 0, textCount: 0)
+        start = PastPosition(base)
+        handStart = Checkpoint(position: start, entryCount: 0, textCount: 0)
     }
 
     /// A history from a snapshot. The caller must replay it before any other use: that checks the
@@ -66,7 +67,7 @@ public struct TableHistory: Sendable {
         if beginsHand {
             drop(before: handStart)
             handStart = Checkpoint(
-                position: position, entryCount: entries.count, textCount: texts.count)
+                position: PastPosition(position), entryCount: entries.count, textCount: texts.count)
         }
     }
 
@@ -97,20 +98,21 @@ public struct TableHistory: Sendable {
         }
         drop(
             before: Checkpoint(
-                position: position, entryCount: older.entries.count, textCount: older.texts.count))
+                position: PastPosition(position), entryCount: older.entries.count,
+                textCount: older.texts.count))
     }
 
-    private mutating func drop(before start: Checkpoint) {
-        textBytes -= texts.prefix(start.textCount).reduce(0) { $0 + $1.utf8.count }
-        baseVersion += UInt64(start.entryCount)
-        base = start.position
-        entries.removeFirst(start.entryCount)
-        texts.removeFirst(start.textCount)
-        if handStart.entryCount > start.entryCount {
-            handStart.entryCount -= start.entryCount
-            handStart.textCount -= start.textCount
+    private mutating func drop(before checkpoint: Checkpoint) {
+        textBytes -= texts.prefix(checkpoint.textCount).reduce(0) { $0 + $1.utf8.count }
+        baseVersion += UInt64(checkpoint.entryCount)
+        start = checkpoint.position
+        entries.removeFirst(checkpoint.entryCount)
+        texts.removeFirst(checkpoint.textCount)
+        if handStart.entryCount > checkpoint.entryCount {
+            handStart.entryCount -= checkpoint.entryCount
+            handStart.textCount -= checkpoint.textCount
         } else {
-            handStart = Checkpoint(position: base, entryCount: 0, textCount: 0)
+            handStart = Checkpoint(position: start, entryCount: 0, textCount: 0)
         }
     }
 }

@@ -7,20 +7,24 @@ public enum Viewer: Hashable, Sendable {
 }
 
 extension Event {
-    /// Whether only this seat may see the event.
-    public func isPrivate(to seat: Seat) -> Bool {
-        visible(to: .spectator) == nil && visible(to: .seat(seat)) != nil
+    /// The only seat that may see the event; `nil` if it is public.
+    public var privateSeat: Seat? {
+        switch self {
+        case .cards(let seat, _): seat
+        case .house(let seat, let event): event.isPrivate ? seat : nil
+        case .seated, .presence, .left, .hakem, .deal, .turn, .trump, .played, .trick, .hand,
+            .match, .said, .emoted, .company:
+            nil
+        }
     }
+
+    /// Whether only this seat may see the event.
+    public func isPrivate(to seat: Seat) -> Bool { privateSeat == seat }
 
     /// The event as a viewer may see it, or `nil` if it is private to another seat. Every event
     /// passes through here on its way to a client.
     public func visible(to viewer: Viewer) -> Event? {
-        switch self {
-        case .cards(let seat, _): viewer == .seat(seat) ? self : nil
-        case .house(let seat, let event): !event.isPrivate || viewer == .seat(seat) ? self : nil
-        case .seated, .presence, .left, .hakem, .deal, .turn, .trump, .played, .trick, .hand,
-            .match, .said, .emoted, .company:
-            self
-        }
+        guard let privateSeat else { return self }
+        return viewer == .seat(privateSeat) ? self : nil
     }
 }

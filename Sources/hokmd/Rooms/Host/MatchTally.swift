@@ -13,6 +13,8 @@ struct MatchTally {
     mutating func commit(through revision: UInt64, into counters: inout RoomCounters) {
         while let first = uncommitted.first, first.revision <= revision {
             uncommitted.removeFirst()
+            // Frees the buffer, so that later moves do not have to load it.
+            if uncommitted.isEmpty { uncommitted = [] }
             if first.isStart {
                 counters.matchesStarted += 1
             } else {

@@ -1,7 +1,8 @@
 public import Game
 public import Link
 
-/// What the caller of `RoomHost` has to carry out.
+/// What the caller of `RoomHost` has to carry out. The large case is `indirect`, so that the
+/// frequent ones are cheap to move.
 public enum RoomEffect: Equatable, Sendable {
     case send(GatewayID, RoomFrame)
     /// Sends a frame to another server, with the number of this server's view.
@@ -13,7 +14,7 @@ public enum RoomEffect: Equatable, Sendable {
     /// ends now.
     case committed(after: Milliseconds, endsPause: Bool)
     /// Find a strong bot's move outside of the event loop, and return it with `botMoved`.
-    case findBotMove(BotMoveRequest)
+    indirect case findBotMove(BotMoveRequest)
     /// The turn is over for which this room's bot needed a move.
     case cancelBotMove(RoomCode)
     /// A public room that waits for players has this many free seats; 0 when it waits no longer.

@@ -153,7 +153,7 @@ public struct RoomHost {
                 profile: profile)
             handle(attach, of: arrival, in: code)
         case .input(let session, let id, let code, let index, let input):
-            guard let member = rooms[code]?.room.member(gateway, session) else {
+            guard let member = rooms[code]?.room.members.first(gateway, session) else {
                 return handleInputWithoutMember(frame, from: gateway)
             }
             turn.counters.inputs += 1

@@ -161,6 +161,9 @@ struct RunningRooms {
             if running.replication.pendingSince != nil {
                 running.announceLongPause(in: &turn)
                 markChanged(running)
+            } else if !running.isMarkedChanged, running.plannedDeadline ?? .max > now {
+                // Each move leaves up to two outdated timers: for its pause notice and its turn.
+                timers.schedule(code, at: running.plannedDeadline)
             } else {
                 change(code, in: &turn) { room, generator in
                     room.advance(to: now, using: &generator)
@@ -180,13 +183,15 @@ struct RunningRooms {
 
     /// Replicates every room that changed in this turn.
     mutating func replicateChanges(in turn: inout HostTurn) {
+        guard !changed.isEmpty else { return }
         for running in changed {
             running.isMarkedChanged = false
             let code = running.room.code
             guard !running.room.hasEnded, all[code] === running else { continue }
             running.replicate(compressedBy: codec, in: &turn)
-            if running.replication.isSafe { unreplicated.remove(code) }
-            timers.schedule(code, at: running.nextDeadline)
+            if running.replication.isSafe, !unreplicated.isEmpty { unreplicated.remove(code) }
+            running.plannedDeadline = running.nextDeadline
+            timers.schedule(code, at: running.plannedDeadline)
         }
         changed.removeAll(keepingCapacity: true)
     }

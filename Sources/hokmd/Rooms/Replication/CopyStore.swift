@@ -29,9 +29,10 @@ struct CopyStore {
         _ copy: RoomCopy, from owner: ServerInstance, at own: ServerInstance?, in map: ServerMap
     ) -> Outcome {
         let held = copies[copy.room]
-        guard isSuccessor(own, of: copy.room, ownedBy: owner, since: copy.epoch, in: map) else {
-            return .refused(.otherPair)
-        }
+        let holders = map.holders(of: copy.room)
+        guard let own, holders.first == owner, holders.dropFirst().contains(own),
+            Self.haveHeld(copy, holders, previous: held, in: map)
+        else { return .refused(.otherPair) }
         var base: [UInt8] = []
         if let revision = copy.base {
             guard let held, held.epoch == copy.epoch, held.revision == revision else {
@@ -43,26 +44,20 @@ struct CopyStore {
             copy.compressed, against: base, byteCount: copy.byteCount)
         guard let record else { return .damaged }
         copies[copy.room] = HeldCopy(
-            epoch: copy.epoch, revision: copy.revision, holders: map.holders(of: copy.room),
+            epoch: copy.epoch, revision: copy.revision, holders: holders,
             validated: map.number, record: record)
         return .stored
     }
 
-    /// Whether this server and that owner have held the room together in every view from `epoch`
-    /// until now. An owner that missed views in between would not know that another server took it
-    /// over.
-    private func isSuccessor(
-        _ own: ServerInstance?, of room: RoomCode, ownedBy owner: ServerInstance,
-        since epoch: UInt64, in map: ServerMap
+    /// Whether these servers have held the room together in every view from the copy's epoch until
+    /// now. An owner that missed views in between would not know that another server took it over.
+    private static func haveHeld(
+        _ copy: RoomCopy, _ holders: [ServerInstance], previous: HeldCopy?, in map: ServerMap
     ) -> Bool {
-        let holders = map.holders(of: room)
-        guard let own, holders.first == owner, holders.dropFirst().contains(own),
-            epoch <= map.number
-        else { return false }
-        if let held = copies[room], held.epoch == epoch, held.validated == map.number {
-            return true
-        }
-        return (epoch...map.number).allSatisfy { map.holders(of: room, in: $0) == holders }
+        let view = map.number
+        guard copy.epoch <= view else { return false }
+        if let previous, previous.epoch == copy.epoch, previous.validated == view { return true }
+        return (copy.epoch...view).allSatisfy { map.holders(of: copy.room, in: $0) == holders }
     }
 
     /// Drops a copy unless it is newer than this epoch.

@@ -14,6 +14,8 @@ final class ReplicatedRoom {
     var ownerLostAt: Milliseconds?
     /// Whether the room is in the list of rooms to replicate at the end of the turn.
     var isMarkedChanged = false
+    /// `nextDeadline` at the end of the last turn in which the room changed.
+    var plannedDeadline: Milliseconds?
     var matches = MatchTally()
 
     init(_ room: Room, _ replication: RoomReplication) {
@@ -44,8 +46,9 @@ final class ReplicatedRoom {
             if isPauseAnnounced { turn.effects.append(.committed(after: pause, endsPause: true)) }
             endPause(after: pause, in: &turn)
         }
-        let copies = replication.sendCopies(of: room.revision, now: now) { room.record(at: now) }
-        for (target, sent, base) in copies {
+        while let (target, sent, base) = replication.sendNextCopy(
+            of: room.revision, now: now, record: { room.ownRecord(at: now) })
+        {
             let compressed = codec.compress(sent.record, against: base?.record ?? [])
             turn.counters.copiesSent += 1
             turn.counters.copyBytesSent += UInt64(compressed.count)
@@ -70,6 +73,7 @@ final class ReplicatedRoom {
             ownerLostAt = nil
             turn.recordFailover(after: turn.now - lost)
         }
+        guard !replication.formerHolders.isEmpty else { return }
         for holder in replication.takeFormerHolders().sorted() {
             turn.send(.drop(room.code, epoch: replication.epoch), to: holder)
         }
@@ -103,11 +107,8 @@ final class ReplicatedRoom {
     }
 
     private func announcePause(_ isPaused: Bool, in turn: inout HostTurn) {
-        var rest = room.members[...]
-        while let gateway = rest.first?.gateway {
-            let sessions = rest.filter { $0.gateway == gateway }.map(\.session)
+        room.members.forEachGateway { gateway, sessions in
             turn.send(.paused(sessions, isPaused), to: gateway)
-            rest.removeAll { $0.gateway == gateway }
         }
     }
 }
@@ -123,14 +124,11 @@ struct RoomMetrics {
 // of copying it.
 extension Room {
     mutating func metrics() -> RoomMetrics {
-        let isInMatch =
-            switch table.position.phase {
-            case .waiting, .over: false
-            case .choosingTrump, .playing: true
-            }
-        return RoomMetrics(
-            players: hasEnded ? 0 : playerCount, version: table.version, isInMatch: isInMatch)
+        RoomMetrics(
+            players: hasEnded ? 0 : playerCount, version: table.version,
+            isInMatch: table.position.isRunning)
     }
 
     fileprivate mutating func ownDeadline() -> Milliseconds? { nextDeadline }
+    fileprivate mutating func ownRecord(at now: Milliseconds) -> [UInt8] { record(at: now) }
 }

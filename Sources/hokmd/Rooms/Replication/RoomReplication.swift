@@ -19,6 +19,15 @@ struct RoomReplication {
         /// After a refusal, the owner sends no copy before this time.
         var notBefore = Milliseconds.min
         var isConnected: Bool
+
+        var retryAt: Milliseconds? {
+            notBefore > .min && isConnected && unacknowledged == nil ? notBefore : nil
+        }
+
+        func needsCopy(of revision: UInt64, now: Milliseconds) -> Bool {
+            isConnected && unacknowledged == nil && notBefore <= now
+                && acknowledged.map { $0.revision < revision } ?? true
+        }
     }
 
     /// The number of the view in which these holders took the room over.
@@ -67,31 +76,23 @@ struct RoomReplication {
 
     /// When the next copy may be sent to a successor that refused one.
     var retryAt: Milliseconds? {
-        successors.filter { $0.isConnected && $0.unacknowledged == nil && $0.notBefore > .min }
-            .map(\.notBefore).min()
+        successors.compactMap { $0.retryAt }.min()
     }
 
-    /// Marks the copies that are due as sent, and returns each with the copy that it is compressed
+    /// Marks the next copy that is due as sent, and returns it with the copy that it is compressed
     /// against.
-    mutating func sendCopies(
+    mutating func sendNextCopy(
         of revision: UInt64, now: Milliseconds, record: () -> [UInt8]
-    ) -> [(to: ServerInstance, sent: SentCopy, base: SentCopy?)] {
-        guard revision > committed || !isSafe else { return [] }
+    ) -> (to: ServerInstance, sent: SentCopy, base: SentCopy?)? {
+        guard revision > committed || !isSafe else { return nil }
         pendingSince = pendingSince ?? now
-        guard awaited.isEmpty else { return [] }
-        var copies: [(to: ServerInstance, sent: SentCopy, base: SentCopy?)] = []
-        for index in successors.indices {
-            let successor = successors[index]
-            guard successor.isConnected, successor.unacknowledged == nil,
-                successor.notBefore <= now,
-                successor.acknowledged.map({ $0.revision < revision }) ?? true
-            else { continue }
-            let sent = encodeOnce(revision, record)
-            successors[index].unacknowledged = sent
-            successors[index].notBefore = .min
-            copies.append((successor.server, sent, successor.acknowledged))
-        }
-        return copies
+        guard awaited.isEmpty,
+            let index = successors.firstIndex(where: { $0.needsCopy(of: revision, now: now) })
+        else { return nil }
+        let sent = encodeOnce(revision, record)
+        successors[index].unacknowledged = sent
+        successors[index].notBefore = .min
+        return (successors[index].server, sent, successors[index].acknowledged)
     }
 
     /// Commits the newest revision at once if the room has no successor.
@@ -127,7 +128,7 @@ struct RoomReplication {
         else { return nil }
         successors[index].acknowledged = sent
         successors[index].unacknowledged = nil
-        let safe = successors.map { $0.acknowledged?.revision ?? 0 }.min() ?? 0
+        let safe = successors.reduce(revision) { min($0, $1.acknowledged?.revision ?? 0) }
         guard safe > committed else { return nil }
         committed = safe
         isSafe = true

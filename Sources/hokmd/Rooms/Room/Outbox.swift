@@ -29,8 +29,9 @@ struct Outbox {
 
     /// Releases all frames up to `revision`.
     mutating func release(through revision: UInt64, into effects: inout [RoomEffect]) {
-        let end = held.firstIndex { $0.revision > revision } ?? held.count
-        for each in held[..<end] { effects.append(.send(each.gateway, each.frame)) }
+        let end = held.indices.first { held[$0].revision > revision } ?? held.count
+        guard end > 0 else { return }
+        for index in 0..<end { effects.append(.send(held[index].gateway, held[index].frame)) }
         held.removeFirst(end)
     }
 }

@@ -7,13 +7,14 @@ extension Room {
     var nextDeadline: Milliseconds? {
         guard !hasEnded else { return nil }
         var next = endsAt
-        for each in [
-            table.deadline, botFill.deadline, absent.first?.until,
-            attendance?.nextTimeout(in: table.position)?.at,
-            botTurn.flatMap { $0.isSearching ? nil : $0.due },
-        ] {
-            if let each { next = min(next ?? each, each) }
+        func consider(_ time: Milliseconds?) {
+            if let time { next = min(next ?? time, time) }
         }
+        consider(table.deadline)
+        consider(botFill.deadline)
+        consider(absent.first?.until)
+        consider(attendance?.nextTimeout(in: table.position)?.at)
+        if let botTurn, !botTurn.isSearching { consider(botTurn.due) }
         return next
     }
 

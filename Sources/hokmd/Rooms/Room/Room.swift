@@ -60,12 +60,12 @@ struct Room {
 
     /// People who hold a seat, connected or not.
     var playerCount: Int {
-        Seat.all.count { table.position.seats[$0.index].map { !$0.isBot } ?? false }
+        table.position.seats.indices.count { table.position.seats[$0]?.isBot == false }
     }
 
     /// The member with this session.
     func member(_ gateway: GatewayID, _ session: SessionID) -> RoomMember? {
-        members.first { $0.session == session && $0.gateway == gateway }
+        members.first(gateway, session)
     }
 
     mutating func put(_ frame: RoomFrame, to gateway: GatewayID) {
@@ -81,20 +81,24 @@ struct Room {
         guard attendance != nil else { return broadcast(events, level: 1, startsIn: nil) }
         attendance?.observe(table.position, now: now)
         if case .change(let change) = action { announceSeats(after: change) }
-        for level in 1...2 { broadcast(events, level: level, startsIn: startsIn(at: now)) }
+        for level in 1...2 where members.contains(where: { $0.level == level }) {
+            broadcast(events, level: level, startsIn: startsIn(at: now))
+        }
     }
 
     /// Encodes the events once for each distinct audience, with one frame for each gateway.
     private mutating func broadcast(_ events: [Event], level: Int, startsIn: Milliseconds?) {
         let version = table.version
-        var publicAudience: [RoomMember] = []
-        for member in members where member.level == level {
-            guard let seat = member.seat, events.contains(where: { $0.isPrivate(to: seat) }) else {
-                publicAudience.append(member)
-                continue
-            }
-            if let message = EventFrame.json(
-                events, version: version, for: member.viewer, level: level)
+        let privateSeats = events.compactMap { $0.privateSeat }
+        // Usually no member is removed, and then the array is not copied.
+        var publicAudience = members
+        for member in members {
+            let isPrivate = member.seat.map { privateSeats.contains($0) } ?? false
+            guard isPrivate || member.level != level else { continue }
+            publicAudience.removeAll { $0 == member }
+            if member.level == level,
+                let message = EventFrame.json(
+                    events, version: version, for: member.viewer, level: level)
             {
                 put(
                     .output([member.session], version: version, message: message),
@@ -112,11 +116,8 @@ struct Room {
     ///
     /// - Parameter version: the table's version after the events in the message.
     mutating func send(_ message: [UInt8], version: UInt64? = nil, to members: [RoomMember]) {
-        var rest = members[...]
-        while let gateway = rest.first?.gateway {
-            let sessions = rest.filter { $0.gateway == gateway }.map(\.session)
+        members.forEachGateway { gateway, sessions in
             put(.output(sessions, version: version, message: message), to: gateway)
-            rest.removeAll { $0.gateway == gateway }
         }
     }
 

@@ -41,7 +41,7 @@ struct GatewayTable {
     var hasBacklog: Bool { !backlog.isEmpty }
 
     mutating func enqueue(_ frames: [GatewayFrame], from gateway: GatewayID, view: UInt64) {
-        backlog.append(contentsOf: frames.lazy.map { .frame($0, from: gateway, view: view) })
+        for frame in frames { backlog.append(.frame(frame, from: gateway, view: view)) }
     }
 
     mutating func popEvent() -> Event? { backlog.popFirst() }

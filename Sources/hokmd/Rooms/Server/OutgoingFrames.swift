@@ -9,10 +9,14 @@ struct OutgoingFrames<Receiver: Equatable, Frame> {
         for index in groups.indices where groups[index].receiver == receiver {
             return groups[index].frames.append(frame)
         }
-        groups.append((receiver, [frame]))
+        var frames: [Frame] = []
+        // A move has two frames for its player's gateway: the events and the answer.
+        frames.reserveCapacity(2)
+        frames.append(frame)
+        groups.append((receiver, frames))
     }
 
     mutating func removeAll() {
-        if !groups.isEmpty { groups.removeAll(keepingCapacity: true) }
+        while !groups.isEmpty { groups.removeLast() }
     }
 }

@@ -46,7 +46,8 @@ public struct RoomServer {
     /// carries one out.
     public mutating func popEffect() -> RoomServerEffect? { effects.popFirst() }
 
-    public var nextDeadline: Milliseconds? { host.nextDeadline }
+    /// `mutating`, because Swift copies a server that is stored in a class before a plain getter.
+    public var nextDeadline: Milliseconds? { mutating get { host.nextDeadline } }
 
     /// Does everything that is due.
     public mutating func advance(to now: Milliseconds) { finishTurn(now) }
@@ -299,15 +300,17 @@ public struct RoomServer {
     private mutating func finishTurn(_ now: Milliseconds) {
         host.advance(to: now)
         host.endTurn()
-        for effect in host.takeEffects() { route(effect) }
+        // Taken from the end, each effect is moved instead of copied, and the array is reused.
+        host.turn.effects.reverse()
+        while let effect = host.turn.effects.popLast() { route(effect) }
         for time in host.takeFailoverTimes() { effects.append(.failedOver(after: time)) }
         if lobby.queueLength > 0 { updateLobby { $0.assignSeats(using: &$1) } }
         gateways.flush(view: host.map.number, effects: &effects)
         peers.flush(view: host.map.number, effects: &effects)
     }
 
-    private mutating func route(_ effect: RoomEffect) {
-        switch effect {
+    private mutating func route(_ effect: consuming RoomEffect) {
+        switch consume effect {
         case .send(let gateway, let frame): gateways.send(frame, to: gateway)
         case .peer(let peer, let frame): peers.send(frame, to: peer)
         case .closeMisbehavingLink(let peer):

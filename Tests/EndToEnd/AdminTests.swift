@@ -158,12 +158,14 @@ extension EndToEnd {
             let file = "\(folder.path)/audit.log"
             try await withServer(["--audit-log", file]) { server in
                 #expect(rename(file, "\(file).1") == 0)
-                try await poll(until: "there is a new log") { access(file, F_OK) == 0 }
+                try await poll(until: "there is a new log") { !lines(of: file).isEmpty }
                 #expect(unlink(file) == 0)
                 server.send(SIGHUP)
-                try await poll(until: "there is another") { access(file, F_OK) == 0 }
-                let metrics = try await RawConnection.get("/metrics", port: server.adminPort).text
-                #expect(metrics.contains("\nhokmd_audit_writable 1\n"))
+                try await poll(until: "there is another") { !lines(of: file).isEmpty }
+                try await poll(until: "the log is writable") {
+                    try await RawConnection.get("/metrics", port: server.adminPort).text.contains(
+                        "\nhokmd_audit_writable 1\n")
+                }
             }
             let found = try await hokmd(["audit", "verify", file])
             #expect(found.ending == .exit(1), "\(found.output)")

@@ -29,7 +29,9 @@ extension EndToEnd {
                 add(second)
                 let third = try await ClusterNode.start("s3", join: first)
                 add(third)
-                try await first.wait("view installed", "serving=3")
+                for node in [first, third] {
+                    try await node.wait("view installed", "serving=3", "voters=3")
+                }
 
                 _ = try await second.end(by: SIGKILL)
                 for node in [first, third] {
@@ -46,21 +48,27 @@ extension EndToEnd {
 
                 let again = try await ClusterNode.start("s2", join: first)
                 add(again)
-                try await first.wait(until: "s2 is back") {
-                    try await alarms(first)["node_failed"] == nil
+                for node in [first, third] {
+                    try await node.wait(until: "s2 is back") {
+                        try await alarms(node)["node_failed"] == nil
+                    }
                 }
                 #expect(try await !isActive("node_failed", first))
 
                 _ = try await again.end(by: SIGKILL)
-                try await third.wait(until: "s2 failed again") {
-                    try await alarms(third)["node_failed"] != nil
+                for node in [first, third] {
+                    try await node.wait(until: "s2 failed again") {
+                        try await alarms(node)["node_failed"] != nil
+                    }
                 }
                 let forget = try await ServerProcess.spawn([
                     "forget", "s2", "--admin", "127.0.0.1:\(try first.waitForPort("admin"))",
                 ])
                 #expect(try await forget.ended() == .exit(0))
-                try await third.wait(until: "s2 is forgotten") {
-                    try await alarms(third)["node_failed"] == nil
+                for node in [first, third] {
+                    try await node.wait(until: "s2 is forgotten") {
+                        try await alarms(node)["node_failed"] == nil
+                    }
                 }
                 // A node that leaves has not failed.
                 #expect(try await third.end(by: SIGTERM) == .exit(0))

@@ -113,7 +113,7 @@ extension EndToEnd {
             // No file may grow, as on a full disk.
             let process = try await ServerProcess.spawn(
                 ["-c", #"trap "" XFSZ; ulimit -f 0; exec "$0" "$@""#, ServerProcess.binary] + words
-                    + [path], program: "/bin/sh")
+                    + [path], environment: ["HOKMD_PLAYERS=127.0.0.1:0"], program: "/bin/sh")
             let ending = try await process.ended()
             #expect(ending == .exit(1) || ending == .exit(78), "\(ending)")
             #expect(try await process.remainingErrors().last?.contains("too large") == true)

@@ -74,17 +74,13 @@ extension EndToEnd {
         /// Expects that each of four servers owns some of the 60 rooms. The mean is 15, the
         /// standard deviation 3.4.
         private func expectFairShares(_ fleet: Fleet) async throws {
-            var counts: [Int] = []
             for server in fleet.servers {
                 // Rooms move to a server a moment after the view was installed.
-                var count = 0
                 try await until("\(server.name) has its share") {
-                    count = try await AdminPort.ask("/v1/rooms", server)["here"]?.int ?? 0
-                    return count > 0
+                    let count = try await AdminPort.ask("/v1/rooms", server)["here"]?.int ?? 0
+                    return (2...30).contains(count)
                 }
-                counts.append(count)
             }
-            #expect(counts.allSatisfy { (2...30).contains($0) }, "\(counts)")
         }
 
         @Test func `when both of a pair die their rooms end openly and all others go on`()

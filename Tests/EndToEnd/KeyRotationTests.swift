@@ -83,6 +83,7 @@ extension EndToEnd {
                         name, join: join, mode: mode, environment: Self.isFast.0,
                         Self.isFast.1 + players + ["--key-file", file])
                     add(node)
+                    try await AdminPort.waitUntilReady(port: node.waitForPort("admin"))
                     return node
                 }
                 let server = try await start("s1", key: "old", mode: "server", join: nil)

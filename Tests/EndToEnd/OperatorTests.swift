@@ -24,6 +24,10 @@ extension EndToEnd {
                 #expect(looking.ending == .exit(1) && "\(looking.errors)".contains("role look"))
                 #expect(try await hokmd(announce + ["--operator", "on-call"]).ending == .exit(0))
 
+                try await poll(until: "the outcome and the refusal are on record") {
+                    [#""outcome":"done""#, #""status":"403""#].allSatisfy(
+                        lines(of: audit).joined().contains)
+                }
                 let actions = try await hokmd(["audit", audit, "--event", "action"]).output
                 #expect(actions.split(separator: "\n").count == 2 && !actions.contains("claimed"))
                 #expect(actions.hasSuffix("subject=hello from=127.0.0.1 by=on-call outcome=done\n"))

@@ -26,7 +26,8 @@ extension EndToEnd {
             let file = "\(try folder.get().path)/policy.yaml"
             try edit(file, active: "calm")
             try await withCluster { add in
-                let scaler = try await ClusterNode.start("n0", mode: "all", ["--policy", file])
+                let scaler = try await ClusterNode.start(
+                    "n0", mode: "all", ["--players", "127.0.0.1:0", "--policy", file])
                 add(scaler)
                 let server = try await ClusterNode.start("s1", join: scaler)
                 add(server)

@@ -30,6 +30,9 @@ extension EndToEnd {
                 let scope = "hokm of \(node.process.pid)@"
                 try await node.wait("view installed", "serving=3")
                 for _ in 0..<3 {
+                    // The death of a server that the scaler has not seen ready is a failed launch.
+                    try await node.wait(
+                        forMetric: #"hokmd_scaler_instances{state="ready"}"#, toBe: 2)
                     let victim = try #require(Instances.of(scope: scope).min { $0.key < $1.key })
                     node.forget()
                     let begin = ContinuousClock.now
@@ -76,10 +79,9 @@ extension EndToEnd {
                 add(node)
                 let scope = "hokm of \(node.process.pid)@"
                 try await node.wait("view installed", "serving=3")
-                func alarm() async throws -> Double? {
-                    try await node.metric(#"hokmd_scaler_alarms{alarm="audit_fails"}"#)
-                }
-                #expect(try await alarm() == 0)
+                try await node.wait(forMetric: #"hokmd_scaler_instances{state="ready"}"#, toBe: 2)
+                let alarm = #"hokmd_scaler_alarms{alarm="audit_fails"}"#
+                #expect(try await node.metric(alarm) == 0)
                 let lost = try await node.metric("hokmd_audit_lost_total") ?? 0
 
                 // No file of the node may grow, as on a full disk.
@@ -90,8 +92,8 @@ extension EndToEnd {
                 try await node.wait(until: "it is tried again") {
                     try await node.metric("hokmd_audit_lost_total") ?? 0 >= lost + 4
                 }
-                #expect(try await alarm() == 1)
-                #expect(try await node.metric("hokmd_audit_writable") == 0)
+                try await node.wait(forMetric: alarm, toBe: 1)
+                try await node.wait(forMetric: "hokmd_audit_writable", toBe: 0)
                 #expect(Instances.of(scope: scope).keys.sorted() == ["auto-2"])
                 #expect(!node.hasLogged("scaling", "action=launch:auto-3"))
 
@@ -102,7 +104,7 @@ extension EndToEnd {
                 try await node.wait(until: "two servers are ready again") {
                     try await node.metric(#"hokmd_scaler_instances{state="ready"}"#) == 2
                 }
-                #expect(try await alarm() == 0)
+                try await node.wait(forMetric: alarm, toBe: 0)
                 #expect(try await node.end(by: SIGTERM) == .exit(0))
                 #expect(lines(of: audit).contains { $0.contains(#""action":"launch:auto-3""#) })
                 let check = try await ServerProcess.spawn(["audit", "verify", audit])

@@ -64,8 +64,9 @@ extension EndToEnd {
                 let line = try #require(
                     lines(of: audit).first { $0.contains(#""action":"rollBack:9.9""#) })
                 #expect(line.contains("2 of its servers did not become ready"), "\(line)")
-                #expect(try await node.metric("hokmd_scaler_rollbacks_total") == 1)
-                #expect(try await node.metric(#"hokmd_scaler_alarms{alarm="bad_release"}"#) == 1)
+                try await node.wait(forMetric: "hokmd_scaler_rollbacks_total", toBe: 1)
+                try await node.wait(
+                    forMetric: #"hokmd_scaler_alarms{alarm="bad_release"}"#, toBe: 1)
             }
         }
 
@@ -78,8 +79,7 @@ extension EndToEnd {
                 try await node.wait("view installed", "serving=4")
                 let last = servers.calls.last { $0.hasPrefix("launch ") } ?? ""
                 #expect(last.hasSuffix(" \(ScriptedServers.goodVersion)"), "\(servers.calls)")
-                #expect(
-                    try await node.metric(#"hokmd_scaler_instances{state="ready"}"#) ?? 0 >= 3)
+                try await node.wait(forMetric: #"hokmd_scaler_instances{state="ready"}"#, toBe: 4)
             }
         }
     }

@@ -53,7 +53,9 @@ extension EndToEnd {
                 #expect(older["decisions"]?.array?.contains { $0["at"] == change["at"] } == false)
                 #expect(
                     older["override"]?["policy"] == "busy" && older["policy"]?["name"] == "busy")
-                #expect(try #require(await ask("/v1/costs", node)["today"]?.double) > 0)
+                try await node.wait(until: "the servers have cost something") {
+                    try await ask("/v1/costs", node)["today"]?.double ?? 0 > 0
+                }
             }
         }
 
@@ -80,9 +82,12 @@ extension EndToEnd {
 
             try await withCluster { add in
                 let node = try await ClusterNode.start(
-                    "n0", mode: "all", ["--policy", policy, "--state-dir", state])
+                    "n0", mode: "all",
+                    ["--players", "127.0.0.1:0", "--policy", policy, "--state-dir", state])
                 add(node)
-                try await node.wait("scaler", "runs")
+                try await node.wait(until: "the scaler acts") {
+                    try await node.scaling()["acting"] == "n0"
+                }
                 let admin = "127.0.0.1:\(try await node.waitForPort("admin"))"
                 let run = try await hokmd(
                     period + ["--admin", admin, "--capacity", "10", "--json"])

@@ -27,6 +27,7 @@ extension EndToEnd {
                 let scope = "hokm of \(node.process.pid)@"
                 // This node and two launched servers.
                 try await node.wait("view installed", "serving=3")
+                try await node.wait(forMetric: #"hokmd_scaler_instances{state="ready"}"#, toBe: 2)
                 let first = Instances.of(scope: scope)
                 #expect(first.keys.sorted() == ["auto-1", "auto-2"])
 
@@ -43,16 +44,20 @@ extension EndToEnd {
                 _ = try policy("{min: 3, max: 5}")
                 try await node.wait("policy loaded")
                 try await node.wait("view installed", "serving=4")
+                try await node.wait(forMetric: #"hokmd_scaler_instances{state="ready"}"#, toBe: 3)
                 #expect(Instances.of(scope: scope).count == 3)
 
                 node.forget()
                 _ = try policy("{min: 3, mux: 5}")
                 let refusal = try await node.wait("policy refused")
                 #expect(refusal.contains("policy.yaml:4:18"), "\(refusal)")
-                let shown = try await node.scaling()
+                var shown = JSONValue.null
+                try await node.wait(until: "the report has the refusal and three servers") {
+                    shown = try await node.scaling()
+                    return shown["policy"]?["refusal"]?.string?.contains("'mux'") == true
+                        && shown["instances"]?.array?.count == 3
+                }
                 #expect(shown["acting"] == "n0")
-                #expect(shown["policy"]?["refusal"]?.string?.contains("'mux'") == true)
-                #expect(shown["instances"]?.array?.count == 3)
                 let reason = shown["decisions"]?[0]?["reason"]?.string ?? ""
                 #expect(reason.contains("3"), "\(reason)")
 

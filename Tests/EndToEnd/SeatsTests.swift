@@ -12,7 +12,10 @@ extension EndToEnd {
                 try await party.play(until: { $0.referee.version > 25 })
                 try await party.drop(2)
                 let last = party.referee.version(of: 2)
-                try await party.wait(0, for: "the presence") { $0.has("presence") }
+                // The event may have arrived while `drop` waited for the close.
+                try await party.wait("the presence") {
+                    $0.guests[0].messages.contains { $0.has("presence") }
+                }
                 for text in ["one", "two", "three"] {
                     try await party.ask(1, ["type": "say", "text": .string(text)])
                 }
@@ -30,13 +33,15 @@ extension EndToEnd {
         @Test func `a resume from version 0, and one from long ago, show the state`() async throws {
             try await withServer { server in
                 var party = Party(port: server.port)
-                try await party.sitDown(options: ["target": 5, "turn_seconds": 0])
+                try await party.sitDown(options: ["target": 7, "turn_seconds": 0])
                 try await party.play(until: { $0.referee.version > 20 })
                 try await party.drop(1)
                 let fresh = try await party.resume(1, version: 0)
                 #expect(fresh["resumed"] == false && fresh["state"]?["phase"] == "playing")
-                let hands = party.referee.score.reduce(0, +)
-                try await party.play(until: { $0.referee.score.reduce(0, +) > hands + 2 })
+                // The history has two hands. A hand gives at most three points, so there is a third.
+                try await party.play(until: { party in
+                    party.guests[1].messages.last?.events("turn").last?["hand"] == 3
+                })
                 try await party.drop(1)
                 let old = try await party.resume(1, version: 5)
                 #expect(old["resumed"] == false && old["state"]?.members != nil)

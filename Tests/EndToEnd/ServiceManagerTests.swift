@@ -128,7 +128,10 @@ extension EndToEnd {
                 {}
                 let after = try await RawConnection.get("/metrics", port: server.adminPort).text
                 #expect(after.contains("\(expiry)4891363200\n"))
-                #expect(after.contains("\nhokmd_tls_failures_total 1\n"))
+                try await poll(until: "the failed handshake is counted") {
+                    try await RawConnection.get("/metrics", port: server.adminPort).text.contains(
+                        "\nhokmd_tls_failures_total 1\n")
+                }
             }
         }
 

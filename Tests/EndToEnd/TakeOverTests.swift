@@ -54,7 +54,8 @@ extension EndToEnd {
                 let second = try await start("s2", join: nodes[0])
                 add(second)
                 try await second.wait("listening", "admin=")
-                try await second.wait("view installed", "serving=2")
+                // With fewer voters, the cluster would not survive the first scaler.
+                try await second.wait("view installed", "serving=2", "voters=3")
                 var acting = ""
                 try await second.wait(until: "one of two acts, of two servers that are ready") {
                     let (one, two) = (try await nodes[0].scaling(), try await second.scaling())
@@ -93,6 +94,7 @@ extension EndToEnd {
 
                 // The second scaler knows the first two servers well enough to replace one, under a
                 // new name.
+                try await other.wait(forMetric: #"hokmd_scaler_instances{state="ready"}"#, toBe: 3)
                 kill(try #require(servers.running["auto-1"]), SIGKILL)
                 try await poll(until: "the next is started") { servers.started.count == 4 }
                 #expect(servers.started.last == "auto-4")

@@ -13,7 +13,16 @@ enum AdminPort {
         try await RawConnection.get("/readyz", port: port(of: node)).status == 200
     }
 
-    private static func port(of node: Node) throws -> Int {
-        try #require(node.address(of: "admin")?.split(separator: ":").last.flatMap { Int($0) })
+    /// Waits until the node with this admin port is ready. Its ports open before that.
+    static func waitUntilReady(port: Int) async throws {
+        try await poll(until: "the node is ready") {
+            try await RawConnection.get("/readyz", port: port).status == 200
+        }
+    }
+
+    private static func port(of node: Node) async throws -> Int {
+        try await poll(until: "\(node.name) has an admin port") { node.address(of: "admin") != nil }
+        return try #require(
+            node.address(of: "admin")?.split(separator: ":").last.flatMap { Int($0) })
     }
 }

@@ -21,6 +21,11 @@ extension ClusterNode {
             .flatMap { Double($0.dropFirst(name.utf8.count + 1)) }
     }
 
+    /// Waits until a metric has this value. A log line does not imply that it has changed yet.
+    func wait(forMetric name: String, toBe value: Double) async throws {
+        try await wait(until: "\(name) is \(value)") { try await metric(name) == value }
+    }
+
     /// Waits until the condition holds for the node. Polls, since no event announces the change.
     func wait(
         until what: String, _ holds: () async throws -> Bool

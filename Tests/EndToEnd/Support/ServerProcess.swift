@@ -47,6 +47,8 @@ final class ServerProcess: Sendable {
                 server.administered.withLock { $0 = port }
             }
         }
+        // A balancer is not ready without a server.
+        if mode != "balancer" { try await AdminPort.waitUntilReady(port: server.adminPort) }
         return server
     }
 

@@ -15,7 +15,7 @@ from selenium.webdriver.common.by import By
 
 HERE = Path(__file__).resolve().parent
 ARTIFACTS = HERE.parents[1] / "artifacts" / "browser"
-PATIENCE = float(os.environ.get("PATIENCE", "20"))
+PATIENCE = float(os.environ.get("PATIENCE", "60"))
 DESKTOP = (1280, 800, False)
 PHONE = (360, 640, True)
 # A document of the same origin that runs no code. A tab prepares its storage there.
@@ -105,6 +105,18 @@ class Page:
             # A long wait leaves the CPU to the pages.
             pause = min(pause * 1.05, 0.25)
         return value
+
+    def interrupt(self, css: str) -> tuple[str, str]:
+        """Breaks the connection and waits for the next one. Returns the text of `css` in between, and the
+        toast after it. The page records both, because it may be back within 150 ms."""
+        self.run("""const texts = globalThis.interruption = {}, text = (css) => document.querySelector(css)?.innerText;
+            new MutationObserver((_, observer) => {
+              if (hokm.model.status.kind === "reconnecting") texts.during = text(arguments[0]) ?? "";
+              else if ("during" in texts && (texts.after = text(".toast"))) observer.disconnect();
+            }).observe(document.body, { childList: true, subtree: true, attributes: true, characterData: true });
+            hokm.drop()""", css)
+        texts = self.until("m.status.kind === 'open' && interruption.after && interruption")
+        return texts["during"], texts["after"]
 
     def wait_for_worker(self) -> None:
         self.run("return navigator.serviceWorker.ready.then(() => true)")

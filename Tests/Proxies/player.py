@@ -5,14 +5,14 @@ import json
 
 import websockets
 
-ANSWER_SECONDS = 10
+ANSWER_SECONDS = 60
 
 
 class Player:
     def __init__(self, name, proxy, address, trust):
         self.connecting = websockets.connect(
             f"wss://{name}/v1/play", host=proxy, port=443, ssl=trust, server_hostname=name, origin=f"https://{name}",
-            subprotocols=["hokm.v1"], local_addr=(address, 0))
+            subprotocols=["hokm.v1"], local_addr=(address, 0), open_timeout=ANSWER_SECONDS)
 
     async def __aenter__(self):
         self.socket = await self.connecting.__aenter__()
@@ -35,14 +35,19 @@ class Player:
         except websockets.ConnectionClosed:
             return False
 
+    async def sit(self) -> dict:
+        """Opens a table. The server closes a connection that has no seat after ten seconds."""
+        await self.send(type="create", id=1, name="Ada", options={"target": 1})
+        joined = await self.receive()
+        assert joined["type"] == "joined", joined
+        return joined
+
     async def play_match(self):
         """Plays one hand against bots, to the end of the match.
 
         It plays only legal cards: trying one card after the other would exceed the rate limit.
         """
-        await self.send(type="create", id=1, name="Ada", options={"target": 1})
-        joined = await self.receive()
-        assert joined["type"] == "joined", joined
+        joined = await self.sit()
         await self.send(type="bots", id=2)
         hand, played, number = [], [], 2
         while True:

@@ -24,11 +24,9 @@ def by_mouse(server, driver, draw):
     page.audit("table fa")
     page.shot("table-fa-wide")
 
-    page.run("hokm.drop()")
-    page.until("m.status.kind === 'reconnecting'")
-    expect("دوباره وصل" in page.text(".banner"), "the lost connection is said")
-    page.until("m.status.kind === 'open'")
-    expect("برگشتید" in page.text(".toast"), "and its return")
+    banner, toast = page.interrupt(".banner")
+    expect("دوباره وصل" in banner, "the lost connection is said")
+    expect("برگشتید" in toast, "and its return")
     play_on(page, draw, "s.tricks[0] + s.tricks[1] >= 4 || s.hand > 1")
 
     page.until(MINE)

@@ -35,10 +35,7 @@ def hear(page, frame):
 def back_again(server, driver, draw):
     """Who is back is not called offline, though the table has yet to tell that he was away."""
     page = at_table(driver, server, "en")
-    page.run("hokm.drop()")
-    page.until("m.status.kind === 'reconnecting'")
-    expect("offline" in page.text(".seat-bottom"), "a lost connection is seen at one's own seat")
-    page.until("m.status.kind === 'open'")
+    expect("offline" in page.interrupt(".seat-bottom")[0], "a lost connection is seen at one's own seat")
     missed = {"type": "presence", "seat": page.see("s.seat"), "online": False}
     hear(page, {"type": "events", "version": LAST, "events": [missed]})
     page.until("s.seats[s.seat].online === false")

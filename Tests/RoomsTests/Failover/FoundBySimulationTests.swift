@@ -189,6 +189,20 @@ import Testing
         #expect(stage.answers(to: .watch, by: 90, in: code, at: pair[0]) == [])
     }
 
+    @Test func `a room that its last player leaves sends no events before their commit`() {
+        let stage = ClusterStage.hosting(code, servers: 2)
+        let pair = stage.gatewayMap.holders(of: code)
+        stage.disconnect(pair[0], pair[1])
+        stage.say("one", by: SessionID(1))
+        stage.post(.toRoom(.withdraw(SessionID(1), code)), from: nil, to: pair[0])
+        stage.runUntilIdle(200)
+        #expect(!stage.oracle.wasReceived("one"))
+        stage.connect(pair[0], pair[1])
+        stage.runUntilIdle(1_500)
+        #expect(stage.oracle.wasReceived("one"))
+        for holder in pair { #expect(stage.servers[holder]?.host.holdsNothing == true) }
+    }
+
     // MARK: Pauses and vacancies
 
     @Test func `players are told when a paused room continues without a successor`() throws {

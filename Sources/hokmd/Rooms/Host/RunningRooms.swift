@@ -192,6 +192,7 @@ struct RunningRooms {
             if running.replication.isSafe, !unreplicated.isEmpty { unreplicated.remove(code) }
             running.plannedDeadline = running.nextDeadline
             timers.schedule(code, at: running.plannedDeadline)
+            if running.room.canEnd() { change(code, in: &turn) { _, _ in } }
         }
         changed.removeAll(keepingCapacity: true)
     }

@@ -20,6 +20,16 @@ struct Outbox {
 
     var isEmpty: Bool { held.isEmpty }
 
+    /// Whether a frame with the table's state or events waits for its commit.
+    var holdsTableState: Bool {
+        held.contains { each in
+            switch each.frame {
+            case .attached, .output(_, .some, _): true
+            default: false
+            }
+        }
+    }
+
     /// Sessions whose refusal is not released yet.
     var refused: [(session: SessionID, gateway: GatewayID)] {
         held.compactMap { each in

@@ -88,12 +88,20 @@ extension Room {
         }
         if !members.isEmpty || !absent.isEmpty {
             expiry.desertedSince = nil
-        } else if playerCount == 0, attendance?.expectsReturn != true {
-            // No player holds a token, so none can return.
+        } else if canEnd() {
             hasEnded = true
         } else if expiry.desertedSince == nil {
             expiry.desertedSince = now
         }
+    }
+
+    /// Whether the room is empty and no player holds a token with which to return.
+    ///
+    /// The end releases all frames. So it waits for those that show an uncommitted state, from which
+    /// a new owner would not continue. `mutating` avoids a copy of the room.
+    mutating func canEnd() -> Bool {
+        members.isEmpty && absent.isEmpty && playerCount == 0 && attendance?.expectsReturn != true
+            && !outbox.holdsTableState
     }
 
     private var endsAt: Milliseconds? {

@@ -156,9 +156,10 @@ final class RoomOracle {
             }
             return
         }
-        if deck.lacks(version, of: instance, at: runner), let table = table(code),
-            table.instance == instance
-        {
+        if deck.lacks(version, of: instance, at: runner) {
+            // The room may have ended in the turn that committed this version. An older state
+            // does not show which cards the seat may see.
+            guard let table = table(code), table.instance == instance else { return }
             deck.learn(table, instance, at: runner)
         }
         if let leak = deck.leak(

@@ -114,7 +114,7 @@ struct VoterSelection {
     }
 
     /// The `size` best candidates. The order is: nodes with long-lived modes, then current voters,
-    /// then the lowest id. In a regional view, an even spread over the regions comes first.
+    /// then the lowest id. In a regional view, an even spread over regions and zones comes first.
     ///
     /// A single voter that can stay is replaced only if it is a server that a scaler launched. To
     /// replace it, the cluster would pass through a pair of voters without a casting vote.
@@ -126,17 +126,18 @@ struct VoterSelection {
             )
         }
         let sorted = ranked.sorted { $0 < $1 }.map(\.2)
-        return Array((view?.isRegional == true ? spreadOverRegions(sorted) : sorted).prefix(size))
+        guard view?.isRegional == true else { return Array(sorted.prefix(size)) }
+        return Array(spread(spread(sorted, over: \.name), over: \.region).prefix(size))
     }
 
-    /// Puts the best candidate of each region first, then the second best of each, and so on.
+    /// Puts the best candidate of each group first, then the second best of each, and so on.
     /// Launched servers stay last.
-    private func spreadOverRegions(_ sorted: [VoterID]) -> [VoterID] {
+    private func spread(_ sorted: [VoterID], over group: (NodeLocation) -> String) -> [VoterID] {
         var counts: [String: Int] = [:]
         let ranked = sorted.enumerated().map { position, voter in
-            let region = evidence.member(voter.node)?.metadata.region ?? ""
-            counts[region, default: 0] += 1
-            return (evidence.isLaunched(voter.node) ? 1 : 0, counts[region, default: 0], position)
+            let name = evidence.member(voter.node).map { group($0.metadata.location) } ?? ""
+            counts[name, default: 0] += 1
+            return (evidence.isLaunched(voter.node) ? 1 : 0, counts[name, default: 0], position)
         }
         return ranked.sorted { $0 < $1 }.map { sorted[$0.2] }
     }

@@ -1,6 +1,6 @@
 internal import Core
 internal import FaultInjection
-internal import Gossip
+package import Gossip
 package import Simulation
 
 /// Simulates a whole cluster from one seed: servers with rooms, gateways, and players at their
@@ -38,6 +38,7 @@ package struct ClusterRun: FaultRun {
     ///   - scales: whether scalers launch and end servers.
     ///   - hasFriends: whether the tables have level 2 and house rules.
     ///   - mixesVersions: whether half of the nodes have only version 1 of the link protocol.
+    ///   - variesPlacement: whether nodes have random regions, and servers change their roles.
     ///   - hasCipher: whether gossip is encrypted as in the product. Otherwise it only has a
     ///     checksum, which costs a twentieth of the time. The run is the same except for the
     ///     trace's hash.
@@ -45,7 +46,7 @@ package struct ClusterRun: FaultRun {
         seed: UInt64, minutes: Double = 1, interval: Duration? = nil, scales: Bool = false,
         hasFriends: Bool = false, mixesVersions: Bool = false, hasCipher: Bool = false,
         bug: InjectedClusterBug = .none,
-        reader: ((String) -> Void)? = nil
+        variesPlacement: Bool = false, reader: ((String) -> Void)? = nil
     ) {
         var random = Randomness(seed: seed)
         let clients = SimulatedPlayers(
@@ -62,10 +63,11 @@ package struct ClusterRun: FaultRun {
             bug: bug == .voteNotWritten ? .promiseUnwritten : .none, reader: reader
         ) { world in
             world.makeActors = { index in
-                let node = NodeActor(index: index, clients: clients)
+                let node = NodeActor(index: index, clients: clients, changesRoles: variesPlacement)
                 guard let cloud else { return [node] }
                 return [node, ScalingActor(index: index, node: node, cloud: cloud)]
             }
+            if variesPlacement { world.zoneOfNode = RandomLocations(seed: seed).label }
             world.actorsReportReady = true
             world.linkTimeout = .milliseconds(600)
             world.linksArePinged = true
@@ -89,6 +91,9 @@ package struct ClusterRun: FaultRun {
                 mixesVersions: bug == .versionIgnored, bug: hasBug ? bug : .none)
         }
     }
+
+    /// Every view that a node has installed.
+    package var views: [View] { run.world.installations.map(\.view) }
 
     package var finding: Violation? { run.finding }
 

@@ -15,6 +15,7 @@ struct ClusterCommand {
     let hasFriends: Bool
     let mixesVersions: Bool
     let hasCipher: Bool
+    let variesPlacement: Bool
     let bug: InjectedClusterBug
     let isTraced: Bool
 
@@ -34,7 +35,7 @@ struct ClusterCommand {
             var run = ClusterRun(
                 seed: seed, minutes: minutes, interval: interval, scales: scales,
                 hasFriends: hasFriends, mixesVersions: mixesVersions, hasCipher: hasCipher,
-                bug: bug, reader: reader)
+                bug: bug, variesPlacement: variesPlacement, reader: reader)
             let outcome = run.simulate()
             runs += 1
             received.merge(outcome.players.received, uniquingKeysWith: +)

@@ -50,6 +50,9 @@ struct Simulate: ParsableCommand {
     @Flag(help: "With --cluster: each node starts with link protocol 1 or with the newest.")
     var mixedVersions = false
 
+    @Flag(help: "With --cluster: random regions, and servers that become canaries or stand by.")
+    var placement = false
+
     @Flag(help: "With --cluster: gossip is sealed as in the product, at a seventh more time.")
     var cipher = false
 
@@ -65,12 +68,16 @@ struct Simulate: ParsableCommand {
         guard !(friends && mixedVersions) else {
             throw ValidationError("--friends needs protocol 2 on all nodes; omit --mixed-versions")
         }
+        if placement, mixedVersions {
+            throw ValidationError(
+                "--placement needs the newest protocol: leave out --mixed-versions")
+        }
         if cluster || findBugs {
             try ClusterCommand(
                 seeds: seeds, first: seed ?? UInt64.random(in: 1...(1 << 40)), seconds: seconds,
                 minutes: minutes, interval: interval > 0 ? .seconds(interval) : nil,
                 scales: scaling, hasFriends: friends, mixesVersions: mixedVersions,
-                hasCipher: cipher,
+                hasCipher: cipher, variesPlacement: placement,
                 bug: chosenBug(or: InjectedClusterBug.none), isTraced: trace
             ).run(findsBugs: findBugs)
             return

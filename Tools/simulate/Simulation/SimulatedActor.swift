@@ -65,6 +65,8 @@ package enum ActorEffect: Equatable, Sendable {
     case close(WorldLinkID)
     /// The node is ready to get rooms (`World.actorsReportReady`).
     case ready
+    /// The server announces the state and the weight of its role.
+    case announce(Metadata.State, capacity: UInt32)
     /// Something was received from the node over a link.
     case confirmAlive(NodeID)
     /// Gossip must probe the node now (`World.actorsRequestProbes`).

@@ -17,6 +17,12 @@ extension World {
             case .ready:
                 hasActorChanges = true
                 becomeReady(index)
+            case .announce(let state, let capacity):
+                hasActorChanges = true
+                var metadata = nodes[index].swim.own.metadata
+                guard metadata.state != .draining else { break }
+                (metadata.state, metadata.capacity) = (state, capacity)
+                nodes[index].swim.update(metadata, now: local(index))
             case .confirmAlive(let id):
                 hasActorChanges = true
                 sendToViews(index, .confirmAlive(id))

@@ -26,7 +26,7 @@ extension World {
         let id = NodeID(name: name)
         nodes.append(
             SimulatedNode(
-                index: index, name: name, id: id, modes: modes, zone: zone ?? "z\(index % 3)",
+                index: index, name: name, id: id, modes: modes, zone: zone ?? zoneOfNode(index),
                 address: address, swim: swim,
                 views: ViewMachine(
                     ViewMachine.Configuration(id: id, founders: 0),

@@ -50,6 +50,7 @@ final class GatewayActor {
     }
 
     func use(_ keyring: Keyring) { gateway.use(keyring) }
+    func setRegion(_ region: String) { gateway.sessions.setRegion(region) }
 
     // MARK: Players
 

@@ -20,11 +20,13 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     private var effects: [ActorEffect] = []
     private var reportedLoad: NodeReport.Load?
     private var reportAt = Instant.never
+    private var roleChanges: RoleChanges?
 
     /// The gateway on the same node.
     private static let local = GatewayID(0)
 
-    package init(index: Int, clients: SimulatedPlayers) {
+    package init(index: Int, clients: SimulatedPlayers, changesRoles: Bool = false) {
+        roleChanges = changesRoles ? RoleChanges() : nil
         self.index = index
         self.clients = clients
     }
@@ -32,7 +34,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     package private(set) var nextDeadline = Instant.never
 
     private var deadline: Instant {
-        var next = min(links.nextDeadline, reportAt)
+        var next = min(links.nextDeadline, reportAt, roleChanges?.nextDeadline ?? .never)
         if let gateway { next = min(next, gateway.nextDeadline) }
         if let deadline = rooms?.nextDeadline { next = min(next, Self.instant(deadline)) }
         return next
@@ -88,6 +90,11 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             gateway?.handle(
                 event, on: socket, now: now, wallClock: Int64(clients.wallClock) * 1_000)
         }
+        if let role = roleChanges?.next(
+            now: now, isLast: clients.faultsEndedAt != nil, using: &generator)
+        {
+            rooms?.setRole(role, now: time)
+        }
         finishStep(now: now, using: &generator)
         add(links.takeEffects())
         if let gateway { add(gateway.takeEffects()) }
@@ -109,6 +116,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         }
         if member.metadata.modes.contains(.balancer) {
             gateway = GatewayActor(clients: clients, seed: generator.next())
+            gateway?.setRegion(member.metadata.region)
             purposes.append(.gateway)
         }
         // Each start draws again, so a restart can be an upgrade or a way back.
@@ -180,7 +188,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             case .closeLink(let link, _):
                 links.closeMisbehavingLink(WorldLinkID(link), now: now, using: &generator)
             case .processBacklog: rooms.processBacklog(now: time)
-            case .ready: effects.append(.ready)
+            case .ready: effects.append(rooms.announcement)
             case .fetchView(let number, let node): effects.append(.newerView(number, at: node))
             case .confirmAlive(let node): effects.append(.confirmAlive(node))
             case .sendLoadToLocalGateway(let load, _): gateway?.record(load, of: own)

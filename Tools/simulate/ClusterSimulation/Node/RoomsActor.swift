@@ -4,6 +4,7 @@ internal import Gossip
 internal import Link
 internal import PlayerProtocol
 internal import Rooms
+internal import Simulation
 
 /// Drives the product's `RoomServer` on a simulated node. It shows the server's output to the
 /// oracle, and passes input and output through `RoomBugs`.
@@ -18,6 +19,7 @@ final class RoomsActor {
     /// The present members according to gossip, this node included.
     private var members: [NodeID: Gossip.Member] = [:]
     private var draining: Set<ServerInstance> = []
+    private var regions: [NodeID: String] = [:]
     private var seesMajority = true
     /// Whether the server had an effect since the oracle last checked its rooms.
     private var needsCheck = false
@@ -58,8 +60,17 @@ final class RoomsActor {
             })
     }
 
+    /// The change of the node's metadata for a `ready` effect.
+    var announcement: ActorEffect {
+        guard load.role != nil else { return .ready }
+        var metadata = Metadata()
+        server.readiness.apply(to: &metadata)
+        return .announce(metadata.state, capacity: metadata.capacity)
+    }
+
     // MARK: Events
 
+    func setRole(_ role: ServerRole, now: Milliseconds) { run { $0.setRole(role, now: now) } }
     func use(_ tokens: SeatTokens) { run { $0.use(tokens) } }
     func register(_ gateway: GatewayID, version: UInt16) {
         run { $0.register(gateway, version: version) }
@@ -80,6 +91,7 @@ final class RoomsActor {
             if member.metadata.state == .draining { bugs.isDraining = true }
         }
         members[member.id] = member.status.isPresent ? member : nil
+        regions[member.id] = member.metadata.region
         draining = Set(
             members.values.filter { $0.metadata.state == .draining }
                 .map { ServerInstance(id: $0.id, instance: $0.incarnation.instance) })
@@ -103,7 +115,9 @@ final class RoomsActor {
 
     private func updateCluster(views: [View] = [], now: Milliseconds) {
         run {
-            $0.updateCluster(views: views, draining: draining, seesMajority: seesMajority, now: now)
+            $0.updateCluster(
+                views: views, draining: draining, seesMajority: seesMajority, regions: regions,
+                now: now)
         }
     }
 

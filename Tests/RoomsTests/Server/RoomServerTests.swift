@@ -106,6 +106,28 @@ import Testing
             popEffects() == [.sendToLocalScaler(message), .send(.scaler, bytes, on: LinkID(2))])
     }
 
+    @Test func `a server announces a new role once, but not while it joins or drains`() throws {
+        let bytes = ServerRole.standby.encode()
+        let order = try ServerLinkMessage(.weight, decoding: bytes.span.bytes)
+        install([own, peer])
+        server.receive(order, on: LinkID(3), from: peer.id, now: 0)
+        #expect(!popEffects().contains(.ready))
+        server.updateOwnRecord(instance: 1, state: .ready, now: 0)
+        #expect(popEffects() == [.ready])
+        var metadata = Metadata(state: .ready)
+        server.readiness.apply(to: &metadata)
+        #expect(metadata.isOnStandby && server.load.role == .standby && server.load.weight == 0)
+        server.receive(order, on: LinkID(3), from: peer.id, now: 0)
+        #expect(popEffects().isEmpty)
+        server.setRole(.active, now: 0)
+        #expect(popEffects().contains(.ready))
+        server.readiness.apply(to: &metadata)
+        #expect(metadata == Metadata(state: .ready, capacity: RoomSettings().viewWeight))
+        metadata.state = .draining
+        server.readiness.apply(to: &metadata)
+        #expect(metadata.state == .draining)
+    }
+
     @Test func `a load report goes to gateways, servers and scalers with the scaler's weight`() {
         server.linkUp(link(1, .accepted, .gateway), now: 0)
         server.linkUp(link(2, .dialled), now: 0)

@@ -105,3 +105,7 @@ policies:
 # How servers are started: process (on this machine), systemd, docker, kubernetes, ecs, nomad, or
 # command (a script of yours). docs/provisioners.md has their settings.
 provisioner: {type: process}
+
+# How servers of a new version replace the running ones: rolling, canary or blue-green. With this
+# section, a changed `version` or image starts that. docs/rollouts.md has all its keys.
+# rollout: {strategy: canary, steps: [5%, 25%, 50%], observe: 1m}

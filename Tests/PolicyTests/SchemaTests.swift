@@ -39,6 +39,7 @@ import Testing
             "Sources/Policy/File/PolicyDecoder.swift",
             "Sources/Policy/File/PolicyDecoder+Bodies.swift",
             "Sources/Policy/File/PolicyDecoder+Guards.swift",
+            "Sources/Policy/File/PolicyDecoder+Rollout.swift",
             "Sources/Policy/File/PolicyDecoder+Schedules.swift",
             "Sources/hokmd/Scaler/Provisioners/ProvisionerPlan.swift",
             "Sources/hokmd/Scaler/Provisioners/Docker/DockerSettings.swift",

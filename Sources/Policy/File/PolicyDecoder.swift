@@ -45,7 +45,7 @@ struct PolicyDecoder {
     mutating func policy() throws(YAMLError) -> ScalingPolicy {
         let known = [
             "apiVersion", "kind", "policy", "mode", "limits", "capacity", "cost", "guards",
-            "policies", "provisioner",
+            "policies", "provisioner", "rollout",
         ]
         _ = try root.mapping(allowedKeys: known)
         for (key, word) in [("apiVersion", "hokmd/v1"), ("kind", "ScalingPolicy")] {
@@ -84,8 +84,8 @@ struct PolicyDecoder {
             capacity: try capacity(root.required("capacity")), cost: try root["cost"].map(cost),
             guards: try guards(root["guards"], readyWithin: provisioner.type.readyWithin),
             policies: policies,
-            provisioner: provisioner, missingZones: missingZones,
-            warnings: [])
+            provisioner: provisioner, rollout: try root["rollout"].map(rollout),
+            missingZones: missingZones, warnings: [])
     }
 
     private func instanceLimits(_ node: YAMLNode?) throws(YAMLError) -> InstanceLimits {

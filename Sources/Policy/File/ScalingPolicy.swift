@@ -10,6 +10,7 @@ package struct ScalingPolicy: Equatable, Sendable {
     /// The policies in the order of the file.
     package var policies: [NamedPolicy]
     package var provisioner: ProvisionerChoice
+    package var rollout: RolloutPolicy?
     /// The time zones that policies name but that are missing, because this machine has none.
     var missingZones: [MissingZone]
     /// Settings that are valid but probably not intended.

@@ -69,6 +69,11 @@ package struct MetricCollector: Sendable {
         for name in serving { servingSince[name] = min(before[name] ?? moment, moment) }
     }
 
+    /// The latest value of one server; for a counter, its rate.
+    package func value(_ metric: Metric, of server: String, notBefore oldest: Moment) -> Double? {
+        servers[server]?.samples[Int(metric.rawValue)].flatMap { $0.at >= oldest ? $0.value : nil }
+    }
+
     /// - Parameter serving: the names of the servers that should report.
     package func metrics(
         serving: [String], starting: Int, startTime: Duration?, at moment: Moment,

@@ -19,10 +19,16 @@ enum PolicyFile {
         try parse(DefaultPolicy.bytes, DefaultPolicy.name)
     }
 
-    /// Throws if the policy's provisioner does not exist or is configured wrongly.
+    /// Throws if the policy's provisioner does not exist, is configured wrongly, or can't launch the
+    /// policy's version.
     static func checkProvisioner(of policy: ScalingPolicy) throws(Failure) {
         do throws(YAMLError) {
-            _ = try ProvisionerPlan(policy.provisioner)
+            let plan = try ProvisionerPlan(policy.provisioner)
+            if let mark = policy.rollout?.versionMark,
+                let reason = policy.rollout?.version.flatMap(plan.refusal(ofVersion:))
+            {
+                throw YAMLError(at: mark, reason)
+            }
         } catch { throw Failure(.badConfiguration, error.description) }
     }
 

@@ -2,6 +2,7 @@ import Core
 import FaultInjection
 import Glibc
 import Gossip
+import Link
 import Policy
 import Testing
 
@@ -14,7 +15,8 @@ let testSeed: UInt64 = TestSeed.value
 /// ended.
 func testPolicy(
     _ body: String = "buffer: {of: players, free: 20, hold: 20s}", active: String = "buffer",
-    limits: String = "{min: 2, max: 6, maxUp: 3, maxDown: 2}", mode: String = "act"
+    limits: String = "{min: 2, max: 6, maxUp: 3, maxDown: 2}", mode: String = "act",
+    rollout: String? = nil
 ) throws -> ScalingPolicy {
     let text = """
         apiVersion: hokmd/v1
@@ -23,6 +25,7 @@ func testPolicy(
         mode: \(mode)
         limits: \(limits)
         capacity: {playersPerInstance: 50, startTime: 5s}
+        \(rollout.map { "rollout: {\($0)}" } ?? "")
         guards:
           missingMetrics: {staleAfter: 5s, quorum: 60%}
           failedAction: {readyWithin: 20s, backoff: 2s..15s}
@@ -59,6 +62,9 @@ struct ScalerFixture {
     /// Whether the provisioner answers requests for actions.
     var answersCalls = true
     var writesAudits = true
+    var followsRoles = true
+    /// Why synthetic matches fail; nil if they pass.
+    var checkFailure: String?
     /// The number of players in the whole cluster.
     var players = 0.0
     /// Servers that are ready, but have not reported any measurement yet.
@@ -118,7 +124,10 @@ struct ScalerFixture {
         case .conclude(let action, let outcome, _):
             outcomes.append("\(action.id) \(outcome)")
         case .forget(let node): change(node) { $0.state = .left }
-        case .share, .weigh, .record, .keep, .alarm, .ended, .release: break
+        case .rollout(.assign(let role, let server)):
+            if followsRoles { change(server.name) { $0.role = role } }
+        case .rollout(.check(let server)): machine.handleCheck(of: server, failure: checkFailure)
+        case .share, .weigh, .rollout, .record, .keep, .alarm, .ended, .release: break
         }
     }
 
@@ -135,6 +144,11 @@ struct ScalerFixture {
         case .launch:
             provisioned[name] = now
             if becomesReady { serve(name, version: action.version ?? version) }
+            if machine.state.instances.contains(where: {
+                $0.id.name == name && machine.startsOnStandby($0)
+            }) {
+                change(name) { $0.role = .standby }
+            }
         case .drain: change(name) { ($0.state, $0.isInView, $0.rooms) = (.left, false, 0) }
         case .terminate: provisioned[name] = nil
         case .rollBack: break

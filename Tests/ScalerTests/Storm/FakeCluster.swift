@@ -1,4 +1,5 @@
 import Core
+import Link
 import Policy
 import Scaler
 
@@ -23,6 +24,7 @@ struct FakeCluster {
         /// Whether the provisioner still has it.
         var isListed = true
         var isManaged = true
+        var role: ServerRole?
         /// How many requests the server has handled, and how many of them failed.
         var requests = 0.0
         var errors = 0.0
@@ -88,6 +90,7 @@ struct FakeCluster {
         case .joining where isDue: (server.phase, server.until) = (.warming, soon())
         case .warming where isDue:
             (server.phase, server.until, server.readySince) = (.ready, nil, now)
+        case .ready where server.role == .standby: server.rooms = 0
         case .ready:
             let share = players / 4 / max(serving, 1)
             let change = Int.random(in: 0...3, using: &generator)
@@ -149,10 +152,12 @@ struct FakeCluster {
                 case .booting, .ready, .dead: .ready
                 }
             let isInView = !isNoticed && (server.isInView || state == .ready)
-            return .init(
+            var member = ClusterState.Server(
                 name: server.name, version: server.version, state: state, isInView: isInView,
                 rooms: server.phase == .joining ? nil : server.rooms,
                 isCombined: server.name == "all")
+            member.role = server.role
+            return member
         }
     }
 }

@@ -1,3 +1,4 @@
+import Link
 import Policy
 
 @testable import Scaler
@@ -43,6 +44,8 @@ struct Oracle {
             launches.removeAll { now - $0 >= .seconds(60) }
             launches.append(now)
             expect(launches.count <= 50, "\(launches.count) launches in a minute", now)
+            // A rollout launches servers beyond the target.
+            if ["rollout of", "rollback of"].contains(where: action.reason.hasPrefix) { return }
             guard isFirst, let target = node.machine.engine.state.target else { return }
             // Instances that the scaler has begun to remove don't count, even if the request has
             // not reached them.
@@ -66,7 +69,9 @@ struct Oracle {
     /// Checks an action against what the scaler saw when it chose the action.
     mutating func noteAudit(_ action: ScalerAction, by node: Stage.Node, at stage: Stage) {
         guard chosen.insert(action.id).inserted else { return }
-        if action.id.kind == .launch { checkBackoff(action, node.machine, at: stage) }
+        if action.id.kind == .launch, !action.reason.hasPrefix("rollout of") {
+            checkBackoff(action, node.machine, at: stage)
+        }
         // Servers that the scaler had given up were no part of the count before.
         let isGivenUp = ["taken back", "out of reach"].contains { action.reason.hasPrefix($0) }
         guard action.id.kind == .drain, !isGivenUp else { return }
@@ -138,9 +143,17 @@ struct Oracle {
         }
     }
 
+    mutating func note(_ rollout: RolloutStatus, at stage: Stage) {
+        counts[rollout.phase.rawValue, default: 0] += 1
+        expect(
+            rollout.phase != .completed || !stage.fakeCluster.failing.contains(rollout.version),
+            "the failing version \(rollout.version) was rolled out", stage.now)
+    }
+
     mutating func look(at stage: Stage) {
         let running = stage.fakeCluster.servers.values.count { $0.isManaged && $0.isListed }
-        expect(running <= 2 * policy.limits.max + 6, "\(running) instances run", stage.now)
+        let sets = policy.rollout == nil ? 2 : 3
+        expect(running <= sets * policy.limits.max + 6, "\(running) instances run", stage.now)
         let ready = stage.nodes.flatMap { $0.machine.state.instances }.filter { $0.phase == .ready }
         lastReady = ready.map(\.since).max().map { max($0, lastReady ?? $0) } ?? lastReady
     }
@@ -160,6 +173,13 @@ struct Oracle {
             managed.count == serving.count,
             "\(managed.map { "\($0.name) \($0.phase)" }.sorted()) run, ledger \(node.machine.report.instances.map { "\($0.id) \($0.state)" })",
             now)
+        let rollouts = node.machine.state.rollouts
+        expect(rollouts.active == nil, node.machine.report.rollout?.text ?? "", now)
+        expect(serving.allSatisfy { $0.role ?? .active == .active }, "a server kept its role", now)
+        if let version = rollouts.version, !scalersChange {
+            let versions = Set(serving.map(\.version))
+            expect(versions == [version], "\(versions) serve instead of \(version)", now)
+        }
         let bad = node.machine.state.versions.records.filter { $0.standing == .bad }.map(\.version)
         expect(!serving.contains { bad.contains($0.version) }, "a bad version serves", now)
         expect(

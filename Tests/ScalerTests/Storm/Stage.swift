@@ -29,6 +29,7 @@ final class Stage {
         case call(ScalerAction, Call)
         case answer(ScalerAction, ScalerAction.Answer)
         case listed(request: UInt64, works: Bool)
+        case checked(InstanceID)
         case shared(ScalerState, from: NodeID)
     }
 
@@ -54,10 +55,10 @@ final class Stage {
     var callFaults = 0
     var oracle: Oracle
 
-    init(scalers: Int, seed: UInt64, bug: InjectedBug?) throws {
+    init(scalers: Int, seed: UInt64, bug: InjectedBug?, rollout: String? = nil) throws {
         generator = SplitMix64(seed: seed)
         self.bug = bug
-        policy = try testPolicy()
+        policy = try testPolicy(rollout: rollout)
         var settings = ScalerSettings()
         settings.choosesVersion = true
         settings.listEvery = .seconds(3)
@@ -156,7 +157,11 @@ final class Stage {
         case .record(let decision): oracle.note(decision, by: node, at: self)
         case .conclude(let action, let outcome, _):
             oracle.noteOutcome(of: action, outcome, at: self)
-        case .weigh, .keep, .alarm, .ended, .release, .forget: break
+        case .rollout(.assign(let role, let server)):
+            if !node.isCut, !chance(callFaults) { fakeCluster.servers[server.name]?.role = role }
+        case .rollout(.check(let server)): send(.checked(server), to: index, within: 3)
+        case .rollout(.changed(let status)): oracle.note(status, at: self)
+        case .weigh, .keep, .rollout, .alarm, .ended, .release, .forget: break
         }
     }
 
@@ -233,6 +238,9 @@ final class Stage {
             }
             listed.append(ListedInstance(id: InstanceID("database")))
             nodes[index].machine.handleList(listed, request: request)
+        case .checked(let server):
+            nodes[index].machine.handleCheck(
+                of: server, failure: chance(callFaults) ? "no luck" : nil)
         case .call: break
         }
     }

@@ -22,6 +22,19 @@ import Testing
         }
     }
 
+    @Test func `rollouts end on one version and never on a failing one, whatever faults happen`()
+        throws
+    {
+        var counts: [String: Int] = [:]
+        for seed in TestSeed.series(count: 16, step: 7_919) {
+            var storm = try Storm(seed: seed, seconds: 600, rollsOut: true)
+            storm.execute()
+            #expect(storm.stage.oracle.faults == [], "SEED=\(seed)")
+            counts.merge(storm.stage.oracle.counts, uniquingKeysWith: +)
+        }
+        #expect(counts["completed"] != nil && counts["rolled-back"] != nil)
+    }
+
     /// Regression: a server that became ready while no scaler was active was ended with its rooms.
     @Test(arguments: [97, 63_422] as [UInt64])
     func `a seed that failed once passes`(seed: UInt64) throws {
@@ -64,16 +77,18 @@ struct Storm: FaultRun {
         var isAboutScalers: Bool { [.killScaler, .cutScaler, .clock, .sleep].contains(self) }
     }
 
-    init(seed: UInt64, seconds: Int = 900, bug: InjectedBug? = nil) throws {
+    init(seed: UInt64, seconds: Int = 900, bug: InjectedBug? = nil, rollsOut: Bool = false) throws {
         generator = SplitMix64(seed: seed)
         // Each storm has its own mixture of faults: some kinds are missing, others are frequent.
         let isSteady = Bool.random(using: &generator)
         for kind in Kind.allCases where !isSteady || !kind.isAboutScalers {
+            if rollsOut, kind == .release { continue }
             mix.add(kind, timesOneOf: [0, 0, 1, 2, 5], using: &generator)
         }
         self.seconds = seconds
         stage = try Stage(
-            scalers: Int.random(in: 1...3, using: &generator), seed: seed, bug: bug)
+            scalers: Int.random(in: 1...3, using: &generator), seed: seed, bug: bug,
+            rollout: rollsOut ? "observe: 8s, steps: [20%], keepOld: 10s, failure: {for: 5s}" : nil)
         stage.oracle.scalersChange = !isSteady
         // Gives the instances some seconds to start, so that the faults do not only meet an empty
         // cluster.
@@ -86,6 +101,7 @@ struct Storm: FaultRun {
         for _ in 0..<seconds {
             if chance(4) { change() }
             if !mix.isEmpty, chance(6), let kind = mix.draw(using: &generator) { inject(kind) }
+            if stage.policy.rollout != nil, chance(4) { operate() }
             heal()
             stage.turn()
         }
@@ -99,6 +115,21 @@ struct Storm: FaultRun {
         let step = Int.random(in: -80...80, using: &generator)
         stage.fakeCluster.players =
             chance(10) ? 0 : min(max(stage.fakeCluster.players + step, 0), 330)
+    }
+
+    /// Sends a command about rollouts to all scalers. Every third new version is a failing one.
+    private mutating func operate() {
+        let version = "2.\(stage.now.seconds - monday.seconds)"
+        if chance(33) { stage.fakeCluster.failing.insert(version) }
+        let action = chance(60) ? "start" : chance(50) ? "resume" : chance(50) ? "pause" : "undo"
+        let strategy = RolloutPolicy.Strategy.allCases.randomElement(using: &generator)!
+        order(["action": action, "version": version, "strategy": strategy.rawValue])
+    }
+
+    private func order(_ parameters: [String: String]) {
+        for (index, node) in stage.nodes.enumerated() where node.isUp && node.asleepUntil == nil {
+            _ = stage.nodes[index].machine.answerRollout(parameters) { _ in nil }
+        }
     }
 
     private mutating func inject(_ kind: Kind) {
@@ -174,7 +205,10 @@ struct Storm: FaultRun {
             stage.nodes[index].auditWorks = true
             stage.nodes[index].asleepUntil = nil
         }
-        for _ in 0..<240 { stage.turn() }
+        for _ in 0..<240 {
+            order(["action": "resume"])
+            stage.turn()
+        }
         stage.oracle.conclude(stage)
     }
 }

@@ -150,7 +150,8 @@ final class ScalerRuntime: Service {
                 }
             },
             provisioner: { self.makeProvisioner($0) },
-            read: { PolicyFile.reload($0) })
+            read: { PolicyFile.reload($0) },
+            checkServer: { _ in "this node can play no synthetic match" })
     }
 
     private func makeProvisioner(_ plan: ProvisionerPlan) -> any Provisioner {

@@ -37,6 +37,14 @@ package struct Instance: Equatable, Sendable {
     package var leavesByItself = false
     /// Whether it was found in the provisioner's list and was missing in the ledger.
     package var isOrphan = false
+    /// The provisioner's name for its version, such as an image's tag, if that is known.
+    var release: String?
+    /// The id of the rollout whose new version it runs.
+    var rollout: Int?
+    /// Whether a rollout has removed its version. It is drained if it serves again.
+    var isRetired = false
+
+    var isPlanned: Bool { phase == .ready || phase == .launching }
 
     package init(id: InstanceID, launchedAt: Moment, version: String? = nil, reason: String) {
         self.id = id

@@ -10,6 +10,7 @@ extension ScalerState {
     ///   state because servers and scalers of version 0.1.0 accept no other message between scalers.
     package func encode(events: [TimelineEvent] = []) -> [UInt8] {
         var extras = override.map { [("override", $0.json)] } ?? []
+        if rollouts != RolloutRecord() { extras.append(("rollouts", rollouts.json)) }
         if !events.isEmpty { extras.append(("events", .array(events.map(\.json)))) }
         return (extras.isEmpty ? json : json.adding(extras)).bytes
     }
@@ -59,6 +60,7 @@ extension ScalerState {
         (self.revision, self.serial) = (revision, serial)
         failedAt = Moment(json: json["failedAt"])
         override = json["override"].flatMap(PolicyOverride.init(json:))
+        if let record = json["rollouts"] { rollouts = RolloutRecord(json: record) }
         var names: Set<InstanceID> = []
         for value in instances {
             guard let instance = Instance(json: value), names.insert(instance.id).inserted else {
@@ -79,7 +81,11 @@ extension ScalerState {
 
 extension Instance {
     fileprivate var json: JSONValue {
-        .object([
+        let optional: [(String, JSONValue)] = [
+            ("release", .text(release)), ("rollout", .count(rollout)),
+            ("isRetired", isRetired ? true : .null),
+        ]
+        return JSONValue.object([
             .init("id", .string(id.name)), .init("phase", .string(phase.rawValue)),
             .init("since", .int(since.milliseconds)), .init("reason", .string(reason)),
             .init("launchedAt", .int(launchedAt.milliseconds)),
@@ -88,7 +94,7 @@ extension Instance {
             .init("wasInView", .bool(wasInView)), .init("isTold", .bool(hasDrained)),
             .init("isOrphan", .bool(isOrphan)),
             .init("leavesByItself", .bool(leavesByItself)),
-        ])
+        ]).adding(optional.filter { !$0.1.isNull })
     }
 
     fileprivate init?(json: JSONValue) {
@@ -106,8 +112,10 @@ extension Instance {
         enter(phase, at: since, reason)
         (self.isRequested, self.hasJoined) = (isRequested, hasJoined)
         (self.wasInView, self.hasDrained, self.isOrphan) = (wasInView, hasDrained, isOrphan)
-        // Older scalers do not send this field.
+        // Older scalers do not send these fields.
         leavesByItself = json["leavesByItself"]?.bool ?? false
+        (release, rollout) = (json["release"]?.string, json["rollout"]?.int)
+        isRetired = json["isRetired"]?.bool ?? false
     }
 }
 

@@ -19,6 +19,7 @@ package struct ScalerState: Equatable, Sendable {
     package internal(set) var failedAt: Moment?
     var versions = VersionHistory()
     var override: PolicyOverride?
+    var rollouts = RolloutRecord()
 
     package init(at: Moment, engine: EngineState) {
         self.at = at
@@ -29,6 +30,7 @@ package struct ScalerState: Equatable, Sendable {
     mutating func mapTimes(_ map: (Moment) -> Moment) {
         for index in instances.indices { instances[index].mapTimes(map) }
         versions.mapTimes(map)
+        if let since = rollouts.latest?.since { rollouts.latest?.since = map(since) }
         failedAt = failedAt.map(map)
     }
 

@@ -7,6 +7,9 @@ package struct ScalerCounters: Equatable, Sendable {
     package var terminations = 0
     package var replaced = 0
     package var rollBacks = 0
+    package var rolloutsStarted = 0
+    package var rolloutsCompleted = 0
+    package var rolloutsRolledBack = 0
     /// How often this scaler became the active one.
     package var takeOvers = 0
     /// Instances that the provisioner listed and the ledger lacked.

@@ -28,6 +28,7 @@ package enum ScalerEffect: Equatable, Sendable {
     case record(Decision)
     /// Stores a minute in the history on disk.
     case keep(MinuteRecord)
+    case rollout(RolloutEffect)
     case alarm(ScalerAlarm, isRaised: Bool)
     /// Reports to gossip that these servers no longer run.
     case ended(Set<NodeID>)

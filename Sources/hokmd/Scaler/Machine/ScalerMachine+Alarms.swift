@@ -70,12 +70,16 @@ extension ScalerMachine {
                 "Draining for more than \(Int(settings.drainAlarmAfter.inSeconds) / 60) minutes: "
                 + "\(names(of: slow)), with \(rooms) rooms left."
         }
-        let bad = state.versions.recentRollBacks(at: now)
-        if !bad.isEmpty {
-            causes[.badRelease] = bad.map {
-                "Version \($0.version) was rolled back: \($0.reason)."
-            }.joined(separator: " ")
+        var bad = state.versions.recentRollBacks(at: now).map {
+            "Version \($0.version) was rolled back: \($0.reason)."
         }
+        if let rollout = state.rollouts.latest, let failure = rollout.failure,
+            rollout.phase.isActive || now - rollout.since < ScalerLimits.rollBackFor
+        {
+            let fate = rollout.isPaused ? "is paused in its rollout" : "was rolled back"
+            bad.append("Version \(rollout.order.version) \(fate): \(failure).")
+        }
+        if !bad.isEmpty { causes[.badRelease] = bad.joined(separator: " ") }
     }
 
     private func names(of instances: [Instance]) -> String {

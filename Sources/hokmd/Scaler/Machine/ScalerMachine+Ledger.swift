@@ -1,3 +1,4 @@
+import Link
 import Policy
 
 /// Keeps the ledger: the list of launched servers with their phases, `state.instances`.
@@ -56,6 +57,7 @@ extension ScalerMachine {
                     state.instances[index].version = version
                     output.mustShare = true
                 }
+                if instance.release == nil { state.instances[index].release = listed.version }
             } else if actions.isReflected(instance, in: listing) {
                 inventory.absences[instance.id, default: 0] += 1
             }
@@ -73,7 +75,11 @@ extension ScalerMachine {
             id: listed.id, launchedAt: isYoung ? launchedAt : now, version: listed.version,
             reason: "found at the provisioner")
         (instance.isOrphan, instance.isRequested, instance.wasInView) = (true, true, !isYoung)
-        if member?.state == .ready { engine.adjustTarget(1) }
+        instance.release = listed.version
+        state.rollouts.classify(&instance)
+        if member?.state == .ready, !instance.isRetired, state.rollouts.active == nil {
+            engine.adjustTarget(1)
+        }
         if member?.state == .left {
             instance.enter(.stopping, at: now, "found at the provisioner, and has left")
         } else if member?.state == .failed {
@@ -108,6 +114,7 @@ extension ScalerMachine {
         case .becameReady: becomeReady(index)
         case .launchFailed(let reason): failLaunch(index, reason)
         case .restarted:
+            countCrash(of: state.instances[index])
             state.instances[index].launchedAt = now
             enter(index, .launching, "it began anew")
         case .drainedExternally(let reason):
@@ -119,6 +126,7 @@ extension ScalerMachine {
             state.instances[index].leavesByItself = true
             lose(index, "it left")
         case .died:
+            countCrash(of: state.instances[index])
             planReplacement(index, "which died")
             lose(index, "it is out of reach")
         case .drained:
@@ -162,6 +170,11 @@ extension ScalerMachine {
     mutating func failLaunch(_ index: Int, _ reason: String) {
         let instance = state.instances[index]
         lastLaunchFailure = reason
+        // A rollout's bad version must not delay launches of the old one.
+        if state.rollouts.active?.isNew(instance) == true, !instance.isOrphan {
+            cancelLaunch(index, reason)
+            return countFailedRolloutLaunch(reason)
+        }
         if !instance.isOrphan {
             state.versions.countStart(of: instance, isReady: false, among: state.instances, at: now)
         }
@@ -199,18 +212,26 @@ extension ScalerMachine {
     /// The servers that are ready or starting and that are to stay.
     var plannedCount: Int { readyCount + startingCount }
 
-    var readyCount: Int { state.instances.count { $0.phase == .ready && !isBad($0.version) } }
+    func isToStay(_ instance: Instance) -> Bool { !instance.isRetired && !isBad(instance.version) }
+
+    /// The policy's target within its limits; nil before the first decision.
+    var desiredCount: Int? {
+        let range = launchedRange
+        return engine.state.target.map { min(max($0, range.lowerBound), range.upperBound) }
+    }
+
+    var readyCount: Int { state.instances.count { $0.phase == .ready && isToStay($0) } }
 
     /// The ready servers that gossip sees now. A scaler that has only just become active may
     /// remember servers that are long gone.
     var servingCount: Int {
         state.instances.count {
-            $0.phase == .ready && !isBad($0.version) && members[$0.id.name]?.state == .ready
+            $0.phase == .ready && isToStay($0) && members[$0.id.name]?.state == .ready
         }
     }
 
     var startingCount: Int {
-        state.instances.count { $0.phase == .launching && !isBad($0.version) }
+        state.instances.count { $0.phase == .launching && isToStay($0) }
     }
 
     /// The external servers that serve players, as the policy counts them.
@@ -221,7 +242,7 @@ extension ScalerMachine {
     var external: ExternalServers {
         let launched = Set(state.instances.map(\.id.name))
         let servers = members.values.filter { server in
-            server.state == .ready && !launched.contains(server.name)
+            server.state == .ready && server.role != .standby && !launched.contains(server.name)
         }
         guard !servers.isEmpty else { return .none }
         let usual = launchedShare
@@ -232,9 +253,10 @@ extension ScalerMachine {
             capacity: sizes.reduce(0, +))
     }
 
-    /// The median share of the launched servers.
+    /// The median share of the launched servers whose role does not change it.
     private var launchedShare: Double {
-        let shares = state.instances.compactMap { members[$0.id.name]?.share }.filter { $0 > 0 }
+        let shares = state.instances.compactMap { members[$0.id.name] }
+            .filter { $0.role ?? .active == .active }.compactMap(\.share).filter { $0 > 0 }
         return shares.isEmpty ? settings.launchedShare : shares.sorted()[shares.count / 2]
     }
 

@@ -7,31 +7,47 @@ extension ScalerMachine {
 
     mutating func reconcile() {
         guard mayAct else { return }
-        rollBack()
-        if let target = engine.state.target {
-            let range = launchedRange
-            let desired = min(max(target, range.lowerBound), range.upperBound)
-            if plannedCount < desired {
-                launch(desired - plannedCount)
-            } else {
-                replacements.removeAll()
-            }
-            if plannedCount > desired { scaleIn(to: desired) }
+        if let step = rolloutStep {
+            if desiredCount != nil { reconcile(step) }
+        } else {
+            rollBack()
+            if let desired = desiredCount { scale(to: desired) }
         }
+        if let desired = desiredCount { drainRetired(keeping: desired) }
         advanceActions()
+    }
+
+    private mutating func scale(to desired: Int) {
+        if plannedCount < desired {
+            launch(desired - plannedCount)
+        } else {
+            replacements.removeAll()
+        }
+        if plannedCount > desired { scaleIn(to: desired) }
     }
 
     // MARK: Launching
 
-    private mutating func launch(_ missing: Int) {
-        if let until = engine.state.retryAt, until > now { return }
-        // Limits the total, in case instances remain although they were ended.
-        let room = 2 * policy.limits.max - state.instances.count
+    /// - Parameter rollout: the rollout whose new version to launch.
+    mutating func launch(_ missing: Int, reason: String? = nil, for rollout: Rollout.Order? = nil) {
+        guard missing > 0 else { return }
+        if rollout == nil, let until = engine.state.retryAt, until > now { return }
+        // Limits the total, in case instances remain although they were ended. A rollout may need
+        // a second full set.
+        let sets = state.rollouts.active == nil ? 2 : 3
+        let room = min(sets * policy.limits.max, ScalerLimits.instancesMax) - state.instances.count
         for _ in 0..<max(min(missing, room), 0) {
             state.serial += 1
-            let id = InstanceID(serial: state.serial, prefix: settings.namePrefix)
-            let reason = replacements.isEmpty ? decisions.reason : replacements.removeFirst()
-            insert(Instance(id: id, launchedAt: now, version: launchVersion, reason: reason))
+            var instance = Instance(
+                id: InstanceID(serial: state.serial, prefix: settings.namePrefix), launchedAt: now,
+                version: rollout == nil ? launchVersion : nil,
+                reason: reason
+                    ?? (replacements.isEmpty ? decisions.reason : replacements.removeFirst()))
+            if instance.version == nil {
+                instance.release = rollout?.version ?? state.rollouts.version
+            }
+            instance.rollout = rollout?.id
+            insert(instance)
         }
     }
 
@@ -43,18 +59,22 @@ extension ScalerMachine {
             let instance = state.instances[index]
             if instance.phase == .launching, !instance.isRequested { remove(index) }
         }
-        let draining = state.instances.count { $0.phase == .draining }
         // Only servers that are seen to serve count here, not those that are starting or merely
         // remembered. A server is drained only when enough others serve.
-        let spare = min(servingCount - desired, policy.limits.maxDown - draining)
+        let ready = state.instances.filter { $0.phase == .ready && isToStay($0) }
+        drain(servingCount - desired, among: ready, reason: decisions.reason)
+    }
+
+    /// Drains up to `count` of the servers, as far as `maxDown` allows.
+    mutating func drain(_ count: Int, among servers: [Instance], reason: String) {
+        let draining = state.instances.count { $0.phase == .draining }
+        let spare = min(count, policy.limits.maxDown - draining)
         guard spare > 0 else { return }
         // A server that the provisioner does not list could not be ended after its drain.
-        let ready = state.instances.filter {
-            $0.phase == .ready && !isBad($0.version) && inventory.absences[$0.id] == nil
-        }
-        for instance in drainOrder(among: ready).prefix(spare) {
+        let listed = servers.filter { inventory.absences[$0.id] == nil }
+        for instance in drainOrder(among: listed).prefix(spare) {
             guard let index = index(of: instance.id) else { continue }
-            enter(index, .draining, decisions.reason)
+            enter(index, .draining, reason)
         }
     }
 
@@ -109,7 +129,9 @@ extension ScalerMachine {
         // If an earlier scaler launched the instance and it exists, the launch is not repeated.
         let exists = instance.hasJoined || inventory.lists(instance.id)
         if actions[id] != nil || !exists {
-            advanceAction(id, version: instance.version, reason: instance.reason, repeats: nil)
+            advanceAction(
+                id, version: instance.release ?? instance.version, reason: instance.reason,
+                repeats: nil)
         }
         if !instance.isRequested, exists || actions[id]?.wasPerformed ?? false {
             state.instances[index].isRequested = true

@@ -2,7 +2,10 @@ import Policy
 
 /// Watches servers with a new version, and rolls back a version whose servers fail.
 extension ScalerMachine {
-    func isBad(_ version: String?) -> Bool { state.versions.has(version, .bad) }
+    /// Always false during a rollout, which compares the versions itself.
+    func isBad(_ version: String?) -> Bool {
+        state.versions.has(version, .bad) && state.rollouts.active == nil
+    }
 
     /// The version to launch; nil for the provisioner's default.
     ///
@@ -11,14 +14,15 @@ extension ScalerMachine {
     /// launches in a row: a server that ends during its start may never report its version.
     var launchVersion: String? {
         let hasRolledBack = !state.versions.recentRollBacks(at: now).isEmpty
-        let failsInRow = engine.state.failures >= ScalerLimits.releaseFailures
+        let failsInRow =
+            engine.state.failures >= ScalerLimits.releaseFailures && state.rollouts.version == nil
         guard settings.choosesVersion, hasRolledBack || failsInRow else { return nil }
         return state.versions.lastTrusted
     }
 
     /// Decides for each watched version whether it is trusted or given up.
     mutating func evaluateVersions() {
-        guard let limits = policy.guards.release else { return }
+        guard let limits = policy.guards.release, state.rollouts.active == nil else { return }
         for (index, var record) in state.versions.records.enumerated()
         where record.standing == .watched {
             let version = record.version
@@ -34,7 +38,7 @@ extension ScalerMachine {
     private mutating func beginRollBack(of version: String) {
         output.counters.rollBacks += 1
         for (place, instance) in state.instances.enumerated() where instance.version == version {
-            guard instance.phase == .ready || instance.phase == .launching else { continue }
+            guard instance.isPlanned else { continue }
             planReplacement(place, "whose version \(version) was rolled back")
         }
         // The failures of the bad version must not delay launches of the former one.
@@ -103,7 +107,7 @@ extension ScalerMachine {
         }
     }
 
-    private mutating func weigh(_ id: InstanceID, _ weight: UInt32) {
+    mutating func weigh(_ id: InstanceID, _ weight: UInt32) {
         guard weights[id.name] ?? 1 != weight else { return }
         weights[id.name] = weight
         output.effects.append(.weigh(node: id.name, weight: weight))

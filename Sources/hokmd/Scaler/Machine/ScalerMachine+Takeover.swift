@@ -16,6 +16,7 @@ extension ScalerMachine {
             output.effects.append(.list(request: inventory.request(at: now, settings)))
         case .acting:
             nextDecisionAt = now
+            if state.rollouts.active != nil { monitor.discardFindings() }
             output.counters.takeOvers += 1
             output.mustShare = true
         }

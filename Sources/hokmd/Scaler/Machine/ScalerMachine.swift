@@ -10,7 +10,8 @@ package import Policy
 ///    the cluster and the provisioner's list (`Inventory`) show.
 /// 3. `decide`: passes the load to the `PolicyEngine`, which returns the target number of servers.
 /// 4. `evaluateVersions`: gives up a new version whose servers fail (`VersionRecord`).
-/// 5. `reconcile`: launches servers up to the target, or drains and ends those above it
+/// 5. `advanceRollout`: moves a rollout to its next phase, or takes it back (`RolloutStep`).
+/// 6. `reconcile`: launches servers up to the target, or drains and ends those above it
 ///    (`ActionTracker`).
 ///
 /// It does no I/O. `ScalerNode` passes it load reports, the state of the cluster and the results of
@@ -42,6 +43,7 @@ package struct ScalerMachine: Sendable {
     var decisions = DecisionLog()
     var alarms = AlarmRegister()
     var failedServers = FailedServers()
+    var monitor = RolloutMonitor()
 
     /// Reasons for the next launches: one for each instance that has to be replaced.
     var replacements: [String] = []
@@ -80,7 +82,8 @@ package struct ScalerMachine: Sendable {
                     version: instance.version, since: instance.since,
                     rooms: members[instance.id.name]?.rooms, reason: instance.reason)
             },
-            decisions: decisions.recorded, raisedAlarms: alarms.raised, counters: output.counters)
+            decisions: decisions.recorded, raisedAlarms: alarms.raised, counters: output.counters,
+            rollout: rolloutStatus)
     }
 
     // MARK: Inputs
@@ -182,6 +185,7 @@ package struct ScalerMachine: Sendable {
         decide()
         if isActing {
             evaluateVersions()
+            advanceRollout()
             reconcile()
             forgetFailedServers()
         }
@@ -213,7 +217,13 @@ package struct ScalerMachine: Sendable {
         // A scaler that may not act has launched no server. It reports what it would do if the
         // present servers were its own.
         if policy.mode == .act { (metrics.ready, metrics.external) = (readyCount, external) }
+        let isRollingOut = state.rollouts.active != nil
+        monitor.load.smooth(&metrics, isRollingOut: isRollingOut)
+        measureVersions()
         if let minute = history.observe(metrics, at: now) { output.effects.append(.keep(minute)) }
+        if isRollingOut, policy.mode == .act, let desired = desiredCount {
+            metrics = RolloutLoadFilter.removing(surplus: readyCount - desired, from: metrics)
+        }
         guard isActing else {
             engine.learn(metrics: metrics, at: now)
             return

@@ -26,6 +26,8 @@ package struct ScalerReport: Equatable, Sendable {
     package var decisions: [Decision]
     package var raisedAlarms: [RaisedAlarm]
     package var counters: ScalerCounters
+    /// The running rollout, or else the last one.
+    package var rollout: RolloutStatus?
 
     package var alarms: [ScalerAlarm] { raisedAlarms.map(\.alarm) }
 }

@@ -6,6 +6,8 @@ package enum ScalerLogEntry: Equatable, Sendable {
     case decided(Decision)
     case actionStarted(ScalerAction)
     case actionEnded(ScalerAction, ScalerAction.Outcome, place: String)
+    case rollout(RolloutStatus)
+    case rolloutSkipped(version: String)
     case released(InstanceID)
     case forgotten(node: String)
     case alarm(ScalerAlarm, isRaised: Bool, text: String?)

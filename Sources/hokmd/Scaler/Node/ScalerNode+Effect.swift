@@ -24,6 +24,8 @@ extension ScalerNode {
         case drain(NodeID, ScalerAction)
         /// Removes a failed member from the cluster, as `hokmd forget` does.
         case forget(NodeID)
+        /// Plays a synthetic match on a server. The shell answers with `Event.checked`.
+        case check(InstanceID)
 
         // The provisioner.
         /// The shell answers with `Event.answered`.

@@ -21,8 +21,9 @@ extension ScalerNode {
         case saved(failure: String?)
         case audited(ScalerAction.ID, isWritten: Bool)
         case answered(ScalerAction.ID, ScalerAction.Answer)
-        case listed([ListedInstance], request: UInt64)
+        case listed([ListedInstance], request: UInt64, defaultVersion: String? = nil)
         case listFailed(String, request: UInt64)
+        case checked(InstanceID, failure: String?)
 
         /// Decodes a frame from a server; nil for a type that scalers ignore.
         package init?(_ type: FrameType, _ payload: RawSpan, from server: NodeID) throws(WireError)

@@ -100,7 +100,10 @@ package struct ScalerNode {
             advance(to: now, in: cluster()) { $0.handleAuditResult(action, isWritten) }
         case .answered(let action, let answer):
             advance(to: now, in: cluster()) { $0.handleAnswer(to: action, answer) }
-        case .listed(let instances, let request):
+        case .checked(let server, let failure):
+            advance(to: now, in: cluster()) { $0.handleCheck(of: server, failure: failure) }
+        case .listed(let instances, let request, let defaultVersion):
+            machine.monitor.defaultVersion = defaultVersion
             advance(to: now, in: cluster()) { $0.handleList(instances, request: request) }
         case .listFailed(let reason, let request):
             effects.append(.log(.listFailed(reason)))
@@ -118,6 +121,11 @@ package struct ScalerNode {
     /// Handles an operator's switch of the policy. It takes effect with the next event.
     mutating func switchPolicy(_ parameters: [String: String]) -> NodeAnswer {
         machine.switchPolicy(parameters)
+    }
+
+    /// Answers an operator's query or command about rollouts. It takes effect with the next event.
+    mutating func answerRollout(_ parameters: [String: String]) -> NodeAnswer {
+        machine.answerRollout(parameters, refusal: plan.refusal(ofVersion:))
     }
 
     private mutating func advance(
@@ -195,6 +203,12 @@ package struct ScalerNode {
         case .forget(let name):
             effects += [.log(.forgotten(node: name)), .forget(NodeID(name: name))]
         case .record(let decision): effects += [.log(.decided(decision)), .storeDecision(decision)]
+        case .rollout(.changed(let status)): effects.append(.log(.rollout(status)))
+        case .rollout(.skipped(let version)):
+            effects.append(.log(.rolloutSkipped(version: version)))
+        case .rollout(.assign(let role, let server)):
+            effects.append(.send(.weight, role.encode(), to: NodeID(name: server.name)))
+        case .rollout(.check(let server)): effects.append(.check(server))
         case .keep(let minute): effects.append(.storeMinute(minute))
         case .ended(let servers): effects.append(.confirmEnded(servers))
         case .alarm(let alarm, let isRaised):
@@ -210,9 +224,13 @@ package struct ScalerNode {
         guard let instance = action.instance else { return }
         switch action.id.kind {
         case .launch:
-            let request = LaunchRequest(
+            var request = LaunchRequest(
                 instance, version: action.version, labels: ["cluster": configuration.cluster],
                 join: cluster().joinAddresses.map(\.description))
+            if let entry = machine.state.instances.first(where: { $0.id == instance }) {
+                request.isVersionRequired = entry.release != nil
+                if machine.startsOnStandby(entry) { request.options["standby"] = "true" }
+            }
             effects.append(.launch(request, action))
         case .drain:
             effects.append(.drain(NodeID(name: instance.name), action))

@@ -14,7 +14,7 @@ struct StateSaver {
     mutating func begin(_ state: ScalerState, at now: Moment) -> Bool {
         if let last, last.state.instances == state.instances, last.state.serial == state.serial,
             last.state.versions == state.versions, last.state.override == state.override,
-            last.at <= now, now - last.at < Self.interval
+            last.state.rollouts == state.rollouts, last.at <= now, now - last.at < Self.interval
         {
             return false
         }

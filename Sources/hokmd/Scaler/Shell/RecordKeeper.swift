@@ -68,6 +68,10 @@ final class RecordKeeper {
         records.timeline.add(TimelineEvent(.operator, text, at: machine.now))
     }
 
+    func record(_ rollout: RolloutStatus, at now: Moment) {
+        if let event = TimelineEvent(rollout, at: now) { records.timeline.add(event) }
+    }
+
     /// Records failures and versions from gossip, which also covers nodes that send no events.
     func record(_ update: ClusterUpdate, at now: Moment) {
         let snapshot = update.snapshot

@@ -15,6 +15,16 @@ struct ScalerLog {
                 metadata: ["decision": "\(decision.line)"])
         case .actionStarted(let action): log.notice("scaling", metadata: action.metadata)
         case .actionEnded(let action, let outcome, let place): write(outcome, of: action, at: place)
+        case .rollout(let status):
+            log.log(
+                level: status.hasFailed ? .warning : .notice, "rollout",
+                metadata: Logger.Metadata(status.fields.map { ($0, "\($1)") }) { first, _ in first }
+            )
+            ports.auditEvent("rollout", status.fields)
+        case .rolloutSkipped(let version):
+            log.notice(
+                "rollout not started",
+                metadata: ["version": "\(version)", "reason": "the scaler may not act"])
         case .released(let instance):
             let reason = "the provisioner does not list it, so the scaler leaves it alone"
             log.warning(

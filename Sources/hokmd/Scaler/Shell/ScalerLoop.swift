@@ -107,6 +107,12 @@ final class ScalerLoop {
         return node.switchPolicy(parameters)
     }
 
+    func answerRollout(_ parameters: [String: String]) -> NodeAnswer {
+        guard !isStopped else { return ScalerService.notRunning }
+        defer { if parameters["action"] != nil { handle(.tick) } }
+        return node.answerRollout(parameters)
+    }
+
     // MARK: Events
 
     private func handlePolicyFile(_ change: PolicyChange) {
@@ -167,7 +173,13 @@ final class ScalerLoop {
             let bound = NIOLoopBound(self, eventLoop: loop)
             timer = loop.scheduleTask(in: TimeAmount(delay)) { bound.value.handle(.tick) }
         case .publishStatus: recordAndPublish()
-        case .log(let entry): ScalerLog(log: log, ports: options.ports).write(entry)
+        case .check(let server):
+            Task { [check = options.ports.checkServer, post] in
+                post(.checked(server, failure: await check(server.name)))
+            }
+        case .log(let entry):
+            if case .rollout(let status) = entry { keeper.record(status, at: .now) }
+            ScalerLog(log: log, ports: options.ports).write(entry)
         case .send(let type, let payload, let server):
             let receiver = type == .nodeReport ? hub.reportForwarder(preferring: server) : server
             hub.send(type, payload.span.bytes, to: receiver)
@@ -219,7 +231,10 @@ final class ScalerLoop {
     private func list(_ request: UInt64) {
         Task { [provisioner, post] in
             do {
-                post(.listed(try await provisioner.list(), request: request))
+                let instances = try await provisioner.list()
+                post(
+                    .listed(instances, request: request, defaultVersion: provisioner.defaultVersion)
+                )
             } catch {
                 post(.listFailed("\(error)", request: request))
             }

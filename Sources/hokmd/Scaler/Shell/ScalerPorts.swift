@@ -14,18 +14,23 @@ package struct ScalerPorts: Sendable {
     package var provisioner: @Sendable (ProvisionerPlan) -> any Provisioner
     /// Reads and checks a policy file. May block.
     package var read: @Sendable (String) -> PolicyChange
+    /// Plays a synthetic match on the named server, within a time limit of its own. Returns why it
+    /// failed, or nil.
+    package var checkServer: @Sendable (String) async -> String?
 
     package init(
         auditAction: @escaping @Sendable (String, Fields) async throws -> Void,
         auditEvent: @escaping @Sendable (String, Fields) -> Void,
         count: @escaping @Sendable (ScalerAction, ScalerAction.Outcome) -> Void,
         provisioner: @escaping @Sendable (ProvisionerPlan) -> any Provisioner,
-        read: @escaping @Sendable (String) -> PolicyChange
+        read: @escaping @Sendable (String) -> PolicyChange,
+        checkServer: @escaping @Sendable (String) async -> String?
     ) {
         self.auditAction = auditAction
         self.auditEvent = auditEvent
         self.count = count
         self.provisioner = provisioner
         self.read = read
+        self.checkServer = checkServer
     }
 }

@@ -105,6 +105,12 @@ package final class ScalerService: Sendable {
         return answer ?? Self.notRunning
     }
 
+    /// Returns the status of rollouts, or carries out the `action` of the parameters.
+    package func rollout(_ parameters: [String: String]) async -> NodeAnswer {
+        let answer = try? await loop.submit { self.state.value.answerRollout(parameters) }.get()
+        return answer ?? Self.notRunning
+    }
+
     /// Adds events of nodes to the timeline. Repeated events are ignored.
     package func record(_ events: [NodeEvent]) {
         loop.execute { self.state.value.keeper.record(events, at: .now) }

@@ -17,6 +17,17 @@ extension TimelineEvent {
             ))
     }
 
+    /// Returns nil for the steps of a rollout that only the audit log has.
+    init?(_ rollout: RolloutStatus, at now: Moment) {
+        let isStart = rollout.phase == .starting && rollout.step == 1 && !rollout.isPaused
+        let movesRooms = rollout.phase == .observing && rollout.share != nil
+        guard isStart || movesRooms || rollout.isPaused || !rollout.isActive else { return nil }
+        let start = "The \(rollout.strategy.rawValue) release of \(rollout.version) started"
+        self.init(
+            id: "rollout:\(now.milliseconds):\(rollout.phase.rawValue)", at: now, kind: .deploy,
+            text: isStart ? start : String(rollout.text.dropLast()))
+    }
+
     static func id(of decision: Decision) -> String {
         "scaling:\(decision.time.milliseconds):\(decision.target)"
     }
@@ -61,6 +72,10 @@ extension TimelineEvent {
         case ("policy switch", let name?):
             return "Switched the policy to \(ScalingPolicy.label(of: name))"
         case ("policy switch", nil): return "Switched the policy back to the file"
+        case ("rollout start", let version?): return "Started the rollout of \(version)"
+        case ("rollout pause", _): return "Paused the rollout"
+        case ("rollout resume", _): return "Resumed the rollout"
+        case ("rollout undo", _): return "Undid the rollout"
         case ("log-level", let level?): return "Set the log level of \(event.node) to \(level)"
         default: return "Ran \(action)" + (subject.map { " \($0)" } ?? "")
         }

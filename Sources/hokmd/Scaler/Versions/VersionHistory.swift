@@ -30,6 +30,15 @@ struct VersionHistory: Equatable, Sendable {
         if records[index].readySince == nil { records[index].readySince = now }
     }
 
+    /// Starts anew after a rollout, which has compared the versions itself.
+    mutating func restart(trusting versions: [String], keepsBad: Bool, at now: Moment) {
+        records.removeAll { !keepsBad || $0.standing != .bad }
+        for version in versions where !records.contains(where: { $0.version == version }) {
+            records.append(VersionRecord(version: version, standing: .trusted, since: now))
+        }
+        records = records.suffix(ScalerLimits.versionsMax)
+    }
+
     /// - Returns: the index of the new record.
     private mutating func add(_ version: String, _ running: [Instance], at now: Moment) -> Int {
         if records.count == ScalerLimits.versionsMax {

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Scaler
 
-@Suite struct RolloutTests {
+@Suite struct BadReleaseTests {
     private func fixture(choosesVersion: Bool = true) throws -> ScalerFixture {
         var settings = ScalerSettings()
         settings.choosesVersion = choosesVersion

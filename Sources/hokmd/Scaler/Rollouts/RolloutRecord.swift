@@ -1,0 +1,83 @@
+internal import JSON
+internal import Policy
+
+/// The part of the scaler's shared state that is about rollouts. Version 0.1.0 skips it.
+struct RolloutRecord: Equatable, Sendable {
+    /// The running rollout, or else the last one.
+    var latest: Rollout?
+    /// The version that launches request; nil for the provisioner's default.
+    var version: String?
+    /// The versions that the policy file and the provisioner named last. Only a change starts a
+    /// rollout, so a version that was rolled back is not tried again.
+    var fileVersion: String?
+    var defaultVersion: String?
+
+    var active: Rollout? { latest?.phase.isActive == true ? latest : nil }
+
+    /// Assigns a server that was found at the provisioner to its side of the latest rollout.
+    func classify(_ instance: inout Instance) {
+        guard let latest, let release = instance.release else { return }
+        if release == latest.order.version { instance.rollout = latest.order.id }
+        let removed = latest.phase == .completed ? latest.order.from : latest.order.version
+        instance.isRetired =
+            !latest.phase.isActive && release == removed && release != version ?? defaultVersion
+    }
+}
+
+extension RolloutRecord {
+    var json: JSONValue {
+        [
+            "version": .text(version), "fileVersion": .text(fileVersion),
+            "defaultVersion": .text(defaultVersion), "latest": latest?.json ?? .null,
+        ]
+    }
+
+    /// Skips a rollout that it can't read, so that the list of instances is not lost with it.
+    init(json: JSONValue) {
+        self.init(
+            latest: json["latest"].flatMap(Rollout.init(json:)), version: json["version"]?.string,
+            fileVersion: json["fileVersion"]?.string,
+            defaultVersion: json["defaultVersion"]?.string)
+    }
+}
+
+extension Rollout {
+    fileprivate var json: JSONValue {
+        [
+            "id": .count(order.id), "version": .string(order.version), "from": .text(order.from),
+            "strategy": .string(order.strategy.rawValue), "by": .text(order.by),
+            "at": .int(order.at.milliseconds), "phase": .string(phase.rawValue),
+            "since": .int(since.milliseconds), "step": .count(step),
+            "share": share.map(JSONValue.double) ?? .null, "isPaused": .bool(isPaused),
+            "failure": .text(failure), "newCrashes": .count(losses.newCrashes),
+            "oldCrashes": .count(losses.oldCrashes), "newLaunches": .count(losses.newLaunches),
+            "requests": .double(baseline.requests), "errors": .double(baseline.errors),
+            "weightedSeconds": .double(baseline.weightedSeconds),
+        ]
+    }
+
+    fileprivate init?(json: JSONValue) {
+        // The limits keep sums and products from overflowing.
+        func count(_ key: String) -> Int { min(max(json[key]?.int ?? 0, 0), 1 << 30) }
+        func amount(_ key: String) -> Double { min(max(json[key]?.double ?? 0, 0), 1e15) }
+        guard let version = json["version"]?.string, RolloutPolicy.isVersion(version),
+            let strategy = json["strategy"]?.string.flatMap(RolloutPolicy.Strategy.init),
+            let phase = json["phase"]?.string.flatMap(Phase.init),
+            let at = Moment(json: json["at"]), let since = Moment(json: json["since"])
+        else { return nil }
+        self.init(
+            Order(
+                id: count("id"), version: version, from: json["from"]?.string, strategy: strategy,
+                by: json["by"]?.string, at: at),
+            baseline: TrafficSample(
+                requests: amount("requests"), errors: amount("errors"),
+                weightedSeconds: amount("weightedSeconds")))
+        (self.phase, self.since, step) = (phase, since, max(count("step"), 1))
+        if share != nil { share = min(amount("share"), 1) }
+        isPaused = json["isPaused"]?.bool ?? false
+        failure = json["failure"]?.string
+        losses = Losses(
+            newCrashes: count("newCrashes"), oldCrashes: count("oldCrashes"),
+            newLaunches: count("newLaunches"))
+    }
+}

@@ -12,6 +12,11 @@ from cluster.processes import PATIENCE_SECONDS, Failure, Process, Workspace, fin
 
 ALLOCATOR_CALLS = re.compile(
     r"^cfn=(?:malloc|calloc|realloc|memalign|posix_memalign|aligned_alloc)(?:'\d+)?\ncalls=(\d+)", re.MULTILINE)
+ENVIRONMENT = {
+    "SWIFT_DETERMINISTIC_HASHING": "1",
+    # callgrind counts `rep stosb` and `rep movsb` once for each byte, which is far above their cost.
+    "GLIBC_TUNABLES": "glibc.cpu.x86_rep_stosb_threshold=0x1000000:glibc.cpu.x86_rep_movsb_threshold=0x1000000",
+}
 
 
 @dataclass
@@ -43,7 +48,7 @@ class Callgrind:
             process = self.workspace.start(
                 name, [self.valgrind, "--tool=callgrind", "--quiet", "--vgdb=no", "--instr-atstart=no",
                        "--compress-strings=no", f"--callgrind-out-file={name}.out", *words],
-                stdin=theirs, env={**env, "LD_PRELOAD": str(self.library), "SWIFT_DETERMINISTIC_HASHING": "1"})
+                stdin=theirs, env={**env, **ENVIRONMENT, "LD_PRELOAD": str(self.library)})
         self.controls[process] = self.workspace.enter_context(control)
         return process
 

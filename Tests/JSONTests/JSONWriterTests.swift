@@ -3,6 +3,24 @@ import Testing
 @testable import JSON
 
 @Suite struct JSONWriterTests {
+    @Test func `words and the longest numbers fit whatever space is left`() {
+        for capacity in 0..<128 {
+            var writer = JSONWriter(reserving: capacity)
+            writer.beginArray()
+            writer.word("")
+            writer.word("played")
+            writer.word(UInt8(ascii: "A"), UInt8(ascii: "S"))
+            writer.int(Int8.min)
+            writer.int(Int64.min)
+            writer.int(UInt64.max)
+            writer.int(Int128.min)
+            writer.endArray()
+            #expect(
+                String(decoding: writer.bytes, as: UTF8.self)
+                    == #"["","played","AS",-128,\#(Int64.min),\#(UInt64.max),\#(Int128.min)]"#)
+        }
+    }
+
     @Test func `there are commas between members and elements, and nowhere else`() {
         var writer = JSONWriter(reserving: 64)
         writer.beginObject()

@@ -318,3 +318,11 @@ extension JSONValue {
         }
     }
 }
+
+extension RoomHost {
+    /// Removes and returns what `RoomServer` would carry out, in order.
+    mutating func takeEffects() -> [RoomEffect] {
+        defer { turn.effects = [] }
+        return turn.effects
+    }
+}

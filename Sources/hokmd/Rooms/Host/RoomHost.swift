@@ -5,7 +5,7 @@ public import PlayerProtocol
 /// All rooms of a server, as a state machine without I/O.
 ///
 /// Frames, views and the time go in. The caller ends each turn with `endTurn`, then carries out the
-/// effects from `takeEffects` and calls `advance` at `nextDeadline`. No frame for a player is
+/// effects in `turn.effects` and calls `advance` at `nextDeadline`. No frame for a player is
 /// released before the room's successors hold the state that it shows.
 ///
 /// `Replication` keeps copies of each room on other servers. `Failover` handles lost servers and
@@ -105,12 +105,6 @@ public struct RoomHost {
     public mutating func endTurn() {
         rooms.replicateChanges(in: &turn)
         announceReplicatedView()
-    }
-
-    /// Returns what the caller has to carry out, in order.
-    public mutating func takeEffects() -> [RoomEffect] {
-        defer { turn.effects = [] }
-        return turn.effects
     }
 
     /// Returns how long each failover since the last call took, from the loss of a room's owner to

@@ -136,9 +136,10 @@ import Testing
         fixture.change("auto-1") { ($0.state, $0.isInView, $0.rooms) = (.failed, false, 8) }
         fixture.run(5)
         fixture.now = fixture.now + .seconds(5_000)
-        fixture.run(80)
+        // The wait starts anew, because the server may have had rooms again in between.
+        fixture.run(99)
         #expect(!fixture.takeActions().contains("terminate:auto-1"))
-        fixture.run(20)
+        fixture.run(6)
         #expect(fixture.takeActions() == ["terminate:auto-1"])
         #expect(fixture.machine.report.counters.takeOvers == 2)
     }

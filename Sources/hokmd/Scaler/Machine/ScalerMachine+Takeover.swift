@@ -17,8 +17,16 @@ extension ScalerMachine {
         case .acting:
             nextDecisionAt = now
             if state.rollouts.active != nil { monitor.discardFindings() }
+            restartWaitsForLostServers()
             output.counters.takeOvers += 1
             output.mustShare = true
+        }
+    }
+
+    /// A lost server may have returned, taken rooms and been lost again while no scaler acted.
+    private mutating func restartWaitsForLostServers() {
+        for (index, instance) in state.instances.enumerated() where instance.phase == .lost {
+            state.instances[index].enter(.lost, at: now, instance.reason)
         }
     }
 

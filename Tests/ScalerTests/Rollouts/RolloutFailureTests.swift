@@ -37,6 +37,38 @@ import Testing
         #expect(!fixture.scaler.all.contains(.rollout(.assign(.active, to: InstanceID("auto-4")))))
     }
 
+    @Test func `a synthetic match that fails for a moment is repeated`() throws {
+        var fixture = try RolloutFixture()
+        fixture.scaler.checkFailure = "no link"
+        fixture.order("start", "blue-green")
+        fixture.run(2)
+        fixture.scaler.checkFailure = nil
+        try fixture.run(until: .completed)
+    }
+
+    @Test func `a restarted scaler that sees only the canary leaves its share alone`() throws {
+        var fixture = try RolloutFixture()
+        fixture.order("start", "canary")
+        try fixture.restart()
+        fixture.scaler.cluster.servers.removeAll { $0.version == "1.0" }
+        fixture.run(5)
+        #expect(fixture.servers == ["2.0 canary(percent: 10)": 1])
+    }
+
+    @Test func `a new rollout ends a rollback whose version does not start`() throws {
+        var fixture = try RolloutFixture()
+        fixture.order("start")
+        try fixture.run(until: .completed)
+        fixture.scaler.becomesReady = false
+        fixture.order("undo")
+        fixture.run(60)
+        #expect(fixture.servers == ["2.0 active": 3])
+        fixture.scaler.becomesReady = true
+        #expect(fixture.order("start", version: "3.0") == nil)
+        try fixture.run(until: .completed)
+        #expect(fixture.servers == ["3.0 active": 3] && fixture.status?.from == "2.0")
+    }
+
     @Test func `a version that slows the old servers down too is found`() throws {
         var fixture = try RolloutFixture()
         fixture.order("start")

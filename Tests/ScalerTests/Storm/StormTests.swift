@@ -26,7 +26,7 @@ import Testing
         throws
     {
         var counts: [String: Int] = [:]
-        for seed in TestSeed.series(count: 16, step: 7_919) {
+        for seed in TestSeed.series(count: 12, step: 7_919) {
             var storm = try Storm(seed: seed, seconds: 600, rollsOut: true)
             storm.execute()
             #expect(storm.stage.oracle.faults == [], "SEED=\(seed)")

@@ -34,7 +34,7 @@ extension ScalerMachine {
 
     /// - Parameter failure: why the synthetic match failed; nil if it passed.
     package mutating func handleCheck(of server: InstanceID, failure: String?) {
-        monitor.checks.finish(server, failure: failure)
+        monitor.checks.finish(server, failure: failure, at: now)
     }
 
     /// Called once for each decision. Between rollouts it measures the next one's baseline.
@@ -105,7 +105,7 @@ extension ScalerMachine {
                 if next == .observing, rollout.share != nil { rollout.share = step.stepShare }
                 move(rollout, to: next)
             } else if rollout.phase == .checking, !rollout.isPaused, step.areRolesInEffect {
-                let due = monitor.checks.begin(among: step.new.serving.map(\.id))
+                let due = monitor.checks.begin(among: step.new.serving.map(\.id), at: now)
                 output.effects += due.map { .rollout(.check($0)) }
             }
         }
@@ -167,8 +167,11 @@ extension ScalerMachine {
 
     /// Also runs between rollouts: a server that was launched on standby restarts on standby.
     private mutating func assignRoles() {
+        let ready = state.instances.filter { $0.phase == .ready }
+        // After its start the scaler may see only one side, which would then get all rooms.
+        guard ready.allSatisfy({ members[$0.id.name] != nil }) else { return }
         let roles = rolloutStep.map(RolloutRoles.init)
-        for instance in state.instances where instance.phase == .ready {
+        for instance in ready {
             let isNew = state.rollouts.active?.isNew(instance) ?? false
             let role = instance.isRetired ? .standby : (isNew ? roles?.new : roles?.old) ?? .active
             guard let member = members[instance.id.name], member.followsRoles,

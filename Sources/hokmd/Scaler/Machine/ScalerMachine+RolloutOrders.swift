@@ -52,12 +52,14 @@ extension ScalerMachine {
             return .refused(.invalid, "the strategy must be rolling, canary or blue-green")
         }
         if let reason = refusal(version) { return .refused(.unsupported, reason) }
-        if let running = state.rollouts.active, running.phase != .holding {
+        if state.rollouts.active?.phase == .rollingBack, engine.state.failures > 0 {
+            // The old version does not start any more, so this rollback might never end.
+            state.rollouts.latest?.phase = .rolledBack
+        } else if let running = state.rollouts.active, running.phase != .holding {
             return .refused(
                 .conflict,
                 "the rollout of \(running.order.version) has not ended: wait for it, or undo it")
-        }
-        guard stayingInstances.isEmpty || !isEverywhere(version) else {
+        } else if !stayingInstances.isEmpty, isEverywhere(version) {
             return .refused(.conflict, "all launched servers already run \(version)")
         }
         begin(version, strategy, by: parameters["by"].map(Instance.bounded))
@@ -181,7 +183,7 @@ extension ScalerMachine {
 
     /// The version that most servers run, by a name that the provisioner can launch.
     private func commonestVersion(except version: String) -> String? {
-        let names = stayingInstances.filter { !isBad($0.version) }
+        let names = stayingInstances.filter { $0.phase == .ready && !isBad($0.version) }
             .compactMap { $0.release ?? (settings.choosesVersion ? $0.version : nil) }
         let counts = Dictionary(names.map { ($0, 1) }, uniquingKeysWith: +)
         let ranked: [String?] = counts.sorted { ($0.value, $0.key) > ($1.value, $1.key) }.map(\.key)

@@ -151,7 +151,7 @@ final class ScalerRuntime: Service {
             },
             provisioner: { self.makeProvisioner($0) },
             read: { PolicyFile.reload($0) },
-            checkServer: { _ in "this node can play no synthetic match" })
+            checkServer: SyntheticMatch(settings: settings, gossip: gossip).checkServer)
     }
 
     private func makeProvisioner(_ plan: ProvisionerPlan) -> any Provisioner {

@@ -79,7 +79,7 @@ public final class GatewayLinks: ServerPort {
             hub.use(update.keyring)
             sessions?.use(update.keyring)
         }
-        hub.keepLinks(to: update.snapshot, except: local == nil ? nil : own)
+        hub.keepLinks(to: update.snapshot, except: own)
         guard let sessions, let view = update.snapshot.view else { return }
         sessions.install(view, region: update.snapshot.own.region)
         hub.view = sessions.viewNumber

@@ -147,6 +147,9 @@ extension PlayerSessions {
         gateway.use(keyring)
     }
 
+    /// Opens all new rooms on this server, whatever its share is.
+    public func pinNewRooms(to server: NodeID) { gateway.sessions.pinNewRooms(to: server) }
+
     /// Stores the latest load report of a server.
     public func record(_ load: NodeReport.Load, of node: NodeID) {
         gateway.sessions.record(load, of: node)

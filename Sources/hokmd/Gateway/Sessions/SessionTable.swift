@@ -220,6 +220,8 @@ extension SessionTable {
         reroute(isNewView: true, now: now)
     }
 
+    mutating func pinNewRooms(to server: NodeID) { router.pinnedServers = [server] }
+
     public mutating func record(_ load: NodeReport.Load, of node: NodeID) {
         router.record(load, of: node)
     }

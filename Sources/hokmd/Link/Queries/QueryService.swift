@@ -67,6 +67,7 @@ package final class QueryService: Sendable {
     }
 
     func linkUp(_ link: Link, hub: Int) {
+        guard !TemporaryLoops.contains(link.peer.loop) else { return }
         // Nodes dial servers only.
         let peer = QueryRouter.Peer(
             node: link.node, isServer: link.direction == .dialled,

@@ -15,6 +15,8 @@ package final class SimulatedClients: Sendable {
         package var think = TimeAmount.milliseconds(60)...TimeAmount.milliseconds(180)
         /// Points that win a match.
         package var target = 25
+        /// Whether a new match follows one that was played to its end.
+        package var playsAgain = true
         package var houseRules: [HouseRule] = []
         package var seed: UInt64 = 1
         /// How long connecting may take.

@@ -37,7 +37,9 @@ final class TablePool {
     /// Starts a new match after one was played to its end.
     func replace(_ table: SimulatedTable) {
         statistics.matches += 1
-        guard let place = tables.firstIndex(where: { $0 === table }) else { return }
+        guard options.playsAgain, let place = tables.firstIndex(where: { $0 === table }) else {
+            return
+        }
         tables[place] = SimulatedTable(table.index, pool: self)
         tables[place].begin()
     }

@@ -21,6 +21,7 @@ package enum AdminAction: Hashable, Sendable {
     /// Puts another policy in force without changing the policy file; nil returns to the file's
     /// policy. `until` is an RFC 3339 time, and `by` the operator's name.
     case switchPolicy(String?, until: String? = nil, by: String? = nil)
+    case rollout(RolloutOrder)
 
     /// The action's name in the audit log.
     package var name: String {
@@ -34,6 +35,7 @@ package enum AdminAction: Hashable, Sendable {
         case .revokeKey: "keys remove --now"
         case .setLogLevel: "log-level"
         case .switchPolicy: "policy switch"
+        case .rollout(let order): "rollout \(order.verb.rawValue)"
         }
     }
 
@@ -42,7 +44,22 @@ package enum AdminAction: Hashable, Sendable {
         var fields = [(key: "action", value: name)]
         if let subject { fields.append(("subject", subject)) }
         if case .switchPolicy(_, let until?, _) = self { fields.append(("until", until)) }
+        if case .rollout(let order) = self, let strategy = order.strategy {
+            fields.append(("strategy", strategy))
+        }
         return fields
+    }
+
+    /// The same action with its operator's name, if the scaler stores that name.
+    func attributed(to name: String?) -> AdminAction {
+        switch self {
+        case .switchPolicy(let policy, let until, _):
+            return .switchPolicy(policy, until: until, by: name)
+        case .rollout(var order):
+            order.by = name
+            return .rollout(order)
+        default: return self
+        }
     }
 
     /// What the action applies to, as the logs may show it; nil if there is nothing to add or it is
@@ -56,6 +73,7 @@ package enum AdminAction: Hashable, Sendable {
         case .useKey(let id), .removeKey(let id), .revokeKey(let id): id
         case .setLogLevel(let level): level
         case .switchPolicy(let policy, _, _): policy
+        case .rollout(let order): order.version
         }
     }
 }

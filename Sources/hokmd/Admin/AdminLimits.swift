@@ -25,4 +25,6 @@ package enum AdminLimits {
     static let nameBytesMax = 64
     /// Bytes of a parameter that is forwarded to another node: a time, or the name of a policy.
     static let parameterBytesMax = 200
+    /// The longest name of a version, which is that of a container image's tag.
+    static let versionBytesMax = 128
 }

@@ -23,6 +23,7 @@ struct Hokmd: AsyncParsableCommand {
             AnnounceCommand.self,
             KeysCommand.self, LogLevelCommand.self, AuditCommand.self, CheckCommand.self,
             KeygenCommand.self, VerifyCommand.self, PolicyCommand.self, LoadCommand.self,
+            RolloutCommand.self,
         ],
         defaultSubcommand: RunCommand.self)
 

@@ -52,7 +52,8 @@ struct AdminResponder: Sendable {
         switch route {
         // Commands and scripts connect for each request, and act on the present state. Dashboards
         // keep their connections.
-        case .status, .query(NodeQuery(.scaling), _): isFirst ? nil : .seconds(1)
+        case .status, .query(NodeQuery(.scaling), _), .query(NodeQuery(.rollout), _):
+            isFirst ? nil : .seconds(1)
         // The live figures get a new point every 5 seconds.
         case .query(let query, _): query.isLive ? .seconds(5) : .seconds(10)
         default: nil
@@ -109,10 +110,7 @@ struct AdminResponder: Sendable {
     }
 
     private func perform(_ action: AdminAction, for requester: Requester) async -> AdminResponse {
-        var action = action
-        if case .switchPolicy(let policy, let until, _) = action {
-            action = .switchPolicy(policy, until: until, by: requester.name ?? requester.claimed)
-        }
+        let action = action.attributed(to: requester.name ?? requester.claimed)
         do throws(AdminRefusal) {
             let done = try await actions.perform(action, on: source, for: requester)
             let fields = action.fields + requester.fields

@@ -37,6 +37,7 @@ enum AdminRoute: Hashable, Sendable {
         case "/v1/events": self = .query(try NodeQuery(.events, from: request))
         case "/v1/costs": self = .query(try NodeQuery(.costs, from: request))
         case "/v1/policies": self = .query(try NodeQuery(.policies, from: request))
+        case "/v1/rollout": self = .query(NodeQuery(.rollout))
         case "/v1/scaling/trace": self = .scalingTrace
         case "/v1/keys": self = .keys
         case "/v1/log-level" where !isPost: self = .logLevel
@@ -54,11 +55,14 @@ enum AdminRoute: Hashable, Sendable {
     }
 
     private static func action(_ request: AdminRequest) throws(AdminRequestError) -> AdminRoute {
-        guard actionPaths.contains(request.path) else { throw .notFound }
+        let verb = RolloutOrder.Verb.allCases.first { request.path == "/v1/rollout/\($0.rawValue)" }
+        guard verb != nil || actionPaths.contains(request.path) else { throw .notFound }
         guard request.method == .post else { throw .method("POST") }
         let fields = try ActionFields(request.body)
+        let action =
+            if let verb { try rollout(verb, fields) } else { try action(at: request.path, fields) }
         return .perform(
-            try action(at: request.path, fields),
+            action,
             claimed: try fields.line("by", "a name", bytesMax: AdminLimits.nameBytesMax))
     }
 
@@ -101,6 +105,20 @@ enum AdminRoute: Hashable, Sendable {
         let until = try fields.line("until", "a time", bytesMax: bytesMax)
         guard policy != nil || until == nil else { throw .invalid("\"until\" needs a policy") }
         return .switchPolicy(policy, until: until)
+    }
+
+    private static func rollout(_ verb: RolloutOrder.Verb, _ fields: ActionFields)
+        throws(AdminRequestError) -> AdminAction
+    {
+        let version = try fields.line("version", "a version", bytesMax: AdminLimits.versionBytesMax)
+        let strategy = try fields.line(
+            "strategy", "a strategy", bytesMax: AdminLimits.parameterBytesMax)
+        guard verb != .start || version != nil else { throw .invalid("needs \"version\"") }
+        // An undo must not seem to go back to a chosen version.
+        guard verb == .start || version == nil && strategy == nil else {
+            throw .invalid("only start takes \"version\" and \"strategy\"")
+        }
+        return .rollout(RolloutOrder(verb: verb, version: version, strategy: strategy))
     }
 
     private static func limit(_ request: AdminRequest) throws(AdminRequestError) -> Int {

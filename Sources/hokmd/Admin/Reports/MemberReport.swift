@@ -8,6 +8,8 @@ package struct MemberReport: AdminReport {
 
     package enum State: String, Equatable, Sendable, CaseIterable {
         case joining, warming, ready, draining
+        /// A server that is ready, but takes no rooms before it is told to.
+        case standby
     }
 
     package var node: String

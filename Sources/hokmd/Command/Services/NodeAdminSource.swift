@@ -160,7 +160,7 @@ struct NodeAdminSource: AdminSource {
     private func report(of member: ClusterMember) -> MemberReport {
         MemberReport(
             node: member.name, status: member.status.report, modes: member.modes.names,
-            state: member.state.report, zone: member.zone, version: member.version,
+            state: member.reportedState, zone: member.zone, version: member.version,
             gossip: member.address.description, link: member.linkAddress?.description,
             players: member.playerAddress?.description, admin: member.adminAddress?.description,
             rooms: load(of: member)?.rooms ?? 0,
@@ -194,7 +194,7 @@ struct NodeAdminSource: AdminSource {
 extension NodeSummary {
     init(_ member: ClusterMember, load: NodeReport.Load?, status: NodeReport.Status?) {
         self.init(
-            node: member.name, status: member.status.report, state: member.state.report,
+            node: member.name, status: member.status.report, state: member.reportedState,
             modes: member.modes.names, zone: member.zone, version: member.version,
             rooms: load?.rooms ?? 0, players: load?.players ?? 0,
             connections: status?.connections ?? 0,
@@ -214,11 +214,11 @@ extension MemberStatus {
     }
 }
 
-extension Metadata.State {
-    fileprivate var report: MemberReport.State {
-        switch self {
+extension ClusterMember {
+    fileprivate var reportedState: MemberReport.State {
+        switch state {
         case .joining: .joining
-        case .warming: .warming
+        case .warming: isOnStandby ? .standby : .warming
         case .ready: .ready
         case .draining: .draining
         }

@@ -13,6 +13,8 @@ extension ScalerService {
         switch query.topic {
         case .scaling: await scaling(query.parameters)
         case .switchPolicy: await switchPolicy(query.parameters)
+        case .rollout: await rollout([:])
+        case .changeRollout: await rollout(query.parameters)
         default: await answerFromRecords(query)
         }
     }

@@ -83,7 +83,7 @@ extension ScalerStatus {
         ]
             + totals.map { name, help, count in
                 MetricFamily("hokmd_scaler_\(name)_total", .counter, help, Double(count))
-            }
+            } + RolloutMetrics.families(of: report)
     }
 
     private func age(_ since: Moment, _ now: Moment) -> Int {

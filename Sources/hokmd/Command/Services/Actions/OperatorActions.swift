@@ -28,6 +28,8 @@ struct OperatorActions {
         case .revokeKey(let id): return try await keys.revokeKey(id)
         case .switchPolicy(let policy, let until, let name):
             return try await switchPolicy(to: policy, until: until, by: name)
+        case .rollout(let order):
+            return try await orderScaler(NodeQuery(.changeRollout, order.parameters))
         case .setLogLevel(let text):
             guard let level = LogLevel(rawValue: text) else {
                 throw AdminRefusal(
@@ -94,12 +96,17 @@ struct OperatorActions {
             guard end > .now else { throw AdminRefusal(.invalid, "\(end.text) is in the past") }
             query.parameters["until"] = "\(end.milliseconds)"
         }
+        return try await orderScaler(query)
+    }
+
+    /// Sends a change to the acting scaler, and returns its confirmation.
+    private func orderScaler(_ query: NodeQuery) async throws(AdminRefusal) -> String {
         guard gossip.snapshot.seesMajority else {
             throw AdminRefusal(
                 .unavailable, "too few voters are reachable: no scaler acts before they are back")
         }
         let answer = try await NodeQueries(node: node, gossip: gossip).askActingScaler(query)
-        return (try? JSONValue.parse(answer.json))?["done"]?.string ?? "the policy is switched"
+        return (try? JSONValue.parse(answer.json))?["done"]?.string ?? "done"
     }
 
     private func announce(_ text: String) -> String {

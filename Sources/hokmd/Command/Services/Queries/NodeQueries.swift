@@ -29,6 +29,7 @@ struct NodeQueries: Sendable {
     func answer(_ query: NodeQuery, about name: String?) async throws(AdminRefusal) -> Answer {
         if let name { return try await ask(try presentMember(name), query) }
         if query.isLive { return try await ask(gossip.snapshot.own, query) }
+        if query.topic == .rollout { return try await askActingScaler(query) }
         guard query == NodeQuery(.scaling) else { return try await askScalers(query) }
         // A standby reports its own state, such as an error in its copy of the policy file. It does
         // not answer for other nodes, because it lacks the acting scaler's latest decision.

@@ -1,0 +1,91 @@
+import Admin
+import ArgumentParser
+
+/// `hokmd rollout`: replaces the launched servers by those of another version.
+struct RolloutCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "rollout",
+        abstract: "Replaces the launched servers by another version, while games go on.",
+        discussion: "Any node accepts these commands. The acting scaler carries them out.",
+        subcommands: [Start.self, Status.self, Pause.self, Resume.self, Undo.self],
+        defaultSubcommand: Status.self)
+
+    /// The options of the commands that can wait for a rollout's end.
+    struct Waiting: ParsableArguments {
+        @Flag(help: "Show the progress until the rollout has ended.")
+        var wait = false
+        @OptionGroup var options: OperatorOptions
+
+        func order(_ verb: RolloutOrder.Verb, _ fields: [(String, String?)] = []) async throws {
+            try options.perform("/v1/rollout/\(verb.rawValue)", fields)
+            if wait {
+                try await RolloutWaiter(options: options).wait(acceptsRollBack: verb == .undo)
+            }
+        }
+    }
+
+    struct Start: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "start", abstract: "Begins to replace the servers.",
+            discussion: """
+                A version that does worse than the old one is rolled back. With --wait, the exit \
+                code is 1 then.
+                """)
+
+        @Option(help: "The version: an image's tag, or what the provisioner takes instead.")
+        var version: String
+        @Option(help: "rolling, canary or blue-green; by default that of the policy file.")
+        var strategy: String?
+        @OptionGroup var waiting: Waiting
+
+        func run() async throws {
+            try await waiting.order(.start, [("version", version), ("strategy", strategy)])
+        }
+    }
+
+    struct Status: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "status", abstract: "Shows the running or the latest rollout.",
+            discussion: "With --wait, the exit code is 1 if it was rolled back.")
+
+        @OptionGroup var waiting: Waiting
+
+        func run() async throws {
+            let options = waiting.options
+            if waiting.wait {
+                return try await RolloutWaiter(options: options).wait(acceptsRollBack: false)
+            }
+            let report = try options.client().get("/v1/rollout")
+            let screen = RolloutScreen(answer: report.value, style: .standardOutput)
+            print(options.json ? report.text : screen.lines.joined(separator: "\n"))
+        }
+    }
+
+    struct Pause: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "pause", abstract: "Holds the rollout at its present step.")
+
+        @OptionGroup var options: OperatorOptions
+
+        func run() throws { try options.perform("/v1/rollout/pause", []) }
+    }
+
+    struct Resume: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "resume", abstract: "Continues a paused rollout.")
+
+        @OptionGroup var waiting: Waiting
+
+        func run() async throws { try await waiting.order(.resume) }
+    }
+
+    struct Undo: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "undo",
+            abstract: "Goes back to the version before the running or the latest rollout.")
+
+        @OptionGroup var waiting: Waiting
+
+        func run() async throws { try await waiting.order(.undo) }
+    }
+}

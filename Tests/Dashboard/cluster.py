@@ -35,7 +35,7 @@ policies:
     lead: {{out: start, in: 20m}}
     floor: {{buffer: {{of: players, free: 5%}}}}
     fallback: buffer
-provisioner: {{type: process, program: {program}}}
+provisioner: {{type: process, program: {program}{more_keys}}}
 """
 
 
@@ -137,9 +137,12 @@ class Cluster:
         (self.folder / "next").write_text(text)
         return str((self.folder / "next").replace(self.folder / name))
 
-    def write_policy(self, least: int = 1, cost_keys: str = NEW_COST_KEYS) -> None:
-        self.write("policy.yaml", POLICY.format(least=least, cost_keys=cost_keys, seats=self.seats,
-                                                target=self.seats * 3 // 4, program=self.folder / "hokmd"))
+    def write_policy(self, least: int = 1, cost_keys: str = NEW_COST_KEYS, rollout: str = "") -> None:
+        """With a `rollout` section, the file hokmd-V in the folder is the program of version V."""
+        text = POLICY.format(least=least, cost_keys=cost_keys, seats=self.seats, target=self.seats * 3 // 4,
+                             program=self.folder / "hokmd",
+                             more_keys=rollout and f", programs: '{self.folder}/hokmd-{{version}}'")
+        self.write("policy.yaml", text + (rollout and f"rollout: {rollout}\n"))
 
     def generate_history(self, scaler: str, days: int, peak: float = 1800) -> None:
         subprocess.run([sys.executable, ROOT / "Tests" / "History" / "generate.py", self.folder / scaler,

@@ -26,8 +26,21 @@ def with_alarms(path: str, answer: Any) -> Any:
     return replace(answer, alarms=[alarm | {"name": level, "severity": level} for level in ("critical", "warning", "info")])
 
 
+def with_rollout(path: str, answer: Any) -> Any:
+    """A canary that has paused itself. checks/rollouts.py compares its fields with those of a real one."""
+    if path != "/v1/rollout" or "rollout" not in answer:
+        return answer
+    now = datetime.now(UTC).isoformat()
+    old = {"servers": 9, "starting": 0, "rooms": 280, "requests": 41200, "errors": 3, "response_seconds": 0.0012, "crashes": 0}
+    return replace(answer, rollout={
+        "version": "0.3.0", "from": "0.2.0", "strategy": "canary", "phase": "observing", "active": True, "paused": True,
+        "failed": True, "text": "The rollout of 0.3.0 is paused: too many errors.", "by": "ops", "started_at": now,
+        "since": now, "step": 2, "steps": 4, "share": 0.25, "unmanaged": ["s1"],
+        "old": old, "new": old | {"servers": 3, "starting": 1, "rooms": 61, "errors": 900}})
+
+
 def with_everything(path: str, answer: Any) -> Any:
-    return with_alarms(path, with_backtest(path, answer))
+    return with_alarms(path, with_backtest(path, with_rollout(path, answer)))
 
 
 def replace(answer: dict[str, Any], **fields: Any) -> dict[str, Any]:

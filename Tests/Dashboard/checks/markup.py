@@ -70,7 +70,7 @@ def markup_in_every_text_stays_text(cluster: Cluster, driver: Chrome) -> None:
         tab.keys(Keys.ESCAPE)
         tab.click("nav [href='#scaling']")
         tab.click("#decisions td button")
-        check_text(tab, "#headline", "#policies", ".legend", "#evidence")
+        check_text(tab, "#headline", "#policies", ".legend", "#evidence", "#rollout")
         for button in ("#switch", "#switch-back"):
             tab.click(button)
             check_text(tab, "dialog i")

@@ -41,6 +41,7 @@ static const unsigned char modules[] = {
 #embed "page/js/panels/totals.js" suffix(,)
 #embed "page/js/panels/policies.js" suffix(,)
 #embed "page/js/panels/decisions.js" suffix(,)
+#embed "page/js/panels/rollout.js" suffix(,)
 #embed "page/js/main.js" suffix(,)
     0};
 

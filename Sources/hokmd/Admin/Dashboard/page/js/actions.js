@@ -30,7 +30,8 @@ export function actionObstacle() {
 
 const changeObstacle = () => actionObstacle() ?? (state.status.quorum ? null : "not possible without a majority of the voters");
 
-export const switchObstacle = () => changeObstacle() ?? (state.status.scaler?.acting ? null : "a switch needs an acting scaler");
+export const scalerObstacle = (what) => changeObstacle() ?? (state.status.scaler?.acting ? null : `${what} needs an acting scaler`);
+export const switchObstacle = () => scalerObstacle("a switch");
 
 export const forgetObstacle = (node) =>
   changeObstacle() ?? (node.status === "failed" ? null : "only a failed node can be forgotten");
@@ -46,7 +47,7 @@ export const actionButton = (id, label, obstacle, onclick, kind) =>
   h("button", { id, class: kind, disabled: Boolean(obstacle), title: obstacle, onclick }, label);
 
 /// Opens the dialog of an action. `describe` also returns the request's `payload` and an `obstacle`.
-function openAction(path, describe, initialValues) {
+export function openAction(path, describe, initialValues) {
   openDialog((values) => {
     const { payload, obstacle, body, isValid = true, ...rest } = describe(values);
     const by = operatorName() || values.by?.trim();

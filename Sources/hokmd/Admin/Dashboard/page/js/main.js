@@ -14,6 +14,7 @@ import { nodesPanel } from "./panels/nodes.js";
 import { doneNotice, emptyNotice, oldNotice, scalerNotice } from "./panels/notices.js";
 import { overviewNumbers, scalingNumbers } from "./panels/numbers.js";
 import { policiesPanel, policyHeadline } from "./panels/policies.js";
+import { rolloutPanel } from "./panels/rollout.js";
 import { totalsPanels } from "./panels/totals.js";
 import { trendsPanel } from "./panels/trends.js";
 import { changes, readPlace, state, update } from "./store.js";
@@ -31,14 +32,14 @@ const drawPanels = (...panels) => panels.map((describe) => {
 });
 
 const overviewTab = () => [
-  drawPanels(headline, alarmList, overviewNumbers, emptyNotice, scalerNotice),
+  drawPanels(headline, alarmList, overviewNumbers, emptyNotice, scalerNotice, rolloutPanel),
   h("div.columns",
     h("div", drawPanels(chartPanel, trendsPanel, nodesPanel)),
     h("div", drawPanels(eventsPanel), h("div", { id: "totals" }, drawPanels(totalsPanels, weeklyCostPanel, suggestionBox)))),
 ];
 
 const scalingTab = () => [
-  drawPanels(policyHeadline, alarmList, scalingNumbers, scalerNotice, chartPanel),
+  drawPanels(policyHeadline, alarmList, scalingNumbers, scalerNotice, rolloutPanel, chartPanel),
   h("div.columns.even", drawPanels(policiesPanel, dailyCostPanel)),
   drawPanels(decisionsPanel),
 ];

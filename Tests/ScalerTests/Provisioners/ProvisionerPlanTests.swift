@@ -27,7 +27,7 @@ import YAML
         ("{type: command}", "a command provisioner needs its command"),
         (
             "{type: process, comand: x}",
-            "unknown key 'comand'; known here: type, program, flags, stopTime"
+            "unknown key 'comand'; known here: type, program, programs, flags, stopTime"
         ),
         ("{type: command, command: x, timeout: 0s}", "0 is not between 1s and 10m"),
         ("{type: systemd, unit: ../x}", "'../x' where a template unit's name is expected"),

@@ -20,6 +20,14 @@ extension Provisioner {
                 join: ["127.0.0.1:7"]))
     }
 
+    /// Launches a server as a rollout does.
+    func roll(out version: String, on name: String) async throws(ProvisionerError) {
+        var request = LaunchRequest(
+            InstanceID(name), version: version, options: ["standby": "true"])
+        request.isVersionRequired = true
+        _ = try await launch(request)
+    }
+
     func listedNames() async throws(ProvisionerError) -> [String] {
         try await list().map(\.id).sorted().map(\.name)
     }

@@ -17,12 +17,13 @@ enum EngineContract: CaseIterable, Sendable {
     case engineThrottles
     case listIsNeverPartial
     case credentialsExpire
+    case versionsRunSideBySide
 
     static let allCases: [EngineContract] =
         ProvisionerContract.allCases.map(common) + [
             .responseIsLost, .requestIsLost, .proxyFailsAfterTheAction, .scalerRestartsInsideACall,
             .launchIsOvertakenByItsRepetition, .engineHangs, .engineRefuses, .engineThrottles,
-            .listIsNeverPartial, .credentialsExpire,
+            .listIsNeverPartial, .credentialsExpire, .versionsRunSideBySide,
         ]
 
     func check<Engine: FakeEngine>(_: Engine.Type) async throws {
@@ -40,6 +41,7 @@ enum EngineContract: CaseIterable, Sendable {
         case .engineRefuses: try await rig.refuse()
         case .engineThrottles: try await rig.throttle()
         case .listIsNeverPartial: try await rig.breakEachPage()
+        case .versionsRunSideBySide: try await rig.launchTwoVersions()
         case .credentialsExpire:
             try await rig.launchListAndTerminate { try rig.change { $0.expireCredentials() } }
         }
@@ -196,5 +198,27 @@ extension EngineRig {
             }
             #expect(listed == names)
         }
+    }
+
+    fileprivate func launchTwoVersions() async throws {
+        let first = try provisioner()
+        try await first.launch("auto-1")
+        try await first.roll(out: "next", on: "auto-2")
+        try await first.roll(out: "0.2.0", on: "auto-3")
+        try await first.launch("auto-4")
+        let tags = ["0.2.0", "next", "0.2.0", "0.2.0"]
+        #expect(engine.running.map(engine.image) == tags.map { "hokmd:\($0)" })
+        let standbys = engine.running.filter {
+            engine.variables(of: $0).contains("HOKMD_STANDBY=true")
+        }
+        #expect(standbys == ["auto-2", "auto-3"])
+
+        let restarted = try provisioner()
+        #expect(try await restarted.list().sorted { $0.id < $1.id }.map(\.version) == tags)
+        #expect(restarted.defaultVersion == "0.2.0")
+        for name in ["auto-1", "auto-3", "auto-4"] {
+            try await restarted.terminate(InstanceID(name))
+        }
+        #expect(engine.running.map(engine.image) == ["hokmd:next"])
     }
 }

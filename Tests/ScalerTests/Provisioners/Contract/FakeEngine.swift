@@ -30,6 +30,10 @@ protocol FakeEngine: Sendable {
 
     /// The names of the servers that run, twice if two have the same name.
     var running: [String] { get }
+    /// The image that a server runs, which is `hokmd:0.2.0` by default.
+    func image(of name: String) -> String?
+    /// The variables that a launch gave a server, each as `NAME=VALUE`.
+    func variables(of name: String) -> [String]
     /// How many servers were ever started.
     var starts: Int { get }
     /// Ends a server's process, without a request.

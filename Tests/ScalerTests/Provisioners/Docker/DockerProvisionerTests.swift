@@ -125,4 +125,12 @@ import Testing
         await #expect(throws: ProvisionerError.self) { try await provisioner.list() }
         #expect(try await provisioner.listedNames() == ["auto-1"])
     }
+
+    @Test func `a rollout never gets another image than the one it names`() async throws {
+        let error = await #expect(throws: ProvisionerError.self) {
+            try await rig.provisioner().roll(out: "9.9.9", on: "auto-1")
+        }
+        #expect(error?.description.contains("hokmd:9.9.9 not found") == true)
+        #expect(rig.engine.containers.isEmpty)
+    }
 }

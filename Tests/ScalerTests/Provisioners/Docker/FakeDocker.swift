@@ -35,7 +35,7 @@ struct FakeDocker: FakeEngine {
     var keys = "image: 'hokmd:0.2.0'"
     var containers: [Container] = []
     var images: Set<String> = []
-    var registry: Set<String> = ["hokmd:0.1.0", "hokmd:0.2.0"]
+    var registry: Set<String> = ["hokmd:0.1.0", "hokmd:0.2.0", "hokmd:next"]
     var apiVersions = 12...41
     private(set) var starts = 0
     private var creations = 0
@@ -52,6 +52,14 @@ struct FakeDocker: FakeEngine {
 
     func policy(url: String, folder: String) -> String {
         "{type: docker, host: '\(url)', registryAuthFile: \(folder)/auth, \(keys)}"
+    }
+
+    func image(of name: String) -> String? {
+        containers.first { $0.instance == name }?.config["Image"]?.string
+    }
+
+    func variables(of name: String) -> [String] {
+        containers.first { $0.instance == name }?.config["Env"]?.array?.compactMap(\.string) ?? []
     }
 
     mutating func crash(_ name: String) {

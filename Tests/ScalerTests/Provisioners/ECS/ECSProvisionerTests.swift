@@ -152,4 +152,39 @@ import YAML
         }
         #expect(error?.reason.contains(reason) == true)
     }
+
+    @Test func `a version gets one copy of each revision of the task definition`() async throws {
+        try await ecs.roll(out: "next", on: "auto-1")
+        try await rig.provisioner().roll(out: "next", on: "auto-2")
+        var copy = try #require(rig.engine.definitions.registered.last)
+        #expect(rig.engine.definitions.registered.count == 2)
+        // The policy in packaging/ecs/hokmd.yaml allows only such names.
+        #expect(copy["family"]?.string?.hasPrefix("server-v-") == true)
+        #expect(copy.members?.map(\.key) == ["family", "cpu", "containerDefinitions", "tags"])
+        #expect(copy["tags"]?.description == #"[{"key":"team"}]"#)
+        #expect(copy["containerDefinitions"]?[0]?["image"]?.string == "logs:1")
+
+        copy = rig.engine.definitions.registered[0]
+        copy["cpu"] = "512"
+        try rig.change { $0.definitions.registered.append(copy) }
+        try await ecs.roll(out: "next", on: "auto-3")
+        #expect(
+            rig.engine.definitions.registered.map { $0["cpu"]?.string } == [
+                "256", "256", "512", "512",
+            ])
+    }
+
+    @Test func `a role without access to task definitions fails only in a rollout`() async throws {
+        let refusal = rig.engine.refused("not authorized")
+        rig.inject { request, _ in
+            request.header("X-Amz-Target")?.hasSuffix("TaskDefinition") == true
+                ? .reject(refusal) : nil
+        }
+        try await ecs.launch("auto-1")
+        let error = await #expect(throws: ProvisionerError.self) {
+            try await ecs.roll(out: "next", on: "auto-2")
+        }
+        #expect(error?.description.contains("DescribeTaskDefinition") == true)
+        #expect(try await ecs.listedNames() == ["auto-1"])
+    }
 }

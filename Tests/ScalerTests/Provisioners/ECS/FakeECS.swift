@@ -9,6 +9,7 @@ struct FakeECS: FakeEngine {
         var status = "RUNNING"
         /// Whether reads show the task yet.
         var isVisible = true
+        var containers: JSONValue?
 
         var isSpot: Bool {
             request["capacityProviderStrategy"]?[0]?["capacityProvider"] == "FARGATE_SPOT"
@@ -20,9 +21,12 @@ struct FakeECS: FakeEngine {
             return (subnet?.string ?? "") + (isSpot ? " spot" : "")
         }
 
+        var environment: [JSONValue] {
+            request["overrides"]?["containerOverrides"]?[0]?["environment"]?.array ?? []
+        }
+
         func variable(_ name: String) -> String? {
-            request["overrides"]?["containerOverrides"]?[0]?["environment"]?.array?
-                .first { $0["name"]?.string == name }?["value"]?.string
+            environment.first { $0["name"]?.string == name }?["value"]?.string
         }
 
         var json: JSONValue {
@@ -31,12 +35,14 @@ struct FakeECS: FakeEngine {
                 "createdAt": 1.798169722049e9,
             ]
             task["overrides"] = request["overrides"]
+            task["containers"] = containers
             if isSpot { task["capacityProviderName"] = "FARGATE_SPOT" }
             return task
         }
     }
 
     var tasks: [Run] = []
+    var definitions = FakeTaskDefinitions()
     /// The places without capacity.
     var full: Set<String> = []
     var hidesNewTasks = false
@@ -74,8 +80,17 @@ struct FakeECS: FakeEngine {
     }
 
     func isMutation(_ request: MockRequest) -> Bool {
-        ["RunTask", "StopTask"].contains(action(request))
+        ["RunTask", "StopTask", "RegisterTaskDefinition"].contains(action(request))
     }
+
+    func image(of name: String) -> String? { task(name)?.containers?[1]?["image"]?.string }
+
+    func variables(of name: String) -> [String] {
+        task(name)?.environment.map { "\($0["name"]?.string ?? "")=\($0["value"]?.string ?? "")" }
+            ?? []
+    }
+
+    private func task(_ name: String) -> Run? { tasks.first { $0.variable("HOKMD_NAME") == name } }
 
     mutating func expireCredentials() { generation += 1 }
 
@@ -98,6 +113,10 @@ struct FakeECS: FakeEngine {
             return Self.error("ExpiredTokenException", "The security token is expired")
         }
         let body = request.json
+        if action(request) == "DescribeTaskDefinition" {
+            return definitions.describe(body["taskDefinition"])
+        }
+        if action(request) == "RegisterTaskDefinition" { return definitions.register(body) }
         guard body["cluster"] == "games" else {
             return Self.error("ClusterNotFoundException", "Cluster not found.")
         }
@@ -133,7 +152,9 @@ struct FakeECS: FakeEngine {
             return MockResponse(
                 400, json: ["__type": "ConflictException", "resourceIds": .array(arns)])
         }
-        let task = Run(arn: "arn:task/games/\(starts)", request: body, isVisible: !hidesNewTasks)
+        let task = Run(
+            arn: "arn:task/games/\(starts)", request: body, isVisible: !hidesNewTasks,
+            containers: definitions.containers(of: body["taskDefinition"]))
         let index = full.contains(task.place) ? nil : tasks.count
         if index != nil { tasks.append(task) }
         if index != nil || failuresUseTokens { tokens[token] = (body, index) }

@@ -11,6 +11,7 @@ struct FakeKubernetes: FakeEngine {
         var stage: Stage
         var hash = "7c9d"
         var version = 1
+        var image = "hokmd:0.2.0"
         var instance: String?
         var annotations: JSONValue = [:]
         var isTerminating = false
@@ -25,6 +26,7 @@ struct FakeKubernetes: FakeEngine {
     var replicas = 0
     var replicasMin = 0
     var pods: [Pod] = []
+    var templateImage = "hokmd:0.2.0"
     var newPodsStayPending = false
     /// Why no pod can be created.
     var replicaFailure: String?
@@ -49,6 +51,13 @@ struct FakeKubernetes: FakeEngine {
     var secrets: [String] { [token] }
     var running: [String] { pods.filter(\.isActive).compactMap(\.instance) }
 
+    func image(of name: String) -> String? { pods.first { $0.instance == name }?.image }
+
+    func variables(of name: String) -> [String] {
+        let text = pods.first { $0.instance == name }?.annotations["hokmd/options"]?.string ?? ""
+        return text.split(separator: " ").map(String.init)
+    }
+
     mutating func expireCredentials() { token += "-renewed" }
 
     mutating func crash(_ name: String) {
@@ -63,7 +72,11 @@ struct FakeKubernetes: FakeEngine {
         guard request.header("Authorization") == "Bearer \(token)" else {
             return Self.status(401, "Unauthorized", "Unauthorized")
         }
-        if request.method == "PATCH",
+        let isStrategic = request.header("Content-Type") == "application/strategic-merge-patch+json"
+        if request.json["spec"]?["containers"] != nil, !isStrategic {
+            return Self.status(422, "Invalid", "pod updates may not add or remove containers")
+        }
+        if request.method == "PATCH", !isStrategic,
             request.header("Content-Type") != "application/merge-patch+json"
         {
             return Self.status(415, "UnsupportedMediaType", "the body was in an unknown format")
@@ -80,7 +93,12 @@ struct FakeKubernetes: FakeEngine {
             let conditions = replicaFailure.map { message -> JSONValue in
                 [["type": "ReplicaFailure", "status": "True", "message": .string(message)]]
             }
-            return MockResponse(200, json: ["status": ["conditions": conditions ?? []]])
+            return MockResponse(
+                200,
+                json: [
+                    "spec": ["template": ["spec": Self.spec(templateImage)]],
+                    "status": ["conditions": conditions ?? []],
+                ])
         case ("GET", Self.podsPath):
             let foreign = Pod(number: 0, stage: .ready, instance: "auto-77")
             let selected = request.query["labelSelector"] == "app=hokm" ? pods : pods + [foreign]
@@ -104,6 +122,10 @@ struct FakeKubernetes: FakeEngine {
             return MockResponse(200, json: Self.json(pods.remove(at: index)))
         }
         if let conflict = Self.conflict(request, pods[index].version) { return conflict }
+        for container in request.json["spec"]?["containers"]?.array ?? []
+        where container["name"] == "hokmd" {
+            pods[index].image = container["image"]?.string ?? ""
+        }
         let metadata = request.json["metadata"]
         for member in metadata?["annotations"]?.members ?? [] {
             pods[index].annotations[member.key] = member.value
@@ -176,7 +198,15 @@ struct FakeKubernetes: FakeEngine {
                     "containerStatuses": [["started": .bool(pod.stage > .waiting)]],
                 ]
             }
-        return ["metadata": metadata, "status": status]
+        return ["metadata": metadata, "spec": spec(pod.image), "status": status]
+    }
+
+    private static func spec(_ image: String) -> JSONValue {
+        [
+            "containers": [
+                ["name": "mesh", "image": "mesh:1"], ["name": "hokmd", "image": .string(image)],
+            ]
+        ]
     }
 
     private static func conflict(_ request: MockRequest, _ version: Int) -> MockResponse? {

@@ -1,4 +1,5 @@
 import Gossip
+import JSON
 import Synchronization
 import Testing
 
@@ -141,5 +142,23 @@ import Testing
         let name = "auto-10000000000000000000"
         #expect(LaunchedServer.isName(name))
         #expect(InstanceID(name).serial(prefix: LaunchedServer.namePrefix) == nil)
+    }
+
+    /// Without a change of the image, the container that waits for the annotation would never restart.
+    @Test func `a pod waits for a new container only if its image changes`() async throws {
+        let rig = try await Rig()
+        try await rig.provisioner().roll(out: "0.2.0", on: "auto-1")
+        try await rig.provisioner().roll(out: "next", on: "auto-2")
+        #expect(
+            rig.engine.pods.map { $0.annotations["hokmd/image"]?.string } == [nil, "hokmd:next"])
+    }
+
+    @Test func `the default version follows the Deployment's template`() async throws {
+        let (rig, provisioner) = try await threeServers()
+        for (image, version) in [("localhost:5000/hokmd:2", "2"), ("hokmd:3@sha256:00", nil)] {
+            try rig.change { $0.templateImage = image }
+            #expect(try await provisioner.list().allSatisfy { $0.version == "0.2.0" })
+            #expect(provisioner.defaultVersion == version)
+        }
     }
 }

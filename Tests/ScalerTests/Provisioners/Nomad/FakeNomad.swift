@@ -9,6 +9,9 @@ struct FakeNomad: FakeEngine {
         var meta: JSONValue
         var isDead = false
         var isRunning = true
+
+        /// A dispatched job inherits the metadata of its parent.
+        var version: String { meta["version"]?.string ?? "0.2.0" }
     }
 
     var jobs: [Job] = []
@@ -33,6 +36,14 @@ struct FakeNomad: FakeEngine {
     var starts: Int { jobs.count }
 
     func refused(_ message: String) -> MockResponse { MockResponse(403, text: message) }
+
+    func image(of name: String) -> String? { job(name).map { "hokmd:\($0.version)" } }
+
+    func variables(of name: String) -> [String] {
+        job(name)?.meta["options"]?.string?.split(separator: " ").map(String.init) ?? []
+    }
+
+    private func job(_ name: String) -> Job? { jobs.first { $0.meta["name"]?.string == name } }
 
     mutating func expireCredentials() { generation += 1 }
 
@@ -66,7 +77,9 @@ struct FakeNomad: FakeEngine {
             return MockResponse(200, json: ["DispatchedJobID": .string(job.id)])
         }
         guard let meta = request.json["Meta"],
-            meta.members?.map(\.key).sorted() == ["cluster", "join", "name"]
+            Set(meta.members?.map(\.key) ?? []).subtracting(["version", "options"]) == [
+                "cluster", "join", "name",
+            ]
         else { return MockResponse(500, text: "Dispatch did not provide required meta keys") }
         // Ids end in a random number, so their order is not that of their age.
         let name = request.json["IdPrefixTemplate"]?.string ?? ""
@@ -76,7 +89,7 @@ struct FakeNomad: FakeEngine {
     }
 
     private func page(_ query: [String: String]) -> MockResponse {
-        let rest = jobs.filter {
+        let rest = (jobs + [Job(id: "hokmd-server", index: 0, meta: [:])]).filter {
             $0.id.hasPrefix(query["prefix"] ?? "") && "games.\($0.id)" >= query["next_token"] ?? ""
         }.sorted { $0.id < $1.id }
         let stubs = rest.prefix(2).map { job in
@@ -87,6 +100,7 @@ struct FakeNomad: FakeEngine {
                 "JobSummary": ["Summary": ["server": group]],
             ]
             if query["meta"] == "true" { stub["Meta"] = job.meta }
+            stub["Meta"]?["version"] = .string(job.version)
             return stub
         }
         let next = rest.dropFirst(2).prefix(1).map { ("X-Nomad-NextToken", "games.\($0.id)") }

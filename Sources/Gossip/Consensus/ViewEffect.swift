@@ -17,6 +17,13 @@ public enum ViewEffect: Equatable, Sendable {
     /// This node founded its cluster again, since the voters of the view with this number have
     /// ended for good.
     case refounded(after: UInt64)
+    /// The result of the event `recover`.
+    case recovery(Result<View, RecoveryRefusal>)
+    /// This node continues in the cluster that was recovered from the view with this number.
+    case recovered(after: UInt64)
+    /// The cluster was recovered without this node. The process MUST end without a drain. With this
+    /// record on disk, its next start joins the recovered cluster.
+    case fenced(Promises)
     /// A voter disagreed with this node's proposal for this number.
     case opposed(number: UInt64, by: NodeID)
     /// The view lists a later instance of this node than the current one, for example because the

@@ -22,6 +22,9 @@ public enum ViewEvent: Equatable, Sendable {
     /// These servers were launched by a scaler and have ended: their provisioner does not list them
     /// any more.
     case ended(Set<NodeID>)
+    /// An operator declared that these voters are lost for good (`hokmd recover`). The effect
+    /// `recovery` has the result.
+    case recover(lost: Set<NodeID>)
     case message(ViewMessage, from: NodeID)
     /// The addresses of the nodes that this node is configured to join. `areAll` is false while
     /// some names are being looked up for the first time.

@@ -9,7 +9,7 @@ extension ViewMachine {
     }
 
     /// Replaces the current view by `newer` without checking number or lineage.
-    private mutating func adopt(_ newer: View, now: Instant) {
+    mutating func adopt(_ newer: View, now: Instant) {
         // Only the view that removes this node from the voters needs a handover: the voters that
         // decide a later view have that one on disk. Before the first view, all founders are
         // voters.
@@ -20,6 +20,8 @@ extension ViewMachine {
         handover = Handover(isPending: wasVoter && !isVoter)
         voter = Voter(number: newer.number + 1)
         proposer = nil
+        recovery.consent = nil
+        recovery.stalledSince = now
         schedule.restart(now: now)
         expectServers(now: now)
         writes.installDeadline = min(writes.installDeadline, now.advanced(by: timing.diskWaitMax))

@@ -10,6 +10,11 @@ extension ViewMachine {
         switch body {
         case .have, .chosen:
             return
+        case .recover(let lineage, let former, let absent):
+            let refusal = consent(to: lineage, after: former, absent: absent, now: now)
+            send(.recoveryAnswer(lineage: lineage, agrees: refusal == nil), to: source)
+        case .recoveryAnswer(let lineage, let agrees):
+            recordAnswer(to: lineage, agrees: agrees, from: source)
         case .prepare(let ballot, let intended):
             guard mayVote(intended.number, from: source) else { return }
             prepare(ballot, intended, from: source, now: now, using: &generator)
@@ -133,15 +138,18 @@ extension ViewMachine {
         effects.append(.offer(disk: offeredDisk))
     }
 
-    mutating func updateMajority() {
-        let sees =
-            view?.voters.isQuorum { voter in
-                voter == voterID && !isVotingDisabled
-                    || voter.node != configuration.id && evidence.isPresent(voter.node)
-                        && evidence.member(voter.node)?.metadata.disk == voter.disk
-            } ?? false
+    /// Whether a voter is present with the disk that has its promises.
+    func isReachable(_ voter: VoterID) -> Bool {
+        voter == voterID && !isVotingDisabled
+            || voter.node != configuration.id && evidence.isPresent(voter.node)
+                && evidence.member(voter.node)?.metadata.disk == voter.disk
+    }
+
+    mutating func updateMajority(now: Instant) {
+        let sees = view?.voters.isQuorum { isReachable($0) } ?? false
         guard sees != seesMajority else { return }
         seesMajority = sees
+        recovery.stalledSince = now
         effects.append(.majority(sees))
     }
 }

@@ -64,11 +64,14 @@ public struct ViewMachine: Sendable {
     var schedule = ProposalSchedule()
     var proposer: Proposer?
 
+    var recovery: RecoveryState
+
     /// - Parameter stored: the record from the state directory. If there was no readable record, a
     ///   new one with a random disk id.
     public init(_ configuration: Configuration, stored: Promises, now: Instant) {
         self.configuration = configuration
         disk = stored.disk
+        recovery = RecoveryState(stalledSince: now)
         let singleNode =
             configuration.hasSeeds ? SingleNodeState(stored, of: configuration.id) : nil
         search = ClusterSearch(singleNode: singleNode, duration: configuration.timing.clusterSearch)
@@ -108,6 +111,8 @@ public struct ViewMachine: Sendable {
     public mutating func handle(
         _ event: ViewEvent, now: Instant, using generator: inout some RandomNumberGenerator
     ) -> [ViewEffect] {
+        guard !recovery.isFenced else { return [] }
+        defer { effects = [] }
         switch event {
         case .start:
             viewGossip.deadline = now
@@ -122,6 +127,9 @@ public struct ViewMachine: Sendable {
         case .member(let member, let receivedAt):
             evidence.update(member, receivedAt: receivedAt, now: now)
             plan.isStale = true
+            if member.status == .alive {
+                sendView(to: member.id, ifSuperseding: member.metadata.lineage)
+            }
         case .confirmAlive(let id):
             evidence.confirmAlive(id, now: now)
             if evidence.isPresent(id) { return [] }
@@ -141,6 +149,8 @@ public struct ViewMachine: Sendable {
             }
             plan.isStale = true
             refound(without: ids, now: now, using: &generator)
+        case .recover(let lost):
+            startRecovery(without: lost, now: now, using: &generator)
         case .message(let message, let source):
             receive(message, from: source, now: now, using: &generator)
         case .seeds(let addresses, let areAll):
@@ -157,14 +167,17 @@ public struct ViewMachine: Sendable {
         case .persistFailed:
             disableVoting()
         }
+        guard !recovery.isFenced else {
+            nextDeadline = .never
+            return effects
+        }
         if now >= search.deadline { resumeSingleNodeCluster(now: now) }
         if now >= writes.installDeadline, let view { install(view) }
         runDueActions(now: now, using: &generator)
         nextDeadline = min(
             plan.deadline, schedule.deadline, proposer?.resendDeadline ?? .never,
             viewGossip.deadline, handover.deadline,
-            writes.installDeadline, search.deadline)
-        defer { effects = [] }
+            writes.installDeadline, search.deadline, recovery.deadline)
         return effects
     }
 
@@ -172,7 +185,8 @@ public struct ViewMachine: Sendable {
     private mutating func runDueActions(
         now: Instant, using generator: inout some RandomNumberGenerator
     ) {
-        updateMajority()
+        advanceRecovery(now: now)
+        updateMajority(now: now)
         if now >= plan.deadline { plan.isStale = true }
         if plan.isStale { makePlan(now: now, using: &generator) }
         propose(now: now, using: &generator)
@@ -199,8 +213,7 @@ public struct ViewMachine: Sendable {
                 return
             }
             guard message.lineage == view.lineage else {
-                effects.append(.foreign(lineage: message.lineage, at: source))
-                return
+                return receiveForeign(message, from: source, now: now)
             }
         } else if isFounded, !search.mayJoin(message.lineage, evidence: evidence) {
             return

@@ -73,7 +73,7 @@ enum ViewRules {
     }
 
     /// A node replaces its view only by a later one of the same cluster. It may skip numbers. The
-    /// one exception is a node that founds its cluster again (`ViewMachine.refound`).
+    /// exceptions are a node that founds its cluster again (`ViewMachine.refound`), and a recovery.
     static func mayReplace(_ current: View?, by chosen: View) -> Bool {
         guard let current else { return chosen.number > 0 }
         return chosen.number > current.number && chosen.lineage == current.lineage

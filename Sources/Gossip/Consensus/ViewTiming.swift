@@ -38,6 +38,11 @@ public struct ViewTiming: Sendable {
     /// How long a node that was a cluster of its own searches for the cluster that it is now
     /// configured to join.
     public var clusterSearch: Duration = .seconds(2)
+    /// How long each survivor must have been without a majority before a recovery. Meanwhile gossip
+    /// contacts the failed members again, and a service manager restarts dead processes.
+    public var recoveryWait: Duration = .seconds(10)
+    /// How long a recovery waits for the answers of the survivors.
+    public var recoveryAnswerMax: Duration = .seconds(3)
 
     public init() {}
 

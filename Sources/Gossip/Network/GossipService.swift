@@ -195,6 +195,20 @@ public final class GossipService: Sendable {
         }
     }
 
+    /// Continues the cluster without these voters, which an operator declares lost for good.
+    ///
+    /// - Returns: the first view of the recovered cluster.
+    /// - Throws: `RecoveryRefusal`, or `GossipClosed`.
+    public func recover(without lost: Set<NodeID>) async throws -> View {
+        let promise = eventLoop.makePromise(of: View.self)
+        run {
+            $0.recover(without: lost, promise: promise)
+        } orElse: {
+            promise.fail(GossipClosed())
+        }
+        return try await promise.futureResult.get()
+    }
+
     /// Reports servers that a provisioner launched and does not list any more, so they have ended.
     public func reportEnded(_ ids: Set<NodeID>) {
         run { driver in driver.input { _ in driver.viewInputs.append(.ended(ids)) } }

@@ -7,6 +7,8 @@ package enum AdminAction: Hashable, Sendable {
     case announce(String)
     /// Removes a failed member that will not return.
     case forget(node: String)
+    /// Continues a cluster without these voters, which were its majority.
+    case recover(lost: [String])
     /// Accepts an additional cluster key, given as a line of a key file. The line is secret and
     /// never logged.
     case addKey(String)
@@ -29,6 +31,7 @@ package enum AdminAction: Hashable, Sendable {
         case .drain: "drain"
         case .announce: "announce"
         case .forget: "forget"
+        case .recover: "recover"
         case .addKey: "keys add"
         case .useKey: "keys use"
         case .removeKey: "keys remove"
@@ -69,6 +72,7 @@ package enum AdminAction: Hashable, Sendable {
         case .drain(let node): node
         case .announce(let text): text
         case .forget(let node): node
+        case .recover(let lost): lost.isEmpty ? nil : lost.joined(separator: ",")
         case .addKey: nil
         case .useKey(let id), .removeKey(let id), .revokeKey(let id): id
         case .setLogLevel(let level): level

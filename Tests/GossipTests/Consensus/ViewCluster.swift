@@ -174,7 +174,7 @@ struct ViewCluster {
                 }
             case .install(let view): check(view, at: index)
             case .majority, .foreign, .opposed, .adoptNewerInstance, .votingDisabled, .offer,
-                .refounded:
+                .refounded, .recovery, .recovered, .fenced:
                 break
             }
         }

@@ -57,6 +57,8 @@ import Testing
             .promise(number: 9, ballot, accepted: Accepted(ballot: ballot, view: view)),
             .accept(ballot, view), .accepted(number: 9, ballot),
             .outbid(number: 9, ballot, by: ballot), .disagree(number: 9, ballot),
+            .recover(lineage: 1 << 40, after: 9, absent: view.servers.map(\.id)),
+            .recoveryAnswer(lineage: 1 << 40, agrees: true),
         ]
         var random = Randomness(seed: 3)
         for body in bodies {

@@ -165,9 +165,9 @@ final class ClusterStage {
 
     // MARK: Views
 
-    func agree(on servers: [View.Server]) {
+    func agree(on servers: [View.Server], lineage: UInt64? = nil) {
         view = View(
-            number: view.number + 1, lineage: GossipLimits.lineageMin, servers: servers,
+            number: view.number + 1, lineage: lineage ?? view.lineage, servers: servers,
             voters: Voters([]))
         oracle.agreed(view)
     }

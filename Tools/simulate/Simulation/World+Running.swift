@@ -209,7 +209,7 @@ extension World {
         case .offer(let disk):
             trace.log(now, "n\(index): \(effect)")
             offerVote(disk: disk, at: index)
-        case .majority, .foreign, .opposed, .refounded:
+        case .majority, .foreign, .opposed, .refounded, .recovery, .recovered, .fenced:
             trace.log(now, "n\(index): \(effect)")
             if case .majority = effect { sendReachability(index) }
         }

@@ -10,6 +10,8 @@ extension ViewMessage {
         case accepted = 5
         case outbid = 6
         case disagree = 7
+        case recover = 8
+        case recoveryAnswer = 9
     }
 
     public func encode() -> [UInt8] {
@@ -47,6 +49,16 @@ extension ViewMessage {
             writer.byte(Kind.disagree.rawValue)
             writer.varint(number)
             ballot.encode(into: &writer)
+        case .recover(let next, let number, let absent):
+            writer.byte(Kind.recover.rawValue)
+            writer.fixed(next)
+            writer.varint(number)
+            writer.varint(UInt64(absent.count))
+            for id in absent { writer.fixed(id.rawValue) }
+        case .recoveryAnswer(let next, let agrees):
+            writer.byte(Kind.recoveryAnswer.rawValue)
+            writer.fixed(next)
+            writer.byte(agrees ? 1 : 0)
         }
         return writer.bytes
     }
@@ -81,6 +93,19 @@ extension ViewMessage {
                 by: try Ballot(from: &reader))
         case .disagree:
             body = .disagree(number: try reader.varint(), try Ballot(from: &reader))
+        case .recover:
+            let next: UInt64 = try reader.fixed()
+            let number = try reader.varint()
+            let count = try reader.varint()
+            guard count <= GossipLimits.serversMax + GossipLimits.votersMax else { throw .badValue }
+            var absent: [NodeID] = []
+            for _ in 0..<count { absent.append(NodeID(rawValue: try reader.fixed())) }
+            body = .recover(lineage: next, after: number, absent: absent)
+        case .recoveryAnswer:
+            let next: UInt64 = try reader.fixed()
+            let answer = try reader.byte()
+            guard answer <= 1 else { throw .badValue }
+            body = .recoveryAnswer(lineage: next, agrees: answer == 1)
         }
         try reader.finish()
     }

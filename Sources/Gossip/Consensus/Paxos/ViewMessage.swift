@@ -1,3 +1,5 @@
+public import Core
+
 /// A message between the view machines of two nodes. Messages may be lost, repeated or late. The
 /// transport authenticates the sender.
 public struct ViewMessage: Equatable, Sendable {
@@ -29,5 +31,9 @@ public struct ViewMessage: Equatable, Sendable {
         case outbid(number: UInt64, Ballot, by: Ballot)
         /// The voter does not agree to the proposed view.
         case disagree(number: UInt64, Ballot)
+        /// Requests a survivor's consent to continue after the view of this number, under a new
+        /// lineage and without the absent nodes. Version 0.1.0 ignores it.
+        case recover(lineage: UInt64, after: UInt64, absent: [NodeID])
+        case recoveryAnswer(lineage: UInt64, agrees: Bool)
     }
 }

@@ -182,6 +182,8 @@ struct Evidence: Sendable {
     func mayTakePart(_ member: Member, in view: View) -> Bool {
         member.metadata.lineage == view.lineage || member.metadata.lineage == 0
             || member.id == own
+            || view.listsSurvivor(
+                member.id, instance: member.incarnation.instance, lineage: member.metadata.lineage)
     }
 
     func isGone(_ server: View.Server, from view: View, now: Instant) -> Bool {

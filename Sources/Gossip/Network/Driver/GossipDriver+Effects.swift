@@ -187,6 +187,12 @@ extension GossipDriver {
                     "reason": "the other voters were launched servers that have ended",
                     "after": "\(number)",
                 ])
+        case .recovery(let result):
+            finishRecovery(result.mapError { $0 })
+        case .recovered(let number):
+            log.warning("cluster recovered", metadata: ["after": "\(number)"])
+        case .fenced(let promises):
+            fence(storing: promises)
         case .votingDisabled:
             log.error(
                 "no more a voter",

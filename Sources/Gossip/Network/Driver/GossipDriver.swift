@@ -41,6 +41,8 @@ final class GossipDriver {
     /// The node that has this node's name, and when that was first reported.
     var nameTaken: (by: Address, since: Instant)?
     var departure: Departure?
+    /// Receives the result of the recovery that is under way.
+    var recovery: EventLoopPromise<View>?
     var firstView: EventLoopPromise<Void>?
 
     /// The buffer for outgoing packets.
@@ -234,6 +236,7 @@ final class GossipDriver {
         transport.close()
         publisher.close()
         keys.finishChange(.failure(GossipClosed()))
+        finishRecovery(.failure(GossipClosed()))
         firstView?.fail(GossipClosed())
         firstView = nil
         departure?.promise.succeed([])

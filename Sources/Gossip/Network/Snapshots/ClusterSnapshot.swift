@@ -47,6 +47,8 @@ public struct ClusterSnapshot: Sendable, Equatable {
     public func isOfOtherCluster(_ member: ClusterMember) -> Bool {
         guard let view, member.metadata.lineage != 0 else { return false }
         return member.metadata.lineage != view.lineage
+            && !view.listsSurvivor(
+                member.id, instance: member.instance, lineage: member.metadata.lineage)
     }
 
     /// The reason why this node must not get new work, as text for operators; nil if it may.

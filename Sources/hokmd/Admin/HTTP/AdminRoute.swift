@@ -78,6 +78,10 @@ enum AdminRoute: Hashable, Sendable {
             }
             return .announce(text)
         case "/v1/forget": return .forget(node: try fields.required("node"))
+        case "/v1/recover":
+            let names = try fields.line(
+                "lost", "the list of names", bytesMax: AdminLimits.announcementBytesMax)
+            return .recover(lost: names?.split(separator: ",").map(String.init) ?? [])
         case "/v1/log-level": return .setLogLevel(try fields.required("level"))
         case "/v1/policy/switch": return try policySwitch(fields)
         case "/v1/keys/add": return .addKey(try fields.required("key"))
@@ -90,7 +94,7 @@ enum AdminRoute: Hashable, Sendable {
 
     private static let actionPaths: Set<String> = [
         "/v1/drain", "/v1/announce", "/v1/forget", "/v1/log-level", "/v1/policy/switch",
-        "/v1/keys/add", "/v1/keys/use", "/v1/keys/remove",
+        "/v1/keys/add", "/v1/keys/use", "/v1/keys/remove", "/v1/recover",
     ]
 
     private static func policySwitch(_ fields: ActionFields) throws(AdminRequestError)

@@ -22,6 +22,7 @@ extension RoomHost {
 
     /// Handles a copy that another server offers.
     mutating func handle(_ offer: RoomOffer, from peer: ServerInstance) {
+        guard !map.isFenced(peer) else { return }
         let code = offer.room
         if let epoch = rooms.ended.epoch(of: code), epoch >= offer.epoch {
             return turn.send(.drop(code, epoch: epoch), to: peer)

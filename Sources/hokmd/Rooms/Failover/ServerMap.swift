@@ -96,6 +96,15 @@ public struct ServerMap {
         entries.last { $0.view.number == number }.map { $0.contains(server) }
     }
 
+    /// Whether the cluster was recovered, and no view since has listed this server. Its epochs may
+    /// then be those of other views with the same numbers.
+    func isFenced(_ server: ServerInstance) -> Bool {
+        guard let lineage = view?.lineage, let oldest = entries.first?.view.lineage,
+            Lineage.supersedes(lineage, oldest)
+        else { return false }
+        return !entries.contains { $0.view.lineage == lineage && $0.contains(server) }
+    }
+
     /// The numbers of the views that are kept, up to the current one.
     var remembered: ClosedRange<UInt64> {
         let before = UInt64(Self.entriesMax - 1)

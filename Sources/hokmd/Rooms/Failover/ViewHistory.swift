@@ -73,9 +73,10 @@ struct ViewHistory {
         if !ignoresMissing, map.missing != nil { return true }
         func areLost(_ holders: [ServerInstance], since view: UInt64) -> Bool {
             guard !holders.contains(where: { map.contains($0) }) else { return false }
-            // A room of an earlier instance of this server is here or nowhere.
+            // A room of an earlier instance of this server is here or nowhere. A fenced server
+            // never returns with its rooms.
             let isAwaited = holders.contains { holder in
-                holder.id != own.id
+                holder.id != own.id && !map.isFenced(holder)
                     && departedAt[holder].map { $0 + RoomSettings.newestCopyWaitMax > now }
                         ?? false
             }

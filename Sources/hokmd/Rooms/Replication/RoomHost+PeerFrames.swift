@@ -21,7 +21,8 @@ extension RoomHost {
             }
             running.replication.refused(by: peer, revision: revision, reason, now: turn.now)
             rooms.markChanged(running)
-        case .drop(let room, let epoch): copies.drop(room, through: epoch)
+        case .drop(let room, let epoch):
+            if !map.isFenced(peer) { copies.drop(room, through: epoch) }
         case .offer, .offered, .replicated:
             // These hold for one view only.
             if view == map.number {

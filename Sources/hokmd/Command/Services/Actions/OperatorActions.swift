@@ -21,6 +21,7 @@ struct OperatorActions {
         switch action {
         case .drain(let name): return try drain(try member(name ?? node.name))
         case .forget(let name): return try forget(try member(name))
+        case .recover(let lost): return try await RecoverAction(gossip: gossip).perform(lost: lost)
         case .announce(let text): return announce(text)
         case .addKey(let text): return try await keys.addKey(text)
         case .useKey(let id): return try await keys.useKey(id)

@@ -1,0 +1,22 @@
+/// Relates the lineage of a recovered cluster to the one before (docs/decisions/recovery.md).
+///
+/// A recovery adds a small random step to the lineage. So a node can tell from two numbers which of
+/// two clusters must yield, without further stored state.
+public enum Lineage {
+    /// Two steps are always more than one. The step is random, so that two parts of a cluster that
+    /// were recovered apart differ too.
+    private static let steps: Range<UInt64> = (1 << 20)..<(1 << 21)
+    /// At least 128 recoveries. Two random lineages are this close with a probability of 2^-35.
+    private static let distanceMax: UInt64 = 1 << 28
+
+    static func next(after lineage: UInt64, using generator: inout some RandomNumberGenerator)
+        -> UInt64
+    {
+        lineage &+ .random(in: steps, using: &generator)
+    }
+
+    /// Whether a recovery has replaced the cluster of `former` by that of `lineage`.
+    public static func supersedes(_ lineage: UInt64, _ former: UInt64) -> Bool {
+        former >= GossipLimits.lineageMin && lineage > former && lineage - former <= distanceMax
+    }
+}

@@ -1,0 +1,28 @@
+internal import Core
+
+/// A node's part in the recovery of a cluster that has lost the majority of its voters.
+struct RecoveryState: Sendable {
+    /// A recovery that an operator has requested at this node.
+    struct Attempt: Sendable {
+        let lineage: UInt64
+        /// The number of the view that the recovered one follows.
+        let number: UInt64
+        /// The nodes of that view that are not present.
+        let absent: [NodeID]
+        /// The survivors that have not agreed yet.
+        var awaited: [NodeID]
+        var nextRequest: Instant
+        let end: Instant
+    }
+
+    /// The start of this node, or when it last lost the majority or learned a view.
+    var stalledSince: Instant
+    var attempt: Attempt?
+    /// The recovery to which this node has agreed in its current view. It agrees to no other one
+    /// before `until`.
+    var consent: (lineage: UInt64, until: Instant)?
+    /// Whether the cluster was recovered without this node, which then takes no further part.
+    var isFenced = false
+
+    var deadline: Instant { attempt.map { min($0.nextRequest, $0.end) } ?? .never }
+}

@@ -1,0 +1,61 @@
+import Admin
+import Core
+import Gossip
+import YAML
+
+/// Carries out `hokmd recover`, and explains a refusal to the operator.
+struct RecoverAction {
+    let gossip: GossipService
+
+    func perform(lost: [String]) async throws(AdminRefusal) -> String {
+        let ids = try lost.map(id(of:))
+        do {
+            let view = try await gossip.recover(without: Set(ids))
+            let servers = view.servers.isEmpty ? "none" : names(view.servers.map(\.id))
+            return "the cluster is recovered with view \(view.number); servers: \(servers)"
+        } catch let refusal as RecoveryRefusal {
+            throw AdminRefusal(.conflict, reason(refusal))
+        } catch {
+            throw AdminRefusal(.unavailable, "this node is stopping")
+        }
+    }
+
+    /// A node that started after the loss has only the ids of the lost voters, so these count as
+    /// names too.
+    private func id(of name: String) throws(AdminRefusal) -> NodeID {
+        let snapshot = gossip.snapshot
+        let known = snapshot.missing.union(snapshot.members.map(\.id))
+        let named = NodeID(name: name)
+        guard let id = known.first(where: { $0 == named || $0.description == name }) else {
+            throw AdminRefusal(.notFound, "there is no member \(quoted(name))")
+        }
+        return id
+    }
+
+    private func names(_ ids: [NodeID]) -> String {
+        let snapshot = gossip.snapshot
+        return ids.map { snapshot[$0]?.name ?? "\($0)" }.sorted().joined(separator: ",")
+    }
+
+    private func reason(_ refusal: RecoveryRefusal) -> String {
+        switch refusal {
+        case .noCluster: "this node is not in a cluster yet"
+        case .hasMajority: "a majority of the voters is reachable: the cluster needs no recovery"
+        case .cannotVote:
+            "this node drains, cannot write to its state-dir, or was launched by a scaler: "
+                + "run the command at another one"
+        case .tooEarly(let left):
+            "the missing voters may still return: try again in \(left.components.seconds + 1) s"
+        case .unconfirmed(let missing):
+            "the missing voters may still run behind a cut network. Make sure that they are off "
+                + "for good, then run: hokmd recover --lost \(names(missing))"
+        case .alive(let ids): "still reachable, so not lost: \(names(ids))"
+        case .busy: "another recovery has just been tried: try again in a few seconds"
+        case .opposed(let id):
+            "\(names([id])) does not agree: it reaches a missing node, or its state has just "
+                + "changed; see `hokmd status` there, and try again"
+        case .unanswered(let ids):
+            "no answer from \(names(ids)): try again; upgrade or stop nodes of version 0.1.0 first"
+        }
+    }
+}

@@ -1,0 +1,79 @@
+import JSON
+import Load
+import NIOCore
+import Testing
+
+extension EndToEnd {
+    /// Tests of the loss of a zone that has the majority of the voters.
+    @Suite(.tags(.slow)) struct Disasters {
+        private func recover(at node: Node, lost: String? = nil) async throws -> String {
+            let admin = try #require(node.address(of: "admin"))
+            let result = try await hokmd(
+                ["recover", "--admin", admin] + (lost.map { ["--lost", $0] } ?? []))
+            #expect((result.ending == .exit(0)) == result.errors.isEmpty)
+            return result.output + result.errors.joined()
+        }
+
+        @Test func `the rest is recovered with its matches, and a node that returns is fenced`()
+            async throws
+        {
+            let folder = try TemporaryFolder()
+            let audit = "\(folder.path)/audit.log"
+            let fleet = try await Fleet(binary: ServerProcess.binary, flags: ["--hold", "5m"])
+            do {
+                try await loseZone(of: fleet, audit: audit)
+            } catch {
+                Issue.record("SEED=\(seed) \(error)\n\(fleet.tail(30))")
+            }
+            try await fleet.end()
+            let entries = try await hokmd(["audit", "list", "\(folder.path)/audit.log"]).output
+            #expect(
+                entries.split(separator: "\n").contains { entry in
+                    ["recover", "s2,s3,s4", "done"].allSatisfy { entry.contains($0) }
+                })
+        }
+
+        private func loseZone(of fleet: Fleet, audit: String) async throws {
+            let first = try await fleet.start(.all, flags: ["--zone", "a", "--audit-log", audit])
+            try await fleet.start(.server, flags: ["--zone", "a"])
+            var lost: [Node] = []
+            for _ in 0..<3 { lost.append(try await fleet.start(.server, flags: ["--zone", "b"])) }
+            try await fleet.waitForStableView(within: patience)
+            var options = SimulatedClients.Options()
+            (options.tables, options.seed) = (6, seed)
+            let clients = try await SimulatedClients(options)
+            try await clients.setEndpoints(of: [first])
+            try await clients.startPlaying()
+            try await clients.waitForMoves()
+            #expect(try await recover(at: first).contains("needs no recovery"))
+
+            // All stop before the first one dies, so that they can't agree on a view without it.
+            for node in lost { node.suspend() }
+            for node in lost.prefix(2) { node.kill() }
+            try await repeatRecovery(at: first, lost: nil, until: "recover --lost s2,s3,s4")
+            #expect(try await recover(at: first, lost: "s1,s2,s3,s4").contains("not lost: s1"))
+            #expect(try await recover(at: first, lost: "s9").contains("no member"))
+            try await repeatRecovery(at: first, lost: "s2,s3,s4", until: "servers: a1,s1")
+            try await clients.waitForMoves()
+
+            lost[2].resume()
+            #expect(try await lost[2].ended() == .exit(69))
+            try await until("the reason") { lost[2].hasLogged("recovered without this node") }
+            try await fleet.start(.server, name: lost[2].name, flags: ["--zone", "b"])
+            try await fleet.waitForStableView(within: patience)
+            try await clients.waitForMoves()
+            #expect(try await clients.finish().problems == [])
+        }
+
+        /// Runs the command until its answer has this text.
+        private func repeatRecovery(at node: Node, lost: String?, until text: String) async throws {
+            let end = NIODeadline.now() + .seconds(90)
+            while true {
+                let answer = try await recover(at: node, lost: lost)
+                if answer.contains(text) { return }
+                try #require(.now() < end, "\(answer)")
+                try await pause(.milliseconds(500))
+            }
+        }
+    }
+}

@@ -5,6 +5,8 @@ package import Core
 package struct MembershipState: Sendable {
     let id: NodeID
     let timing: Timing
+    /// Empty if this node has none.
+    let region: String
     package internal(set) var now: Instant
     package internal(set) var table: MemberTable
     var counters = GossipCounters()
@@ -22,6 +24,7 @@ package struct MembershipState: Sendable {
 
     init(_ configuration: SWIMConfiguration, generator: Randomness, now: Instant) {
         timing = configuration.timing
+        region = configuration.metadata.region
         keyring = configuration.keyring
         self.generator = generator
         self.now = now
@@ -44,6 +47,15 @@ package struct MembershipState: Sendable {
     // MARK: Members
 
     func isPresent(_ id: NodeID) -> Bool { table[id]?.member.status.isPresent ?? false }
+
+    /// The time that an answer from a member in another region may take. Zero for a member of this
+    /// region, and if this node has no region.
+    func distance(to position: Int) -> Duration {
+        guard !region.isEmpty, table.entries[position].member.metadata.region != region else {
+            return .zero
+        }
+        return table.entries[position].roundTrip.distantTimeout(within: timing)
+    }
 
     /// Returns the positions of up to `count` random members that satisfy `condition`. This
     /// allocates nothing if the caller has released the previous result.

@@ -1,4 +1,4 @@
-/// The durations and counts that control SWIM. The defaults suit one data centre or region.
+/// The durations and counts that control SWIM.
 public struct Timing: Sendable {
     /// The probe period. One member is probed in each.
     public var period: Duration = .milliseconds(250)
@@ -13,6 +13,8 @@ public struct Timing: Sendable {
     /// Limits of the wait for an ack before the next try.
     public var timeoutMin: Duration = .milliseconds(20)
     public var timeoutMax: Duration = .milliseconds(100)
+    /// The longest wait for an ack from another region. It covers a round trip of 500 ms.
+    public var distantTimeoutMax: Duration = .milliseconds(600)
     /// The number of direct pings in one period.
     public var tries = 3
     /// The number of other members that also ping the target, and the number of pings that each of

@@ -46,7 +46,7 @@ package struct ClusterRun: FaultRun {
         seed: UInt64, minutes: Double = 1, interval: Duration? = nil, scales: Bool = false,
         hasFriends: Bool = false, mixesVersions: Bool = false, hasCipher: Bool = false,
         bug: InjectedClusterBug = .none,
-        variesPlacement: Bool = false, reader: ((String) -> Void)? = nil
+        variesPlacement: Bool = false, regions: Regions? = nil, reader: ((String) -> Void)? = nil
     ) {
         var random = Randomness(seed: seed)
         let clients = SimulatedPlayers(
@@ -60,6 +60,7 @@ package struct ClusterRun: FaultRun {
         self.cloud = cloud
         run = SeedRun(
             seed: seed, nodesMax: Self.nodesMax, minutes: minutes, interval: interval,
+            regions: regions,
             bug: bug == .voteNotWritten ? .promiseUnwritten : .none, reader: reader
         ) { world in
             world.makeActors = { index in
@@ -68,13 +69,7 @@ package struct ClusterRun: FaultRun {
                 return [node, ScalingActor(index: index, node: node, cloud: cloud)]
             }
             if variesPlacement { world.zoneOfNode = RandomLocations(seed: seed).label }
-            world.actorsReportReady = true
-            world.linkTimeout = .milliseconds(600)
-            world.linksArePinged = true
-            world.actorsRequestProbes = true
-            world.externalClients = clients
-            world.sum = hasCipher ? nil : Checksum.sum
-            world.act(clients.wake(now: world.now))
+            world.attach(clients, hasCipher: hasCipher)
             if let cloud {
                 world.control { cloud.control(&$0, haveFaultsEnded: clients.faultsEndedAt != nil) }
             }

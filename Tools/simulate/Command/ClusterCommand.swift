@@ -18,6 +18,7 @@ struct ClusterCommand {
     let variesPlacement: Bool
     let bug: InjectedClusterBug
     let isTraced: Bool
+    let regions: Regions?
 
     /// The simulator must find each injected bug within five minutes of one core.
     private static let searchSecondsMax = 300.0
@@ -35,7 +36,7 @@ struct ClusterCommand {
             var run = ClusterRun(
                 seed: seed, minutes: minutes, interval: interval, scales: scales,
                 hasFriends: hasFriends, mixesVersions: mixesVersions, hasCipher: hasCipher,
-                bug: bug, variesPlacement: variesPlacement, reader: reader)
+                bug: bug, variesPlacement: variesPlacement, regions: regions, reader: reader)
             let outcome = run.simulate()
             runs += 1
             received.merge(outcome.players.received, uniquingKeysWith: +)

@@ -1,6 +1,7 @@
 import ArgumentParser
 import CAllocations
 import CMalloc
+import ClusterSimulation
 import Glibc
 import Gossip
 import Simulation
@@ -14,6 +15,8 @@ struct ScenarioCommand {
     let nodes: Int?
     /// How many hours a network partition lasts.
     let hours: Double?
+    /// Between regions; nil for 100 ms and 250 ms.
+    let roundTrip: Duration?
 
     func run() throws {
         guard let scenario = Scenario(rawValue: name) else {
@@ -32,6 +35,7 @@ struct ScenarioCommand {
         case .kill, .killHost, .killLink, .leave: [20, 50]
         case .start, .loss, .pause, .split: [50]
         case .traffic: [10, 50, 100, 200]
+        case .regions: [9]
         }
     }
 
@@ -110,6 +114,15 @@ struct ScenarioCommand {
                 report("\(what) until=healed", healed.line, nil)
                 report("\(what) until=one_view", agreed.line, nil)
             }
+        case .regions:
+            for time in roundTrip.map({ [$0] }) ?? [.milliseconds(100), .milliseconds(250)] {
+                for copies in NodeLocation.Copies.allCases {
+                    let regions = Regions(roundTrip: time, copies: copies)
+                    let what = "round_trip_ms=\(Int(time / .milliseconds(1))) copies=\(copies)"
+                    for loss in [0, 0.02] { moves(in: regions, loss: loss, what) }
+                    for loss in RegionRun.Loss.allCases { failover(in: regions, loss: loss, what) }
+                }
+            }
         case .traffic:
             let traffic = Traffic(
                 nodes: count, seconds: 100, seed: first, allocations: { hokmd_allocations() },
@@ -135,5 +148,41 @@ struct ScenarioCommand {
             node_hours=\(Int(endurance.nodeHours)) false_deaths=\(endurance.falseDeaths) \
             suspicions=\(endurance.suspicions) deaths_of_paused=\(endurance.pausedDeaths)
             """, endurance.violation)
+    }
+
+    private func moves(in regions: Regions, loss: Double, _ what: String) {
+        var (moves, suspicions, views) = (Measurements(), 0, 0)
+        var violation: Violation?
+        for seed in first..<first + seeds {
+            var run = RegionRun(regions, seed: seed, tables: 4, hasLocalPlayers: true)
+            let played = run.play(for: .seconds(60), loss: loss)
+            moves.add(played.moves)
+            suspicions += played.suspicions
+            views += played.views
+            violation = violation ?? run.world.violation
+        }
+        report(
+            "\(what) loss=\(loss) until=move_answered",
+            "\(moves.line) suspicions=\(suspicions) views=\(views)", violation)
+    }
+
+    private func failover(in regions: Regions, loss: RegionRun.Loss, _ what: String) {
+        var (view, pause) = (Measurements(), Measurements())
+        var (rooms, lost, falseDeaths) = (0, 0, 0)
+        var violation: Violation?
+        for seed in first..<first + seeds {
+            var run = RegionRun(regions, seed: seed)
+            let failover = run.fail(loss)
+            view.add(failover.view ?? .seconds(60))
+            if failover.rooms > failover.roomsLost { pause.add(failover.pause) }
+            rooms += failover.rooms
+            lost += failover.roomsLost
+            falseDeaths += failover.falseDeaths
+            violation = violation ?? run.world.violation
+        }
+        report("\(what) lost=\(loss) until=view", "\(view.line) false_deaths=\(falseDeaths)", nil)
+        report(
+            "\(what) lost=\(loss) until=rooms", "\(pause.line) rooms=\(rooms) rooms_lost=\(lost)",
+            violation)
     }
 }

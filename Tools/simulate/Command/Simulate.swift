@@ -64,6 +64,17 @@ struct Simulate: ParsableCommand {
     @Option(help: "Seconds between two faults in clusters with rooms, on average; 0: as drawn.")
     var interval = 5.0
 
+    @Option(help: "Spread the nodes over three regions with this round trip, in milliseconds.")
+    var roundTrip: UInt16?
+
+    private var regions: Regions? { roundTrip.map { Regions(roundTrip: .milliseconds($0)) } }
+
+    func validate() throws {
+        guard !placement || roundTrip == nil else {
+            throw ValidationError("--placement draws regions of its own; omit --round-trip")
+        }
+    }
+
     mutating func run() throws {
         guard !(friends && mixedVersions) else {
             throw ValidationError("--friends needs protocol 2 on all nodes; omit --mixed-versions")
@@ -78,14 +89,14 @@ struct Simulate: ParsableCommand {
                 minutes: minutes, interval: interval > 0 ? .seconds(interval) : nil,
                 scales: scaling, hasFriends: friends, mixesVersions: mixedVersions,
                 hasCipher: cipher, variesPlacement: placement,
-                bug: chosenBug(or: InjectedClusterBug.none), isTraced: trace
+                bug: chosenBug(or: InjectedClusterBug.none), isTraced: trace, regions: regions
             ).run(findsBugs: findBugs)
             return
         }
         if let scenario {
             try ScenarioCommand(
                 name: scenario, seeds: seeds ?? 10, first: seed ?? 1, nodes: nodes,
-                hours: hours
+                hours: hours, roundTrip: regions?.roundTrip
             ).run()
             return
         }
@@ -107,7 +118,7 @@ struct Simulate: ParsableCommand {
             }
             let isTraced = trace
             var run = SeedRun(
-                seed: number, nodesMax: nodes ?? 50, minutes: minutes, bug: bug,
+                seed: number, nodesMax: nodes ?? 50, minutes: minutes, regions: regions, bug: bug,
                 reader: isTraced ? { print($0) } : nil)
             let outcome = run.run()
             total.add(outcome)
@@ -147,7 +158,7 @@ extension Simulate {
     private func replay(_ seed: UInt64) -> String {
         """
         swift run -c release hokmd-simulate --seed \(seed) --trace --nodes \(nodes ?? 50) \
-        --minutes \(minutes)
+        --minutes \(minutes)\(roundTrip.map { " --round-trip \($0)" } ?? "")
         """
     }
 }

@@ -47,7 +47,7 @@ package struct SeedRun: FaultRun {
     ///     starts.
     package init(
         seed: UInt64, nodesMax: Int = 50, minutes: Double = 1, interval: Duration? = nil,
-        bug: InjectedBug = .none, reader: ((String) -> Void)? = nil,
+        regions: Regions? = nil, bug: InjectedBug = .none, reader: ((String) -> Void)? = nil,
         prepare: ((inout World) -> Void)? = nil
     ) {
         self.seed = seed
@@ -59,6 +59,7 @@ package struct SeedRun: FaultRun {
         start = world.now
         world.bug = bug
         world.trace.reader = reader
+        regions?.apply(to: &world)
         prepare?(&world)
         injector = Injector(plan, now: world.now, using: &random)
         for index in 0..<plan.nodes {

@@ -80,7 +80,7 @@ extension World {
         guard !nodes[index].cannotSend, let receiver = node(at: target),
             !network.isBlocked(index, receiver), !network.isBlocked(receiver, index)
         else { return }
-        let connected = network.connecting()
+        let connected = network.connecting(over: network.distance(index, receiver))
         if case .down(let isHostUp) = nodes[receiver].state {
             guard isHostUp else { return }
             eventQueue.add(
@@ -94,7 +94,7 @@ extension World {
                 at: now.advanced(by: connected))
             return
         }
-        let flight = network.streaming(bytes.count)
+        let flight = network.streaming(bytes.count, over: network.distance(index, receiver))
         // The sender stops waiting for the connection at its timeout, and the receiver stops
         // waiting for the request.
         guard connected <= timeout, flight <= GossipLimits.answerTimeMax else { return }
@@ -138,7 +138,7 @@ extension World {
         guard let reply, !network.resetsStream() else {
             eventQueue.add(
                 .requestFailed(id: id, isRefused: false, index, startNumber: startNumber),
-                at: now.advanced(by: network.streaming(0)))
+                at: now.advanced(by: network.streaming(0, over: network.distance(index, receiver))))
             return
         }
         fail(
@@ -146,6 +146,7 @@ extension World {
                 ? nil : (.bounds, "node \(receiver) answers \(reply.count) bytes"))
         eventQueue.add(
             .reply(reply, id: id, to: index, startNumber: startNumber),
-            at: now.advanced(by: network.streaming(reply.count)))
+            at: now.advanced(
+                by: network.streaming(reply.count, over: network.distance(index, receiver))))
     }
 }

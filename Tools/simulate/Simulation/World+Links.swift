@@ -95,7 +95,9 @@ extension World {
             let other = link.ends[1 - side].node
             // A machine that is down sends nothing, so the other nodes notice only after a timeout.
             let isNotified = isHostUp && !network.isBlocked(index, other)
-            let wait = isNotified ? network.streaming(0) : linkTimeout
+            let wait =
+                isNotified
+                ? network.streaming(0, over: network.distance(index, other)) : linkTimeout
             eventQueue.add(
                 .link(.closed(id, side: 1 - side)),
                 at: max(link.lastArrival[1 - side], now.advanced(by: wait)))
@@ -108,7 +110,8 @@ extension World {
             network.isBlocked(end.node, target) || network.isBlocked(target, end.node)
             || nodes[end.node].cannotSend || nodes[target].state == .down(isHostUp: false)
         let isRefused = nodes[target].state == .down(isHostUp: true)
-        let delay = isCut ? .seconds(2) : network.connecting()
+        let delay =
+            isCut ? .seconds(2) : network.connecting(over: network.distance(end.node, target))
         let step: LinkStep =
             isCut || isRefused
             ? .openFailed(end, target: target, isRefused: isRefused && !isCut)
@@ -132,8 +135,10 @@ extension World {
 
     private mutating func transmit(_ bytes: [UInt8], over id: WorldLinkID, from side: Int) {
         guard let link = links[id] else { return }
+        let distance = network.distance(link.ends[0].node, link.ends[1].node)
         let at = max(
-            link.lastArrival[1 - side], now.advanced(by: network.streaming(bytes.count)))
+            link.lastArrival[1 - side],
+            now.advanced(by: network.streaming(bytes.count, over: distance)))
         link.lastArrival[1 - side] = at
         guard !linksArePinged || now.duration(to: at) <= linkTimeout else {
             // The link's pings wait behind bytes that are lost repeatedly, so both sides time out.
@@ -147,7 +152,8 @@ extension World {
     private mutating func close(_ id: WorldLinkID, from end: LinkEnd) {
         guard let (link, side) = links.open(id, for: end) else { return }
         links.close(id, side: side)
-        let wait = network.streaming(0)
+        let distance = network.distance(link.ends[0].node, link.ends[1].node)
+        let wait = network.streaming(0, over: distance)
         eventQueue.add(
             .link(.closed(id, side: 1 - side)),
             at: max(link.lastArrival[1 - side], now.advanced(by: wait)))
@@ -202,7 +208,8 @@ extension World {
         let end = LinkEnd(node: target, startNumber: nodes[target].startNumber, actor: opener.actor)
         deliver(step, at: end) { world in
             let id = world.links.open(from: opener, to: end)
-            let established = world.now.advanced(by: world.network.streaming(0))
+            let distance = world.network.distance(opener.node, target)
+            let established = world.now.advanced(by: world.network.streaming(0, over: distance))
             world.links[id]?.lastArrival[0] = established
             world.eventQueue.add(.link(.established(id)), at: established)
             world.sendToActor(

@@ -128,17 +128,7 @@ struct FailureDetector: Sendable {
 
     private mutating func startProbe(_ position: Int, isHinted: Bool, node: inout MembershipState) {
         node.counters.probes += 1
-        // A hint is evidence against the target, so this probe is not prolonged by this node's own
-        // awareness score.
-        let stretch = isHinted ? 1 : awareness.score + 1
-        let timeout = node.table.entries[position].roundTrip.timeout(within: node.timing)
-        probes.append(
-            Probe(
-                target: node.table.entries[position].member.id,
-                incarnation: node.table.entries[position].member.incarnation,
-                isHinted: isHinted, token: node.generator.next(),
-                end: node.now.advanced(by: node.timing.period.times(stretch)),
-                timeout: timeout.times(stretch), nextTry: node.now))
+        probes.append(Probe(of: position, isHinted: isHinted, awareness: awareness, node: &node))
         stepProbe(probes.count - 1, node: &node)
     }
 
@@ -192,9 +182,7 @@ struct FailureDetector: Sendable {
     /// second direct ping, or at once after a hint.
     private mutating func escalate(_ index: Int, at address: Address, node: inout MembershipState) {
         let (token, target) = (probes[index].token, probes[index].target)
-        let chosen = node.chooseMembers(node.timing.helpers) {
-            $0.member.status == .alive && $0.member.id != target
-        }
+        let chosen = probes[index].chooseHelpers(node: &node)
         for position in chosen {
             let helper = node.table.entries[position].member
             node.enqueue(
@@ -345,7 +333,8 @@ struct FailureDetector: Sendable {
     ) {
         let suspicion = Suspicion(
             accuser: accuser, isOwn: isOwn, refused: node.refusal(at: position),
-            present: node.table.presentCount, timing: node.timing, now: node.now)
+            present: node.table.presentCount, distance: node.distance(to: position),
+            timing: node.timing, now: node.now)
         node.table.annotate(position) { $0.suspicion = suspicion }
     }
 

@@ -21,6 +21,41 @@ struct Probe: Sendable {
     /// more.
     var isRefused = false
 
+    /// - Parameter position: the target's place in the member table.
+    init(of position: Int, isHinted: Bool, awareness: Awareness, node: inout MembershipState) {
+        // A hint is evidence against the target, so this probe is not prolonged by this node's own
+        // awareness score.
+        let stretch = isHinted ? 1 : awareness.score + 1
+        let distance = node.distance(to: position)
+        let wait = node.table.entries[position].roundTrip.timeout(within: node.timing)
+        target = node.table.entries[position].member.id
+        incarnation = node.table.entries[position].member.incarnation
+        self.isHinted = isHinted
+        token = node.generator.next()
+        // A helper in a third region takes two round trips. Without a hint, a direct ping is first.
+        end = node.now.advanced(
+            by: node.timing.period.times(stretch) + distance.times(isHinted ? 2 : 3))
+        timeout = max(wait.times(stretch), distance)
+        nextTry = node.now
+    }
+
+    /// The positions of the members that ping the target too. For a target in this node's region
+    /// they are from there if possible, because others would answer after the probe's end.
+    func chooseHelpers(node: inout MembershipState) -> [Int] {
+        let region = node.region
+        if !region.isEmpty, node.table[target]?.member.metadata.region == region {
+            let near = node.chooseMembers(node.timing.helpers) {
+                mayHelp($0.member) && $0.member.metadata.region == region
+            }
+            if !near.isEmpty { return near }
+        }
+        return node.chooseMembers(node.timing.helpers) { mayHelp($0.member) }
+    }
+
+    private func mayHelp(_ member: Member) -> Bool {
+        member.status == .alive && member.id != target
+    }
+
     /// The next time at which the probe needs an action.
     var next: Instant { min(nextTry, end) }
 }

@@ -11,6 +11,8 @@ struct ProbeRelays: Sendable {
         /// The token of the requester's message.
         let token: UInt64
         let timeout: Duration
+        /// The least wait after the last ping, for a target in another region.
+        let distance: Duration
         var triesLeft: Int
         var next: Instant
     }
@@ -26,14 +28,15 @@ struct ProbeRelays: Sendable {
         _ token: UInt64, target: NodeID, for source: PacketSource, node: inout MembershipState
     ) {
         guard node.isTrusted(source), relays.count < GossipLimits.relaysMax,
-            let entry = node.table[target],
+            let position = node.table.position(of: target),
             target != node.id, !relays.contains(where: { $0.token == token })
         else { return }
         relays.append(
             Relay(
                 target: target, requester: source.id, requesterAddress: source.address,
                 keyID: source.keyID, token: token,
-                timeout: entry.roundTrip.timeout(within: node.timing),
+                timeout: node.table.entries[position].roundTrip.timeout(within: node.timing),
+                distance: node.distance(to: position),
                 triesLeft: node.timing.helperTries,
                 next: node.now))
         stepRelays(node: &node)
@@ -54,7 +57,8 @@ struct ProbeRelays: Sendable {
             }
             node.enqueue(node.ping(member.address, target: member.id, for: .relay(relay.token)))
             relays[index].triesLeft -= 1
-            relays[index].next = node.now.advanced(by: relay.timeout)
+            let wait = relay.triesLeft == 1 ? max(relay.timeout, relay.distance) : relay.timeout
+            relays[index].next = node.now.advanced(by: wait)
             index += 1
         }
     }

@@ -23,4 +23,12 @@ public struct RoundTrip: Sendable, Equatable {
         let wait = Duration.nanoseconds(smoothedNanoseconds + 4 * variationNanoseconds)
         return min(timing.timeoutMax, max(timing.timeoutMin, wait))
     }
+
+    /// The same for a member in another region. Long paths can be very steady, so the margin has a
+    /// lower limit.
+    func distantTimeout(within timing: Timing) -> Duration {
+        guard smoothedNanoseconds > 0 else { return timing.distantTimeoutMax }
+        let margin = max(timing.timeoutMin, .nanoseconds(4 * variationNanoseconds))
+        return min(timing.distantTimeoutMax, .nanoseconds(smoothedNanoseconds) + margin)
+    }
 }

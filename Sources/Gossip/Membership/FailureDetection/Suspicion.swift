@@ -28,8 +28,10 @@ public struct Suspicion: Sendable, Equatable {
     /// When the suspect becomes failed.
     public private(set) var deadline = Instant.never
 
+    /// - Parameter distance: the additional time for a refutation from another region.
     public init(
-        accuser: NodeID, isOwn: Bool, refused: Instant? = nil, present: Int, timing: Timing,
+        accuser: NodeID, isOwn: Bool, refused: Instant? = nil, present: Int,
+        distance: Duration = .zero, timing: Timing,
         now: Instant
     ) {
         started = now
@@ -38,8 +40,8 @@ public struct Suspicion: Sendable, Equatable {
         refusal = timing.refusal
         refusalMax = timing.refusalMax
         accusers = [accuser]
-        min = Suspicion.min(present: present, timing: timing)
-        max = min * timing.suspicionFactorMax
+        min = Suspicion.min(present: present, timing: timing) + distance
+        max = (min - distance) * timing.suspicionFactorMax + distance
         // A cluster with fewer than K other members can't provide K confirmations.
         confirmationsNeeded = Swift.max(0, Swift.min(timing.confirmations, present - 2))
         setDeadline()

@@ -34,7 +34,7 @@ struct RoomsRuntime {
                 settings: settings.rooms, tokens: tokens,
                 node: RoomsService.Node(
                     identity: settings.linkIdentity(.node, of: gossip), keyring: keyring,
-                    listen: address),
+                    timing: LinkTiming(region: gossip.snapshot.own.region), listen: address),
                 gossip: gossip, reports: node.reports, observer: node.observer, loop: group.next(),
                 botWorkers: BotWorkers(pool: botThreads),
                 logger: log)

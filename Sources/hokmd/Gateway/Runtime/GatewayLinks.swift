@@ -27,6 +27,7 @@ public final class GatewayLinks: ServerPort {
     ) throws(TLSError) {
         hub = try LinkHub(
             eventLoop: eventLoop, identity: identity, keyring: keyring,
+            timing: LinkTiming(region: gossip.snapshot.own.region),
             timeScale: gossip.timeScale, logger: logger)
         self.gossip = gossip
         self.reports = reports

@@ -41,6 +41,7 @@ final class ScalerLoop {
     ) throws(TLSError) {
         hub = try LinkHub(
             eventLoop: loop, identity: options.identity, keyring: options.keyring,
+            timing: LinkTiming(region: gossip.snapshot.own.region),
             timeScale: gossip.timeScale, logger: log)
         self.options = options
         self.node = node

@@ -190,6 +190,9 @@ final class PlayerActor {
         clients.reader?("player \(table.number).\(viewer) receives \(message)")
         table.referee.received(message, by: viewer)
         friend?.received(message, now: now)
+        if let moveID, message["re"]?.int == moveID, let sent = unanswered[moveID]?.at {
+            clients.moveTimes?.add(sent.duration(to: now))
+        }
         let requestType = message["re"]?.int.flatMap { unanswered[$0]?.type } ?? ""
         if let re = message["re"]?.int, message["type"] != "queued" || requestType == "sit" {
             unanswered[re] = nil

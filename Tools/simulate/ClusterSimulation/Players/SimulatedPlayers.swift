@@ -55,6 +55,8 @@ package final class SimulatedPlayers: ExternalClients {
     /// Receives a description of each step, for traces.
     let reader: ((String) -> Void)?
     package private(set) var statistics = PlayerStatistics()
+    /// The times from a move to its answer; nil unless a scenario measures them.
+    var moveTimes: Measurements?
 
     /// How long a room that may be lost takes to end: the time for which a server waits for the
     /// other holder of the room, and a little more.
@@ -63,15 +65,16 @@ package final class SimulatedPlayers: ExternalClients {
     package init(
         seed: UInt64, tables count: Int, areFriends: Bool = false, mixesVersions: Bool = false,
         bug: InjectedClusterBug = .none,
-        reader: ((String) -> Void)? = nil
+        replicas: Int? = nil, reader: ((String) -> Void)? = nil
     ) {
         generator = Randomness(seed: seed)
         self.bug = bug
         self.areFriends = areFriends
         self.mixesVersions = mixesVersions
         self.reader = reader
-        replicas = generator.chance(0.2) ? 3 : 2
-        oracle = RoomOracle(replicas: replicas, hasLevelTwo: areFriends)
+        let drawnReplicas = generator.chance(0.2) ? 3 : 2
+        self.replicas = replicas ?? drawnReplicas
+        oracle = RoomOracle(replicas: self.replicas, hasLevelTwo: areFriends)
         let pace = generator.pick(0...3)
         if areFriends {
             // Fast enough for several matches while the faults last.
@@ -129,6 +132,11 @@ package final class SimulatedPlayers: ExternalClients {
 
     /// The number of rooms that run on a node.
     func roomCount(at node: Int) -> Int { runningNodes[node]?.actor.rooms?.host.roomCount ?? 0 }
+
+    /// The rooms that run on a node, and whose successors have a copy.
+    func safeRooms(at node: Int) -> [RoomCode] {
+        runningNodes[node]?.actor.rooms?.host.roomStatuses.filter(\.isSafe).map(\.code) ?? []
+    }
 
     /// Seconds since 1970.
     var wallClock: UInt64 { 1_700_000_000 + UInt64(now.nanoseconds / 1_000_000_000) }

@@ -5,6 +5,7 @@ internal import Gossip
 /// whether it does.
 package struct Network: Sendable {
     package var conditions = Conditions()
+    package var regions: Regions?
     private var partitions: [(id: Int, partition: Partition)] = []
     private var partitionCount = 0
     /// How often each effect occurred. A run without any faults would prove nothing.
@@ -41,6 +42,14 @@ package struct Network: Sendable {
         return false
     }
 
+    /// The additional delay in one direction between two nodes of different regions.
+    func distance(_ source: Int, _ target: Int) -> Duration {
+        guard let regions, regions.region(of: source) != regions.region(of: target) else {
+            return .zero
+        }
+        return regions.roundTrip / 2
+    }
+
     /// The delays after which the copies of a datagram arrive: none, one or two.
     mutating func flights(from source: Int, to target: Int) -> (Duration?, Duration?) {
         tally.sent += 1
@@ -48,18 +57,18 @@ package struct Network: Sendable {
             tally.blocked += 1
             return (nil, nil)
         }
-        let first = flight()
+        let first = flight(over: distance(source, target))
         guard random.chance(conditions.duplication) else { return (first, nil) }
         tally.duplicated += 1
-        return (first, flight())
+        return (first, flight(over: distance(source, target)))
     }
 
-    private mutating func flight() -> Duration? {
+    private mutating func flight(over distance: Duration) -> Duration? {
         if random.chance(conditions.loss) {
             tally.lost += 1
             return nil
         }
-        var delay = random.duration(in: conditions.delay)
+        var delay = distance + random.duration(in: conditions.delay)
         if random.chance(conditions.reordering) {
             tally.delayed += 1
             delay += random.duration(in: .zero...conditions.reorderingMax)
@@ -78,8 +87,9 @@ package struct Network: Sendable {
 
     /// How long a stream takes to connect. Lost SYNs are repeated after 1, 2, 4 … seconds (RFC
     /// 6298, section 2).
-    mutating func connecting() -> Duration {
+    mutating func connecting(over distance: Duration = .zero) -> Duration {
         var delay = random.duration(in: conditions.delay) + random.duration(in: conditions.delay)
+        delay += distance + distance
         var wait: Duration = .seconds(1)
         while wait < .seconds(64), random.chance(1 - (1 - conditions.loss) * (1 - conditions.loss))
         {
@@ -89,11 +99,11 @@ package struct Network: Sendable {
         return delay
     }
 
-    /// How long bytes take through a connected stream. Each loss adds a delay: 200 ms the first
-    /// time, then twice as long each time.
-    mutating func streaming(_ byteCount: Int) -> Duration {
-        var delay = random.duration(in: conditions.delay)
-        var wait: Duration = .milliseconds(200)
+    /// How long bytes take through a connected stream. Each loss adds a delay: 200 ms and a
+    /// round trip the first time, then twice as long each time.
+    mutating func streaming(_ byteCount: Int, over distance: Duration = .zero) -> Duration {
+        var delay = distance + random.duration(in: conditions.delay)
+        var wait: Duration = .milliseconds(200) + distance + distance
         var kept = 1.0
         for _ in 0...(byteCount / 1_400) { kept *= 1 - conditions.loss }
         while wait < .seconds(64), random.chance(1 - kept) {

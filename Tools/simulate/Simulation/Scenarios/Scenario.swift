@@ -11,6 +11,7 @@ package enum Scenario: String, CaseIterable, Sendable {
     case pause
     case split
     case traffic
+    case regions
 
     package var purpose: String {
         switch self {
@@ -23,6 +24,7 @@ package enum Scenario: String, CaseIterable, Sendable {
         case .pause: "false deaths of healthy nodes while a quarter of all is paused for 8 s"
         case .split: "two halves: until each marks the other as failed, until all is healed"
         case .traffic: "what an idle node sends"
+        case .regions: "three distant regions: the time of a move, suspicions, and failovers"
         }
     }
 

@@ -1,0 +1,17 @@
+internal import Core
+internal import Gossip
+internal import Link
+internal import Simulation
+
+extension World {
+    /// Adds the players, and gives links the product's timeout. Call it before any node starts.
+    mutating func attach(_ clients: SimulatedPlayers, hasCipher: Bool = false) {
+        actorsReportReady = true
+        linkTimeout = LinkTiming(region: network.regions == nil ? "" : "any").silenceMax
+        linksArePinged = true
+        actorsRequestProbes = true
+        externalClients = clients
+        sum = hasCipher ? nil : Checksum.sum
+        act(clients.wake(now: now))
+    }
+}

@@ -113,6 +113,10 @@ public struct ViewMachine: Sendable {
     ) -> [ViewEffect] {
         guard !recovery.isFenced else { return [] }
         defer { effects = [] }
+        if nextDeadline < now, nextDeadline.duration(to: now) > timing.lateness {
+            evidence.discount(since: nextDeadline, now: now)
+            nextDeadline = now
+        }
         switch event {
         case .start:
             viewGossip.deadline = now

@@ -14,6 +14,8 @@ public struct ViewTiming: Sendable {
     /// would leave dead voters faster than they can be replaced. A replacement takes `silence` and
     /// a few views.
     public var stability: Duration = .seconds(3)
+    /// A machine that is called this long after its deadline was suspended, or its clock jumped.
+    public var lateness: Duration = .milliseconds(400)
     /// How long a proposal waits that removes no server, so that one view can add several new
     /// members.
     public var batching: Duration = .milliseconds(100)

@@ -228,4 +228,38 @@ import Testing
         }
         #expect(observer.names.isSubset(of: ids("s2", "s3")))
     }
+
+    @Test func `a launched voter keeps its vote until a new node is stable`() {
+        var observer = Observer(["auto-1"])
+        observer.record("s1")
+        #expect(observer.pass(.seconds(1)).isEmpty)
+        observer.pass(.seconds(2))
+        #expect(observer.names == ids("s1"))
+    }
+
+    @Test(arguments: ["s1", "s2"])
+    func `of a pair that shrinks, the casting voter stays`(name: String) {
+        var observer = Observer(["s1", "s2"])
+        let pair = ids("s1", "s2").map { VoterID(node: $0, disk: 1) }
+        observer.view = View(
+            number: 9, lineage: 1 << 40, servers: [],
+            voters: Voters(pair, casting: NodeID(name: name)))
+        observer.applyPlans()
+        #expect(observer.names == ids(name))
+    }
+
+    @Test func `a jump of the clock makes no new node stable`() {
+        var random = Randomness(seed: 1)
+        var machine = ViewMachine(
+            .init(id: NodeID(name: "b1"), founders: 0), stored: Promises(disk: 1), now: .origin)
+        let member = Member(
+            name: "s1", address: Network.address(1), incarnation: Incarnation(instance: 1),
+            metadata: Metadata())
+        for event in [ViewEvent.start, .member(member, receivedAt: .origin)] {
+            _ = machine.handle(event, now: .origin, using: &random)
+        }
+        let later = Instant.origin.advanced(by: .seconds(20))
+        _ = machine.handle(.tick, now: later, using: &random)
+        #expect(machine.evidence.stableFrom(member.id) > later.advanced(by: .seconds(2)))
+    }
 }

@@ -109,6 +109,15 @@ struct Evidence: Sendable {
     /// When a member that stays present may become a voter.
     func stableFrom(_ id: NodeID) -> Instant { known[id]?.stableFrom ?? .never }
 
+    /// Does not count towards a new member's stability a time in which this node did not run.
+    mutating func discount(since: Instant, now: Instant) {
+        for (id, entry) in known where entry.stableFrom > since {
+            known[id] = Known(
+                entry.member, receivedAt: entry.receivedAt, refused: entry.refused,
+                stableFrom: entry.stableFrom.advanced(by: since.duration(to: now)))
+        }
+    }
+
     /// When the next present member becomes stable.
     func nextStable(after now: Instant) -> Instant {
         var next = Instant.never

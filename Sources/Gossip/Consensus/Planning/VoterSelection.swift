@@ -49,8 +49,8 @@ struct VoterSelection {
         let others = (staying + stable).count { !evidence.isLaunched($0.node) }
         guard others > 0 else {
             // Only servers that a scaler launched would remain. A member that is not stable yet is
-            // a better voter than none.
-            let all = staying + stable + unstable
+            // a better voter than none, but a voter that stays can wait until it is stable.
+            let all = staying + stable + (staying.isEmpty ? unstable : [])
             return best(Voters.count(among: all.count), of: all, after: view)
         }
         // An offer of a launched server may count on members that have crashed since. Accept only
@@ -60,6 +60,14 @@ struct VoterSelection {
         for voter in stable {
             if evidence.isLaunched(voter.node) { launched += 1 }
             if !evidence.isLaunched(voter.node) || launched < others { candidates.append(voter) }
+        }
+        // Of a pair that shrinks, the casting voter stays. The other way leads over a pair without
+        // a casting vote.
+        if candidates.count == 2, unstable.isEmpty, candidates == view.voters.members,
+            let casting = candidates.first(where: { $0.node == view.voters.casting }),
+            !evidence.isLaunched(casting.node)
+        {
+            return [casting]
         }
         // Keep voters that will be needed again as soon as a new member is stable.
         let kept = min(staying.count, Voters.count(among: candidates.count + unstable.count))

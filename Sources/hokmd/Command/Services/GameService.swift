@@ -34,12 +34,14 @@ struct GameService: Service {
                     rooms: rooms?.service, playerPort: players.map { ($0.listener, $0.address) }))
             try? await gracefulShutdown()
             node.markStopping()
-            await players?.stop(spread: settings.playersSpread)
+            // The task is cancelled if the node has failed, for example because it is fenced. No
+            // view would take its rooms, and it must not go on serving them.
+            await players?.stop(spread: Task.isCancelled ? .zero : settings.playersSpread)
         } catch {
             await rooms?.stop(drainTime: .zero)
             throw error
         }
-        await rooms?.stop(drainTime: settings.roomsDrainTime)
+        await rooms?.stop(drainTime: Task.isCancelled ? .zero : settings.roomsDrainTime)
     }
 
     private func startPlayers(

@@ -81,6 +81,7 @@ let sources: [Target] = [
     .system("COpenSSL", pkgConfig: "openssl", apt: "libssl-dev"),
     .system("CYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
     .system("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"),
+    .target(name: "CEpoll", path: "Sources/System/CEpoll"),
     .target(name: "CKernel", path: "Sources/System/CKernel"),
 
     .module("Core", "Sources/Core", ["CSodium"], exclude: ["JSON", "SVG", "Text", "YAML"]),
@@ -100,7 +101,9 @@ let sources: [Target] = [
     .target(name: "CWebClient", path: "Sources/hokmd/Gateway/Web", exclude: ["client"]),
     .target(name: "CPolicy", path: "Sources/hokmd/Scaler/Default"),
     .target(name: "CDashboard", path: "Sources/hokmd/Admin/Dashboard", exclude: ["page"]),
-    .module("Link", "Sources/hokmd/Link", ["COpenSSL", "Gossip", "PlayerProtocol"] + io),
+    .module(
+        "Link", "Sources/hokmd/Link",
+        ["CEpoll", "COpenSSL", "Gossip", "PlayerProtocol", "HeapModule"] + io),
     .module("Rooms", "Sources/hokmd/Rooms", ["CLZ4", "Link", "DequeModule", "HeapModule"] + io),
     .module(
         "Gateway", "Sources/hokmd/Gateway",

@@ -1,6 +1,6 @@
 import Gateway
+import Link
 import NIOCore
-import NIOPosix
 import Synchronization
 import Testing
 
@@ -47,7 +47,7 @@ import Testing
     }
 
     @Test func `each connection gets its own TLS handlers`() async throws {
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+        let group = SocketLoopGroup(count: 1)
         let listener = try await PlayerListener.start(
             host: "127.0.0.1", port: 0, group: group, routes: Routes(),
             secure: { _ in [Rot13()] }

@@ -1,9 +1,9 @@
 import Core
 import Gateway
 import Gossip
+import Link
 import Logging
 import NIOCore
-import NIOPosix
 import Synchronization
 
 /// Other imported targets declare a type `GatewayLimits` too.
@@ -70,13 +70,16 @@ extension GatewayLimits {
     }
 }
 
+/// For listeners that fail to start.
+let idleLoops = SocketLoopGroup(count: 2)
+
 /// Runs a listener with the echo service on a free port while `body` runs.
 func withListener(
     host: String = "127.0.0.1", loops: Int = 1, limits: GatewayLimits = .patient,
     routes: Routes = Routes(echo: true), log: LogRecorder = LogRecorder(),
     _ body: (PlayerListener) async throws -> Void
 ) async throws {
-    let group = MultiThreadedEventLoopGroup(numberOfThreads: loops)
+    let group = SocketLoopGroup(count: loops)
     do {
         let listener = try await PlayerListener.start(
             host: host, port: 0, group: group, limits: limits, routes: routes,

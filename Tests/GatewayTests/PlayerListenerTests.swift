@@ -1,6 +1,6 @@
 import Gateway
+import Link
 import NIOCore
-import NIOPosix
 import Testing
 
 @Suite(.timeLimit(.minutes(1))) struct PlayerListenerTests {
@@ -25,7 +25,7 @@ import Testing
             let port = try #require(first.address.port)
             let error = await #expect(throws: ListenError.self) {
                 _ = try await PlayerListener.start(
-                    host: "127.0.0.1", port: port, group: MultiThreadedEventLoopGroup.singleton,
+                    host: "127.0.0.1", port: port, group: idleLoops,
                     routes: Routes()
                 ) { _ in ScriptedSource() }
             }
@@ -38,7 +38,7 @@ import Testing
         await #expect(throws: ListenError.unknownHost("no-such-host.invalid")) {
             _ = try await PlayerListener.start(
                 host: "no-such-host.invalid", port: 0,
-                group: MultiThreadedEventLoopGroup.singleton, routes: Routes()
+                group: idleLoops, routes: Routes()
             ) { _ in ScriptedSource() }
         }
     }
@@ -46,7 +46,7 @@ import Testing
     @Test func `an address of another machine is an error that names it`() async throws {
         let error = await #expect(throws: ListenError.self) {
             _ = try await PlayerListener.start(
-                host: "192.0.2.1", port: 0, group: MultiThreadedEventLoopGroup.singleton,
+                host: "192.0.2.1", port: 0, group: idleLoops,
                 routes: Routes()
             ) { _ in ScriptedSource() }
         }

@@ -1,21 +1,11 @@
 import Gateway
 import Glibc
+import Link
 import NIOCore
-import NIOPosix
 import Testing
 
 /// Tests of clients that are gone when the gateway answers them.
 @Suite(.timeLimit(.minutes(1))) struct ResetTests {
-    /// Closes a test's socket as soon as this handler reads something.
-    private final class Closer: ChannelInboundHandler {
-        typealias InboundIn = ByteBuffer
-        private let victim: CInt
-
-        init(_ victim: CInt) { self.victim = victim }
-
-        func channelRead(context: ChannelHandlerContext, data: NIOAny) { close(victim) }
-    }
-
     /// A pipe whose reads block. A test uses it to wait for an event loop, and the loop to wait for
     /// the test.
     private struct Pipe {
@@ -58,7 +48,7 @@ import Testing
     func `a failed write does not affect other connections`(
         connection: String, more: String
     ) async throws {
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+        let group = SocketLoopGroup(count: 1)
         let listener = try await PlayerListener.start(
             host: "127.0.0.1", port: 0, group: group, limits: .patient, routes: Routes()
         ) { _ in ScriptedSource() }
@@ -67,33 +57,24 @@ import Testing
         var answer = [UInt8](repeating: 0, count: 1_024)
         try #require(recv(client, &answer, answer.count, 0) > 0)
 
-        // While the event loop is blocked, the closer's byte arrives first, and then the request.
-        // The loop reads both in one turn, so it handles the request when the client is already
-        // gone.
-        let (trigger, started, needsMore) = (try Pipe(), try Pipe(), try Pipe())
-        let closer = try await NIOPipeBootstrap(group: group)
-            .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(Closer(client))
-                }
-            }
-            .takingOwnershipOfDescriptor(input: trigger.output).get()
+        // The request and the reset arrive while the event loop is blocked, so it handles the request
+        // when the client is already gone.
+        let (started, needsMore) = (try Pipe(), try Pipe())
         group.next().execute {
             started.sendText()
             needsMore.receiveText()
         }
         started.receiveText()
-        trigger.sendText()
         ask(client, connection, more: more)
+        close(client)
         needsMore.sendText()
 
         let other = try await RawClient.connect(to: listener.address)
         try await other.send("GET /healthz HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n")
         #expect(await other.receiveToEnd().hasPrefix("HTTP/1.1 200 OK\r\n"))
         #expect(listener.total(.requests) == 3)
-        try await closer.close()
         for end in [
-            trigger.input, started.input, started.output, needsMore.input, needsMore.output,
+            started.input, started.output, needsMore.input, needsMore.output,
         ] {
             close(end)
         }

@@ -28,12 +28,10 @@ import Testing
         var texts: [String] = []
         while bytes.readableBytes > 0 {
             let part = bytes.readSlice(length: min(partBytes, bytes.readableBytes)) ?? ByteBuffer()
-            reader.feed(part)
-            while let (type, payload) = try reader.next() {
+            for (type, text) in try reader.frames(in: part) {
                 #expect(Int(type.rawValue) == 16 + texts.count)
-                texts.append(String(buffer: payload))
+                texts.append(text)
             }
-            reader.releaseInput()
         }
         #expect(texts == Self.texts)
         #expect(reader.partialBytes == 0)
@@ -43,22 +41,18 @@ import Testing
         var reader = FrameReader(payloadBytesMax: 100)
         var shared = ByteBuffer()
         LinkFrame.append(.firstFree, ByteBuffer(string: "hello"), to: &shared)
-        reader.feed(shared.getSlice(at: 0, length: 7) ?? ByteBuffer())
-        let early = try reader.next()
-        #expect(early?.0 == nil)
-        reader.releaseInput()
+        #expect(try reader.frames(in: shared.getSlice(at: 0, length: 7) ?? ByteBuffer()).isEmpty)
         let rest = ByteBuffer(buffer: shared.getSlice(at: 7, length: 3) ?? ByteBuffer())
         shared.clear()
         shared.writeRepeatingByte(0, count: 10)
-        reader.feed(rest)
-        let whole = try reader.next()
-        #expect(whole.map { String(buffer: $0.1) } == "hello")
+        #expect(try reader.frames(in: rest).map(\.text) == ["hello"])
     }
 
     @Test func `a frame above the limit is refused by its length alone`() {
         var reader = FrameReader(payloadBytesMax: 1_000)
-        reader.feed(ByteBuffer(bytes: [0xE9, 3, 0, 0, 16]))
-        #expect(throws: FrameReader.TooLong(bytes: 1_001)) { _ = try reader.next() }
+        #expect(throws: FrameReader.TooLong(bytes: 1_001)) {
+            _ = try reader.frames(in: ByteBuffer(bytes: [0xE9, 3, 0, 0, 16]))
+        }
     }
 
     @Test func `a hello is read as it was written, and later fields are skipped`() throws {
@@ -100,5 +94,18 @@ import Testing
         one: ClosedRange<UInt16>, other: ClosedRange<UInt16>, common: UInt16?
     ) {
         #expect(ProtocolRange(one).common(with: ProtocolRange(other)) == common)
+    }
+}
+
+extension FrameReader {
+    fileprivate mutating func frames(in part: ByteBuffer) throws -> [(FrameType, text: String)] {
+        var frames: [(FrameType, text: String)] = []
+        try part.withUnsafeReadableBytes { bytes in
+            try read(bytes) { type, payload in
+                frames.append(
+                    (type, payload.withUnsafeBytes { String(decoding: $0, as: UTF8.self) }))
+            }
+        }
+        return frames
     }
 }

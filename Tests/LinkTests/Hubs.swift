@@ -12,7 +12,7 @@ import Testing
 /// lines of text.
 final class Node: Sendable {
     let name: String
-    let group: MultiThreadedEventLoopGroup
+    let group: SocketLoopGroup
     let hub: NIOLoopBound<LinkHub>
     let address: Address
     private let stream: AsyncStream<String>
@@ -21,7 +21,7 @@ final class Node: Sendable {
     var id: NodeID { NodeID(name: name) }
 
     private init(
-        _ name: String, _ group: MultiThreadedEventLoopGroup, _ hub: NIOLoopBound<LinkHub>,
+        _ name: String, _ group: SocketLoopGroup, _ hub: NIOLoopBound<LinkHub>,
         _ address: Address, _ stream: AsyncStream<String>, _ lines: AsyncStream<String>.Continuation
     ) {
         self.name = name
@@ -45,8 +45,8 @@ final class Node: Sendable {
     }
 
     static func start(_ name: String, _ settings: Settings = Settings()) async throws -> Node {
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-        let eventLoop = group.next()
+        let group = SocketLoopGroup(count: 1)
+        let eventLoop = group.loops[0]
         let (stream, lines) = AsyncStream<String>.makeStream()
         let (hub, address) = try await eventLoop.submit {
             let hub = try LinkHub(
@@ -57,7 +57,15 @@ final class Node: Sendable {
                 keyring: settings.keyring, timing: settings.timing, limits: settings.limits,
                 logger: Logger(label: "test") { _ in LineLog(lines: lines) })
             hub.view = 7
-            hub.onEvent = { [unowned hub] event in receive(event, hub, lines) }
+            hub.onEvent = { receive($0, lines) }
+            hub.onFrame = { [unowned hub] type, payload, id, _ in
+                // Frames of type 17 are answered on the link that they came on.
+                if type.rawValue == 17 { hub.send(.init(rawValue: 16), payload, on: id) }
+                let text = payload.withUnsafeBytes {
+                    $0.count > 40 ? "\($0.count) bytes" : String(decoding: $0, as: UTF8.self)
+                }
+                lines.yield("\(type.rawValue) \(text)")
+            }
             return (
                 NIOLoopBound(hub, eventLoop: eventLoop),
                 hub.listen(on: Address(ipv4: 0x7F00_0001, port: settings.port))
@@ -66,9 +74,8 @@ final class Node: Sendable {
         return Node(name, group, hub, try await address.get(), stream, lines)
     }
 
-    /// Answers frames of type 17 on the link that they came on, and only counts frames of type 18.
     private static func receive(
-        _ event: LinkEvent, _ hub: LinkHub, _ lines: AsyncStream<String>.Continuation
+        _ event: LinkEvent, _ lines: AsyncStream<String>.Continuation
     ) {
         switch event {
         case .up(let link):
@@ -76,12 +83,6 @@ final class Node: Sendable {
         case .incompatible: break
         case .down(let link, let ending):
             lines.yield("down \(link.peer.name) \(link.direction.rawValue): \(ending)")
-        case .frame(let type, let payload, let id, _):
-            if type.rawValue == 17 { hub.send(.init(rawValue: 16), payload, on: id) }
-            let text =
-                payload.readableBytes > 40
-                ? "\(payload.readableBytes) bytes" : String(buffer: payload)
-            lines.yield("\(type.rawValue) \(text)")
         }
     }
 

@@ -33,7 +33,8 @@ enum Layers {
         Row("PlayerProtocol", "Sources/Game/PlayerProtocol", ["Game", "JSON", "Core", "CSodium"]),
         Row(
             "Link", "Sources/hokmd/Link",
-            ["Game", "PlayerProtocol", "Gossip", "Core", "CSodium", "COpenSSL"], isShell: true),
+            ["Game", "PlayerProtocol", "Gossip", "Core", "CSodium", "COpenSSL", "CEpoll"],
+            isShell: true),
         Row(
             "Rooms", "Sources/hokmd/Rooms",
             [
@@ -143,7 +144,7 @@ enum Layers {
     private static func isOurs(_ module: String) -> Bool {
         [
             "CSodium", "CLZ4", "COpenSSL", "CYAML", "CWebClient", "CDashboard", "CKernel",
-            "CPolicy", "CZlib",
+            "CPolicy", "CZlib", "CEpoll",
         ].contains(module)
     }
 }

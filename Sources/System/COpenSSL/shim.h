@@ -82,17 +82,16 @@ static inline int hokmd_record_seal(EVP_CIPHER_CTX *context, const unsigned char
         && EVP_CIPHER_CTX_ctrl(context, EVP_CTRL_AEAD_GET_TAG, 16, text + count) == 1;
 }
 
-/* Returns 1 if the record is authentic. Otherwise `plaintext` must not be used. */
+/* Decrypts in place. Returns 1 if the record is authentic. Otherwise the text must not be used. */
 static inline int hokmd_record_open(EVP_CIPHER_CTX *context, const unsigned char *key,
-                                    const unsigned char *nonce, const void *record, int count,
-                                    void *plaintext) {
-    const unsigned char *text = (const unsigned char *)record + 5;
+                                    const unsigned char *nonce, void *record, int count) {
+    unsigned char *text = (unsigned char *)record + 5;
     int done;
     return context && EVP_DecryptInit_ex(context, NULL, NULL, key, nonce) == 1
-        && EVP_CIPHER_CTX_ctrl(context, EVP_CTRL_AEAD_SET_TAG, 16, (void *)(text + count)) == 1
+        && EVP_CIPHER_CTX_ctrl(context, EVP_CTRL_AEAD_SET_TAG, 16, text + count) == 1
         && EVP_DecryptUpdate(context, NULL, &done, record, 5) == 1
-        && EVP_DecryptUpdate(context, plaintext, &done, text, count) == 1 && done == count
-        && EVP_DecryptFinal_ex(context, (unsigned char *)plaintext + count, &done) == 1;
+        && EVP_DecryptUpdate(context, text, &done, text, count) == 1 && done == count
+        && EVP_DecryptFinal_ex(context, text + count, &done) == 1;
 }
 
 #endif

@@ -32,7 +32,7 @@ public struct GatewayLimits: Sendable {
     /// How long a player's socket is kept open while the room is unreachable: longer than any
     /// failover, and shorter than players are willing to wait.
     public var holdTimeMax = Duration.seconds(30)
-    /// The number of open connections. Each takes a file descriptor and 10 to 20 KiB.
+    /// The number of open connections. Each takes a file descriptor and a few KiB.
     public var connectionsMax = 20_000
     /// The number of open connections from one IPv4 address or one IPv6 /64. The value allows for a
     /// household or a café but not for an attack. Behind a proxy that is not in `proxies`, all
@@ -54,9 +54,8 @@ public struct GatewayLimits: Sendable {
     /// How many refused connections may wait for a 503 response. Any beyond that are closed at
     /// once.
     public var refusalsMax = 256
-    /// The size of one read from the kernel, in bytes. Messages have about 100 bytes. Each
-    /// connection keeps one such buffer while it is open.
-    public var receiveBufferBytes = 2048
+    /// How many bytes are read from one client in a turn of the event loop. Messages have about 100.
+    public var readBytesMax = 8192
     /// How often an event loop checks the deadlines of its connections, and so the precision of all
     /// times here.
     public var tickInterval = Duration.milliseconds(100)

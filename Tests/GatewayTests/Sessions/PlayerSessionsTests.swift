@@ -3,7 +3,6 @@ import Game
 import Gossip
 import Link
 import NIOCore
-import NIOPosix
 import PlayerProtocol
 import Testing
 
@@ -77,7 +76,7 @@ import Testing
     @Test func `a socket whose room holds 32 KiB of inputs is not read until there is room`()
         async throws
     {
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+        let group = SocketLoopGroup(count: 1)
         let loop = group.next()
         do {
             let server = try await loop.submit { NIOLoopBound(SlowServer(), eventLoop: loop) }.get()
@@ -133,7 +132,7 @@ import Testing
     private func withSessions(
         limits: GatewayLimits = .patient, _ body: (PlayerListener) async throws -> Void
     ) async throws {
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+        let group = SocketLoopGroup(count: 1)
         do {
             let listener = try await PlayerListener.start(
                 host: "127.0.0.1", port: 0, group: group, limits: limits,

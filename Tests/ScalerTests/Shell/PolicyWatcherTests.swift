@@ -1,4 +1,5 @@
 import Glibc
+import Link
 import Logging
 import NIOCore
 import NIOPosix
@@ -24,7 +25,7 @@ private final class Changes {
 /// Tests of the policy watcher with real files. The test's `read` returns the content of each file
 /// as the reason of a refusal.
 @Suite(.timeLimit(.minutes(3))) struct PolicyWatcherTests {
-    private let loop = NIOSingletons.posixEventLoopGroup.next()
+    private static let loop = SocketLoop()
 
     /// Runs `body` with a folder, the path of its policy file, and what the watcher reads, in
     /// order.
@@ -41,7 +42,7 @@ private final class Changes {
         let known = PolicyWatcher.Signature(file)
         try change(folder, file)
         let (changes, continuation) = AsyncStream.makeStream(of: String.self)
-        let loop = loop
+        let loop = Self.loop
         let watcher = try await loop.submit {
             let watcher = PolicyWatcher(
                 file, known: known, interval: interval, loop: loop, thread: blockingThreads,

@@ -2,6 +2,7 @@ import ArgumentParser
 import Core
 import Gateway
 import Gossip
+import Link
 import NIOCore
 import NIOPosix
 
@@ -41,14 +42,16 @@ struct EchoBenchmark: AsyncParsableCommand {
     var runs: Int = 5
 
     func run() async throws {
-        let groups = (0..<3).map { _ in MultiThreadedEventLoopGroup(numberOfThreads: 1) }
+        let ourLoops = SocketLoopGroup(count: 1)
+        let groups: [any EventLoopGroup] =
+            [ourLoops] + (0..<2).map { _ in MultiThreadedEventLoopGroup(numberOfThreads: 1) }
 
         // The clients answer no Ping, and wait while the other server is measured.
         var limits = GatewayLimits()
         limits.pingInterval = .seconds(3_600)
         limits.silenceMax = .seconds(3_600)
         let listener = try await PlayerListener.start(
-            host: "127.0.0.1", port: 0, group: groups[0], limits: limits, routes: Routes(echo: true)
+            host: "127.0.0.1", port: 0, group: ourLoops, limits: limits, routes: Routes(echo: true)
         ) { _ in NoPlayers() }
         let plain = try await PlainEcho.start(on: groups[1])
         guard let plainAddress = plain.localAddress else { preconditionFailure("it is bound") }

@@ -5,7 +5,6 @@ import Gossip
 import Link
 import Logging
 import NIOCore
-import NIOPosix
 
 /// Measures frames between two `LinkHub`s on loopback, each on its own event loop.
 struct LinkBenchmark: AsyncParsableCommand {
@@ -22,20 +21,20 @@ struct LinkBenchmark: AsyncParsableCommand {
 
     /// Sends a batch of frames in one tick, waits until all have come back, and repeats that.
     private func measure(batch: Int, rounds: Int) async throws {
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 2)
-        let loops = Array(group.makeIterator())
+        let group = SocketLoopGroup(count: 2)
+        let loops = group.loops
         guard let key = Key.generate() else { preconditionFailure("no locked memory") }
-        let address = try await start(loops[0], "server", key) { hub, event in
-            guard case .frame(let type, let payload, let id, _) = event else { return }
-            hub.send(type, payload, on: id)
+        let address = try await start(loops[0], "server", key) { hub in
+            hub.onFrame = { [unowned hub] type, payload, id, _ in hub.send(type, payload, on: id) }
         }.address
         let promise = loops[1].makePromise(of: Double.self)
         let rounder = try await loops[1].submit {
             NIOLoopBound(
                 BatchSender(batch: batch, rounds: rounds, promise: promise), eventLoop: loops[1])
         }.get()
-        let (client, _) = try await start(loops[1], "client", key) { hub, event in
-            rounder.value.handle(event, hub)
+        let (client, _) = try await start(loops[1], "client", key) { hub in
+            hub.onEvent = { [unowned hub] in rounder.value.handle($0, hub) }
+            hub.onFrame = { [unowned hub] _, _, _, _ in rounder.value.frameReturned(hub) }
         }
         let before = processorSeconds
         try await loops[1].submit { client.value.setPeer(NodeID(name: "server"), address) }.get()
@@ -50,8 +49,8 @@ struct LinkBenchmark: AsyncParsableCommand {
     }
 
     private func start(
-        _ loop: any EventLoop, _ name: String, _ key: Key,
-        _ handle: @escaping @Sendable (LinkHub, LinkEvent) -> Void
+        _ loop: SocketLoop, _ name: String, _ key: Key,
+        _ setUp: @escaping @Sendable (LinkHub) -> Void
     ) async throws -> (hub: NIOLoopBound<LinkHub>, address: Address) {
         let (hub, address) = try await loop.submit {
             let hub = try LinkHub(
@@ -59,7 +58,7 @@ struct LinkBenchmark: AsyncParsableCommand {
                 identity: LinkIdentity(name: name, cluster: "bench", instance: 1),
                 keyring: Keyring(primary: key),
                 logger: Logger(label: name) { _ in SwiftLogNoOpLogHandler() })
-            hub.onEvent = { [unowned hub] event in handle(hub, event) }
+            setUp(hub)
             return (
                 NIOLoopBound(hub, eventLoop: loop),
                 hub.listen(on: Address(ipv4: 0x7F00_0001, port: 0))
@@ -94,12 +93,14 @@ private final class BatchSender {
         case .up:
             start = .now
             send(hub)
-        case .frame:
-            outstanding -= 1
-            if outstanding == 0 { send(hub) }
         case .incompatible: break
         case .down(_, let ending): promise.fail(ending)
         }
+    }
+
+    func frameReturned(_ hub: LinkHub) {
+        outstanding -= 1
+        if outstanding == 0 { send(hub) }
     }
 
     private func send(_ hub: LinkHub) {

@@ -14,7 +14,7 @@ struct PlayersRuntime {
     let listener: PlayerListener
     /// The address for players. It contains the actual port, also if port 0 was configured.
     let address: HostPort
-    private let group: MultiThreadedEventLoopGroup
+    private let group: SocketLoopGroup
     private let links: GatewayLoops
     private let report: CounterReport
     private let reporting: RepeatedTask
@@ -34,8 +34,8 @@ struct PlayersRuntime {
         _ settings: Settings, at players: HostPort, rooms: RoomsService?, tokens: SeatTokens,
         keyring: Keyring, gossip: GossipService, node: LocalNode, log: Logger
     ) async throws -> PlayersRuntime {
-        let group = MultiThreadedEventLoopGroup(
-            numberOfThreads: settings.loops == 0 ? Machine().threads : settings.loops)
+        let group = SocketLoopGroup(
+            count: settings.loops == 0 ? Machine().threads : settings.loops)
         let loops = GatewayLoops()
         let numbers = GatewayNumbers()
         do {

@@ -12,7 +12,7 @@ import Rooms
 /// nodes.
 struct RoomsRuntime {
     let service: RoomsService
-    private let group: MultiThreadedEventLoopGroup
+    private let loop: SocketLoop
     private let botThreads: NIOThreadPool
     private let gossip: GossipService
     private let log: Logger
@@ -26,7 +26,7 @@ struct RoomsRuntime {
         guard let address = try? listen.seed.ownAddress() else {
             throw ListenError.unknownHost(listen.host)
         }
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+        let loop = SocketLoop()
         let botThreads = NIOThreadPool(numberOfThreads: max(1, Machine().threads / 2))
         botThreads.start()
         do {
@@ -35,19 +35,19 @@ struct RoomsRuntime {
                 node: RoomsService.Node(
                     identity: settings.linkIdentity(.node, of: gossip), keyring: keyring,
                     timing: LinkTiming(region: gossip.snapshot.own.region), listen: address),
-                gossip: gossip, reports: node.reports, observer: node.observer, loop: group.next(),
+                gossip: gossip, reports: node.reports, observer: node.observer, loop: loop,
                 botWorkers: BotWorkers(pool: botThreads),
                 logger: log)
             log.info("listening", metadata: ["link": "\(service.linkAddress)"])
             let port = service.linkAddress.port
             gossip.update { $0.linkPort = port }
-            node.loops.add(group)
+            node.loops.add(loop)
             return RoomsRuntime(
-                service: service, group: group, botThreads: botThreads, gossip: gossip, log: log,
+                service: service, loop: loop, botThreads: botThreads, gossip: gossip, log: log,
                 live: node.loops)
         } catch {
             try? await botThreads.shutdownGracefully()
-            try? await group.shutdownGracefully()
+            try? await loop.shutdownGracefully()
             if let error = error as? IOError {
                 throw Failure.listening(listen, flag: "--link", error)
             }
@@ -65,8 +65,8 @@ struct RoomsRuntime {
                 metadata: ["rooms-left": isEmpty ? "0" : "some"])
         }
         await service.stop()
-        live.remove(group)
+        live.remove(loop)
+        // The event loop is not shut down, because the admin port may still ask it for its totals.
         try? await botThreads.shutdownGracefully()
-        try? await group.shutdownGracefully()
     }
 }

@@ -20,6 +20,7 @@ final class ScalerRuntime: Service {
     private let gossip: GossipService
     private let keyring: Keyring
     private let log: Logger
+    /// The provisioner's connections need an event loop of NIO.
     private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     /// The thread for file access, one operation at a time.
     private let disk = NIOThreadPool(numberOfThreads: 1)
@@ -79,7 +80,7 @@ final class ScalerRuntime: Service {
                 settings: scaling, stateFolder: settings.stateDirectory?.text,
                 identity: settings.linkIdentity(.scaler, of: gossip), keyring: keyring,
                 hasRooms: settings.mode.hasRooms, ports: ports),
-            gossip: gossip, reports: node.reports, loop: group.next(), disk: disk, log: log)
+            gossip: gossip, reports: node.reports, loop: SocketLoop(), disk: disk, log: log)
         running.withLock { $0 = service }
         node.scaler = service
         log.info(

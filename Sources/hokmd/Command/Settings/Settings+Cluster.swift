@@ -22,8 +22,10 @@ extension Settings {
     /// How this node identifies itself on links, with its current instance number.
     func linkIdentity(_ purpose: LinkPurpose, of gossip: GossipService) -> LinkIdentity {
         let own = gossip.snapshot.own
-        return LinkIdentity(
+        var identity = LinkIdentity(
             name: own.name, cluster: cluster.text, instance: own.instance, purpose: purpose)
+        identity.usesOwnRecords = tlsOwnRecords
+        return identity
     }
 
     /// The address on which to listen for other nodes. Without a key file it is always on loopback.

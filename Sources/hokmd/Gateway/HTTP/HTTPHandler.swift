@@ -13,6 +13,7 @@ final class HTTPHandler<Source: SessionSource>: ChannelDuplexHandler, RemovableC
     typealias OutboundIn = ByteBuffer
     typealias OutboundOut = ByteBuffer
 
+    private let channel: OpeningChannel
     private let loop: ConnectionLoop
     private let source: Source
     private let routes: Routes
@@ -43,10 +44,12 @@ final class HTTPHandler<Source: SessionSource>: ChannelDuplexHandler, RemovableC
     }
 
     init(
-        loop: ConnectionLoop, source: Source, routes: Routes, client: ClientAdmission,
+        _ channel: OpeningChannel, loop: ConnectionLoop, source: Source, routes: Routes,
+        client: ClientAdmission,
         isSecured: Bool
     ) {
         self.isSecured = isSecured
+        self.channel = channel
         self.loop = loop
         self.source = source
         self.routes = routes
@@ -266,7 +269,7 @@ extension HTTPHandler {
 // MARK: - The upgrade
 
 extension HTTPHandler {
-    /// Sends the 101 response and replaces this handler by a WebSocket handler, which also gets the
+    /// Sends the 101 response and passes the socket to a WebSocket handler, which also gets the
     /// bytes that followed the request.
     private func upgrade<Session: WebSocketSession>(
         _ response: HTTPResponse, session: (SocketAddress?, Instant) -> Session
@@ -287,15 +290,11 @@ extension HTTPHandler {
         do {
             let decoder = try pipeline.context(
                 handlerType: ByteToMessageHandler<HTTPRequestDecoder>.self)
-            try pipeline.addHandler(webSocket, position: .after(self))
-            pipeline.removeHandler(
-                context: try pipeline.context(handlerType: RequestHeadMeter<Source>.self),
-                promise: nil)
             pipeline.removeHandler(context: context, promise: nil)
             // The removal takes effect in the next tick, when the decoder forwards its remaining
             // bytes.
             let isRemoved = pipeline.removeHandler(context: decoder)
-            isRemoved.assumeIsolated().whenComplete { _ in webSocket.leftoversRead() }
+            isRemoved.assumeIsolated().whenComplete { _ in self.channel.handOver(webSocket.attach) }
         } catch {
             context.close(mode: .all, promise: nil)
         }
@@ -318,7 +317,7 @@ extension HTTPHandler {
 extension HTTPHandler: LoopMember {
     func deadlineReached(now: Instant) {
         guard let context else { return }
-        if now < departure, checkReadProgress(context) {
+        if now < departure, checkReadProgress() {
             return loop.setDeadline(headDeadline, of: self)
         }
         switch state {
@@ -342,9 +341,8 @@ extension HTTPHandler: LoopMember {
     }
 
     /// Whether a response is being sent and the client has read some of it since the last check.
-    private func checkReadProgress(_ context: ChannelHandlerContext) -> Bool {
-        let options = context.channel.syncOptions
-        let waiting = (try? options?.getOption(.bufferedWritableBytes)) ?? 0
+    private func checkReadProgress() -> Bool {
+        let waiting = channel.socket.unsentBytes
         defer { waitingBytes = waiting }
         return waiting > 0 && (waitingBytes == 0 || waiting < waitingBytes)
     }

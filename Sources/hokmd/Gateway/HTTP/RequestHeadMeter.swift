@@ -2,9 +2,7 @@ import NIOCore
 
 /// Tells the HTTP handler how many bytes the decoder receives, so that the handler can limit the
 /// size of a request's head. The decoder itself only limits the parts of a head, not their sum.
-final class RequestHeadMeter<Source: SessionSource>: ChannelInboundHandler,
-    RemovableChannelHandler
-{
+final class RequestHeadMeter<Source: SessionSource>: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias InboundOut = ByteBuffer
 

@@ -1,11 +1,12 @@
 public import Core
 internal import Gossip
-public import NIOCore
+public import Link
+internal import NIOCore
 
-/// The state that the connections of one event loop share: clock, timer, counters, and the list of
-/// connections with unflushed data. Used on that loop only.
+/// The state that the connections of one event loop share: clock, timer and counters. Used on that
+/// loop only.
 public final class ConnectionLoop {
-    public let eventLoop: any EventLoop
+    public let eventLoop: SocketLoop
     public let limits: GatewayLimits
     public let counters: GatewayCounters
     let refusals: RefusalLog
@@ -15,8 +16,6 @@ public final class ConnectionLoop {
     /// The next deadline of each member. They are stored apart from the members, so that a check of
     /// 10,000 connections reads only 80 KB of memory.
     private var deadlines: [Instant] = []
-    private var waitingForFlush: [WebSocketConnection] = []
-    private var flushing: [WebSocketConnection] = []
     private var timer: Scheduled<Void>?
     /// The accepted channels that have not closed yet. A channel closes one tick after its member
     /// was removed.
@@ -27,7 +26,7 @@ public final class ConnectionLoop {
     private var departure: (code: WebSocketCloseCode, end: Instant)?
 
     init(
-        eventLoop: any EventLoop, limits: GatewayLimits, counters: GatewayCounters,
+        eventLoop: SocketLoop, limits: GatewayLimits, counters: GatewayCounters,
         refusals: RefusalLog,
         timeScale: TimeScale = .real
     ) {
@@ -138,24 +137,5 @@ extension ConnectionLoop {
         }
         for member in others { member.leave(code, at: end, now: start) }
         reachDeadlines(now: start)
-    }
-}
-
-// MARK: - Flushing
-
-extension ConnectionLoop {
-    /// Flushes a connection once, after everything that arrives in this tick of the event loop.
-    func flushLater(_ connection: WebSocketConnection) {
-        waitingForFlush.append(connection)
-        guard waitingForFlush.count == 1 else { return }
-        eventLoop.assumeIsolated().execute { self.flushAll() }
-    }
-
-    private func flushAll() {
-        // The two lists are swapped, so that both keep their memory and a connection that is added
-        // during a flush waits for the next tick.
-        swap(&waitingForFlush, &flushing)
-        for connection in flushing { connection.flush() }
-        flushing.removeAll(keepingCapacity: true)
     }
 }

@@ -1,8 +1,8 @@
 public import Gossip
+public import Link
 public import Logging
 public import NIOCore
 import NIOHTTP1
-import NIOPosix
 
 /// The port to which players connect.
 ///
@@ -19,7 +19,9 @@ public final class PlayerListener: Sendable {
     public typealias Secure = @Sendable (any Channel) throws -> [any ChannelHandler]
 
     fileprivate struct Port: Sendable {
-        var channel: any Channel
+        var listener: NIOLoopBound<SocketListener>
+        var address: SocketAddress?
+        var eventLoop: SocketLoop
         var loop: NIOLoopBound<ConnectionLoop>
         var counters: GatewayCounters
     }
@@ -45,7 +47,7 @@ public final class PlayerListener: Sendable {
     ///   - makeSource: called once on each event loop; the source stays on that loop.
     /// - Throws: `ListenError`.
     public static func start<Source: SessionSource>(
-        host: String, port: Int, group: any EventLoopGroup, limits: GatewayLimits = GatewayLimits(),
+        host: String, port: Int, group: SocketLoopGroup, limits: GatewayLimits = GatewayLimits(),
         routes: Routes, timeScale: TimeScale = .real, secure: Secure? = nil,
         log: Logger = Logger(label: "gateway") { _ in SwiftLogNoOpLogHandler() },
         makeSource: @escaping @Sendable (ConnectionLoop) throws -> Source
@@ -58,17 +60,17 @@ public final class PlayerListener: Sendable {
         var address = resolved
         var ports: [Port] = []
         do {
-            for eventLoop in group.makeIterator() {
+            for eventLoop in group.loops {
                 let socket = try BoundSocket(address, port: ports.isEmpty ? .first : .further)
                 let port = try await Port.open(
                     socket, on: eventLoop, limits: limits, routes: routes, admission: admission,
                     refusals: refusals, timeScale: timeScale, secure: secure,
                     makeSource: makeSource)
                 ports.append(port)
-                address = port.channel.localAddress ?? address
+                address = port.address ?? address
             }
         } catch {
-            for port in ports { try? await port.channel.close() }
+            for port in ports { await port.close() }
             guard let error = error as? IOError else { throw error }
             throw ListenError(error.errnoCode, address)
         }
@@ -92,7 +94,7 @@ public final class PlayerListener: Sendable {
 
     /// Stops accepting connections.
     public func stopAccepting() async {
-        for port in ports { try? await port.channel.close() }
+        for port in ports { await port.close() }
     }
 
     /// Disconnects all players, evenly over `spread`, and returns when the last one has gone: at
@@ -102,13 +104,13 @@ public final class PlayerListener: Sendable {
     /// answer. New players are refused.
     public func closeAll(_ code: WebSocketCloseCode, spread: Duration) async {
         let departures = ports.map { port in
-            let eventLoop = port.channel.eventLoop
+            let eventLoop = port.eventLoop
             let promise = eventLoop.makePromise(of: Void.self)
             eventLoop.execute {
                 port.loop.value.leaveAll(code, spread: spread, promise: promise)
             }
             eventLoop.scheduleTask(in: timeScale.amount(spread)) {
-                port.channel.close(promise: nil)
+                port.listener.value.close()
             }
             return promise.futureResult
         }
@@ -119,62 +121,59 @@ public final class PlayerListener: Sendable {
 
 extension PlayerListener.Port {
     fileprivate static func open<Source: SessionSource>(
-        _ socket: BoundSocket, on eventLoop: any EventLoop, limits: GatewayLimits, routes: Routes,
+        _ socket: BoundSocket, on eventLoop: SocketLoop, limits: GatewayLimits, routes: Routes,
         admission: Admission, refusals: RefusalLog, timeScale: TimeScale,
         secure: PlayerListener.Secure?,
         makeSource: @escaping @Sendable (ConnectionLoop) throws -> Source
     ) async throws -> Self {
-        let counters = GatewayCounters()
-        let (loop, source) = try await eventLoop.submit {
+        try await eventLoop.submit {
             let loop = ConnectionLoop(
-                eventLoop: eventLoop, limits: limits, counters: counters, refusals: refusals,
-                timeScale: timeScale)
-            return (
-                NIOLoopBound(loop, eventLoop: eventLoop),
-                NIOLoopBound(try makeSource(loop), eventLoop: eventLoop)
-            )
-        }.get()
-        let buffer = FixedSizeRecvByteBufferAllocator(capacity: limits.receiveBufferBytes)
-        let mark = ChannelOptions.Types.WriteBufferWaterMark(
-            low: limits.waitingBytesMax, high: limits.waitingBytesMax)
-        let channel = try await ServerBootstrap(group: eventLoop)
-            .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
-            .childChannelOption(.tcpOption(.unsentBytesMax), value: limits.unsentBytesMax)
-            .childChannelOption(.recvAllocator, value: buffer)
-            .childChannelOption(.writeBufferWaterMark, value: mark)
-            .childChannelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
+                eventLoop: eventLoop, limits: limits, counters: GatewayCounters(),
+                refusals: refusals, timeScale: timeScale)
+            let source = try makeSource(loop)
+            let listener = try SocketListener(
+                adopting: socket.descriptor, on: eventLoop, unsentBytesMax: limits.unsentBytesMax
+            ) { socket, peer in
+                do {
                     try accept(
-                        channel, loop: loop.value, source: source.value, routes: routes,
+                        socket, from: peer, loop: loop, source: source, routes: routes,
                         admission: admission, secure: secure)
-                }
+                } catch { socket.close() }
             }
-            .listen(on: socket)
-            .get()
-        return Self(channel: channel, loop: loop, counters: counters)
+            return Self(
+                listener: NIOLoopBound(listener, eventLoop: eventLoop), address: listener.address,
+                eventLoop: eventLoop,
+                loop: NIOLoopBound(loop, eventLoop: eventLoop), counters: loop.counters)
+        }.get()
+    }
+
+    fileprivate func close() async {
+        // A future could not complete if the loop has ended, which closes the socket too.
+        await eventLoop.runUnlessEnded { listener.value.close() }
     }
 
     private static func accept(
-        _ channel: any Channel, loop: ConnectionLoop, source: some SessionSource, routes: Routes,
-        admission: Admission, secure: PlayerListener.Secure?
+        _ socket: StreamSocket, from peer: SocketAddress, loop: ConnectionLoop,
+        source: some SessionSource, routes: Routes, admission: Admission,
+        secure: PlayerListener.Secure?
     ) throws {
         let client = ClientAdmission(
-            at: channel.remoteAddress, admission: admission, limits: loop.limits,
-            counters: loop.counters)
-        if case .dropped = client.decision {
-            channel.close(mode: .all, promise: nil)
-            return
-        }
+            at: peer, admission: admission, limits: loop.limits, counters: loop.counters)
+        if case .dropped = client.decision { return socket.close() }
         loop.channelBegan()
-        channel.closeFuture.assumeIsolated().whenComplete { _ in
+        socket.onClose = {
             client.ended()
             loop.channelEnded()
         }
+        socket.readBytesMax = loop.limits.readBytesMax
 
+        let channel = OpeningChannel(
+            socket, peer: peer, unsentBytesMax: loop.limits.waitingBytesMax)
         var handlers: [any ChannelHandler] = [ProxyHeaderHandler(client, loop: loop)]
         if let secure { handlers += try secure(channel) }
         let http = HTTPHandler(
-            loop: loop, source: source, routes: routes, client: client, isSecured: secure != nil)
+            channel, loop: loop, source: source, routes: routes, client: client,
+            isSecured: secure != nil)
         var limits = NIOHTTPDecoderLimitConfiguration()
         limits.maxHeaderFieldSize = loop.limits.requestHeadBytesMax
         limits.maxHeaderListSize = loop.limits.requestHeadBytesMax
@@ -184,10 +183,4 @@ extension PlayerListener.Port {
         handlers += [RequestHeadMeter(http), ByteToMessageHandler(decoder), http]
         try channel.pipeline.syncOperations.addHandlers(handlers)
     }
-}
-
-extension NIOBSDSocket.Option {
-    /// TCP_NOTSENT_LOWAT of linux/tcp.h: the socket accepts no more data while this many bytes are
-    /// unsent.
-    fileprivate static let unsentBytesMax = Self(rawValue: 25)
 }

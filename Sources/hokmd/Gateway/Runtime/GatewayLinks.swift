@@ -15,14 +15,15 @@ public final class GatewayLinks: ServerPort {
     private let local: InProcessServer?
     private var keyring: Keyring?
     private var subscription: ClusterSubscription?
-    private weak var sessions: PlayerSessions?
+    /// Set from `start` until `stop`.
+    private var sessions: PlayerSessions?
     /// Sends this node's load report to the scalers, unless another part of the node does.
     private var reporting: RepeatedTask?
     private let sendsReports: Bool
 
     /// - Parameter local: the rooms of this process, if it has any.
     public init(
-        eventLoop: any EventLoop, identity: LinkIdentity, keyring: Keyring,
+        eventLoop: SocketLoop, identity: LinkIdentity, keyring: Keyring,
         gossip: GossipService, reports: ReportStore, local: InProcessServer?, logger: Logger
     ) throws(TLSError) {
         hub = try LinkHub(
@@ -38,6 +39,7 @@ public final class GatewayLinks: ServerPort {
         sendsReports = local == nil && identity.loop == 1
         hub.carry(reports.queries)
         hub.onEvent = { [unowned self] in handle($0) }
+        hub.onFrame = { [unowned self] in receive($0, $1, on: $2, from: $3) }
     }
 
     /// Starts to connect to the servers and to forward their frames to these sessions.
@@ -64,14 +66,13 @@ public final class GatewayLinks: ServerPort {
     public func stop() -> EventLoopFuture<Void> {
         subscription?.cancel()
         reporting?.cancel()
+        defer { sessions = nil }
         return hub.stop()
     }
 
     public func send(_ frames: [GatewayFrame], to node: NodeID) {
         if node == own, let local { return local.send(frames, to: node) }
-        for batch in FrameBatch.encode(frames, view: hub.view) {
-            hub.send(.sessions, batch.span.bytes, to: node)
-        }
+        hub.send(.sessions, FrameBatch(view: hub.view, frames: frames), on: hub.link(to: node))
     }
 
     private func handle(_ update: ClusterUpdate) {
@@ -93,15 +94,18 @@ public final class GatewayLinks: ServerPort {
         case .up(let link): sessions.linkUp(link.node, version: link.version)
         case .incompatible: break
         case .down(let link, _): sessions.linkDown(link.node)
-        case .frame(let type, let payload, let link, let node):
-            switch sessions.receive(type, payload.readableBytesSpan, from: node) {
-            case .fetchView(let number)?: gossip.newerView(number, at: node)
-            case .storeLoad(let load)?:
-                reports.store(load, of: node)
-                gossip.confirmAlive(node)
-            case .closeLink(let reason)?: hub.closeMisbehavingLink(link, reason)
-            case nil: break
-            }
+        }
+    }
+
+    private func receive(_ type: FrameType, _ payload: RawSpan, on link: LinkID, from node: NodeID)
+    {
+        switch sessions?.receive(type, payload, from: node) {
+        case .fetchView(let number)?: gossip.newerView(number, at: node)
+        case .storeLoad(let load)?:
+            reports.store(load, of: node)
+            gossip.confirmAlive(node)
+        case .closeLink(let reason)?: hub.closeMisbehavingLink(link, reason)
+        case nil: break
         }
     }
 }

@@ -7,7 +7,7 @@ public import PlayerProtocol
 
 /// The players' sessions of one event loop. It drives a `GatewayServer` and sends the resulting
 /// frames to the servers, once per event-loop tick. Used on that loop only.
-public final class PlayerSessions: SessionSource {
+public final class PlayerSessions: SessionSource, Flushable {
     private let loop: ConnectionLoop
     private let servers: any ServerPort
     private let moderation: Moderation
@@ -52,10 +52,10 @@ public final class PlayerSessions: SessionSource {
         gateway.sessions.clearEffects()
         guard gateway.sessions.hasOutgoing, !isFlushScheduled else { return }
         isFlushScheduled = true
-        loop.eventLoop.assumeIsolated().execute { self.flush() }
+        loop.eventLoop.flushLater(self)
     }
 
-    private func flush() {
+    package func flush() {
         isFlushScheduled = false
         for (node, frames) in gateway.sessions.takeOutgoing() { servers.send(frames, to: node) }
     }

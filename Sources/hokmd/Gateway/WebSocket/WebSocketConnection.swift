@@ -1,28 +1,23 @@
 public import Core
 internal import Gossip
+internal import Link
 public import NIOCore
 
 /// A player's WebSocket, as used by its session.
 ///
-/// Sent messages are collected and written together: at the end of the burst that is being read, or
-/// at the end of the event loop's tick.
+/// Sent messages are collected and written together, at the end of the event loop's turn.
 public final class WebSocketConnection {
     public let loop: ConnectionLoop
     public let address: SocketAddress?
 
     private var machine: WebSocketMachine
     private let slowReaderPolicy: SlowReaderPolicy
-    private weak var owner: (any WebSocketConnectionOwner)?
-    private var context: ChannelHandlerContext?
+    /// These two are set while the socket is open.
+    private var owner: (any WebSocketConnectionOwner)?
+    private var socket: StreamSocket?
     private var outbound = ByteBuffer()
-    /// Whether a flush is already scheduled, because a burst is being read or the connection is on
-    /// the loop's list.
-    private var willFlush = true
-    private var isShutDown = false
-    /// Whether more than `GatewayLimits.waitingBytesMax` bytes wait in the channel.
-    private var isBehind = false
+    private var willFlush = false
     private var isPaused = false
-    private var missedRead = false
     private var wakeAt = Instant.never
     private var departure: (code: WebSocketCloseCode, at: Instant)?
     var loopIndex = -1
@@ -75,19 +70,11 @@ extension WebSocketConnection {
         send(.binary, binary)
     }
 
-    /// Sends complete frames that `FrameWriter` encoded. Use this to encode a message once and send
-    /// it to several clients.
-    public func send(frames: ByteBuffer) {
-        guard machine.isOpen else { return }
-        outbound.writeImmutableBuffer(frames)
-        flushSoon()
-    }
-
-    /// Schedules a flush at the end of the event loop's tick. Every `send` does this.
-    public func flushSoon() {
+    /// Schedules a flush at the end of the event loop's turn.
+    private func flushSoon() {
         guard !willFlush else { return }
         willFlush = true
-        loop.flushLater(self)
+        loop.eventLoop.flushLater(self)
     }
 
     /// Starts the closing handshake; the session's `closed` follows. Has no effect on a connection
@@ -111,14 +98,15 @@ extension WebSocketConnection {
     }
 
     /// Stops reading from the client until `resumeReading`. The session still receives what was
-    /// already read (at most four receive buffers) and the end of the connection.
+    /// already read (at most `GatewayLimits.readBytesMax`) and the end of the connection.
     public func pauseReading() {
         isPaused = true
+        updateReading()
     }
 
     public func resumeReading() {
         isPaused = false
-        readMissed()
+        updateReading()
     }
 
     private func send(_ opcode: Opcode, _ payload: RawSpan) {
@@ -130,28 +118,26 @@ extension WebSocketConnection {
 
 // MARK: - For the handler
 
-extension WebSocketConnection {
-    func attach(_ context: ChannelHandlerContext, owner: any WebSocketConnectionOwner) {
-        self.context = context
+extension WebSocketConnection: Flushable {
+    func attach(_ socket: StreamSocket, owner: any WebSocketConnectionOwner) {
+        self.socket = socket
         self.owner = owner
         loop.join(self, deadline: machine.deadline)
     }
 
     /// Handles the end of the transport.
     func detach() {
-        guard context != nil else { return }
-        context = nil
+        guard socket != nil else { return }
+        socket = nil
         outbound = ByteBuffer()
         loop.remove(self)
         if machine.isOpen { loop.counters.count(.lost) }
         machine.transportEnded()
         reportEnd()
+        owner = nil
     }
 
-    /// Called before received bytes are parsed. The resulting messages are flushed together at the
-    /// end of the burst.
-    func beginBurst(now: Instant) {
-        willFlush = true
+    func recordActivity(now: Instant) {
         machine.recordActivity(now: now)
     }
 
@@ -160,64 +146,40 @@ extension WebSocketConnection {
     /// - Returns: whether the session must handle the frame.
     func received(_ frame: WebSocketFrame, payload: RawSpan, now: Instant) -> Bool {
         let effect = machine.received(frame, now: now)
-        guard effect != .deliver else { return true }
+        if case .deliver = effect { return true }
         if case .fail(let code) = frame, effect != .nothing { count(failure: code) }
         perform(effect, payload: payload)
+        flushSoon()
         return false
     }
 
     /// Writes all collected frames in one write and then continues the closing handshake, if there
     /// is one.
-    func flush() {
+    package func flush() {
         willFlush = false
-        guard let context else { return }
-        write(to: context)
-        if isBehind { readerIsSlow(context) }
-        if machine.isClosed {
-            context.close(mode: .all, promise: nil)
-        } else if machine.isDraining, !isShutDown {
-            isShutDown = true
-            context.close(mode: .output, promise: nil)
-        }
+        guard let socket else { return }
+        socket.write(outbound)
+        outbound.empty(keepingAtMost: Self.retainedBytesMax)
+        if isBehind { readerIsSlow() }
+        guard !machine.isOpen else { return }
+        if machine.isClosed { socket.close() } else if machine.isDraining { socket.endOutput() }
         reportEnd()
     }
 
-    func writabilityChanged(_ isWritable: Bool) {
-        isBehind = !isWritable
-        if isWritable { readMissed() }
-    }
+    private var isBehind: Bool { socket?.unsentBytes ?? 0 > loop.limits.waitingBytesMax }
 
-    /// Whether the channel may read now. If not, the read is repeated when reading resumes.
-    func requestRead() -> Bool {
-        guard isPaused || (isBehind && slowReaderPolicy == .pauseReading) else { return true }
-        missedRead = true
-        return false
-    }
-
-    private func readMissed() {
-        guard missedRead, requestRead() else { return }
-        missedRead = false
+    /// Stops or continues the reading, after one of its conditions has changed.
+    func updateReading() {
+        let reads = !isPaused && !(isBehind && slowReaderPolicy == .pauseReading)
         // The client was not silent: the gateway had stopped reading.
-        machine.recordActivity(now: loop.now)
-        context?.read()
+        if reads, socket?.isReading == false { machine.recordActivity(now: loop.now) }
+        socket?.isReading = reads
     }
 
-    private func write(to context: ChannelHandlerContext) {
-        guard outbound.readableBytes > 0 else { return }
-        // Clear the property first, because a write can call back into this object.
-        var burst = outbound
-        outbound = ByteBuffer()
-        context.writeAndFlush(NIOAny(burst), promise: nil)
-        guard burst.capacity <= Self.retainedBytesMax, outbound.capacity == 0 else { return }
-        burst.clear()
-        outbound = burst
-    }
-
-    private func readerIsSlow(_ context: ChannelHandlerContext) {
-        guard slowReaderPolicy == .close, machine.isOpen else { return }
+    private func readerIsSlow() {
+        guard slowReaderPolicy == .close, machine.isOpen else { return updateReading() }
         loop.counters.count(.slowReaders)
         close(.tryAgainLater, reason: "the client reads too slowly")
-        write(to: context)
     }
 
     private func perform(_ effect: WebSocketMachine.Effect, payload: RawSpan) {
@@ -255,7 +217,7 @@ extension WebSocketConnection: LoopMember {
         if isPaused || isBehind { machine.recordActivity(now: now) }
         let effect = machine.tick(now: now)
         if case .drop = effect, machine.ending == .silent { loop.counters.count(.silent) }
-        perform(effect, payload: ByteBuffer().readableBytesSpan)
+        perform(effect, payload: RawSpan())
         if let departure, departure.at <= now {
             self.departure = nil
             close(departure.code)
@@ -265,7 +227,7 @@ extension WebSocketConnection: LoopMember {
             if machine.isOpen { owner?.wakeSession(now: now) }
         }
         flush()
-        guard context != nil else { return }
+        guard socket != nil else { return }
         let next = min(machine.deadline, wakeAt, departure?.at ?? .never)
         loop.setDeadline(next, of: self)
     }

@@ -1,16 +1,10 @@
 internal import Core
 import Gossip
+import Link
 import NIOCore
 
-/// The only handler in a player's channel after the upgrade, apart from TLS. It parses frames,
-/// forwards messages to the session, and flushes once per burst.
-final class WebSocketHandler<Session: WebSocketSession>: ChannelDuplexHandler,
-    RemovableChannelHandler
-{
-    typealias InboundIn = ByteBuffer
-    typealias OutboundIn = ByteBuffer
-    typealias OutboundOut = ByteBuffer
-
+/// Reads a player's socket after the upgrade: parses frames and forwards messages to the session.
+final class WebSocketHandler<Session: WebSocketSession>: StreamReader {
     private let session: Session
     private let connection: WebSocketConnection
     private let counters: GatewayCounters
@@ -25,27 +19,17 @@ final class WebSocketHandler<Session: WebSocketSession>: ChannelDuplexHandler,
         parser = FrameParser(Session.acceptance(loop.limits))
     }
 
-    func handlerAdded(context: ChannelHandlerContext) {
-        connection.attach(context, owner: self)
+    func attach(_ socket: StreamSocket) {
+        socket.reader = self
+        connection.attach(socket, owner: self)
         session.opened(connection, now: connection.loop.now)
-        connection.flush()
     }
 
-    func handlerRemoved(context: ChannelHandlerContext) {
-        connection.detach()
-    }
-
-    func channelInactive(context: ChannelHandlerContext) {
-        connection.detach()
-        context.fireChannelInactive()
-    }
-
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        let buffer = unwrapInboundIn(data)
+    func received(_ buffer: UnsafeRawBufferPointer) {
         let now = connection.loop.now
-        connection.beginBurst(now: now)
+        connection.recordActivity(now: now)
         var index = 0
-        let bytes = buffer.readableBytesSpan
+        let bytes = buffer.bytes
         while let frame = parser.next(bytes, from: &index) {
             guard connection.received(frame, payload: parser.payload, now: now) else { continue }
             counters.count(.messages)
@@ -57,30 +41,9 @@ final class WebSocketHandler<Session: WebSocketSession>: ChannelDuplexHandler,
         }
     }
 
-    func channelReadComplete(context: ChannelHandlerContext) {
-        connection.flush()
-        context.fireChannelReadComplete()
-    }
+    func unsentBytesFell() { connection.updateReading() }
 
-    /// Flushes after the bytes that followed the upgrade request. No `channelReadComplete` comes
-    /// after those.
-    func leftoversRead() {
-        connection.flush()
-    }
-
-    func read(context: ChannelHandlerContext) {
-        if connection.requestRead() { context.read() }
-    }
-
-    func channelWritabilityChanged(context: ChannelHandlerContext) {
-        connection.writabilityChanged(context.channel.isWritable)
-        context.fireChannelWritabilityChanged()
-    }
-
-    func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        // After a socket error, `channelInactive` reports the end to the session.
-        context.close(mode: .all, promise: nil)
-    }
+    func closed(_ error: (any Error)?) { connection.detach() }
 }
 
 extension WebSocketHandler: WebSocketConnectionOwner {

@@ -2,31 +2,31 @@ internal import Core
 import Gossip
 import NIOCore
 
-/// The NIO handler of one link, above TLS. It passes received frames to its `LinkMachine` and
-/// writes all frames of an event-loop tick at once.
-final class LinkConnection: ChannelInboundHandler {
-    typealias InboundIn = ByteBuffer
-    typealias OutboundOut = ByteBuffer
-
+/// One link and its socket. It passes received frames to its `LinkMachine` and writes all frames of
+/// a turn of the event loop at once.
+final class LinkConnection {
     let id: LinkID
     /// The ID of the cluster key that the TLS handshake used.
     private(set) var keyID: UInt32?
     private(set) var link: Link?
+    /// The peer's address as shown in the log.
+    private(set) var peerAddress = "none"
+    /// Ends the dialling or the TLS handshake.
+    var cancelOpening: (() -> Void)?
 
     private let hub: LinkHub
     private var machine: LinkMachine
     private var reader: FrameReader
-    private var context: ChannelHandlerContext?
+    /// Set when the TLS handshake is done.
+    private var socket: StreamSocket?
     private var outbound = ByteBuffer()
     /// The size of the owner's frames in `outbound`.
     private var waitingBytes = 0
     private var waitingFrames = 0
-    private var isOnFlushList = false
     private var mustReportEnd = true
 
     /// The size of the outbound buffer that a link keeps from one tick to the next, in bytes.
     private static let retainedBytesMax = 64 << 10
-    private static let portionBytesMax = 1 << 20
 
     init(id: LinkID, role: LinkMachine.Role, hub: LinkHub) {
         self.id = id
@@ -39,63 +39,54 @@ final class LinkConnection: ChannelInboundHandler {
     var role: LinkMachine.Role { machine.role }
     var isUp: Bool { machine.isUp }
     var deadline: Instant { machine.deadline }
-
-    /// The peer's address as shown in the log.
-    var peerAddress: String { context?.remoteAddress?.description ?? "none" }
 }
 
-// MARK: - The channel's events
+// MARK: - The socket's events
 
-extension LinkConnection {
-    func handlerAdded(context: ChannelHandlerContext) {
-        self.context = context
-        // The owner closed the link before its channel existed.
-        if machine.hasEnded { context.close(mode: .all, promise: nil) }
+extension LinkConnection: StreamReader {
+    /// Starts the TLS handshake.
+    func open(_ channel: OpeningChannel) {
+        peerAddress = channel.remoteAddress?.description ?? peerAddress
+        cancelOpening = { channel.close(promise: nil) }
+        do {
+            // The handshake begins when its handler is added, and may fail at once.
+            let pipeline = channel.pipeline.syncOperations
+            try pipeline.addHandler(LinkOpening(self, on: channel))
+            try pipeline.addHandler(hub.tls.handler(for: role), position: .first)
+        } catch { closed(error) }
     }
 
-    func handlerRemoved(context: ChannelHandlerContext) {
-        end(.lost)
-        self.context = nil
-    }
-
-    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-        guard let done = event as? TLSHandshakeDone else {
-            return context.fireUserInboundEventTriggered(event)
-        }
-        keyID = done.keyID
-        if let id = done.keyID, !hub.tls.keys.contains(id) { return end(.keyRemoved) }
+    func secured(_ socket: StreamSocket, keyID: UInt32?) {
+        (self.socket, self.keyID, cancelOpening) = (socket, keyID, nil)
+        socket.reader = self
+        if let keyID, !hub.tls.keys.contains(keyID) { return end(.keyRemoved) }
         perform(machine.secured(now: hub.now))
     }
 
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+    func received(_ bytes: UnsafeRawBufferPointer) {
         guard !machine.hasEnded else { return }
-        let bytes = unwrapInboundIn(data)
-        hub.counters.bytesReceived += UInt64(bytes.readableBytes)
+        hub.counters.bytesReceived += UInt64(bytes.count)
         let now = hub.now
         machine.receivedBytes(now: now)
-        reader.feed(bytes)
         do throws(FrameReader.TooLong) {
-            while let (type, payload) = try reader.next() {
-                let effect = machine.received(
-                    type, payload: payload.readableBytesSpan, now: now)
-                if effect == .deliver, let link {
-                    hub.counters.framesReceived += 1
-                    hub.received(type, payload, on: id, from: link.node)
-                } else {
-                    perform(effect)
-                }
-                guard !machine.hasEnded else { break }
+            try reader.read(bytes) { type, payload in
+                let effect = machine.received(type, payload: payload, now: now)
+                guard case .deliver = effect, let node = link?.node else { return perform(effect) }
+                hub.received(type, payload, on: id, from: node)
             }
         } catch {
             end(.frameTooLong(error.bytes))
         }
-        reader.releaseInput()
     }
 
-    func channelInactive(context: ChannelHandlerContext) { end(.lost) }
+    func unsentBytesFell() { reportWritten(bytesMin: 0) }
 
-    func errorCaught(context: ChannelHandlerContext, error: any Error) {
-        if let error = error as? TLSError { end(.tls(error)) } else { end(.failed("\(error)")) }
+    func closed(_ error: (any Error)?) {
+        switch error {
+        case nil: end(.lost)
+        case let error as TLSError: end(.tls(error))
+        case let error?: end(.failed("\(error)"))
+        }
     }
 }
 
@@ -123,7 +114,7 @@ extension LinkConnection {
         switch effect {
         case .nothing, .deliver: return
         case .sendHello: sendHello()
-        case .ping: sendControlFrame(.ping, ByteBuffer())
+        case .ping: append(.ping, RawSpan())
         case .helloReceived(let peer):
             if let refusal = hub.admit(peer, on: id) {
                 perform(machine.refuse(refusal))
@@ -147,25 +138,21 @@ extension LinkConnection {
     private func sendHello() {
         var writer = WireWriter()
         machine.hello.encode(into: &writer)
-        sendControlFrame(.hello, ByteBuffer(bytes: writer.bytes))
-    }
-
-    /// Sends one of the link's own frames.
-    private func sendControlFrame(_ type: FrameType, _ payload: ByteBuffer) {
-        LinkFrame.append(type, payload, to: &outbound)
-        flushLater()
+        let payload = writer.bytes
+        append(.hello, payload.span.bytes)
     }
 
     /// Closes the connection after the machine has ended, and tells the hub.
-    func finish(_ ending: LinkEnding) {
+    private func finish(_ ending: LinkEnding) {
         let link = link
         self.link = nil
-        if let context {
+        cancelOpening.take()?()
+        if let socket = socket.take() {
             if !ending.isOrderly { outbound = ByteBuffer() }
             if let closeReason = ending.closeReason {
                 LinkFrame.append(.close, ByteBuffer(bytes: [closeReason.rawValue]), to: &outbound)
             }
-            close(context, linger: ending.isOrderly)
+            close(socket, linger: ending.isOrderly)
         }
         outbound = ByteBuffer()
         if mustReportEnd {
@@ -174,98 +161,60 @@ extension LinkConnection {
         }
     }
 
-    private func close(_ context: ChannelHandlerContext, linger: Bool) {
-        guard linger, outbound.readableBytes > 0 else {
-            if outbound.readableBytes > 0 {
-                context.writeAndFlush(wrapOutboundOut(outbound), promise: nil)
-            }
-            return context.close(mode: .all, promise: nil)
-        }
-        let channel = context.channel
-        let promise = context.eventLoop.makePromise(of: Void.self)
-        promise.futureResult.whenComplete { _ in channel.close(mode: .all, promise: nil) }
-        context.writeAndFlush(wrapOutboundOut(outbound), promise: promise)
-        context.eventLoop.scheduleTask(in: hub.timeScale.amount(hub.timing.lingerMax)) {
-            channel.close(mode: .all, promise: nil)
+    private func close(_ socket: StreamSocket, linger: Bool) {
+        socket.write(outbound)
+        guard linger, socket.unsentBytes > 0 else { return socket.close() }
+        socket.endOutput(closes: true)
+        hub.eventLoop.assumeIsolated().scheduleTask(in: hub.timeScale.amount(hub.timing.lingerMax))
+        {
+            socket.close()
         }
     }
 }
 
 // MARK: - Sending
 
-extension LinkConnection {
-    /// Reserves space for a frame.
-    ///
-    /// - Returns: whether the link accepts the frame. If it does, a call of `append` MUST follow.
-    ///   An accepted frame arrives, or the owner is told that the link ended.
-    func admit(_ type: FrameType, payloadBytes: Int) -> Bool {
+extension LinkConnection: Flushable {
+    /// - Returns: whether the link accepts the frame. An accepted frame arrives, or the owner is
+    ///   told that the link ended.
+    func send(_ type: FrameType, _ payload: RawSpan) -> Bool {
         precondition(type.isFree, "frame types below 16 are reserved")
-        precondition(payloadBytes <= hub.limits.frameBytesMax, "the frame exceeds the size limit")
+        precondition(payload.byteCount <= hub.limits.frameBytesMax, "the frame is too long")
         guard machine.isUp else { return false }
-        let bytes = LinkFrame.headerBytes + payloadBytes
-        let effect = machine.queued(bytes: bytes, now: hub.now)
-        if case .end(let ending, _) = effect {
+        let bytes = LinkFrame.headerBytes + payload.byteCount
+        if case .end(let ending, _) = machine.queued(bytes: bytes, now: hub.now) {
             // The owner is told later, because it is the caller of this method.
-            hub.flushQueue.finishLater(self, ending)
+            hub.eventLoop.assumeIsolated().execute { self.finish(ending) }
             return false
         }
         waitingBytes += bytes
         waitingFrames += 1
+        append(type, payload)
         return true
     }
 
-    func append(_ type: FrameType, _ payload: RawSpan) {
+    private func append(_ type: FrameType, _ payload: RawSpan) {
+        if outbound.readableBytes == 0 { hub.eventLoop.flushLater(self) }
         LinkFrame.append(type, payload, to: &outbound)
-        flushLater()
     }
 
-    func append(_ type: FrameType, _ payload: ByteBuffer) {
-        LinkFrame.append(type, payload, to: &outbound)
-        flushLater()
-    }
-
-    private func flushLater() {
-        guard !isOnFlushList else { return }
-        isOnFlushList = true
-        hub.flushQueue.flushLater(self)
-    }
-
-    /// Writes the collected frames at the end of the tick.
     func flush() {
-        isOnFlushList = false
-        guard let context, !machine.hasEnded, outbound.readableBytes > 0 else { return }
-        var burst = outbound
-        outbound = ByteBuffer()
-        hub.counters.flushes += 1
-        hub.counters.bytesSent += UInt64(burst.readableBytes)
-        hub.counters.framesSent += UInt64(waitingFrames)
-        // Write a large buffer in portions, so that the machine sees progress.
-        while burst.readableBytes > Self.portionBytesMax,
-            let portion = burst.readSlice(length: Self.portionBytesMax)
-        {
-            let bytes = min(portion.readableBytes, waitingBytes)
-            context.writeAndFlush(
-                wrapOutboundOut(portion), promise: written(context, bytes, frames: 0))
-            guard !machine.hasEnded else { return }
-        }
-        context.writeAndFlush(
-            wrapOutboundOut(burst), promise: written(context, waitingBytes, frames: waitingFrames))
-        guard burst.capacity <= Self.retainedBytesMax, outbound.capacity == 0 else { return }
-        burst.clear()
-        outbound = burst
+        guard let socket, !machine.hasEnded else { return }
+        socket.write(outbound)
+        hub.counters.countFlush(bytes: outbound.readableBytes, frames: waitingFrames)
+        outbound.empty(keepingAtMost: Self.retainedBytesMax)
+        (waitingBytes, waitingFrames) = (0, 0)
+        reportWritten(bytesMin: 1)
     }
 
-    /// Returns a promise that tells the machine when the socket has accepted the frames.
-    private func written(
-        _ context: ChannelHandlerContext, _ bytes: Int, frames: Int
-    ) -> EventLoopPromise<Void>? {
-        guard bytes > 0 else { return nil }
-        waitingBytes -= bytes
-        waitingFrames -= frames
-        let promise = context.eventLoop.makePromise(of: Void.self)
-        promise.futureResult.assumeIsolated().whenComplete { _ in
-            self.machine.written(bytes: bytes, frames: frames, now: self.hub.now)
-        }
-        return promise
+    /// Tells the machine how much of its queue the kernel has accepted, if that is at least
+    /// `bytesMin`. Of a partly written queue, the number of frames is an estimate.
+    private func reportWritten(bytesMin: Int) {
+        let flushed = machine.queuedBytes - waitingBytes
+        guard let socket, flushed > 0 else { return }
+        let bytes = max(0, flushed - socket.unsentBytes)
+        guard bytes >= bytesMin else { return }
+        let frames = (machine.queuedFrames - waitingFrames) * bytes / flushed
+        machine.written(bytes: bytes, frames: frames, now: hub.now)
     }
 }

@@ -37,7 +37,6 @@ public struct LinkMachine: Equatable, Sendable {
     }
 
     private struct Up: Equatable, Sendable {
-        var peer: Hello
         var version: UInt16
         var lastReceived: Instant
         var lastSent: Instant
@@ -66,7 +65,9 @@ public struct LinkMachine: Equatable, Sendable {
         if case .up = state { true } else { false }
     }
 
-    public var hasEnded: Bool { state == .ended }
+    public var hasEnded: Bool {
+        if case .ended = state { true } else { false }
+    }
 
     /// The protocol version that both sides use, while the link is established.
     public var version: UInt16? {
@@ -102,7 +103,7 @@ extension LinkMachine {
         guard case .awaitingAdmission(let peer) = state,
             let version = hello.protocols.common(with: peer.protocols)
         else { return .nothing }
-        state = .up(Up(peer: peer, version: version, lastReceived: now, lastSent: now))
+        state = .up(Up(version: version, lastReceived: now, lastSent: now))
         return .up(peer, sendHello: role == .accepted)
     }
 

@@ -20,8 +20,8 @@ public struct FrameBatch<LinkFrame: BatchedFrame>: Equatable, Sendable {
 
 /// A frame that can be sent in a batch.
 public protocol BatchedFrame: Equatable, Sendable {
-    /// The frame, split into several with fewer sessions each if it would be too long.
-    var parts: [Self] { get }
+    /// The frame, split into several with fewer sessions each; `nil` unless it would be too long.
+    var parts: [Self]? { get }
     func write(to writer: inout WireWriter)
     /// Reads what `write` wrote. Any other encoding is refused.
     @_lifetime(reader: copy reader)
@@ -51,24 +51,36 @@ extension FrameBatch {
     @_specialize(where LinkFrame == PeerFrame)
     public static func encode(_ frames: [LinkFrame], view: UInt64) -> [[UInt8]] {
         var batches: [[UInt8]] = []
-        var writer = header(view)
-        let headerBytes = writer.bytes.count
-        for frame in frames {
-            for part in frame.parts {
-                let start = writer.bytes.count
-                part.write(to: &writer)
-                guard writer.bytes.count > SessionLimits.batchBytesMax else { continue }
-                precondition(
-                    writer.bytes.count - start <= SessionLimits.batchBytesMax - headerBytes,
-                    "a frame is longer than a batch may be")
-                batches.append(Array(writer.bytes[..<start]))
-                var next = header(view)
-                next.raw(writer.bytes[start...])
-                writer = next
-            }
+        var writer = WireWriter(reserving: 512)
+        FrameBatch(view: view, frames: frames).encode(using: &writer) { batch in
+            batches.append(batch.withUnsafeBytes(Array.init))
         }
-        if writer.bytes.count > headerBytes { batches.append(writer.bytes) }
         return batches
+    }
+
+    /// Does the same in the memory of `writer`, and passes each batch to `send`.
+    func encode(using writer: inout WireWriter, _ send: (RawSpan) -> Void) {
+        writer.removeAll()
+        writer.varint(view)
+        let headerBytes = writer.bytes.count
+        func append(_ frame: LinkFrame) {
+            let start = writer.bytes.count
+            frame.write(to: &writer)
+            guard writer.bytes.count > SessionLimits.batchBytesMax else { return }
+            let all = writer.bytes
+            precondition(
+                all.count - start <= SessionLimits.batchBytesMax - headerBytes,
+                "a frame is longer than a batch may be")
+            send(all.span.bytes.extracting(first: start))
+            writer = WireWriter()
+            writer.varint(view)
+            writer.raw(all[start...])
+        }
+        for frame in frames {
+            if let parts = frame.parts { parts.forEach(append) } else { append(frame) }
+        }
+        let last = writer.bytes
+        if last.count > headerBytes { send(last.span.bytes) }
     }
 
     @_specialize(where LinkFrame == GatewayFrame)
@@ -80,11 +92,5 @@ extension FrameBatch {
         view = try reader.varint()
         frames = []
         while reader.remaining > 0 { frames.append(try LinkFrame(from: &reader)) }
-    }
-
-    private static func header(_ view: UInt64) -> WireWriter {
-        var writer = WireWriter(reserving: 512)
-        writer.varint(view)
-        return writer
     }
 }

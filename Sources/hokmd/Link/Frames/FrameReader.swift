@@ -1,17 +1,11 @@
-public import NIOCore
-
-/// Splits a byte stream into frames.
-///
-/// It keeps only an incomplete frame, which `releaseInput` copies. After `releaseInput`, the buffers that were
-/// passed to `feed` can be reused.
+/// Splits a byte stream into frames. It copies only the bytes of a frame that is incomplete.
 public struct FrameReader: Sendable {
     public struct TooLong: Error, Equatable {
         public var bytes: Int
     }
 
     private let payloadBytesMax: Int
-    private var bytes = ByteBuffer()
-    private var isOwn = false
+    private var partial: [UInt8] = []
 
     public init(payloadBytesMax: Int) {
         precondition(
@@ -20,48 +14,39 @@ public struct FrameReader: Sendable {
         self.payloadBytesMax = payloadBytesMax
     }
 
-    public mutating func feed(_ more: ByteBuffer) {
-        if bytes.readableBytes == 0 {
-            bytes = more
-            isOwn = false
-        } else {
-            releaseInput()
-            bytes.writeImmutableBuffer(more)
+    /// Calls `handle` with the type and the payload of each frame that these bytes complete.
+    public mutating func read(
+        _ bytes: UnsafeRawBufferPointer, _ handle: (FrameType, RawSpan) -> Void
+    ) throws(TooLong) {
+        guard !partial.isEmpty else {
+            let used = try split(bytes.bytes, handle)
+            if used < bytes.count { partial += UnsafeRawBufferPointer(rebasing: bytes[used...]) }
+            return
         }
+        partial += bytes
+        let joined = partial
+        let used = try split(joined.span.bytes, handle)
+        if used > 0 { partial = Array(joined[used...]) }
     }
 
-    /// Returns the next complete frame. The payload is valid until the next `feed`, so copy it to
-    /// keep it.
-    public mutating func next() throws(TooLong) -> (FrameType, ByteBuffer)? {
-        let start = bytes.readerIndex
-        guard
-            let length = bytes.getInteger(at: start, endianness: .little, as: UInt32.self),
-            let type = bytes.getInteger(at: start + 4, as: UInt8.self)
-        else { return nil }
-        guard length <= payloadBytesMax else { throw TooLong(bytes: Int(length)) }
-        let end = LinkFrame.headerBytes + Int(length)
-        guard bytes.readableBytes >= end,
-            let payload = bytes.getSlice(at: start + LinkFrame.headerBytes, length: Int(length))
-        else { return nil }
-        bytes.moveReaderIndex(forwardBy: end)
-        return (FrameType(rawValue: type), payload)
-    }
-
-    /// Releases the buffer that was passed to `feed`.
-    public mutating func releaseInput() {
-        if bytes.readableBytes == 0 {
-            bytes = ByteBuffer()
-            isOwn = false
-        } else if isOwn {
-            bytes.discardReadBytes()
-        } else {
-            var own = ByteBuffer()
-            own.writeImmutableBuffer(bytes)
-            bytes = own
-            isOwn = true
+    /// - Returns: the size of the complete frames.
+    private func split(
+        _ bytes: RawSpan, _ handle: (FrameType, RawSpan) -> Void
+    ) throws(TooLong) -> Int {
+        var start = 0
+        while bytes.byteCount - start >= LinkFrame.headerBytes {
+            let length = Int(
+                bytes.unsafeLoadUnaligned(fromByteOffset: start, as: UInt32.self).littleEndian)
+            guard length <= payloadBytesMax else { throw TooLong(bytes: length) }
+            let end = start + LinkFrame.headerBytes + length
+            guard end <= bytes.byteCount else { break }
+            let type = bytes.unsafeLoad(fromByteOffset: start + 4, as: UInt8.self)
+            handle(FrameType(rawValue: type), bytes.extracting(end - length..<end))
+            start = end
         }
+        return start
     }
 
     /// The number of buffered bytes of an incomplete frame.
-    public var partialBytes: Int { bytes.readableBytes }
+    public var partialBytes: Int { partial.count }
 }

@@ -15,7 +15,7 @@ extension GatewayFrame: BatchedFrame {
         }
     }
 
-    public var parts: [GatewayFrame] { [self] }
+    public var parts: [GatewayFrame]? { nil }
 
     public func write(to writer: inout WireWriter) {
         switch self {

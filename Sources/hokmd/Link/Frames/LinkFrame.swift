@@ -22,19 +22,17 @@ public enum LinkFrame {
     public static let headerBytes = 5
 
     static func append(_ type: FrameType, _ payload: RawSpan, to buffer: inout ByteBuffer) {
-        appendHeader(type, payloadBytes: payload.byteCount, to: &buffer)
-        payload.withUnsafeBytes { _ = buffer.writeBytes($0) }
+        let length = headerBytes + payload.byteCount
+        buffer.writeWithUnsafeMutableBytes(minimumWritableBytes: length) { frame in
+            frame.storeBytes(of: UInt32(payload.byteCount).littleEndian, as: UInt32.self)
+            frame[4] = type.rawValue
+            let rest = UnsafeMutableRawBufferPointer(rebasing: frame[headerBytes...])
+            payload.withUnsafeBytes { rest.copyMemory(from: $0) }
+            return length
+        }
     }
 
     static func append(_ type: FrameType, _ payload: ByteBuffer, to buffer: inout ByteBuffer) {
-        appendHeader(type, payloadBytes: payload.readableBytes, to: &buffer)
-        buffer.writeImmutableBuffer(payload)
-    }
-
-    private static func appendHeader(
-        _ type: FrameType, payloadBytes: Int, to buffer: inout ByteBuffer
-    ) {
-        buffer.writeInteger(UInt32(payloadBytes), endianness: .little)
-        buffer.writeInteger(type.rawValue)
+        append(type, payload.readableBytesSpan, to: &buffer)
     }
 }

@@ -3,7 +3,7 @@ internal import Game
 internal import Gossip
 
 extension PeerFrame: BatchedFrame {
-    public var parts: [PeerFrame] { [self] }
+    public var parts: [PeerFrame]? { nil }
 
     /// The size of a room's record in a copy or an offer, in bytes: the largest table and its other
     /// fields.

@@ -16,14 +16,14 @@ extension RoomFrame: BatchedFrame {
         }
     }
 
-    public var parts: [RoomFrame] {
+    public var parts: [RoomFrame]? {
         switch self {
         case .output(let sessions, let version, let message)
         where sessions.count > SessionLimits.audienceMax:
             Self.split(sessions).map { .output($0, version: version, message: message) }
         case .paused(let sessions, let isPaused) where sessions.count > SessionLimits.audienceMax:
             Self.split(sessions).map { .paused($0, isPaused) }
-        default: [self]
+        default: nil
         }
     }
 

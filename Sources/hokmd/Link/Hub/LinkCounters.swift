@@ -23,6 +23,12 @@ public struct LinkCounters: Equatable, Sendable {
 
     public init() {}
 
+    mutating func countFlush(bytes: Int, frames: Int) {
+        flushes += 1
+        bytesSent += UInt64(bytes)
+        framesSent += UInt64(frames)
+    }
+
     mutating func count(_ ending: LinkEnding, role: LinkMachine.Role, wasUp: Bool) {
         if ending == .silent { silent += 1 }
         if ending == .overflow { overflowed += 1 }

@@ -1,6 +1,3 @@
-public import Core
-public import NIOCore
-
 /// The events that a hub reports to its owner, on its event loop.
 public enum LinkEvent {
     case up(Link)
@@ -9,6 +6,4 @@ public enum LinkEvent {
     case down(Link, LinkEnding)
     /// No link was established, because the peer has no protocol version in common with this node.
     case incompatible(peer: String, ProtocolRange)
-    /// A frame. The payload is valid only during the call, so copy it to keep it.
-    case frame(FrameType, ByteBuffer, on: LinkID, from: NodeID)
 }

@@ -11,7 +11,7 @@ public import NIOCore
 /// dial each other at the same time therefore need no rule for which connection to keep
 /// (`docs/decisions/links.md`). All methods and callbacks run on the event loop.
 public final class LinkHub {
-    public let eventLoop: any EventLoop
+    public let eventLoop: SocketLoop
     private let identity: LinkIdentity
     public let timing: LinkTiming
     let timeScale: TimeScale
@@ -21,18 +21,19 @@ public final class LinkHub {
         get { registry.view }
         set { registry.view = newValue }
     }
-    /// Called for each link event and frame. The callback may call every method of the hub.
+    /// Called for each link event. The callback may call every method of the hub.
     public var onEvent: (LinkEvent) -> Void = { _ in }
+    /// The same for each frame, with its payload, its link and its sender.
+    public var onFrame: (FrameType, RawSpan, LinkID, NodeID) -> Void = { _, _, _, _ in }
     public internal(set) var counters = LinkCounters()
 
     private var registry: LinkRegistry
     /// All links that have not ended, whether established or not.
     private var connections: [LinkID: LinkConnection] = [:]
     private(set) var tls: LinkTLS
-    let flushQueue: FlushQueue
     private let sockets: LinkSockets
-    /// Counts the bytes of the links that this hub dials.
-    private let meter = TrafficMeter()
+    /// Keeps its memory from one batch to the next.
+    private var batchWriter = WireWriter()
     private var log: LinkLog
     private var generator: Randomness
     private var timer: Scheduled<Void>?
@@ -41,7 +42,7 @@ public final class LinkHub {
     private var queries: (service: QueryService, hub: Int)?
 
     public init(
-        eventLoop: any EventLoop, identity: LinkIdentity, keyring: Keyring,
+        eventLoop: SocketLoop, identity: LinkIdentity, keyring: Keyring,
         timing: LinkTiming = LinkTiming(), timeScale: TimeScale = .real,
         limits: LinkLimits = LinkLimits(), generator: Randomness = .system(), logger: Logger
     ) throws(TLSError) {
@@ -53,13 +54,13 @@ public final class LinkHub {
         self.limits = limits
         self.generator = generator
         registry = LinkRegistry(instance: identity.instance, timing: timing, limits: limits)
-        flushQueue = FlushQueue(eventLoop: eventLoop)
-        sockets = LinkSockets(eventLoop: eventLoop)
+        sockets = LinkSockets(loop: eventLoop)
         log = LinkLog(logger: logger)
         tls = try LinkTLS(
             eventLoop: eventLoop, keyring: keyring,
             handshakeTimeMax: timeScale.duration(timing.handshakeMax),
-            incomingHandshakesMax: limits.handshakesMax, logger: logger)
+            incomingHandshakesMax: limits.handshakesMax, usesOwnRecords: identity.usesOwnRecords,
+            logger: logger)
     }
 
     /// Counters of the incoming and the outgoing TLS handshakes.
@@ -108,7 +109,7 @@ extension LinkHub {
     /// - Returns: the address. If port 0 was requested, it contains the port that the kernel chose.
     public func listen(on address: Address) -> EventLoopFuture<Address> {
         eventLoop.preconditionInEventLoop()
-        return sockets.listen(on: address, initializer: accept)
+        return eventLoop.makeCompletedFuture { try sockets.listen(on: address, accept: accept) }
     }
 
     /// Keeps a link to every present server, and to no other node.
@@ -171,15 +172,10 @@ extension LinkHub {
         let connection = LinkConnection(id: id, role: .dialled(node), hub: self)
         connections[id] = connection
         counters.dialled += 1
-        sockets.connect(
-            to: address, timeout: timeScale.amount(timing.connectMax),
-            initializer: { [self] channel in
-                let handler = try tls.diallingHandler()
-                try channel.pipeline.syncOperations.addHandlers([meter, handler, connection])
-            }, onFailure: connection.end)
+        sockets.connect(connection, to: address, timeout: timeScale.amount(timing.connectMax))
     }
 
-    private func accept(_ channel: any Channel) throws {
+    private func accept(_ channel: OpeningChannel) {
         guard let id = registry.accept() else {
             counters.refusedAtLimit += 1
             return channel.close(mode: .all, promise: nil)
@@ -187,13 +183,7 @@ extension LinkHub {
         let connection = LinkConnection(id: id, role: .accepted, hub: self)
         connections[id] = connection
         counters.accepted += 1
-        do {
-            let handler = try tls.acceptingHandler()
-            try channel.pipeline.syncOperations.addHandlers([handler, connection])
-        } catch {
-            connection.end(.failed("\(error)"))
-            throw error
-        }
+        connection.open(channel)
     }
 }
 
@@ -220,12 +210,11 @@ extension LinkHub {
         onEvent(.up(link))
     }
 
-    func received(_ type: FrameType, _ payload: ByteBuffer, on link: LinkID, from node: NodeID) {
-        guard type == .query, let queries else {
-            return onEvent(.frame(type, payload, on: link, from: node))
-        }
+    func received(_ type: FrameType, _ payload: RawSpan, on link: LinkID, from node: NodeID) {
+        counters.framesReceived += 1
+        guard type == .query, let queries else { return onFrame(type, payload, link, node) }
         // A query that can't be decoded times out. Closing the link would pause games.
-        guard let frame = try? QueryFrame(decoding: payload.readableBytesSpan) else { return }
+        guard let frame = try? QueryFrame(decoding: payload) else { return }
         queries.service.receive(frame, on: link, hub: queries.hub, own: NodeID(name: identity.name))
     }
 
@@ -259,7 +248,6 @@ extension LinkHub {
             pass(registry.probeAfterLinkLoss(to: link.node, ending), to: gossip)
         case .incompatible(let peer, let theirs):
             gossip.linkRefused(by: peer, ours: identity.protocols.versions, theirs: theirs.versions)
-        case .frame: break
         }
     }
 
@@ -282,7 +270,7 @@ extension LinkHub {
     ///   ends.
     @discardableResult
     public func send(_ type: FrameType, _ payload: ByteBuffer, to node: NodeID) -> Bool {
-        send(type, payload, on: connection(to: node))
+        send(type, payload.readableBytesSpan, on: connection(to: node))
     }
 
     @discardableResult
@@ -293,13 +281,25 @@ extension LinkHub {
     /// Sends a frame on a particular link. Used to answer a request on the link that it came on.
     @discardableResult
     public func send(_ type: FrameType, _ payload: ByteBuffer, on id: LinkID) -> Bool {
-        send(type, payload, on: connections[id])
+        send(type, payload.readableBytesSpan, on: connections[id])
     }
 
     @discardableResult
     public func send(_ type: FrameType, _ payload: RawSpan, on id: LinkID) -> Bool {
         send(type, payload, on: connections[id])
     }
+
+    /// Sends frames in as few batches as possible.
+    @_specialize(where Frame == GatewayFrame)
+    @_specialize(where Frame == RoomFrame)
+    @_specialize(where Frame == PeerFrame)
+    package func send<Frame>(_ type: FrameType, _ batch: FrameBatch<Frame>, on id: LinkID?) {
+        let connection = id.flatMap { connections[$0] }
+        batch.encode(using: &batchWriter) { _ = send(type, $0, on: connection) }
+    }
+
+    /// The link on which frames to this node are sent.
+    package func link(to node: NodeID) -> LinkID? { registry.link(to: node) }
 
     /// Whether there is a link on which frames to this node can be sent.
     public func isUp(_ node: NodeID) -> Bool { registry.link(to: node) != nil }
@@ -309,27 +309,12 @@ extension LinkHub {
     }
 
     private func send(
-        _ type: FrameType, _ payload: ByteBuffer, on connection: LinkConnection?
-    ) -> Bool {
-        guard let connection, connection.admit(type, payloadBytes: payload.readableBytes) else {
-            counters.framesUnsent += 1
-            return false
-        }
-        connection.append(type, payload)
-        return true
-    }
-
-    private func send(
         _ type: FrameType, _ payload: RawSpan, on connection: LinkConnection?
     ) -> Bool {
-        guard let connection, connection.admit(type, payloadBytes: payload.byteCount) else {
-            counters.framesUnsent += 1
-            return false
-        }
-        connection.append(type, payload)
-        return true
+        if connection?.send(type, payload) == true { return true }
+        counters.framesUnsent += 1
+        return false
     }
-
 }
 
 // MARK: - Time

@@ -15,7 +15,7 @@ struct LinkTLS {
 
     init(
         eventLoop: any EventLoop, keyring: Keyring, handshakeTimeMax: Duration,
-        incomingHandshakesMax: Int, logger: Logger
+        incomingHandshakesMax: Int, usesOwnRecords: Bool, logger: Logger
     ) throws(TLSError) {
         keys = LinkKeys(keyring: keyring)
         acceptingContext = try TLSContext.accepting(keys)
@@ -23,9 +23,13 @@ struct LinkTLS {
         var handshakes = TLSLimits()
         handshakes.handshakeTimeMax = handshakeTimeMax
         handshakes.handshakeBytesMax = 8 << 10
-        dialling = TLSLoop(eventLoop: eventLoop, limits: handshakes, logger: logger)
+        dialling = TLSLoop(
+            eventLoop: eventLoop, limits: handshakes, usesOwnRecords: usesOwnRecords, logger: logger
+        )
         handshakes.handshakesMax = incomingHandshakesMax
-        accepting = TLSLoop(eventLoop: eventLoop, limits: handshakes, logger: logger)
+        accepting = TLSLoop(
+            eventLoop: eventLoop, limits: handshakes, usesOwnRecords: usesOwnRecords, logger: logger
+        )
     }
 
     /// Replaces the keys. After an error the old ones stay in use.
@@ -36,9 +40,8 @@ struct LinkTLS {
         self.keys = keys
     }
 
-    func acceptingHandler() throws -> TLSHandler {
-        try TLSHandler(acceptingContext, loop: accepting)
+    func handler(for role: LinkMachine.Role) throws(TLSError) -> TLSHandler {
+        if role == .accepted { return try TLSHandler(acceptingContext, loop: accepting) }
+        return try TLSHandler(diallingContext, loop: dialling)
     }
-
-    func diallingHandler() throws -> TLSHandler { try TLSHandler(diallingContext, loop: dialling) }
 }

@@ -124,6 +124,7 @@ public final class TLSContext: @unchecked Sendable {
         try context.require(SSL_CTX_set_ciphersuites(context.pointer, linkSuite) == 1)
         SSL_CTX_set_options(context.pointer, hokmd_SSL_OP_NO_TICKET())
         try context.require(SSL_CTX_set_num_tickets(context.pointer, 0) == 1)
+        SSL_CTX_set_keylog_callback(context.pointer, TLSCallbacks.keyLog)
         return context
     }
 

@@ -70,6 +70,7 @@ public final class TLSHandler: ChannelDuplexHandler {
 extension TLSHandler {
     public func handlerAdded(context: ChannelHandlerContext) {
         self.context = context
+        (context.channel as? OpeningChannel)?.tlsHandler = self
         if context.channel.isActive { start() }
     }
 
@@ -116,6 +117,13 @@ extension TLSHandler {
         context.flush()
         context.fireErrorCaught(error)
         context.close(mode: .all, promise: nil)
+    }
+
+    /// Gives up an open connection, whose socket encrypts and decrypts by itself from now on.
+    func handOver() -> StreamTLS {
+        precondition(state == .open, "only an open connection can be handed over")
+        markClosed()
+        return StreamTLS(machine, loop: loop)
     }
 
     /// Called by the TLS loop after it has removed this handshake.

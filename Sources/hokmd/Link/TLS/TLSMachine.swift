@@ -19,7 +19,7 @@ final class TLSMachine {
     /// `nil` once `records` has taken over.
     private var ssl: OpaquePointer?
     private(set) var records: RecordLayer?
-    private var input = ByteBuffer()
+    private(set) var input = ByteBuffer()
     private var isInputEnded = false
     private var identity: UnsafeMutableBufferPointer<UInt8>?
 
@@ -108,10 +108,12 @@ final class TLSMachine {
     }
 
     private func leaveOpenSSL() {
-        guard let ssl, let layer = secrets.take()?.recordLayer(after: ssl, tickets: output) else {
-            return
-        }
-        records = layer
+        guard let ssl, let secrets = secrets.take() else { return }
+        records =
+            context.role.keys == nil
+            ? secrets.recordLayer(after: ssl, tickets: output)
+            : secrets.linkRecordLayer(after: ssl, output: output)
+        guard records != nil else { return }
         SSL_free(ssl)
         self.ssl = nil
     }

@@ -27,8 +27,6 @@ final class RoomsLoop {
     /// After a failure thousands of players may return at once, and each needs the missed events.
     /// A turn that handled all of them would leave the links silent until they time out.
     private static let turnMax = TimeAmount.milliseconds(50)
-    /// The time between two such turns. The loop reads its sockets only when no task is due.
-    private static let backlogPause = TimeAmount.milliseconds(1)
 
     init(
         settings: RoomSettings, tokens: SeatTokens, instance: ServerInstance, hub: LinkHub,
@@ -49,12 +47,13 @@ final class RoomsLoop {
             using: &system, newSecret: Seed.random)
         hub.carry(reports.queries)
         hub.onEvent = { [unowned self] in handle($0) }
+        hub.onFrame = { [unowned self] in receive($0, $1, on: $2, from: $3) }
         reporting = loop.scheduleRepeatedTask(
             initialDelay: .zero, delay: gossip.timeScale.amount(RoomServer.reportInterval)
         ) { [bound = NIOLoopBound(self, eventLoop: loop)] _ in bound.value.reportLoad() }
     }
 
-    private var loop: any EventLoop { hub.eventLoop }
+    private var loop: SocketLoop { hub.eventLoop }
 
     func stop() -> EventLoopFuture<Void> {
         timer?.task.cancel()
@@ -147,13 +146,16 @@ final class RoomsLoop {
             run { $0.linkUp(ServerLink(link), now: $1) }
         case .incompatible: break
         case .down(let link, _): run { $0.linkDown(ServerLink(link), now: $1) }
-        case .frame(let type, let payload, let link, let node):
-            do throws(WireError) {
-                let message = try ServerLinkMessage(type, decoding: payload.readableBytesSpan)
-                run { $0.receive(message, on: link, from: node, now: $1) }
-            } catch {
-                hub.closeMisbehavingLink(link, "\(error)")
-            }
+        }
+    }
+
+    private func receive(_ type: FrameType, _ payload: RawSpan, on link: LinkID, from node: NodeID)
+    {
+        do throws(WireError) {
+            let message = try ServerLinkMessage(type, decoding: payload)
+            run { $0.receive(message, on: link, from: node, now: $1) }
+        } catch {
+            hub.closeMisbehavingLink(link, "\(error)")
         }
     }
 
@@ -182,9 +184,9 @@ final class RoomsLoop {
         switch effect {
         case .sendToGateway(let batch, .local(let gateway)):
             localGateways[gateway]?.deliver(batch.frames)
-        case .sendToGateway(let batch, .link(let link)): send(.rooms, batch, on: link)
+        case .sendToGateway(let batch, .link(let link)): hub.send(.rooms, batch, on: link)
         case .sendToGateway(_, .disconnected): break
-        case .sendToPeer(let batch, _, let link): send(.peers, batch, on: link)
+        case .sendToPeer(let batch, _, let link): hub.send(.peers, batch, on: link)
         case .send(let type, let payload, let link): hub.send(type, payload.span.bytes, on: link)
         case .closeLink(let link, let reason): hub.closeMisbehavingLink(link, reason)
         case .processBacklog(afterPause: false): processBacklog(of: &server, now: now)
@@ -229,24 +231,14 @@ final class RoomsLoop {
             metadata: ["name": "\(name)", "room": "\(room)", "suppressed": "\(suppressed)"])
     }
 
-    private func send(_ type: FrameType, _ batch: FrameBatch<some BatchedFrame>, on link: LinkID) {
-        for payload in FrameBatch.encode(batch.frames, view: batch.view) {
-            hub.send(type, payload.span.bytes, on: link)
-        }
-    }
-
     private func processBacklog(of server: inout RoomServer, now: Milliseconds) {
         let end = NIODeadline.now() + Self.turnMax
         server.processBacklog(now: now, wallClock: clock.wallSeconds) { NIODeadline.now() < end }
     }
 
     private func processBacklogAfterPause() {
-        // Scheduled after this turn's writes, which may take longer than the pause.
-        loop.assumeIsolated().execute {
-            self.loop.assumeIsolated().scheduleTask(in: Self.backlogPause) {
-                self.run(self.processBacklog)
-            }
-        }
+        // The loop writes and reads its sockets before it runs a new timer.
+        loop.assumeIsolated().scheduleTask(in: .zero) { self.run(self.processBacklog) }
     }
 
     private func completeDrain() {

@@ -50,7 +50,7 @@ public final class RoomsService: RoomsPort {
     /// The address on which this server accepts links, with the port that the system chose for port
     /// 0.
     public let linkAddress: Address
-    private let loop: any EventLoop
+    private let loop: SocketLoop
     private let state: NIOLoopBound<RoomsLoop>
     private let subscription: ClusterSubscription
 
@@ -60,7 +60,7 @@ public final class RoomsService: RoomsPort {
     /// - Throws: if the server cannot listen on the address for links.
     public init(
         settings: RoomSettings, tokens: SeatTokens, node: Node, gossip: GossipService,
-        reports: ReportStore, observer: Observer, loop: any EventLoop, botWorkers: BotWorkers,
+        reports: ReportStore, observer: Observer, loop: SocketLoop, botWorkers: BotWorkers,
         logger: Logger
     ) async throws {
         self.loop = loop

@@ -1,4 +1,5 @@
 internal import Glibc
+package import Link
 package import Logging
 package import NIOCore
 package import NIOPosix
@@ -33,7 +34,7 @@ package final class PolicyWatcher {
     private let path: String
     private let read: @Sendable (String) -> PolicyChange
     private let interval: TimeAmount
-    private let loop: any EventLoop
+    private let loop: SocketLoop
     private let thread: NIOThreadPool
     private let log: Logger
     private let onChange: (PolicyChange) -> Void
@@ -45,7 +46,7 @@ package final class PolicyWatcher {
     /// Whether the file was written while it was being read.
     private var isOutdated = false
     private var isStopped = false
-    private var channel: (any Channel)?
+    private var events: FolderEvents?
     private var ticking: RepeatedTask?
 
     /// Two checks are needed to notice a change, and both happen within a second.
@@ -57,7 +58,7 @@ package final class PolicyWatcher {
     ///   - onChange: called on `loop`.
     package init(
         _ path: String, known: Signature?, interval: TimeAmount = PolicyWatcher.intervalDefault,
-        loop: any EventLoop, thread: NIOThreadPool, log: Logger,
+        loop: SocketLoop, thread: NIOThreadPool, log: Logger,
         read: @escaping @Sendable (String) -> PolicyChange,
         onChange: @escaping (PolicyChange) -> Void
     ) {
@@ -83,7 +84,7 @@ package final class PolicyWatcher {
     package func stop() {
         isStopped = true
         ticking?.cancel()
-        channel?.close(promise: nil)
+        events.take()?.close()
     }
 
     /// Reads the file even if its signature did not change, as the operator requested.
@@ -141,24 +142,11 @@ package final class PolicyWatcher {
             close(descriptor)
             return
         }
-        let bound = NIOLoopBound(self, eventLoop: loop)
-        NIOPipeBootstrap(group: loop)
-            // inotify returns nothing if the buffer is too small for a whole event.
-            .channelOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: 4096))
-            .channelInitializer { channel in
-                channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(
-                        FolderHandler(name) { bound.value.handleWrite() })
-                }
-            }
-            .takingOwnershipOfDescriptor(input: descriptor)
-            .assumeIsolated()
-            .whenComplete { result in
-                switch result {
-                case .success(let channel): bound.value.channel = channel
-                case .failure(let error): bound.value.warnOfPolling("\(error)")
-                }
-            }
+        let reader = FolderEvents(descriptor, of: name, on: loop, onWrite: handleWrite)
+        self.events = reader
+        do {
+            try loop.poller.add(descriptor, for: .readable, owner: reader)
+        } catch { warnOfPolling("\(error)") }
     }
 
     private func warnOfPolling(_ reason: String) {
@@ -170,18 +158,32 @@ package final class PolicyWatcher {
 
 /// Filters inotify events by the name of one file. When another file of the folder is complete,
 /// this one may be half written.
-private final class FolderHandler: ChannelInboundHandler {
-    typealias InboundIn = ByteBuffer
+private final class FolderEvents: DescriptorOwner {
+    private let descriptor: CInt
     private let name: String
-    private let onWrite: () -> Void
+    private let loop: SocketLoop
+    /// `nil` once the descriptor is closed.
+    private var onWrite: (() -> Void)?
 
-    init(_ name: String, _ onWrite: @escaping () -> Void) {
+    init(_ descriptor: CInt, of name: String, on loop: SocketLoop, onWrite: @escaping () -> Void) {
+        self.descriptor = descriptor
         self.name = name
+        self.loop = loop
         self.onWrite = onWrite
     }
 
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        var events = unwrapInboundIn(data)
+    func close() {
+        guard onWrite.take() != nil else { return }
+        loop.poller.remove(descriptor)
+        Glibc.close(descriptor)
+    }
+
+    func handle(_ readiness: Readiness) {
+        var events = ByteBuffer()
+        // inotify returns nothing if the buffer is too small for a whole event.
+        events.writeWithUnsafeMutableBytes(minimumWritableBytes: 4096) {
+            max(0, read(descriptor, $0.baseAddress, $0.count))
+        }
         var isWatchedFile = false
         // inotify(7): the watch, the mask, a cookie, the name's length; then the name, filled with
         // zeros.
@@ -191,6 +193,6 @@ private final class FolderHandler: ChannelInboundHandler {
         {
             if bytes.prefix(while: { $0 != 0 }).elementsEqual(name.utf8) { isWatchedFile = true }
         }
-        if isWatchedFile { onWrite() }
+        if isWatchedFile { onWrite?() }
     }
 }

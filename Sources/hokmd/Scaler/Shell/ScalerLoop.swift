@@ -31,12 +31,12 @@ final class ScalerLoop {
 
     let keeper: RecordKeeper
 
-    private var loop: any EventLoop { hub.eventLoop }
+    private var loop: SocketLoop { hub.eventLoop }
 
     init(
         _ options: ScalerOptions, node: ScalerNode, minutes: MinuteTable, records: ClusterRecords,
         gossip: GossipService,
-        reports: ReportStore, loop: any EventLoop, disk: NIOThreadPool, store: ScalerStore?,
+        reports: ReportStore, loop: SocketLoop, disk: NIOThreadPool, store: ScalerStore?,
         log: Logger, publish: @escaping @Sendable (ScalerStatus) -> Void
     ) throws(TLSError) {
         hub = try LinkHub(
@@ -58,6 +58,7 @@ final class ScalerLoop {
         provisioner = options.ports.provisioner(node.plan)
         hub.carry(reports.queries)
         hub.onEvent = { [unowned self] in handleLinkEvent($0) }
+        hub.onFrame = { [unowned self] in receive($0, $1, on: $2, from: $3) }
     }
 
     func start() {
@@ -139,13 +140,17 @@ final class ScalerLoop {
         case .up(let link): handle(.linkUp(link.node))
         case .incompatible: break
         case .down(let link, _): handle(.linkDown(link.node))
-        case .frame(let type, let payload, let link, let server):
-            do throws(WireError) {
-                let event = try ScalerNode.Event(type, payload.readableBytesSpan, from: server)
-                if let event { handle(event) }
-            } catch {
-                hub.closeMisbehavingLink(link, "\(error)")
-            }
+        }
+    }
+
+    private func receive(
+        _ type: FrameType, _ payload: RawSpan, on link: LinkID, from server: NodeID
+    ) {
+        do throws(WireError) {
+            let event = try ScalerNode.Event(type, payload, from: server)
+            if let event { handle(event) }
+        } catch {
+            hub.closeMisbehavingLink(link, "\(error)")
         }
     }
 

@@ -1,7 +1,7 @@
 package import Gossip
 package import Link
 package import Logging
-package import NIOCore
+internal import NIOCore
 package import NIOPosix
 internal import Policy
 internal import Synchronization
@@ -25,7 +25,7 @@ package final class ScalerService: Sendable {
     /// - Throws: an error if the policy names an unsupported provisioner, or if the state folder
     ///   can't be created.
     package static func start(
-        _ options: ScalerOptions, gossip: GossipService, reports: ReportStore, loop: any EventLoop,
+        _ options: ScalerOptions, gossip: GossipService, reports: ReportStore, loop: SocketLoop,
         disk: NIOThreadPool, log: Logger
     ) async throws -> ScalerService {
         let (store, machine, minutes, loaded) = try await disk.runIfActive {

@@ -11,7 +11,7 @@ import Synchronization
 /// A gateway on a free port of loopback that opens all rooms on one server. The cluster's balancers
 /// can't be used for that: they give a server no room before it has passed its check.
 final class PrivateGateway: Sendable {
-    private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    private let group = SocketLoopGroup(count: 1)
     private let listener = Mutex<PlayerListener?>(nil)
     private let links = Mutex<NIOLoopBound<GatewayLinks>?>(nil)
 

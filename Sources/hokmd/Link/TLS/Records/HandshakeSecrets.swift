@@ -1,7 +1,7 @@
 internal import COpenSSL
 internal import NIOCore
 
-/// Collects the traffic secrets of a server's handshake, so that a `RecordLayer` can continue the
+/// Collects the traffic secrets of a handshake, so that a `RecordLayer` can continue the
 /// connection. OpenSSL gives them out only as lines of its key log.
 struct HandshakeSecrets {
     private let cipher: RecordCipher
@@ -48,6 +48,18 @@ struct HandshakeSecrets {
                 return nil
             }
         }
+        return RecordLayer(cipher: cipher, reading: client, writing: server)
+    }
+
+    /// Does the same for a link. It has no tickets, so OpenSSL has not used the keys yet.
+    ///
+    /// - Parameter output: the output of the handshake's last step. A client's is its Finished.
+    consuming func linkRecordLayer(after ssl: OpaquePointer, output: ByteBuffer) -> RecordLayer? {
+        guard let client, let server, SSL_has_pending(ssl) == 0 else { return nil }
+        guard SSL_is_server(ssl) == 1 else {
+            return RecordLayer(cipher: cipher, reading: server, writing: client)
+        }
+        guard output.readableBytes == 0 else { return nil }
         return RecordLayer(cipher: cipher, reading: client, writing: server)
     }
 

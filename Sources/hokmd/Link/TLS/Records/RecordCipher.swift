@@ -32,62 +32,77 @@ package final class RecordCipher {
         into output: inout ByteBuffer
     ) throws(RecordAlert) {
         precondition(bytes.count <= TLSLoop.recordBytesMax, "a record's plaintext is too long")
-        let (start, before) = (output.writerIndex, output.readableBytes)
-        output.writeMultipleIntegers(
-            Content.data.rawValue, Self.legacyVersion, UInt16(bytes.count + 1 + Self.tagBytes))
-        output.writeBytes(bytes)
-        output.writeInteger(content.rawValue)
-        output.writeRepeatingByte(0, count: Self.tagBytes)
-        let status = output.withUnsafeMutableReadableBytes {
-            hokmd_record_seal(
-                context(for: keys.suite), keys.key, keys.nextNonce(),
-                $0.baseAddress?.advanced(by: before), Int32(bytes.count + 1))
+        let text = bytes.count + 1
+        let length = Self.headerBytes + text + Self.tagBytes
+        let written = output.writeWithUnsafeMutableBytes(minimumWritableBytes: length) { record in
+            record[0] = Content.data.rawValue
+            record.storeBytes(of: Self.legacyVersion, toByteOffset: 1, as: UInt16.self)
+            record.storeBytes(
+                of: UInt16(text + Self.tagBytes).bigEndian, toByteOffset: 3, as: UInt16.self)
+            UnsafeMutableRawBufferPointer(rebasing: record[Self.headerBytes...])
+                .copyMemory(from: bytes)
+            record[Self.headerBytes + bytes.count] = content.rawValue
+            let status = hokmd_record_seal(
+                context(for: keys.suite), keys.key, keys.nextNonce(), record.baseAddress,
+                Int32(text))
+            return status == 1 ? length : 0
         }
-        guard status != 1 else { return }
-        output.moveWriterIndex(to: start)
-        throw .internalError
+        guard written > 0 else { throw .internalError }
     }
 
-    /// Removes the first record from `input` and appends its content to `plaintext`. When it throws,
-    /// it has appended nothing.
+    /// Removes the first record from `input` and decrypts it in place.
     ///
     /// - Returns: `nil` if the record is not complete yet.
+    func open(
+        _ input: inout UnsafeMutableRawBufferPointer, keys: TrafficKeys
+    ) throws(RecordAlert) -> (Content, plaintext: UnsafeRawBufferPointer)? {
+        guard input.count >= Self.headerBytes, let record = input.baseAddress else { return nil }
+        let length = Int(input[3]) << 8 | Int(input[4])
+        guard input[0] == Content.data.rawValue else { throw .unexpectedMessage }
+        guard length <= Self.bodyBytesMax else { throw .recordOverflow }
+        guard length > Self.tagBytes else { throw .badRecordMAC }
+        guard input.count >= Self.headerBytes + length else { return nil }
+        input = UnsafeMutableRawBufferPointer(rebasing: input[(Self.headerBytes + length)...])
+        let text = UnsafeRawBufferPointer(
+            start: record + Self.headerBytes, count: length - Self.tagBytes)
+        let status = hokmd_record_open(
+            context(for: keys.suite), keys.key, keys.nextNonce(), record, Int32(text.count))
+        guard status == 1 else { throw .badRecordMAC }
+        // The content type is the last byte before the padding.
+        guard let end = text.lastIndex(where: { $0 != 0 }),
+            let content = Content(rawValue: text[end])
+        else { throw .unexpectedMessage }
+        return (content, UnsafeRawBufferPointer(rebasing: text[..<end]))
+    }
+
+    /// Does the same with buffers: the content is appended to `plaintext`.
     package func open(
         _ input: inout ByteBuffer, keys: TrafficKeys, into plaintext: inout ByteBuffer
     ) throws(RecordAlert) -> Content? {
-        guard let (type, _, length) = input.peekMultipleIntegers(as: (UInt8, UInt16, UInt16).self)
-        else { return nil }
-        guard type == Content.data.rawValue else { throw .unexpectedMessage }
-        guard length <= Self.bodyBytesMax else { throw .recordOverflow }
-        guard length > Self.tagBytes else { throw .badRecordMAC }
-        guard let record = input.readSlice(length: Self.headerBytes + Int(length)) else {
-            return nil
+        try input.consumeInPlace { rest throws(RecordAlert) in
+            guard let (content, bytes) = try open(&rest, keys: keys) else { return nil }
+            plaintext.writeBytes(bytes)
+            return content
         }
-        let count = Int(length) - Self.tagBytes
-        var result = Result<Content, RecordAlert>.failure(.badRecordMAC)
-        plaintext.writeWithUnsafeMutableBytes(minimumWritableBytes: count) { target in
-            let status = record.withUnsafeReadableBytes {
-                hokmd_record_open(
-                    context(for: keys.suite), keys.key, keys.nextNonce(), $0.baseAddress,
-                    Int32(count), target.baseAddress)
-            }
-            guard status == 1 else { return 0 }
-            // The content type is the last byte before the padding.
-            guard let end = target[..<count].lastIndex(where: { $0 != 0 }),
-                let content = Content(rawValue: target[end])
-            else {
-                result = .failure(.unexpectedMessage)
-                return 0
-            }
-            result = .success(content)
-            return end
-        }
-        return try result.get()
     }
 
     private func context(for suite: RecordSuite) -> OpaquePointer? {
         let index = Int(suite.rawValue - RecordSuite.aes128.rawValue)
         if contexts[index] == nil { contexts[index] = hokmd_record_context(suite.cipher) }
         return contexts[index]
+    }
+}
+
+extension ByteBuffer {
+    /// Lends the readable bytes to `body`, and skips those that it removes from their start.
+    mutating func consumeInPlace<Value>(
+        _ body: (inout UnsafeMutableRawBufferPointer) throws(RecordAlert) -> Value
+    ) throws(RecordAlert) -> Value {
+        let result = readWithUnsafeMutableReadableBytes { all in
+            var rest = all
+            let result = Result { () throws(RecordAlert) in try body(&rest) }
+            return (all.count - rest.count, result)
+        }
+        return try result.get()
     }
 }

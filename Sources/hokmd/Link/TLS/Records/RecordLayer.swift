@@ -1,6 +1,7 @@
+internal import Core
 package import NIOCore
 
-/// The server's side of a TLS 1.3 connection after its handshake: data, alerts and KeyUpdate
+/// One side of a TLS 1.3 connection after its handshake: data, alerts and KeyUpdate
 /// (docs/decisions/tls-records.md).
 package struct RecordLayer {
     private let cipher: RecordCipher
@@ -26,47 +27,72 @@ package struct RecordLayer {
         self.writing = writing
     }
 
-    /// Handles the first record of `input`. Do not call it again after an end or a failure.
+    /// What a received record means for the connection's user.
+    enum Record {
+        case data(UnsafeRawBufferPointer)
+        case nothing
+        case ended
+        case failed(TLSError)
+    }
+
+    /// Removes the first record from `input` and decrypts it in place. Do not call it again after an
+    /// end, a failure or an error.
+    ///
+    /// - Returns: `nil` if the record is not complete yet.
+    /// - Throws: the alert for a peer that broke the protocol; pass it to `end`.
+    mutating func open(_ input: inout UnsafeMutableRawBufferPointer) throws(RecordAlert) -> Record?
+    {
+        guard let (content, bytes) = try cipher.open(&input, keys: reading) else { return nil }
+        recordsWithoutData = content == .data && !bytes.isEmpty ? 0 : recordsWithoutData + 1
+        guard recordsWithoutData <= Self.recordsWithoutDataMax,
+            keyUpdate.isEmpty || content == .handshake
+        else { throw .unexpectedMessage }
+        switch content {
+        case .data: return bytes.isEmpty ? .nothing : .data(bytes)
+        case .alert: return try handle(alert: Array(bytes))
+        case .handshake:
+            try handle(handshake: Array(bytes))
+            return .nothing
+        }
+    }
+
+    /// Does the same with buffers.
     ///
     /// - Parameter output: gets the alert if the peer broke the protocol.
     package mutating func read(
         _ input: inout ByteBuffer, into plaintext: inout ByteBuffer, output: inout ByteBuffer
     ) -> TLSReading {
-        let start = plaintext.writerIndex
+        guard input.readableBytes > 0 else { return .wantsInput }
         do throws(RecordAlert) {
-            guard let content = try cipher.open(&input, keys: reading, into: &plaintext) else {
-                return .wantsInput
+            return try input.consumeInPlace { rest throws(RecordAlert) in
+                switch try open(&rest) {
+                case nil: return .wantsInput
+                case .ended: return .ended
+                case .failed(let error): return .failed(error)
+                case .nothing: return .read
+                case .data(let bytes):
+                    plaintext.writeBytes(bytes)
+                    return .read
+                }
             }
-            let count = plaintext.writerIndex - start
-            recordsWithoutData = content == .data && count > 0 ? 0 : recordsWithoutData + 1
-            guard recordsWithoutData <= Self.recordsWithoutDataMax,
-                keyUpdate.isEmpty || content == .handshake
-            else { throw .unexpectedMessage }
-            if content == .data { return .read }
-            let message = plaintext.getBytes(at: start, length: count) ?? []
-            plaintext.moveWriterIndex(to: start)
-            if content == .alert { return try handle(alert: message) }
-            try handle(handshake: message)
-            return .read
         } catch {
-            plaintext.moveWriterIndex(to: start)
             end(with: error, output: &output)
             return .failed(.connection(error.reason))
         }
     }
 
-    private mutating func handle(alert: [UInt8]) throws(RecordAlert) -> TLSReading {
+    private mutating func handle(alert: [UInt8]) throws(RecordAlert) -> Record {
         guard alert.count == 2 else { throw alert.isEmpty ? .unexpectedMessage : .decodeError }
         switch RecordAlert(rawValue: alert[1]) {
         case .closeNotify: return .ended
-        case .userCanceled: return .read
+        case .userCanceled: return .nothing
         default:
             writing = nil
             return .failed(.connection("the peer sent alert \(alert[1])"))
         }
     }
 
-    /// A client may send no other handshake message than KeyUpdate, and it must end its record.
+    /// The peer may send no other handshake message than KeyUpdate, and it must end its record.
     private mutating func handle(handshake part: [UInt8]) throws(RecordAlert) {
         let head = Self.keyUpdateHead
         keyUpdate += part
@@ -84,6 +110,18 @@ package struct RecordLayer {
     package mutating func write(
         _ bytes: UnsafeRawBufferPointer, output: inout ByteBuffer
     ) throws(RecordAlert) {
+        do {
+            try seal(bytes, output: &output)
+        } catch {
+            // The keys may be half updated.
+            writing = nil
+            throw error
+        }
+    }
+
+    private mutating func seal(_ bytes: UnsafeRawBufferPointer, output: inout ByteBuffer)
+        throws(RecordAlert)
+    {
         guard let writing else { throw .closeNotify }
         for start in stride(from: 0, to: bytes.count, by: TLSLoop.recordBytesMax) {
             if owesKeyUpdate || writing.sequence >= Self.recordsPerKeyMax {
@@ -112,5 +150,47 @@ package struct RecordLayer {
             try cipher.seal(
                 UnsafeRawBufferPointer(bytes), as: content, keys: writing, into: &output)
         }
+    }
+}
+
+// MARK: - Passing the connection to another process
+
+extension RecordLayer {
+    static let encodedBytesMax = 160
+
+    /// The whole state, with its secrets. If another layer continues from it, this one must not
+    /// send again: both would use the same nonces.
+    func encode() -> [UInt8]? {
+        guard let writing else { return nil }
+        // With all memory reserved, no growing array leaves a copy behind.
+        var writer = WireWriter(reserving: Self.encodedBytesMax)
+        writer.fixed(reading.suite.rawValue)
+        for keys in [reading, writing] {
+            writer.raw(keys.secret)
+            writer.fixed(keys.sequence)
+        }
+        writer.bytes(keyUpdate)
+        writer.count(owesKeyUpdate ? 1 : 0)
+        return writer.bytes
+    }
+
+    init(decoding bytes: RawSpan, cipher: RecordCipher) throws(WireError) {
+        var reader = WireReader(bytes)
+        guard let suite = RecordSuite(rawValue: try reader.fixed()) else { throw .badValue }
+        var keys: [TrafficKeys] = []
+        for _ in 0..<2 {
+            let range = reader.position..<reader.position + suite.secretBytes
+            try reader.skip(range.count)
+            let sequence: UInt64 = try reader.fixed()
+            let made = bytes.extracting(range).withUnsafeBytes {
+                try? TrafficKeys(suite: suite, secret: $0, sequence: sequence)
+            }
+            guard let made, sequence <= Int64.max else { throw .badValue }
+            keys.append(made)
+        }
+        self.init(cipher: cipher, reading: keys[0], writing: keys[1])
+        keyUpdate = try reader.bytes(max: Self.keyUpdateHead.count)
+        owesKeyUpdate = try reader.count(max: 1) == 1
+        try reader.finish()
     }
 }

@@ -34,16 +34,17 @@ package final class TrafficKeys {
         memory.deallocate()
     }
 
+    var secret: UnsafeRawBufferPointer { .init(start: memory, count: suite.secretBytes) }
     var key: UnsafePointer<UInt8> { UnsafePointer(memory + Offset.key) }
 
     /// Counts a record and returns its nonce, which is valid until the next call.
     func nextNonce() -> UnsafePointer<UInt8> {
-        for index in 0..<Self.nonceBytes {
-            let counted = UInt8(truncatingIfNeeded: sequence >> (8 * (Self.nonceBytes - 1 - index)))
-            memory[Offset.nonce + index] = memory[Offset.vector + index] ^ counted
-        }
+        let (vector, nonce) = (memory + Offset.vector, memory + Offset.nonce)
+        nonce.update(from: vector, count: 4)
+        let tail = UnsafeRawPointer(vector + 4).loadUnaligned(as: UInt64.self) ^ sequence.bigEndian
+        UnsafeMutableRawPointer(nonce + 4).storeBytes(of: tail, as: UInt64.self)
         sequence += 1
-        return UnsafePointer(memory + Offset.nonce)
+        return UnsafePointer(nonce)
     }
 
     /// Replaces the secret by its successor, after a KeyUpdate.

@@ -1,0 +1,91 @@
+internal import CEpoll
+internal import Glibc
+internal import Gossip
+package import NIOCore
+
+/// Accepts TCP connections on a `SocketLoop`. Used on that loop only.
+package final class SocketListener: DescriptorOwner {
+    package let descriptor: CInt
+    package let address: SocketAddress?
+    private let loop: SocketLoop
+    /// `nil` once the listener is closed.
+    private var accept: ((StreamSocket, SocketAddress) -> Void)?
+    private var isPaused = false
+
+    /// So many connections are accepted in one turn. More would delay the established ones.
+    private static let burstMax = 16
+    /// Without free descriptors or memory, the socket stays readable and the loop would spin.
+    private static let retryInterval = TimeAmount.milliseconds(100)
+
+    /// Takes a socket that is bound or listens already. It is closed if this throws.
+    ///
+    /// - Parameters:
+    ///   - unsentBytesMax: a connection takes no more data while so many bytes are unsent.
+    ///   - accept: must give the socket a reader, or close it.
+    package init(
+        adopting descriptor: CInt, on loop: SocketLoop, unsentBytesMax: Int? = nil,
+        accept: @escaping (StreamSocket, _ peer: SocketAddress) -> Void
+    ) throws(IOError) {
+        self.descriptor = descriptor
+        self.loop = loop
+        self.accept = accept
+        address = .local(of: descriptor)
+        // Connections inherit these options.
+        setTCPOption(TCP_NODELAY, 1, of: descriptor)
+        if let unsentBytesMax { setTCPOption(TCP_NOTSENT_LOWAT, unsentBytesMax, of: descriptor) }
+        do throws(IOError) {
+            guard listen(descriptor, BoundSocket.acceptQueueMax) == 0 else {
+                throw IOError(errnoCode: errno, reason: "listen")
+            }
+            try loop.poller.add(descriptor, for: .readable, owner: self)
+        } catch {
+            close()
+            throw error
+        }
+    }
+
+    package func handle(_ readiness: Readiness) {
+        for _ in 0..<Self.burstMax {
+            guard !isPaused, let accept else { return }
+            var accepted: CInt = -1
+            let peer = SocketAddress { address, _ in
+                accepted = hokmd_accept(descriptor, address)
+                return accepted
+            }
+            guard let peer else { return acceptFailed(errno) }
+            if let socket = try? StreamSocket(accepted, on: loop) { accept(socket, peer) }
+        }
+    }
+
+    private func acceptFailed(_ code: CInt) {
+        guard [EMFILE, ENFILE, ENOBUFS, ENOMEM].contains(code) else { return }
+        loop.poller.change(descriptor, to: [])
+        loop.assumeIsolated().scheduleTask(in: Self.retryInterval) { self.updateInterest() }
+    }
+
+    /// Leaves new connections in the kernel's queue until `resume`.
+    package func pause() {
+        isPaused = true
+        updateInterest()
+    }
+
+    package func resume() {
+        isPaused = false
+        updateInterest()
+    }
+
+    private func updateInterest() {
+        if accept != nil { loop.poller.change(descriptor, to: isPaused ? [] : .readable) }
+    }
+
+    package func close() {
+        guard accept.take() != nil else { return }
+        loop.poller.remove(descriptor)
+        Glibc.close(descriptor)
+    }
+}
+
+func setTCPOption(_ option: CInt, _ value: Int, of descriptor: CInt) {
+    var value = CInt(clamping: value)
+    setsockopt(descriptor, CInt(IPPROTO_TCP), option, &value, socklen_t(MemoryLayout<CInt>.size))
+}

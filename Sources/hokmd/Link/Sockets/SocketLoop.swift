@@ -1,0 +1,135 @@
+internal import CEpoll
+public import Dispatch
+internal import Glibc
+internal import Gossip
+public import NIOCore
+internal import Synchronization
+
+/// Collects output during a turn of its event loop and writes it at the end.
+package protocol Flushable: AnyObject {
+    func flush()
+}
+
+/// The event loop of players' sockets, links and rooms: a thread that waits in epoll
+/// (docs/decisions/event-loop.md).
+///
+/// A turn reads the sockets that are ready, runs timers and tasks, and writes what they produced.
+/// So a single message leaves at once, and the messages of a busy turn leave together.
+///
+/// NIO's futures and timers work on it. NIO's bootstraps do not.
+public final class SocketLoop: EventLoop, @unchecked Sendable {
+    // `@unchecked` is safe: other threads use only `tasks` and `thread`.
+    package let poller = Poller()
+    let buffers = SocketBuffers()
+    let meter = TrafficMeter()
+    private let tasks = LoopTasks()
+    private let timers = LoopTimers()
+    private let thread = Atomic<pthread_t>(0)
+    private var unflushed: [any Flushable] = []
+    /// Not empty once the loop is to end.
+    private var whenEnded: [() -> Void] = []
+
+    /// Starts the thread.
+    public init() {
+        do {
+            try poller.add(tasks.descriptor, for: .readable, owner: tasks)
+            try poller.add(timers.descriptor, for: .readable, owner: timers)
+        } catch { fatalError("cannot create an event loop: \(error)") }
+        var handle = pthread_t()
+        let status = pthread_create(
+            &handle, nil,
+            { loop in
+                if let loop { Unmanaged<SocketLoop>.fromOpaque(loop).takeRetainedValue().run() }
+                return nil
+            }, Unmanaged.passRetained(self).toOpaque())
+        guard status == 0 else { fatalError("cannot start a thread: error \(status)") }
+        pthread_detach(handle)
+    }
+
+    private func run() {
+        hokmd_name_thread("hokmd-loop")
+        thread.store(pthread_self(), ordering: .relaxed)
+        while whenEnded.isEmpty {
+            poller.poll(waits: tasks.isEmpty)
+            if timers.isDue { timers.run() }
+            if !tasks.isEmpty { tasks.run() }
+            flush()
+        }
+        repeat {
+            poller.closeAll()
+            tasks.run()
+            flush()
+        } while !tasks.endIfEmpty()
+        // A later thread may get the same ID.
+        thread.store(0, ordering: .relaxed)
+        for callback in whenEnded { callback() }
+    }
+
+    /// Runs a task on the loop and waits for it. Returns at once if the loop has ended.
+    package func runUnlessEnded(_ task: @escaping @Sendable () -> Void) async {
+        await withCheckedContinuation { continuation in
+            let work: LoopTasks.Work = { continuation.resume(returning: task()) }
+            if !tasks.add(work, wakes: true) { continuation.resume() }
+        }
+    }
+
+    /// Calls `flush` at the end of this turn, once for each call of this method.
+    package func flushLater(_ writer: any Flushable) { unflushed.append(writer) }
+
+    private func flush() {
+        // The list may grow meanwhile: the sessions' frames go to a link, which then is flushed too.
+        var index = 0
+        while index < unflushed.count {
+            let writer = unflushed[index]
+            writer.flush()
+            index += 1
+        }
+        unflushed.removeAll(keepingCapacity: true)
+    }
+}
+
+// MARK: - NIO's interface
+
+extension SocketLoop {
+    public var inEventLoop: Bool { thread.load(ordering: .relaxed) == pthread_self() }
+
+    public var now: NIODeadline { .now() }
+
+    public func execute(_ task: @escaping @Sendable () -> Void) {
+        guard !tasks.add(task, wakes: !inEventLoop) else { return }
+        let message = "ERROR: Cannot schedule tasks on an EventLoop that has already shut down.\n"
+        write(STDERR_FILENO, message, message.utf8.count)
+    }
+
+    @discardableResult
+    public func scheduleTask<T>(
+        deadline: NIODeadline, _ task: @escaping @Sendable () throws -> T
+    ) -> Scheduled<T> {
+        let promise = makePromise(of: T.self)
+        let timer = LoopTimers.Timer { error in
+            if let error { return promise.fail(error) }
+            promise.assumeIsolated().completeWith(Result(catching: task))
+        }
+        if inEventLoop {
+            timers.add(timer, at: deadline)
+        } else {
+            execute { self.timers.add(timer, at: deadline) }
+        }
+        return Scheduled(promise: promise) { timer.complete(.cancelled) }
+    }
+
+    @discardableResult
+    public func scheduleTask<T>(
+        in delay: TimeAmount, _ task: @escaping @Sendable () throws -> T
+    ) -> Scheduled<T> {
+        scheduleTask(deadline: now + delay, task)
+    }
+
+    /// Closes all sockets, fails all timers, runs the remaining tasks and ends the thread.
+    public func shutdownGracefully(
+        queue: DispatchQueue, _ callback: @escaping @Sendable ((any Error)?) -> Void
+    ) {
+        let done: @Sendable () -> Void = { queue.async { callback(nil) } }
+        if !tasks.add({ self.whenEnded.append(done) }, wakes: true) { done() }
+    }
+}

@@ -69,6 +69,21 @@ import Testing
         #expect(fixture.servers == ["3.0 active": 3] && fixture.status?.from == "2.0")
     }
 
+    @Test(arguments: [ClusterState.Server.State.warming, .draining])
+    func `a server whose role reaches the view late has not crashed`(
+        state: ClusterState.Server.State
+    ) throws {
+        var fixture = try RolloutFixture()
+        fixture.order("start", "canary")
+        fixture.scaler.change("auto-4") {
+            ($0.state, $0.role, $0.isViewAtOdds) = (state, nil, true)
+        }
+        fixture.run(2)
+        fixture.scaler.change("auto-4") { ($0.state, $0.isViewAtOdds) = (.ready, false) }
+        #expect(fixture.scaler.takeActions() == ["launch:auto-4"])
+        try fixture.run(until: .completed)
+    }
+
     @Test func `a version that slows the old servers down too is found`() throws {
         var fixture = try RolloutFixture()
         fixture.order("start")

@@ -74,6 +74,9 @@ extension ClusterState.Server {
             isInView: inView != nil && !isEmptied, rooms: rooms,
             isCombined: member.metadata.modes != .server,
             share: load.map { Double($0.capacity) * Double($0.weight) })
+        isViewAtOdds =
+            (state == .warming || state == .draining) && metadata.state == .ready
+            && inView?.instance == member.incarnation.instance
         role = load?.role ?? (metadata.isOnStandby ? .standby : nil)
         if let role {
             isRoleInEffect = inView.map { role.isInEffect(for: $0, metadata: metadata) } ?? false

@@ -31,6 +31,8 @@ package struct ClusterState: Equatable, Sendable {
         package var role: ServerRole?
         /// Whether the view has followed that role.
         package var isRoleInEffect = true
+        /// Whether the view lists it as warming or draining, although it announces that it is ready.
+        var isViewAtOdds = false
 
         package init(
             name: String, version: String, state: State, isInView: Bool, rooms: Int? = nil,

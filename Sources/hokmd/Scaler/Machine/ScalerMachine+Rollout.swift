@@ -159,6 +159,21 @@ extension ScalerMachine {
 
     // MARK: Roles
 
+    /// Gossip, the view and the load reports show a new role in any order. In between, a ready server
+    /// would seem to have restarted, which counts as a crash, or to drain.
+    func allowingForRoleChanges(_ cluster: ClusterState) -> ClusterState {
+        guard state.rollouts.latest != nil else { return cluster }
+        var result = cluster
+        for (place, var server) in cluster.servers.enumerated() where server.isViewAtOdds {
+            guard let index = index(of: InstanceID(server.name)),
+                state.instances[index].phase == .ready
+            else { continue }
+            (server.state, server.isInView, server.isRoleInEffect) = (.ready, true, false)
+            result.servers[place] = server
+        }
+        return result
+    }
+
     /// Whether a server must join without taking rooms.
     func startsOnStandby(_ instance: Instance) -> Bool {
         guard let rollout = state.rollouts.active, let share = rollout.share else { return false }

@@ -108,6 +108,7 @@ package struct ScalerMachine: Sendable {
     }
 
     package mutating func update(_ cluster: ClusterState) {
+        let cluster = allowingForRoleChanges(cluster)
         self.cluster = cluster
         members = Dictionary(
             cluster.servers.map { ($0.name, $0) }, uniquingKeysWith: { one, _ in one })

@@ -75,7 +75,8 @@ package struct RolloutStatus: Equatable, Sendable {
             let rest =
                 left <= .zero && requests > 0
                 ? counted(requests, "request") : seconds(left)
-            return "\(version) gets \(part), and is compared for another \(rest)."
+            return
+                "\(version) \(step.share == nil ? "runs on" : "gets") \(part), and is compared for another \(rest)."
         case .replacing: return "Old servers hand their rooms to \(version)."
         case .holding:
             let left = seconds(step.policy.keepOld - (step.now - rollout.since))

@@ -25,10 +25,7 @@ struct ServerSet {
 
     /// Whether the view has this role for each server that can follow one.
     func has(_ role: ServerRole) -> Bool {
-        servers.allSatisfy { server in
-            guard let own = server.role else { return role == .active || !server.followsRoles }
-            return own == role && server.isRoleInEffect
-        }
+        servers.allSatisfy { !$0.followsRoles || $0.role ?? .active == role && $0.isRoleInEffect }
     }
 }
 

@@ -82,6 +82,7 @@ upgrades:
 	$(if $(RELEASED_PACKAGES),Tests/Upgrade/run $(or $(BINARY),.build/debug/hokmd) $(RELEASED_PACKAGES),\
 		@echo 'upgrades: no package of an earlier release in RELEASED_PACKAGES, nothing was tested')
 	Tests/Upgrade/rolling --players 16 $(or $(BINARY),.build/debug/hokmd) $(RELEASED_PACKAGES)
+	Tests/Upgrade/rollouts $(or $(BINARY),.build/debug/hokmd)
 	Tests/Upgrade/incompatible $(or $(BINARY),.build/debug/hokmd)
 	Tests/Upgrade/admin $(or $(BINARY),.build/debug/hokmd) $(RELEASED_PACKAGES)
 	Tests/Upgrade/placement $(or $(BINARY),.build/debug/hokmd) $(RELEASED_PACKAGES)

@@ -15,6 +15,8 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any, Protocol
 
+from rollouts import switch_and_go_back
+
 PLAYERS = 40
 WAIT_SECONDS = 300
 
@@ -22,6 +24,9 @@ WAIT_SECONDS = 300
 class Orchestrator(Protocol):
     def deploy(self, servers: int) -> None:
         """Starts balancers and scaler, or replaces them one by one, with a policy of so many servers."""
+
+    def upgrade(self, image: str) -> None:
+        """Makes this the image of the two servers, without stopping one."""
 
     def stop_server(self, name: str) -> None:
         """Stops a server behind the scaler's back, as the reclaim of a machine does."""
@@ -128,6 +133,7 @@ class Lifecycle:
             self.settle("the reclaim of a server", servers=3, gone=[self.nodes["auto-1"]])
             self.orchestrator.deploy(servers=2)
             self.settle("a rolling deployment that removes a server", servers=2, gone=self.voters())
+            self.roll_out()
         self.orchestrator.kill(self.voters())
         self.settle("the loss of balancers and scaler", servers=2, gone=self.voters())
         everything = list(self.nodes.values())
@@ -136,6 +142,23 @@ class Lifecycle:
         with self.players():
             self.orchestrator.kill(server := [self.nodes[min(self.nodes)]])
             self.settle("the crash of a server", servers=2, gone=server)
+
+    def roll_out(self) -> None:
+        def hokmd(words: str) -> str:
+            return run("docker", "exec", self.voters()[0], "hokmd", *words.split())
+
+        def images() -> list[str]:
+            servers = set(containers()) - {self.load, *self.voters()}
+            return run("docker", "inspect", "--format", "{{.Config.Image}}", *servers).split()
+
+        for tag in "green", "next":
+            run("docker", "tag", self.image, f"hokmd:{tag}")
+        switch_and_go_back("green", hokmd, images, wait)
+        self.settle("a blue-green release and its undo", servers=2, gone=[])
+        self.orchestrator.upgrade("hokmd:next")
+        self.settle("a new image", servers=2, gone=list(set(self.nodes.values()) - set(self.voters())))
+        hokmd("rollout status --wait")
+        assert images() == ["hokmd:next"] * 2, images()
 
     def voters(self) -> list[str]:
         return [container for name, container in self.nodes.items() if not name.startswith("auto-")]

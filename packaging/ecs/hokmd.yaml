@@ -168,13 +168,16 @@ Resources:
             Statement:
               - Effect: Allow
                 Action: ecs:RunTask
-                Resource: !Sub arn:${AWS::Partition}:ecs:${AWS::Region}:${AWS::AccountId}:task-definition/${AWS::StackName}-server:*
+                Resource: !Sub arn:${AWS::Partition}:ecs:${AWS::Region}:${AWS::AccountId}:task-definition/${AWS::StackName}-server*
                 Condition: {ArnEquals: {"ecs:cluster": !GetAtt Cluster.Arn}}
               - Effect: Allow
                 Action: ["ecs:ListTasks", "ecs:DescribeTasks", "ecs:StopTask"]
                 Resource: "*"
                 Condition: {ArnEquals: {"ecs:cluster": !GetAtt Cluster.Arn}}
-              - {Effect: Allow, Action: "ecs:TagResource", Resource: "*", Condition: {StringEquals: {"ecs:CreateAction": RunTask}}}
+              - {Effect: Allow, Action: "ecs:DescribeTaskDefinition", Resource: "*"}
+              - {Effect: Allow, Action: "ecs:RegisterTaskDefinition", # A rollout copies the servers' definition.
+                 Resource: !Sub "arn:${AWS::Partition}:ecs:${AWS::Region}:${AWS::AccountId}:task-definition/${AWS::StackName}-server-v-*"}
+              - {Effect: Allow, Action: "ecs:TagResource", Resource: "*", Condition: {StringEquals: {"ecs:CreateAction": [RunTask, RegisterTaskDefinition]}}}
               - {Effect: Allow, Action: "iam:PassRole", Resource: !GetAtt ExecutionRole.Arn}
 
   # Nodes. The scaler sets a server's name, its zone and the addresses to join.
@@ -281,6 +284,7 @@ Resources:
                     forecast: {metric: players, quantile: 0.9993, quantileIn: 0.995, speaksAfter: 2h},
                     lead: {out: start, in: 20m}, cushion: 0%, band: 0%, hold: 1m, settle: 35m,
                     floor: {buffer: {of: players, free: "max(2%, 20)"}}, fallback: buffer}
+                rollout: {strategy: rolling} # A new Image replaces the servers too.
                 provisioner:
                   type: ecs
                   cluster: ${Cluster}

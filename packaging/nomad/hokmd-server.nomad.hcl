@@ -5,6 +5,11 @@ variable "image" {
   type        = string
 }
 
+locals {
+  repository = regex_replace(var.image, ":[^:/]+$", "")
+  tag        = local.repository == var.image ? "latest" : regex_replace(var.image, "^.*:", "")
+}
+
 job "hokmd-server" {
   namespace = "hokmd"
   type      = "batch"
@@ -12,6 +17,12 @@ job "hokmd-server" {
   parameterized {
     payload       = "forbidden"
     meta_required = ["name", "cluster", "join"]
+    meta_optional = ["version", "options"]
+  }
+
+  # The default. In a rollout, the scaler dispatches the job with another tag.
+  meta {
+    version = local.tag
   }
 
   group "server" {
@@ -37,7 +48,7 @@ job "hokmd-server" {
       kill_timeout = "75s"
 
       config {
-        image           = var.image
+        image           = "${local.repository}:${NOMAD_META_version}"
         args            = ["--mode", "server"]
         network_mode    = "host"
         readonly_rootfs = true
@@ -53,6 +64,13 @@ job "hokmd-server" {
         HOKMD_LINK     = "${NOMAD_ADDR_link}"
         HOKMD_ADMIN    = "127.0.0.1:${NOMAD_PORT_admin}"
         HOKMD_KEY_FILE = "/secrets/cluster.key"
+      }
+
+      # Further variables from the scaler, as in "A=1 B=2".
+      template {
+        data        = "{{ env \"NOMAD_META_options\" | replaceAll \" \" \"\\n\" }}\n"
+        destination = "local/options.env"
+        env         = true
       }
 
       # Each client is a zone, so that a room's copy lives on another machine.

@@ -55,6 +55,7 @@ locals {
         forecast: {metric: players, quantile: 0.9993, quantileIn: 0.995, speaksAfter: 2h},
         lead: {out: start, in: 20m}, cushion: 0%, band: 0%, hold: 1m, settle: 35m,
         floor: {buffer: {of: players, free: "max(2%, 20)"}}, fallback: buffer}
+    rollout: {strategy: rolling} # A new image in the servers' job replaces the servers.
     provisioner: {type: nomad, job: hokmd-server, endpoint: "unix:///secrets/api.sock"}
   EOT
 }

@@ -9,6 +9,7 @@ from pathlib import Path
 
 from project import (
     crash, documented, edit, is_settled, logs, prepare, prometheus, servers, shell, status, wait_until)
+from rollouts import switch_and_go_back
 
 PORTS = (8443, 8444)
 PLAYERS = 40
@@ -81,6 +82,14 @@ def kill_server() -> None:
     wait_until("the killed server is replaced", lambda: victim not in servers() and is_settled(2))
 
 
+def roll_out(image: str) -> None:
+    shell(f"docker tag {image} hokmd:green")
+    switch_and_go_back(
+        "green", lambda words: shell(f"docker compose exec -T balancer-1 hokmd {words}"),
+        lambda: shell("docker ps --filter label=hokmd.instance --format '{{.Image}}'").split(), wait_until)
+    wait_for_servers(2)
+
+
 def kill_balancer() -> None:
     name = "hokmd-balancer-1-1"
     crash(name)
@@ -144,6 +153,7 @@ def main(work: Path, archive: str, tools: str, *flags: str) -> None:
         scale()
         if "--brief" not in flags:
             kill_server()
+            roll_out(image)
     if "--brief" not in flags:
         # A player's socket ends at most twice: when its balancer is killed, and when it is replaced.
         with players(image, closed_max=PLAYERS):

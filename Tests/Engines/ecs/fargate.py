@@ -23,6 +23,8 @@ from moto.server import ThreadedMotoServer
 from lifecycle import Lifecycle, containers, is_ready, load_image, run, status, wait
 from template import REGION, STACK, Template
 
+ECS = ecs_backends[DEFAULT_ACCOUNT_ID][REGION]
+
 
 class Fargate:
     def __init__(self, image: str) -> None:
@@ -60,12 +62,15 @@ class Fargate:
         recipe = self.template.properties("ClusterKey")["GenerateSecretString"]
         values["ClusterKey"] = self.client("secretsmanager").get_random_password(**recipe)["RandomPassword"]
         ecs.create_cluster(clusterName=STACK)
+        self.register_server_task()
+
+    def register_server_task(self) -> None:
         container = self.template.container("ServerTask")
-        values["ServerTask"] = ecs.register_task_definition(
+        self.template.values["ServerTask"] = ECS.register_task_definition(
             family=self.template.properties("ServerTask")["Family"],
-            networkMode="awsvpc",
-            containerDefinitions=[{key.lower(): container[key] for key in ("Name", "Image", "Memory")}],
-        )["taskDefinition"]["taskDefinitionArn"]
+            network_mode="awsvpc",
+            container_definitions=[{key.lower(): container[key] for key in ("Name", "Image", "Memory")}],
+        ).arn
 
     def assume_role(self) -> dict[str, str]:
         iam, role = self.client("iam"), self.template.properties("ScalerRole")
@@ -94,7 +99,7 @@ class Fargate:
         else:
             raise AssertionError("moto accepts a wrong signature")
 
-    def start(self, task: str, overrides: dict[str, str]) -> tuple[str, str]:
+    def start(self, task: str, overrides: dict[str, str], image: str = "") -> tuple[str, str]:
         """Returns the container and its address. As on Fargate, each task has a new address."""
         container, address = self.template.container(task), next(self.addresses)
         secrets = {each["Name"]: each["ValueFrom"] for each in container["Secrets"]}
@@ -110,20 +115,22 @@ class Fargate:
         flags += [f"--env={name}={value}" for name, value in variables.items()]
         flags += [f"--volume=efs:{each['ContainerPath']}" for each in container.get("MountPoints", [])]
         program, *arguments = container["EntryPoint"] + container["Command"]
-        return run("docker", "run", *flags, "--entrypoint", program, container["Image"], *arguments)[:12], address
+        image = image or container["Image"]
+        return run("docker", "run", *flags, "--entrypoint", program, image, *arguments)[:12], address
 
     def run_servers(self) -> None:
         """Keeps containers and moto's tasks in step."""
         started: dict[str, str] = {}
         while True:
             running = containers()
-            for arn, task in list(ecs_backends[DEFAULT_ACCOUNT_ID][REGION].tasks.get(STACK, {}).items()):
+            for arn, task in list(ECS.tasks.get(STACK, {}).items()):
                 if arn not in started:
                     override = task.overrides["containerOverrides"][0]
                     assert override["name"] == self.template.container("ServerTask")["Name"]
                     variables = {each["name"]: each["value"] for each in override["environment"]}
                     assert variables["HOKMD_NAME"] not in self.servers, "a server was launched twice"
-                    started[arn] = self.servers[variables["HOKMD_NAME"]] = self.start("ServerTask", variables)[0]
+                    image = ECS.describe_task_definition(task.task_definition_arn).container_definitions[0]["image"]
+                    started[arn] = self.servers[variables["HOKMD_NAME"]] = self.start("ServerTask", variables, image)[0]
                 elif started[arn] not in running:
                     task.last_status = task.desired_status = "STOPPED"
                 elif task.desired_status == "STOPPED":
@@ -156,6 +163,11 @@ class Fargate:
             self.stop(old)
             self.wait_until_healthy(new)
             assert status(new)["self"] == name
+
+    def upgrade(self, image: str) -> None:
+        self.template.values["Image"] = image
+        self.register_server_task()
+        self.deploy(servers=2)
 
     def stop(self, container: str) -> None:
         run("docker", "stop", container)

@@ -8,6 +8,7 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
+from rollouts import switch_and_go_back
 from support import BINARY, CHART, KUSTOMIZE, metric, passed, playing, refusal, run, wait
 
 SERVERS = "app.kubernetes.io/component=server"
@@ -188,7 +189,27 @@ def with_hpa(site: Installation) -> None:
     lose_all_pods(site, 2)
 
 
-SCENARIOS = {"helm": with_helm, "hokmd": with_kustomize, "hpa": with_hpa}
+def with_rollouts(site: Installation) -> None:
+    def hokmd(words: str) -> str:
+        return site.kubectl(f"exec hokmd-balancer-0 -- hokmd {words}")
+
+    def images() -> list[str]:
+        return [pod["spec"]["containers"][0]["image"] for pod in site.get(f"pods -l {SERVERS}")["items"]]
+
+    site.helm("policy.policy=test", "policy.rollout.observe=5s", fixed(2))
+    site.settle("helm install", 2)
+    ctr = "ctr --namespace k8s.io images".split()
+    image = next(name for name in run(*ctr, "list", "--quiet").split() if name.endswith("/" + images()[0]))
+    run(*ctr, "tag", image, image.rpartition(":")[0] + ":next")
+    with playing(site.address()):
+        switch_and_go_back("next", hokmd, images, wait)
+        site.settle("a blue-green release and its undo", 2)
+        hokmd("rollout start --version next --wait")
+        site.settle("a rolling release", 2)
+        assert images() == ["hokmd:next"] * 2, images()
+
+
+SCENARIOS = {"helm": with_helm, "hokmd": with_kustomize, "hpa": with_hpa, "rollout": with_rollouts}
 for name in sys.argv[1:] or SCENARIOS:
     installation = Installation(name)
     try:

@@ -29,7 +29,7 @@ class Pod:
         self.container = self.spec["containers"][0]
         self.fields = {
             "status.podIP": self.address, "spec.nodeName": node, "metadata.uid": str(uuid.uuid4()),
-            "metadata.labels['topology.kubernetes.io/zone']": zone}
+            "metadata.labels['topology.kubernetes.io/zone']": zone, "metadata.annotations['hokmd/image']": ""}
 
     def start(self) -> None:
         self.sync_volumes()

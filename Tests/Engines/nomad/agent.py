@@ -56,14 +56,17 @@ class Nomad:
         wait("its client", lambda: [node["Status"] for node in get("/v1/nodes")] == ["ready"])
 
     def deploy(self, servers: int) -> None:
-        # A new tag makes Nomad replace all tasks, as in an upgrade.
+        # A new tag makes Nomad replace balancers and scaler.
         self.deployments += 1
         image = f"{self.image}-{self.deployments}"
         run("docker", "tag", self.image, image)
-        nomad(f"job run -var image={image} {FILES}/hokmd-server.nomad.hcl")
+        self.upgrade(self.image)
         sizes = f"-var min_servers={servers} -var max_servers={servers}"
         nomad(f"job run -var image={image} -var players_port=0 {sizes} {FILES}/hokmd.nomad.hcl")
         assert "hokm" in nomad("alloc exec -i=false -job hokmd hokmd status")
+
+    def upgrade(self, image: str) -> None:
+        nomad(f"job run -var image={image} {FILES}/hokmd-server.nomad.hcl")
 
     def stop_server(self, name: str) -> None:
         nomad(f"job stop -yes hokmd-server/dispatch-{name}-")

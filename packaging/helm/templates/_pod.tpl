@@ -70,6 +70,7 @@ spec:
     - {name: HOKMD_ADVERTISE, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
     {{- if eq $mode "server" }}
     - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+    - {name: LAUNCH_IMAGE, valueFrom: {fieldRef: {fieldPath: "metadata.annotations['hokmd/image']"}}}
     {{- end }}
     ports:
     - {name: admin, containerPort: 7801}
@@ -128,6 +129,8 @@ spec:
     downwardAPI:
       items:
       - {path: instance, fieldRef: {fieldPath: "metadata.labels['hokmd/instance']"}}
+      - {path: image, fieldRef: {fieldPath: "metadata.annotations['hokmd/image']"}}
+      - {path: options, fieldRef: {fieldPath: "metadata.annotations['hokmd/options']"}}
       - {path: zone, fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
       - {path: uid, fieldRef: {fieldPath: metadata.uid}}
   {{- else if eq $mode "scaler" }}

@@ -20,7 +20,7 @@ rules:
 - {apiGroups: [apps], resources: [deployments/scale], resourceNames: [hokmd-server], verbs: [patch]}
 # A Role can't select pods by label, so give hokmd a namespace of its own.
 - {apiGroups: [""], resources: [pods], verbs: [patch, delete]}
-# To report why no pod is created.
+# To read the template's image, and to report why no pod is created.
 - {apiGroups: [apps], resources: [deployments], resourceNames: [hokmd-server], verbs: [get]}
 # To detect a second autoscaler.
 - {apiGroups: [autoscaling], resources: [horizontalpodautoscalers], verbs: [list]}

@@ -69,6 +69,7 @@ spec:
         - {name: HOKMD_CONFIG, value: /etc/hokmd/config/hokmd.yaml}
         - {name: HOKMD_ADVERTISE, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
         - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+        - {name: LAUNCH_IMAGE, valueFrom: {fieldRef: {fieldPath: "metadata.annotations['hokmd/image']"}}}
         ports:
         - {name: admin, containerPort: 7801}
         # Holds the liveness probe back while the pod waits for its name. The scaler reads from it whether
@@ -114,5 +115,7 @@ spec:
         downwardAPI:
           items:
           - {path: instance, fieldRef: {fieldPath: "metadata.labels['hokmd/instance']"}}
+          - {path: image, fieldRef: {fieldPath: "metadata.annotations['hokmd/image']"}}
+          - {path: options, fieldRef: {fieldPath: "metadata.annotations['hokmd/options']"}}
           - {path: zone, fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
           - {path: uid, fieldRef: {fieldPath: metadata.uid}}

@@ -17,7 +17,7 @@ def start(cluster: Cluster) -> None:
     (cluster.folder / "hokmd-good").symlink_to(BINARY)
     script = f"#!/bin/sh\nexec '{BINARY}' $(echo \"$@\" | sed 's/--capacity [0-9]*/--capacity 1/')\n"
     Path(cluster.write("hokmd-small", script)).chmod(0o700)
-    cluster.write_policy(rollout="{strategy: blue-green, observe: 1h, failure: {for: 1h}}")
+    cluster.write_policy(rollout="{strategy: blue-green, observe: 1h, failure: {for: 1h, crashes: 100}}")
     cluster.start("b1 sc1")
     cluster.wait_for_scaler()
     wait("the launched server is ready", lambda: "auto-1" in cluster.ready())

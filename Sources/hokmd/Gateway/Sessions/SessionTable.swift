@@ -16,22 +16,26 @@ public struct SessionTable {
         case wake(SessionID, Instant)
     }
 
-    private struct Entry {
-        var machine: SessionMachine
+    /// Messages reach an entry by its index: the subscript by key moves it out and back again.
+    private struct Entry<Machine: TimedMachine> {
+        var machine: Machine
         /// The time of the latest `wake` effect.
         var wakeAt = Instant.never
-    }
 
-    private struct EchoEntry {
-        var machine: EchoMachine
-        var wakeAt = Instant.never
+        /// Returns the time for a new `wake` effect, if the machine needs one.
+        mutating func newWakeTime() -> Instant? {
+            let deadline = machine.deadline
+            guard deadline < wakeAt else { return nil }
+            wakeAt = deadline
+            return deadline
+        }
     }
 
     private var tokens: SeatTokens
     private let hold: Duration
     private var lastID: UInt64
-    private var sessions: [SessionID: Entry] = [:]
-    private var echoes: [SessionID: EchoEntry] = [:]
+    private var sessions: [SessionID: Entry<SessionMachine>] = [:]
+    private var echoes: [SessionID: Entry<EchoMachine>] = [:]
     public private(set) var router = Router()
     public private(set) var effects: [Effect] = []
     /// The effects of the session that is being handled; empty between calls.
@@ -62,7 +66,7 @@ public struct SessionTable {
     public var count: Int { sessions.count + echoes.count }
 
     public mutating func clearEffects() {
-        effects.removeAll(keepingCapacity: true)
+        if !effects.isEmpty { effects.removeAll(keepingCapacity: true) }
     }
 
     public var hasOutgoing: Bool { !outgoing.isEmpty }
@@ -73,6 +77,13 @@ public struct SessionTable {
         return outgoing
     }
 }
+
+private protocol TimedMachine {
+    var deadline: Instant { get }
+}
+
+extension SessionMachine: TimedMachine {}
+extension EchoMachine: TimedMachine {}
 
 // MARK: - Players
 
@@ -91,7 +102,7 @@ extension SessionTable {
     public mutating func openEcho(_ id: SessionID, room: RoomCode, now: Instant) {
         var machine = EchoMachine(id: id, room: room, hold: hold, now: now)
         machine.rerouted(router, now: now, effects: &sessionEffects)
-        echoes[id] = EchoEntry(machine: machine)
+        echoes[id] = Entry(machine: machine)
         finish(id)
     }
 
@@ -101,14 +112,16 @@ extension SessionTable {
         using generator: inout some RandomNumberGenerator,
         screen: (ClientMessage.Body) -> ErrorCode? = { _ in nil }
     ) {
-        sessions[id]?.machine.received(
+        guard let index = sessions.index(forKey: id) else { return }
+        sessions.values[index].machine.received(
             text, now: now, wallClock: wallClock, router: &router, using: &generator,
             effects: &sessionEffects, screen: screen)
         finish(id)
     }
 
     public mutating func received(echo payload: RawSpan, isBinary: Bool, from id: SessionID) {
-        echoes[id]?.machine.received(payload, isBinary: isBinary, effects: &sessionEffects)
+        guard let index = echoes.index(forKey: id) else { return }
+        echoes.values[index].machine.received(payload, isBinary: isBinary, effects: &sessionEffects)
         finish(id)
     }
 
@@ -147,13 +160,13 @@ extension SessionTable {
             }
         }
         sessionEffects.removeAll(keepingCapacity: true)
-        if let entry = sessions[id], entry.machine.deadline < entry.wakeAt {
-            sessions[id]?.wakeAt = entry.machine.deadline
-            effects.append(.wake(id, entry.machine.deadline))
-        } else if let echo = echoes[id], echo.machine.deadline < echo.wakeAt {
-            echoes[id]?.wakeAt = echo.machine.deadline
-            effects.append(.wake(id, echo.machine.deadline))
-        }
+        if let time = newWakeTime(of: id) { effects.append(.wake(id, time)) }
+    }
+
+    private mutating func newWakeTime(of id: SessionID) -> Instant? {
+        if let index = sessions.index(forKey: id) { return sessions.values[index].newWakeTime() }
+        guard let index = echoes.index(forKey: id) else { return nil }
+        return echoes.values[index].newWakeTime()
     }
 
     private mutating func send(_ frame: GatewayFrame, to node: NodeID) {
@@ -177,7 +190,8 @@ extension SessionTable {
             case .output(let audience, _, _), .paused(let audience, _):
                 for id in audience { receive(frame, of: id, from: node, now, &generator) }
             case .echoed(let id, let isBinary, let payload):
-                echoes[id]?.machine.received(
+                guard let index = echoes.index(forKey: id) else { continue }
+                echoes.values[index].machine.received(
                     payload, isBinary: isBinary, from: node, effects: &sessionEffects)
                 finish(id)
             case .attached(let id, _, _), .refused(let id, _), .moved(let id), .lost(let id),
@@ -192,7 +206,8 @@ extension SessionTable {
         _ frame: RoomFrame, of id: SessionID, from node: NodeID, _ now: Instant,
         _ generator: inout some RandomNumberGenerator
     ) {
-        sessions[id]?.machine.received(
+        guard let index = sessions.index(forKey: id) else { return }
+        sessions.values[index].machine.received(
             frame, from: node, now: now, router: &router, using: &generator,
             effects: &sessionEffects)
         finish(id)

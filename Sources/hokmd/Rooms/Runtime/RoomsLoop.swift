@@ -27,6 +27,8 @@ final class RoomsLoop {
     /// After a failure thousands of players may return at once, and each needs the missed events.
     /// A turn that handled all of them would leave the links silent until they time out.
     private static let turnMax = TimeAmount.milliseconds(50)
+    /// Deadlines are rounded up to this, so that the timers of many rooms share one wake-up.
+    private static let timerStep: Milliseconds = 10
 
     init(
         settings: RoomSettings, tokens: SeatTokens, instance: ServerInstance, hub: LinkHub,
@@ -192,8 +194,8 @@ final class RoomsLoop {
         case .processBacklog(afterPause: false): processBacklog(of: &server, now: now)
         case .processBacklog(afterPause: true): processBacklogAfterPause()
         case .findBotMove(let request):
-            botWorkers.findMove(request, for: loop) { [weak self] action in
-                self?.run { $0.botMoved(action, for: request, now: $1) }
+            botWorkers.findMove(request, for: loop) { action in
+                self.run { $0.botMoved(action, for: request, now: $1) }
             }
         case .cancelBotMove(let room): botWorkers.cancel(room)
         case .ready: gossip.update { [readiness = server.readiness] in readiness.apply(to: &$0) }
@@ -248,11 +250,12 @@ final class RoomsLoop {
 
     /// Runs one timer at a time, for the earliest deadline.
     private func scheduleTimer(now: Milliseconds) {
-        guard let deadline = server.nextDeadline, deadline < timer?.deadline ?? .max else { return }
+        guard let next = server.nextDeadline, next < timer?.deadline ?? .max else { return }
+        let deadline = next <= now ? next : next + Self.timerStep - next % Self.timerStep
+        guard deadline < timer?.deadline ?? .max else { return }
         timer?.task.cancel()
         let delay = clock.amount(max(0, deadline - now))
-        let task = loop.assumeIsolated().scheduleTask(in: delay) { [weak self] in
-            guard let self else { return }
+        let task = loop.assumeIsolated().scheduleTask(in: delay) { [self] in
             timer = nil
             run { $0.advance(to: $1) }
         }

@@ -61,7 +61,8 @@ static inline int hokmd_ticket_mac_init(EVP_MAC_CTX *mac, const unsigned char *k
     return EVP_MAC_CTX_set_params(mac, parameters);
 }
 
-/* One TLS 1.3 record through an AEAD: 5 bytes of header, `count` of text, 16 of tag. */
+/* One TLS 1.3 record through an AEAD: 5 bytes of header, `count` of text, 16 of tag. Without a `key`,
+   the context keeps its last one. */
 
 static inline EVP_CIPHER_CTX *hokmd_record_context(const EVP_CIPHER *cipher) {
     EVP_CIPHER_CTX *context = EVP_CIPHER_CTX_new();

@@ -58,10 +58,14 @@ import Testing
 
     @Test func `a shutdown closes the sockets and fails the timers`() async throws {
         try await withSocketPair { end, _ in
-            let timer = end.loop.scheduleTask(in: .hours(1)) {}
+            let hasFailed = Flag()
+            end.loop.scheduleTask(in: .hours(1)) {}.futureResult.whenFailure { error in
+                hasFailed.value.store(error as? EventLoopError == .shutdown, ordering: .relaxed)
+            }
             try await end.loop.shutdownGracefully()
             #expect(await end.receive().ending == "in order")
-            await #expect(throws: EventLoopError.shutdown) { try await timer.futureResult.get() }
+            let wasFailed = hasFailed.value.load(ordering: .relaxed)
+            #expect(wasFailed)
         }
     }
 }

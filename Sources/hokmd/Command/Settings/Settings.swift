@@ -154,7 +154,7 @@ struct Settings: Sendable, Equatable {
         ),
         Setting(
             "tls-own-records", \.tlsOwnRecords,
-            "Whether hokmd takes a player's TLS 1.3 connection over from OpenSSL after the handshake, which saves memory. With `--tls-own-records=false` OpenSSL keeps it."
+            "Whether hokmd takes the TLS 1.3 connections of players and links over from OpenSSL after the handshake. That saves memory and time, and lets players stay connected through a restart. With `--tls-own-records=false` OpenSSL keeps them."
         ),
         Setting(
             "loops", \.loops, in: 0...256,

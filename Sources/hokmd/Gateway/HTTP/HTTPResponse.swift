@@ -55,9 +55,11 @@ struct HTTPResponse: Equatable {
     ///   - withBody: whether to include the body; `false` for the response to a HEAD request.
     ///   - date: the current time, as formatted by `HTTPDate`.
     func write(to buffer: inout ByteBuffer, withBody: Bool, date: String) {
-        buffer.writeString("HTTP/1.1 \(status.rawValue)\r\nDate: \(date)\r\n")
+        for text in ["HTTP/1.1 ", status.rawValue, "\r\nDate: ", date, "\r\n"] {
+            buffer.writeString(text)
+        }
         for header in headers {
-            buffer.writeString("\(header.name): \(header.value)\r\n")
+            for text in [header.name, ": ", header.value, "\r\n"] { buffer.writeString(text) }
         }
         let options = connectionOptions
         if !options.isEmpty {

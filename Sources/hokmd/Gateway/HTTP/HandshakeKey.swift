@@ -11,7 +11,7 @@ enum HandshakeKey {
     static func isValid(_ key: some StringProtocol) -> Bool {
         let bytes = Array(key.utf8)
         return bytes.count == 24 && bytes[22...] == [UInt8(ascii: "="), UInt8(ascii: "=")]
-            && bytes[..<22].allSatisfy(alphabet.contains)
+            && bytes[..<22].allSatisfy { memchr(alphabet, CInt($0), alphabet.count) != nil }
     }
 
     static func accept(_ key: some StringProtocol) -> String {

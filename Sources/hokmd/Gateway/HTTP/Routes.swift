@@ -162,19 +162,25 @@ public struct Routes: Sendable {
     /// Returns the path of a request target, without the query. A request to a proxy also has a
     /// scheme and an authority, which are removed (RFC 9112 section 3.2.2).
     static func path(of target: String) -> String {
-        var rest = target[...]
-        if let scheme = ["http://", "https://"].first(where: { target.lowercased().hasPrefix($0) })
+        var rest = target.utf8[...]
+        let slash = UInt8(ascii: "/")
+        if rest.first != slash,
+            let scheme = ["http://", "https://"].first(where: { target.lowercased().hasPrefix($0) })
         {
-            rest = rest.dropFirst(scheme.count).drop { $0 != "/" && $0 != "?" }
+            rest = rest.dropFirst(scheme.count).drop { $0 != slash && $0 != queryMark }
         }
-        let path = rest.prefix { $0 != "?" && $0 != "#" }
-        return path.isEmpty ? "/" : String(path)
+        let path = rest.prefix { $0 != queryMark && $0 != fragmentMark }
+        return path.isEmpty ? "/" : String(Substring(path))
     }
 
     /// Returns the value of a parameter in the query, or `nil` if there is none.
     static func parameter(_ name: String, in target: String) -> Substring? {
-        let query = target.drop { $0 != "?" }.dropFirst().prefix { $0 != "#" }
-        return query.split(separator: "&").first { $0.hasPrefix(name + "=") }?
-            .dropFirst(name.count + 1)
+        let start = (name + "=").utf8
+        let query = target.utf8.drop { $0 != queryMark }.dropFirst().prefix { $0 != fragmentMark }
+        return query.split(separator: UInt8(ascii: "&")).first { $0.starts(with: start) }
+            .map { Substring($0.dropFirst(start.count)) }
     }
+
+    private static let queryMark = UInt8(ascii: "?")
+    private static let fragmentMark = UInt8(ascii: "#")
 }

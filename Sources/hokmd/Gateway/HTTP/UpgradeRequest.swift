@@ -40,7 +40,10 @@ struct UpgradeRequest: Equatable {
 }
 
 extension HTTPHeaders {
+    /// - Parameter token: lower-case letters.
     fileprivate func has(token: String, in name: String) -> Bool {
-        self[canonicalForm: name].contains { $0.lowercased() == token }
+        self[canonicalForm: name].contains { value in
+            value.utf8.elementsEqual(token.utf8) { $0 | 0x20 == $1 }
+        }
     }
 }

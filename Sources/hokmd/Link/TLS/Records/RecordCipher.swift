@@ -3,7 +3,7 @@ package import NIOCore
 
 /// Encrypts and decrypts single TLS 1.3 records (RFC 8446, section 5.2) with libcrypto.
 ///
-/// All connections of an event loop share one, and set their key for each record: a cipher context
+/// All connections of an event loop share one, and set their key when they use it: a cipher context
 /// would be ten times the size of a connection's keys.
 package final class RecordCipher {
     package enum Content: UInt8 {
@@ -12,7 +12,14 @@ package final class RecordCipher {
         case data = 23
     }
 
-    private var contexts = InlineArray<3, OpaquePointer?>(repeating: nil)
+    /// A cipher context, and the number of the key that it holds.
+    private struct Context {
+        var pointer: OpaquePointer?
+        var keyNumber: UInt64 = 0
+    }
+
+    /// One for each suite and direction.
+    private var contexts = InlineArray<6, Context>(repeating: Context())
 
     private static let headerBytes = 5
     private static let tagBytes = 16
@@ -23,7 +30,7 @@ package final class RecordCipher {
     package init() {}
 
     deinit {
-        for index in contexts.indices { EVP_CIPHER_CTX_free(contexts[index]) }
+        for index in contexts.indices { EVP_CIPHER_CTX_free(contexts[index].pointer) }
     }
 
     /// Appends one record to `output`. When it throws, it has appended nothing.
@@ -42,10 +49,10 @@ package final class RecordCipher {
             UnsafeMutableRawBufferPointer(rebasing: record[Self.headerBytes...])
                 .copyMemory(from: bytes)
             record[Self.headerBytes + bytes.count] = content.rawValue
-            let status = hokmd_record_seal(
-                context(for: keys.suite), keys.key, keys.nextNonce(), record.baseAddress,
-                Int32(text))
-            return status == 1 ? length : 0
+            let isDone = withContext(for: keys, seals: true) { context, key in
+                hokmd_record_seal(context, key, keys.nextNonce(), record.baseAddress, Int32(text))
+            }
+            return isDone ? length : 0
         }
         guard written > 0 else { throw .internalError }
     }
@@ -65,9 +72,10 @@ package final class RecordCipher {
         input = UnsafeMutableRawBufferPointer(rebasing: input[(Self.headerBytes + length)...])
         let text = UnsafeRawBufferPointer(
             start: record + Self.headerBytes, count: length - Self.tagBytes)
-        let status = hokmd_record_open(
-            context(for: keys.suite), keys.key, keys.nextNonce(), record, Int32(text.count))
-        guard status == 1 else { throw .badRecordMAC }
+        let isAuthentic = withContext(for: keys, seals: false) { context, key in
+            hokmd_record_open(context, key, keys.nextNonce(), record, Int32(text.count))
+        }
+        guard isAuthentic else { throw .badRecordMAC }
         // The content type is the last byte before the padding.
         guard let end = text.lastIndex(where: { $0 != 0 }),
             let content = Content(rawValue: text[end])
@@ -86,10 +94,19 @@ package final class RecordCipher {
         }
     }
 
-    private func context(for suite: RecordSuite) -> OpaquePointer? {
-        let index = Int(suite.rawValue - RecordSuite.aes128.rawValue)
-        if contexts[index] == nil { contexts[index] = hokmd_record_context(suite.cipher) }
-        return contexts[index]
+    /// Passes no key if the context holds it already: setting it costs a quarter of a short record.
+    ///
+    /// - Returns: whether the call returned 1.
+    private func withContext(
+        for keys: TrafficKeys, seals: Bool,
+        _ call: (OpaquePointer?, _ key: UnsafePointer<UInt8>?) -> Int32
+    ) -> Bool {
+        let index = 2 * Int(keys.suite.rawValue - RecordSuite.aes128.rawValue) + (seals ? 1 : 0)
+        let old = contexts[index]
+        let pointer = old.pointer ?? hokmd_record_context(keys.suite.cipher)
+        let isDone = call(pointer, old.keyNumber == keys.keyNumber ? nil : keys.key) == 1
+        contexts[index] = Context(pointer: pointer, keyNumber: isDone ? keys.keyNumber : 0)
+        return isDone
     }
 }
 

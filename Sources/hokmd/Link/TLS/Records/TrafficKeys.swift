@@ -1,4 +1,5 @@
 internal import COpenSSL
+internal import Synchronization
 
 /// The secret of one direction of a TLS 1.3 connection, with the key and nonces that follow from it
 /// (RFC 8446, sections 5.3, 7.2 and 7.3). A class, so that no copy can repeat a nonce.
@@ -6,6 +7,8 @@ package final class TrafficKeys {
     let suite: RecordSuite
     /// The number of records that were protected with the current key.
     private(set) var sequence: UInt64
+    /// Differs for all keys of this process, and is never 0.
+    private(set) var keyNumber: UInt64 = 0
 
     /// Holds the secret, the key, the IV and the last nonce. Wiped in `deinit`.
     private let memory = UnsafeMutablePointer<UInt8>.allocate(capacity: Offset.end)
@@ -18,6 +21,7 @@ package final class TrafficKeys {
     }
 
     private static let nonceBytes = 12
+    private static let keysMade = Atomic<UInt64>(0)
 
     package init(
         suite: RecordSuite, secret: UnsafeRawBufferPointer, sequence: UInt64 = 0
@@ -55,6 +59,7 @@ package final class TrafficKeys {
     }
 
     private func deriveKey() throws(RecordAlert) {
+        keyNumber = Self.keysMade.add(1, ordering: .relaxed).newValue
         try expand("key", count: suite.keyBytes, to: Offset.key)
         try expand("iv", count: Self.nonceBytes, to: Offset.vector)
     }

@@ -93,12 +93,12 @@ private final class Changes {
                 // `install` and `git checkout` replace a file in this way. Other files in the
                 // folder change too.
                 #expect(unlink(file) == 0)
-                try await loop.submit {}.get()
+                try await Self.loop.submit {}.get()
                 let descriptor = open(file, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
                 #expect(write(descriptor, "half", 4) == 4)
                 try folder.write("", to: "\(file).other")
                 #expect(rename("\(file).other", "\(file)~") == 0)
-                try await loop.submit {}.get()
+                try await Self.loop.submit {}.get()
                 #expect(ftruncate(descriptor, 0) == 0 && lseek(descriptor, 0, SEEK_SET) == 0)
                 #expect(write(descriptor, text, text.utf8.count) == text.utf8.count)
                 close(descriptor)

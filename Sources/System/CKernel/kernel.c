@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <sched.h>
+#include <sys/auxv.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/random.h>
@@ -61,4 +62,8 @@ int hokmd_may_lock_memory(long bytes) {
 
 const char *const *hokmd_environment(void) {
     return (const char *const *)environ;
+}
+
+const char *hokmd_program_path(void) {
+    return (const char *)getauxval(AT_EXECFN);
 }

@@ -11,6 +11,8 @@ struct Daemon: Sendable {
     let settings: Settings
     /// Reads the configuration again, for SIGHUP.
     let reload: @Sendable () throws(SettingsError) -> Settings
+    /// The process from which this one takes the node over.
+    var predecessor: Predecessor?
 
     /// Runs the node, and returns when it has stopped as requested.
     func run() async throws {
@@ -58,29 +60,38 @@ struct Daemon: Sendable {
         try FilesCheck(settings: settings).requireUsable()
         // Before gossip starts: from then on the node is a member, and has to leave in order.
         let signals = await Signals(log: log)
-        let gossip = try await startGossip(keyring, log: log)
+        let inheritance = try await predecessor?.inherit(settings, connections: connectionsMax)
+        let gossip = try await startGossip(keyring, inheriting: inheritance?.gossip, log: log)
         let node = LocalNode(name: settings.nodeName)
         node.loops.add(gossip.eventLoop)
         FirstProcess.reapOrphans(on: gossip.eventLoop)
         gossip.subscribe { node.isKeyFileStale = $0.snapshot.isKeyFileStale }
         let supervisor = manager.map {
-            Supervisor(manager: $0, node: node, gossip: gossip, mode: settings.mode.text)
+            Supervisor(
+                manager: $0, node: node, gossip: gossip, mode: settings.mode.text,
+                isMain: predecessor == nil)
         }
         let scaler = policy.map { policy in
             ScalerRuntime(
                 settings, policy: policy, node: node, gossip: gossip, keyring: keyring, log: log)
         }
         if Lifeline.isHeld { try await Lifeline.watch(gossip) }
-        let services =
+        let (services, admin) =
             services(
                 node, connectionsMax: connectionsMax, log: log, gossip: gossip, keyring: keyring,
-                output: output, supervisor: supervisor) + (scaler.map { [$0] } ?? [])
+                output: output, supervisor: supervisor, inheritance: inheritance)
         var configuration = ServiceGroupConfiguration(
-            services: services.map {
+            services: (services + (scaler.map { [$0] } ?? [])).map {
                 .init(service: $0, successTerminationBehavior: .gracefullyShutdownGroup)
             }, logger: log)
         configuration.maximumGracefulShutdownDuration = settings.stopTimeMax
         let group = ServiceGroup(configuration: configuration)
+        let parts = BalancerParts(
+            settings: settings, node: node, gossip: gossip, admin: admin, supervisor: supervisor,
+            log: log)
+        let upgrader = settings.mode == .balancer ? Upgrader(parts) : nil
+        // Outside the group of tasks, which would wait for its blocking calls.
+        Task { await runHandovers(parts, inheritance, upgrader, group) }
         // The services have started by then.
         gossip.eventLoop.scheduleTask(in: .seconds(1)) { StartupPages.release() }
         let outcome = await result {
@@ -92,6 +103,7 @@ struct Daemon: Sendable {
                         scaler?.reload()
                         supervisor?.reloaded()
                     } stop: { signal in
+                        await upgrader?.stop()
                         supervisor?.stopping()
                         if signal == .sigint { scaler?.endServersToo() }
                         // Other servers start to take over the rooms now, while the players are
@@ -110,6 +122,23 @@ struct Daemon: Sendable {
         await gossip.close()
         try outcome.get()
         log.info("stopped")
+    }
+
+    /// Takes the node over, if there is an old process, and stops when a newer one has taken over.
+    private func runHandovers(
+        _ parts: BalancerParts, _ inheritance: NodeInheritance?, _ upgrader: Upgrader?,
+        _ group: ServiceGroup
+    ) async {
+        do {
+            try await predecessor?.takeOver(parts, reaching: inheritance?.players.servers ?? [])
+        } catch {
+            // No orderly stop: the node, which the old process still is, must not leave.
+            predecessor?.report(error)
+            Failure.exit(with: error)
+        }
+        guard let upgrader else { return }
+        await upgrader.run()
+        await group.triggerGracefulShutdown()
     }
 
     private func result(_ body: () async throws -> Void) async -> Result<Void, any Error> {
@@ -134,9 +163,12 @@ struct Daemon: Sendable {
     }
 
     /// Starts gossip before anything else, so that the node does not start if the port is in use.
-    private func startGossip(_ keyring: Keyring, log: Logger) async throws -> GossipService {
-        let options = settings.gossip(
+    private func startGossip(
+        _ keyring: Keyring, inheriting inheritance: GossipInheritance?, log: Logger
+    ) async throws -> GossipService {
+        var options = settings.gossip(
             name: settings.nodeName, keyring: keyring, version: Hokmd.version)
+        options.inheritance = inheritance
         if settings.keyFile == nil {
             log.warning(
                 "no key file",
@@ -150,20 +182,22 @@ struct Daemon: Sendable {
     /// The node's services, in the order in which they start. They stop in reverse order.
     private func services(
         _ node: LocalNode, connectionsMax: Int, log: Logger, gossip: GossipService,
-        keyring: Keyring, output: LogOutput, supervisor: Supervisor?
-    ) -> [any Service] {
+        keyring: Keyring, output: LogOutput, supervisor: Supervisor?, inheritance: NodeInheritance?
+    ) -> (all: [any Service], admin: AdminService) {
         var settings = settings
         settings.connectionsMax = connectionsMax
         let source = NodeAdminSource(
             settings: settings, node: node, gossip: gossip, output: output,
             alarms: AlarmWatch(node: node, gossip: gossip, founders: settings.bootstrapExpect))
-        let cluster = ClusterService(gossip: gossip, log: log, hasRooms: settings.mode.hasRooms)
-        return [cluster] + (supervisor.map { [$0] } ?? []) + [
-            AdminService(
-                settings: settings, node: node, keyring: keyring, source: source, log: log),
-            GameService(
-                settings: settings, node: node, log: log, gossip: gossip, keyring: keyring),
-        ]
+        let cluster = ClusterService(
+            gossip: gossip, node: node, log: log, hasRooms: settings.mode.hasRooms)
+        let admin = AdminService(
+            settings: settings, node: node, keyring: keyring, source: source,
+            inherits: inheritance != nil, log: log)
+        let game = GameService(
+            settings: settings, node: node, log: log, gossip: gossip, keyring: keyring,
+            inheritance: inheritance?.players)
+        return ([cluster] + (supervisor.map { [$0] } ?? []) + [admin, game], admin)
     }
 
     private func reload(
@@ -189,7 +223,7 @@ struct Daemon: Sendable {
         } catch {
             log.error(
                 "reload refused",
-                metadata: ["reason": "\((error as? Failure)?.reason ?? "\(error)")"])
+                metadata: ["reason": "\(Failure.reason(of: error))"])
         }
     }
 }

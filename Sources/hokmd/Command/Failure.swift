@@ -40,6 +40,8 @@ extension Failure {
         return Failure(.unavailable, "cannot listen on \(address.text): \(reason)")
     }
 
+    static func reason(of error: any Error) -> String { (error as? Failure)?.reason ?? "\(error)" }
+
     /// Ends the process. Help goes to standard output, and an error as one line to standard error.
     static func exit(with error: any Error) -> Never {
         if let failure = error as? Failure { end(failure) }

@@ -25,6 +25,7 @@ struct Hokmd: AsyncParsableCommand {
             KeysCommand.self, LogLevelCommand.self, AuditCommand.self, CheckCommand.self,
             KeygenCommand.self, VerifyCommand.self, PolicyCommand.self, LoadCommand.self,
             RolloutCommand.self,
+            UpgradeCommand.self,
         ],
         defaultSubcommand: RunCommand.self)
 

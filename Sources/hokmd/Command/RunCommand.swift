@@ -9,8 +9,14 @@ struct RunCommand: AsyncParsableCommand {
     @OptionGroup var arguments: SettingsArguments
 
     func run() async throws {
-        let settings = try arguments.settings()
-        let daemon = Daemon(settings: settings, reload: arguments.read)
-        try await daemon.run()
+        let predecessor = Predecessor.fromEnvironment()
+        do {
+            let settings = try arguments.settings()
+            try await Daemon(settings: settings, reload: arguments.read, predecessor: predecessor)
+                .run()
+        } catch {
+            predecessor?.report(error)
+            throw error
+        }
     }
 }

@@ -30,4 +30,26 @@ int hokmd_may_lock_memory(long bytes);
 /* The environment: texts NAME=VALUE, and NULL after the last. */
 const char *const *hokmd_environment(void);
 
+/* The path by which this program was started, with its symbolic links. */
+const char *hokmd_program_path(void);
+
+/* Starts a program as an orphan in a new session, with `input` and this process's output. Returns 0 or an
+   error number. `group` is its process group, and a child that has ended: until the caller waits for that
+   child, no other process can get the number. */
+int hokmd_spawn_detached(const char *program, char *const *arguments, char *const *environment, int input,
+                         int *process, int *group);
+
+/* The most descriptors that one message on a Unix socket carries (SCM_MAX_FD). */
+#define HOKMD_DESCRIPTORS_MAX 253
+
+/* Like send(2) without waiting, and passes descriptors with the first byte. */
+long hokmd_send_descriptors(int socket, const void *bytes, long count, const int *descriptors, long number);
+
+/* Like recv(2) without waiting. `descriptors` has room for HOKMD_DESCRIPTORS_MAX, and `number` is set to
+   how many came. Fails with EMFILE if this process could not take all of them. */
+long hokmd_receive_descriptors(int socket, void *bytes, long count, int *descriptors, long *number);
+
+/* The process and user at the other end of a Unix socket. 0 when the kernel has them. */
+int hokmd_socket_peer(int socket, int *process, unsigned *user);
+
 #endif

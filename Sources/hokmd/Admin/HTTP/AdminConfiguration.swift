@@ -9,6 +9,8 @@ package struct AdminConfiguration: Sendable {
     package var tokenFile: String?
     /// Creates the TLS handlers of a connection, on its event loop; nil for no TLS.
     package var secure: Secure?
+    /// A socket that listens on the address already. The server closes it.
+    package var descriptor: CInt?
 
     package typealias Secure = @Sendable (any Channel) throws -> [any ChannelHandler]
 

@@ -10,11 +10,17 @@ internal import Synchronization
 package final class AdminServer: Sendable {
     /// The address, with the port that the kernel chose if the configuration has port 0.
     package let address: SocketAddress
+    /// The listening socket, until `stop`.
+    package let descriptor: CInt
     private let channel: any Channel
     private let connections: AdminConnections
 
-    private init(address: SocketAddress, channel: any Channel, connections: AdminConnections) {
+    private init(
+        address: SocketAddress, descriptor: CInt, channel: any Channel,
+        connections: AdminConnections
+    ) {
         self.address = address
+        self.descriptor = descriptor
         self.channel = channel
         self.connections = connections
     }
@@ -53,9 +59,12 @@ package final class AdminServer: Sendable {
                 }
             }
         do {
-            let channel = try await bootstrap.listen(on: BoundSocket(wanted)).get()
+            let socket =
+                try configuration.descriptor.map(BoundSocket.init(adopting:)) ?? BoundSocket(wanted)
+            let channel = try await bootstrap.listen(on: socket).get()
             return AdminServer(
-                address: channel.localAddress ?? wanted, channel: channel,
+                address: channel.localAddress ?? wanted, descriptor: socket.descriptor,
+                channel: channel,
                 connections: connections)
         } catch let error as IOError {
             throw ListenError(error.errnoCode, wanted)
@@ -63,9 +72,11 @@ package final class AdminServer: Sendable {
     }
 
     /// Stops listening, and returns when all connections are closed.
-    package func stop() async {
+    ///
+    /// - Parameter grace: how long open connections may take to end by themselves.
+    package func stop(grace: TimeAmount = .zero) async {
         try? await channel.close()
-        await connections.closeAll()
+        await connections.closeAll(at: .now() + grace)
     }
 
     /// Reads the configured tokens. Throws if the address requires a token or TLS that the
@@ -135,9 +146,13 @@ private final class AdminConnections: Sendable {
         return fits
     }
 
-    func closeAll() async {
+    func closeAll(at deadline: NIODeadline) async {
         for channel in channels.withLock({ Array($0.values) }) {
-            try? await channel.close()
+            let timer = channel.eventLoop.scheduleTask(deadline: deadline) {
+                channel.close(promise: nil)
+            }
+            try? await channel.closeFuture.get()
+            timer.cancel()
         }
     }
 }

@@ -1,6 +1,7 @@
 import Admin
 internal import Core
 import CoreMetrics
+import Glibc
 import Gossip
 import Link
 import Logging
@@ -10,38 +11,90 @@ import ServiceLifecycle
 
 /// Runs a node's admin port, metrics and audit log. It starts before the game does and stops after
 /// it.
-struct AdminService: Service {
-    let settings: Settings
-    let node: LocalNode
-    let keyring: Keyring
-    let source: NodeAdminSource
-    let log: Logger
+actor AdminService: Service {
+    private let settings: Settings
+    private let node: LocalNode
+    private let keyring: Keyring
+    private let source: NodeAdminSource
+    private let log: Logger
+    /// Whether the port and the audit log are still the old process's when this one starts.
+    private let inherits: Bool
+    private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    /// A second descriptor of the port. While no process serves it, connections wait in the kernel.
+    private var port: CInt = -1
+    /// Set while this process serves the port.
+    private var stopServing: (@Sendable (_ grace: TimeAmount) async -> Void)?
 
-    func run() async throws {
+    /// How long requests in progress have when the port goes to a new process.
+    private static let handoverGrace = TimeAmount.milliseconds(250)
+
+    init(
+        settings: Settings, node: LocalNode, keyring: Keyring, source: NodeAdminSource,
+        inherits: Bool, log: Logger
+    ) {
+        self.settings = settings
+        self.node = node
+        self.keyring = keyring
+        self.source = source
+        self.inherits = inherits
+        self.log = log
         let metrics = node.metrics
         MetricsSystem.bootstrap(MetricsBackend(metrics))
         metrics.collect { await source.families() }
         metrics.collect { ProcessMetrics.current.families }
+        metrics.collect { node.audit?.families() ?? [] }
+    }
+
+    var isServing: Bool { stopServing != nil }
+
+    func run() async throws {
+        node.loops.add(group)
+        if !inherits { try await open(adopting: nil) }
+        try? await gracefulShutdown()
+        close()
+        await stopServing.take()?(.zero)
+        node.loops.remove(group)
+        try await group.shutdownGracefully()
+    }
+
+    /// Opens the audit log, and serves on this listening socket or on a new one.
+    func open(adopting descriptor: CInt?) async throws {
         let audit = try settings.auditLog.map { file in
             try AuditLog(
                 path: file.text, node: node.name, log: log, filesMax: settings.auditFiles)
         }
-        if let audit { metrics.collect { audit.families() } }
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-        node.loops.add(group)
-        let outcome: Result<Void, any Error>
         do {
-            outcome = .success(try await serve(group, audit))
-        } catch { outcome = .failure(error) }
-        node.loops.remove(group)
-        try await group.shutdownGracefully()
-        await audit?.close()
-        try outcome.get()
+            try await serve(descriptor, audit)
+        } catch {
+            await audit?.close()
+            throw error
+        }
     }
 
-    private func serve(
-        _ group: MultiThreadedEventLoopGroup, _ audit: AuditLog?
-    ) async throws {
+    /// Stops serving and closes the audit log, which must have one writer only.
+    ///
+    /// - Returns: the listening socket, which stays open until `close`.
+    func suspend() async -> CInt {
+        await stopServing.take()?(Self.handoverGrace)
+        return port
+    }
+
+    /// Serves again if the service is suspended.
+    func resume() async {
+        guard !isServing, port >= 0 else { return }
+        do {
+            try await open(adopting: fcntl(port, F_DUPFD_CLOEXEC, 0))
+        } catch {
+            log.error("admin port not served", metadata: ["reason": "\(Failure.reason(of: error))"])
+        }
+    }
+
+    func close() {
+        if port >= 0 { Glibc.close(port) }
+        port = -1
+    }
+
+    private func serve(_ descriptor: CInt?, _ audit: AuditLog?) async throws {
         let gossip = source.gossip
         let isLocal = Loopback.includes(settings.admin.host)
         let tls =
@@ -56,12 +109,15 @@ struct AdminService: Service {
         let queries = NodeQueries(node: node, gossip: gossip)
         node.reports.queries.onRequest { await queries.answerHere($0) }
         let cluster = NodeClusterSource(queries: queries, courier: EventCourier(queries))
+        var configuration = AdminConfiguration(
+            host: settings.admin.host, port: settings.admin.port,
+            tokenFile: settings.adminTokenFile?.text, secure: tls?.secure)
+        configuration.descriptor = descriptor
         let server = try await AdminServer.start(
-            AdminConfiguration(
-                host: settings.admin.host, port: settings.admin.port,
-                tokenFile: settings.adminTokenFile?.text, secure: tls?.secure),
+            configuration,
             group: group, source: source, cluster: cluster, metrics: node.metrics, audit: audit,
             log: log)
+        if port < 0 { port = fcntl(server.descriptor, F_DUPFD_CLOEXEC, 0) }
         let address = HostPort(
             host: server.address.ipAddress ?? settings.admin.host,
             port: server.address.port ?? settings.admin.port)
@@ -81,14 +137,17 @@ struct AdminService: Service {
         let measuring = try await NodeSampler.start(
             node, gossip: gossip, alarms: source.alarms,
             connectionsMax: source.settings.connectionsMax, on: group.next())
-        try? await gracefulShutdown()
-        measuring.cancel()
-        subscription.cancel()
-        refreshing?.cancel()
-        audit?.note(AuditEvent("stopped"))
-        delivering.cancel()
-        await delivering.value
-        await server.stop()
+        stopServing = { [node] grace in
+            await server.stop(grace: grace)
+            measuring.cancel()
+            subscription.cancel()
+            refreshing?.cancel()
+            audit?.note(AuditEvent("stopped"))
+            delivering.cancel()
+            await delivering.value
+            node.audit = nil
+            await audit?.close()
+        }
     }
 }
 

@@ -7,6 +7,7 @@ import ServiceLifecycle
 /// have ended.
 struct ClusterService: Service {
     let gossip: GossipService
+    let node: LocalNode
     let log: Logger
     /// Whether this node hosts rooms. If it does, the rooms service reports when the node is ready;
     /// otherwise this service does.
@@ -26,6 +27,7 @@ struct ClusterService: Service {
         let failure = await cancelWhenGracefulShutdown { await gossip.failures.first { _ in true } }
         readiness.cancel()
         if let failure { throw failure }
+        guard !node.isReplaced else { return }
         let missing = await gossip.leave(drainTime: Self.drainTime)
         if missing.isEmpty {
             log.info("left")

@@ -11,6 +11,7 @@ struct GameService: Service {
     let log: Logger
     let gossip: GossipService
     let keyring: Keyring
+    var inheritance: NodeInheritance.Players?
 
     /// How long the start waits for the node's final instance number. Other members may remember a
     /// higher number than the node's clock gives. The node must adopt a newer one before it has
@@ -31,7 +32,7 @@ struct GameService: Service {
             let players = try await startPlayers(rooms, tokens)
             node.markRunning(
                 LocalNode.Game(
-                    rooms: rooms?.service, playerPort: players.map { ($0.listener, $0.address) }))
+                    rooms: rooms?.service, players: players))
             try? await gracefulShutdown()
             node.markStopping()
             // The task is cancelled if the node has failed, for example because it is fenced. No
@@ -50,6 +51,6 @@ struct GameService: Service {
         guard let address = settings.playersAddress else { return nil }
         return try await PlayersRuntime.start(
             settings, at: address, rooms: rooms?.service, tokens: tokens, keyring: keyring,
-            gossip: gossip, node: node, log: log)
+            gossip: gossip, node: node, inheritance: inheritance, log: log)
     }
 }

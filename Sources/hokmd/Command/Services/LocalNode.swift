@@ -12,7 +12,11 @@ final class LocalNode: Sendable {
         /// Nil if the node hosts no rooms.
         var rooms: RoomsService?
         /// Nil if the node has no player port.
-        var playerPort: (listener: PlayerListener, address: HostPort)?
+        var players: PlayersRuntime?
+
+        var playerPort: (listener: PlayerListener, address: HostPort)? {
+            players.map { ($0.listener, $0.address) }
+        }
 
         var listener: PlayerListener? { playerPort?.listener }
     }
@@ -36,6 +40,7 @@ final class LocalNode: Sendable {
     private let state = Mutex(Phase.starting)
     private let adminAddress = Mutex<HostPort?>(nil)
     private let keyFileIsStale = Atomic(false)
+    private let wasReplaced = Atomic(false)
     private let auditLog = Mutex<AuditLog?>(nil)
     private let certificates = Mutex<[PlayerTLS]>([])
     private let scalerService = Mutex<ScalerService?>(nil)
@@ -69,6 +74,12 @@ final class LocalNode: Sendable {
     var isKeyFileStale: Bool {
         get { keyFileIsStale.load(ordering: .relaxed) }
         set { keyFileIsStale.store(newValue, ordering: .relaxed) }
+    }
+
+    /// Whether this process has handed the node over to a new one.
+    var isReplaced: Bool {
+        get { wasReplaced.load(ordering: .relaxed) }
+        set { wasReplaced.store(newValue, ordering: .relaxed) }
     }
 
     /// The audit log; nil if there is none.

@@ -1,3 +1,4 @@
+internal import Core
 import Gateway
 import Gossip
 import Link
@@ -23,6 +24,7 @@ struct PlayersRuntime {
     private let live: LiveLoops
     private let rooms: RoomsService?
     private let numbers: GatewayNumbers
+    private let generation: UInt8
 
     /// How often refusals are logged.
     private static let reportInterval = TimeAmount.seconds(60)
@@ -32,10 +34,12 @@ struct PlayersRuntime {
     /// - Parameter rooms: the rooms of this process; nil if it hosts none.
     static func start(
         _ settings: Settings, at players: HostPort, rooms: RoomsService?, tokens: SeatTokens,
-        keyring: Keyring, gossip: GossipService, node: LocalNode, log: Logger
+        keyring: Keyring, gossip: GossipService, node: LocalNode,
+        inheritance: NodeInheritance.Players?, log: Logger
     ) async throws -> PlayersRuntime {
         let group = SocketLoopGroup(
-            count: settings.loops == 0 ? Machine().threads : settings.loops)
+            count: inheritance?.listeners.count
+                ?? (settings.loops == 0 ? Machine().threads : settings.loops))
         let loops = GatewayLoops()
         let numbers = GatewayNumbers()
         do {
@@ -51,7 +55,8 @@ struct PlayersRuntime {
                 try WordFilterFile(path: $0, moderation: moderation, log: log)
             }
             let listener = try await PlayerListener.start(
-                host: players.host, port: players.port, group: group,
+                host: players.host, port: players.port, inherited: inheritance?.listeners,
+                group: group,
                 limits: settings.gatewayLimits,
                 routes: Routes(
                     files: WebFile.client, origins: settings.originPolicy, echo: settings.echo,
@@ -61,6 +66,10 @@ struct PlayersRuntime {
                 let number = numbers.next()
                 var identity = settings.linkIdentity(.gateway, of: gossip)
                 identity.loop = UInt16(clamping: number.rawValue)
+                if let inheritance {
+                    identity.instance = inheritance.linkInstance
+                    identity.loop &+= UInt16(inheritance.generation) &* GatewayLinks.loopsPerProcess
+                }
                 let local = rooms.map { InProcessServer(rooms: $0, gateway: number) }
                 let links = try GatewayLinks(
                     eventLoop: loop.eventLoop, identity: identity, keyring: keyring,
@@ -69,6 +78,7 @@ struct PlayersRuntime {
                     loop: loop, servers: links, tokens: tokens, hold: loop.limits.holdTimeMax,
                     moderation: moderation)
                 rooms?.register(number, sessions.port(of: links.own))
+                if inheritance != nil { links.keepInstance() }
                 links.start(sessions)
                 loops.add(links, on: loop.eventLoop)
                 return sessions
@@ -94,11 +104,32 @@ struct PlayersRuntime {
             return PlayersRuntime(
                 listener: listener, address: address, group: group, links: loops, report: report,
                 reporting: reporting, refreshing: tls?.startReloading(gossip, on: group.next()),
-                moderating: moderating, live: node.loops, rooms: rooms, numbers: numbers)
+                moderating: moderating, live: node.loops, rooms: rooms, numbers: numbers,
+                generation: inheritance?.generation ?? 0)
         } catch {
             try? await group.shutdownGracefully()
             throw error
         }
+    }
+
+    /// The servers to which every event loop has a link.
+    func reachableServers() async -> Set<NodeID> {
+        let sets = await links.map { $0.reachableServers }
+        return sets.reduce(sets.first ?? []) { $0.intersection($1) }
+    }
+
+    /// What a new process needs to open its gateway beside this one.
+    func inheritance() async -> NodeInheritance.Players {
+        await NodeInheritance.Players(
+            listeners: listener.descriptors,
+            linkInstance: links.map { $0.keepInstance() }.max() ?? 0,
+            generation: generation &+ 1, servers: reachableServers())
+    }
+
+    /// Leaves new connections and the load reports to the new process.
+    func retire() async {
+        await listener.stopAccepting()
+        _ = await links.map { $0.stopReporting() }
     }
 
     /// Tells all players to reconnect, evenly spread over `spread`, and returns when all
@@ -123,6 +154,17 @@ private final class GatewayLoops: Sendable {
     func add(_ links: GatewayLinks, on loop: any EventLoop) {
         let bound = NIOLoopBound(links, eventLoop: loop)
         all.withLock { $0.append(bound) }
+    }
+
+    func map<Value: Sendable>(_ body: @escaping @Sendable (GatewayLinks) -> Value) async -> [Value]
+    {
+        var values: [Value] = []
+        for links in all.withLock({ $0 }) {
+            if let value = try? await links.eventLoop.submit({ body(links.value) }).get() {
+                values.append(value)
+            }
+        }
+        return values
     }
 
     func stop() async {

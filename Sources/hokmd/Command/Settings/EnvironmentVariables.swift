@@ -20,13 +20,16 @@ enum EnvironmentVariables {
     }
 
     /// The names of this process's environment variables.
-    static var names: [String] {
+    static var names: [String] { assignments.map { String($0.prefix { $0 != "=" }) } }
+
+    /// This process's environment, as `NAME=value`.
+    static var assignments: [String] {
         guard var entry = hokmd_environment() else { return [] }
-        var names: [String] = []
+        var assignments: [String] = []
         while let text = entry.pointee {
-            names.append(String(String(cString: text).prefix { $0 != "=" }))
+            assignments.append(String(cString: text))
             entry += 1
         }
-        return names
+        return assignments
     }
 }

@@ -6,6 +6,18 @@ import Scaler
 enum FirstProcess {
     private static var isThisProcess: Bool { getpid() == 1 }
 
+    /// Whether a container ends when this process does: it is process 1, or the child of one of the
+    /// small init programs for containers.
+    static var endsContainer: Bool {
+        guard wasStartedByIt else { return isThisProcess }
+        let name = String(
+            decoding: (try? TextFile.read("/proc/1/comm"))?.dropLast() ?? [], as: UTF8.self)
+        return ["docker-init", "podman-init", "tini", "catatonit", "dumb-init"].contains(name)
+    }
+
+    /// Read at the start, because process 1 also becomes the parent of every orphan.
+    private static let wasStartedByIt = getppid() == 1 && getenv(Predecessor.variable) == nil
+
     /// How often orphans are reaped. A second costs almost nothing, and leaves few zombies even if
     /// a health check runs every second.
     private static let reapInterval = TimeAmount.seconds(1)
@@ -14,6 +26,7 @@ enum FirstProcess {
     ///
     /// The kernel discards signals to process 1 that have no handler (pid_namespaces(7)).
     static func acceptSignals() {
+        _ = wasStartedByIt
         guard isThisProcess else { return }
         for number in [SIGTERM, SIGINT] { signal(number) { _exit(128 + $0) } }
     }

@@ -28,6 +28,12 @@ struct ServiceManager: Sendable {
         return ServiceManager(address: address, watchdog: watchdog)
     }
 
+    /// The variables for a process that will replace this one.
+    var environment: [String] {
+        ["NOTIFY_SOCKET=\(address)"]
+            + (watchdog.map { ["WATCHDOG_USEC=\(Int64(($0 / .microseconds(1)).rounded()))"] } ?? [])
+    }
+
     private static func variable(_ name: String) -> String? {
         getenv(name).map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 }
     }
@@ -37,28 +43,14 @@ struct ServiceManager: Sendable {
     /// - Returns: false if the manager's queue is full and the caller must send the message again.
     ///   A message that can't be sent at all is dropped.
     func send(_ text: String) -> Bool {
-        var target = sockaddr_un()
-        target.sun_family = sa_family_t(AF_UNIX)
-        var name = Array(address.utf8)
-        guard name.count < MemoryLayout.size(ofValue: target.sun_path) else { return true }
-        if name[0] == UInt8(ascii: "@") { name[0] = 0 }
-        withUnsafeMutableBytes(of: &target.sun_path) { $0.copyBytes(from: name) }
+        guard let target = UnixAddress(address) else { return true }
         let type = CInt(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue)
         let descriptor = socket(AF_UNIX, type, 0)
         guard descriptor >= 0 else { return true }
         defer { close(descriptor) }
-        // The length of a path includes the terminating zero byte, and that of an abstract name
-        // does not (unix(7)).
-        let isPath = name[0] != 0
-        let header = MemoryLayout.size(ofValue: target.sun_family)
-        let length = socklen_t(header + name.count + (isPath ? 1 : 0))
         let bytes = Array(text.utf8)
         let flags = CInt(MSG_NOSIGNAL) | CInt(MSG_DONTWAIT)
-        let sent = withUnsafePointer(to: &target) {
-            $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-                sendto(descriptor, bytes, bytes.count, flags, $0, length)
-            }
-        }
+        let sent = target.use { sendto(descriptor, bytes, bytes.count, flags, $0, $1) }
         return sent >= 0 || errno != EAGAIN
     }
 }

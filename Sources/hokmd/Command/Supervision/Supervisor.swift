@@ -8,7 +8,7 @@ import Synchronization
 /// Reports this node's state to the service manager. It sends the watchdog's heartbeat only after
 /// all event loops have run a task, so the heartbeats stop when one of them is blocked.
 final class Supervisor: Service {
-    private let manager: ServiceManager
+    let manager: ServiceManager
     private let node: LocalNode
     private let gossip: GossipService
     private let mode: String
@@ -17,6 +17,8 @@ final class Supervisor: Service {
 
     private struct State {
         var machine: Supervision
+        /// The manager accepts messages only from the service's main process.
+        var isMain: Bool
         /// Messages that did not fit in the manager's queue, in order. The next tick sends them
         /// again.
         var unsent: [String] = []
@@ -26,13 +28,16 @@ final class Supervisor: Service {
     /// stopped reading can't exhaust the memory.
     private static let unsentMax = 64
 
-    init(manager: ServiceManager, node: LocalNode, gossip: GossipService, mode: String) {
+    init(
+        manager: ServiceManager, node: LocalNode, gossip: GossipService, mode: String,
+        isMain: Bool = true
+    ) {
         self.manager = manager
         self.node = node
         self.gossip = gossip
         self.mode = mode
         state = Mutex(
-            State(machine: Supervision(watchdog: manager.watchdog, now: Self.now)))
+            State(machine: Supervision(watchdog: manager.watchdog, now: Self.now), isMain: isMain))
     }
 
     func run() async throws {
@@ -46,6 +51,18 @@ final class Supervisor: Service {
     func reloaded() { perform { $0.reloaded() } }
 
     func stopping() { perform { $0.stopping() } }
+
+    /// Sends the messages that have waited until the old process named this one as the main process.
+    func becomeMain() {
+        state.withLock { $0.isMain = true }
+        perform { _ in [] }
+    }
+
+    /// Names another main process, and sends nothing after that.
+    func resign(for successor: CInt) async {
+        state.withLock { $0.isMain = false }
+        while !manager.send("MAINPID=\(successor)") { await HandoverThread.pause() }
+    }
 
     private func tick() {
         guard !isOver.load(ordering: .relaxed) else { return }
@@ -61,7 +78,7 @@ final class Supervisor: Service {
             for case .notify(let text) in effects where state.unsent.count < Self.unsentMax {
                 state.unsent.append(text)
             }
-            let sent = state.unsent.prefix { manager.send($0) }.count
+            let sent = state.isMain ? state.unsent.prefix { manager.send($0) }.count : 0
             state.unsent.removeFirst(sent)
             return effects.contains(.probe)
         }

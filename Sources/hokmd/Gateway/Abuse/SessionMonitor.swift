@@ -4,14 +4,15 @@ internal import Synchronization
 
 /// Applies the word filter and the quotas to one player's connection, and counts how it is used.
 struct SessionMonitor {
-    private enum Request {
+    /// The raw values are part of the handover format.
+    enum Request: UInt8 {
         /// `create` or `quick`, which has used the address's quota of rooms.
         case newRoom
         case byCode
         case resume
     }
 
-    private enum Phase {
+    enum Phase {
         case outside
         case asking(Request, since: Instant)
         case inRoom(Request, since: Instant)
@@ -21,10 +22,10 @@ struct SessionMonitor {
     private let origin: Admission.Origin?
     private let moderation: Moderation
     private let counters: GatewayCounters
-    private var phase = Phase.outside
+    var phase = Phase.outside
     /// Whether the client asked for a seat in another's room and has not left it. If abandoned, that
     /// seat keeps the room open after its creator has left, so it then counts as a room.
-    private var isGuest = false
+    var isGuest = false
 
     /// A resume counts as failed if its client gives up after waiting this long.
     private static let resumeWaitMax = Duration.seconds(3)

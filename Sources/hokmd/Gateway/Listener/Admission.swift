@@ -61,6 +61,15 @@ final class Admission: Sendable {
         }
     }
 
+    /// Counts a connection that another process had admitted, even above the limits.
+    func adopt(_ origin: Origin?) -> Decision {
+        state.withLock { state in
+            if let origin { state.byOrigin[origin, default: 0] += 1 }
+            state.connections += 1
+            return .admitted
+        }
+    }
+
     /// Counts a connection for another address, once a proxy has named the client.
     func reassign(_ decision: Decision, from origin: Origin?, to next: Origin?) -> Decision {
         guard decision == .admitted else { return decision }

@@ -12,14 +12,14 @@ public final class ConnectionLoop {
     let refusals: RefusalLog
     let timeScale: TimeScale
 
-    private var members: [any LoopMember] = []
+    private(set) var members: [any LoopMember] = []
     /// The next deadline of each member. They are stored apart from the members, so that a check of
     /// 10,000 connections reads only 80 KB of memory.
     private var deadlines: [Instant] = []
     private var timer: Scheduled<Void>?
     /// The accepted channels that have not closed yet. A channel closes one tick after its member
     /// was removed.
-    private var channels = 0
+    private(set) var channels = 0
     private var whenEmpty: [EventLoopPromise<Void>] = []
     /// Set when the gateway begins to stop: the close code for the players, and the time until
     /// which the gateway still answers HTTP requests.

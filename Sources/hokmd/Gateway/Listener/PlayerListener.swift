@@ -12,18 +12,21 @@ public final class PlayerListener: Sendable {
     /// The address that players connect to. If port 0 was requested, it contains the port that the
     /// kernel chose.
     public let address: SocketAddress
-    private let ports: [Port]
+    let ports: [Port]
     private let admission: Admission
     private let timeScale: TimeScale
 
     public typealias Secure = @Sendable (any Channel) throws -> [any ChannelHandler]
 
-    fileprivate struct Port: Sendable {
+    struct Port: Sendable {
+        var descriptor: CInt
         var listener: NIOLoopBound<SocketListener>
         var address: SocketAddress?
         var eventLoop: SocketLoop
         var loop: NIOLoopBound<ConnectionLoop>
         var counters: GatewayCounters
+        /// `nil` unless the sessions are those of players.
+        var transfer: NIOLoopBound<PlayerTransfer>?
     }
 
     private init(
@@ -40,6 +43,7 @@ public final class PlayerListener: Sendable {
     /// - Parameters:
     ///   - host: a name, an IPv4 address or an IPv6 address; `::` accepts both kinds.
     ///   - port: 0 chooses a free port.
+    ///   - inherited: a listening socket for each event loop, which waits for `startAccepting`.
     ///   - timeScale: the clock for the times in `limits`.
     ///   - secure: returns the TLS handlers for the start of a connection's pipeline. Called on the
     ///     connection's event loop.
@@ -47,7 +51,8 @@ public final class PlayerListener: Sendable {
     ///   - makeSource: called once on each event loop; the source stays on that loop.
     /// - Throws: `ListenError`.
     public static func start<Source: SessionSource>(
-        host: String, port: Int, group: SocketLoopGroup, limits: GatewayLimits = GatewayLimits(),
+        host: String, port: Int, inherited: [CInt]? = nil, group: SocketLoopGroup,
+        limits: GatewayLimits = GatewayLimits(),
         routes: Routes, timeScale: TimeScale = .real, secure: Secure? = nil,
         log: Logger = Logger(label: "gateway") { _ in SwiftLogNoOpLogHandler() },
         makeSource: @escaping @Sendable (ConnectionLoop) throws -> Source
@@ -61,9 +66,12 @@ public final class PlayerListener: Sendable {
         var ports: [Port] = []
         do {
             for eventLoop in group.loops {
-                let socket = try BoundSocket(address, port: ports.isEmpty ? .first : .further)
+                let socket =
+                    try inherited.map { BoundSocket(adopting: $0[ports.count]) }
+                    ?? BoundSocket(address, port: ports.isEmpty ? .first : .further)
                 let port = try await Port.open(
-                    socket, on: eventLoop, limits: limits, routes: routes, admission: admission,
+                    socket, isPaused: inherited != nil, on: eventLoop, limits: limits,
+                    routes: routes, admission: admission,
                     refusals: refusals, timeScale: timeScale, secure: secure,
                     makeSource: makeSource)
                 ports.append(port)
@@ -121,7 +129,8 @@ public final class PlayerListener: Sendable {
 
 extension PlayerListener.Port {
     fileprivate static func open<Source: SessionSource>(
-        _ socket: BoundSocket, on eventLoop: SocketLoop, limits: GatewayLimits, routes: Routes,
+        _ socket: BoundSocket, isPaused: Bool, on eventLoop: SocketLoop, limits: GatewayLimits,
+        routes: Routes,
         admission: Admission, refusals: RefusalLog, timeScale: TimeScale,
         secure: PlayerListener.Secure?,
         makeSource: @escaping @Sendable (ConnectionLoop) throws -> Source
@@ -140,10 +149,18 @@ extension PlayerListener.Port {
                         admission: admission, secure: secure)
                 } catch { socket.close() }
             }
+            if isPaused { listener.pause() }
+            let transfer = (source as? PlayerSessions).map {
+                NIOLoopBound(
+                    PlayerTransfer(loop: loop, sessions: $0, admission: admission),
+                    eventLoop: eventLoop)
+            }
             return Self(
+                descriptor: socket.descriptor,
                 listener: NIOLoopBound(listener, eventLoop: eventLoop), address: listener.address,
                 eventLoop: eventLoop,
-                loop: NIOLoopBound(loop, eventLoop: eventLoop), counters: loop.counters)
+                loop: NIOLoopBound(loop, eventLoop: eventLoop), counters: loop.counters,
+                transfer: transfer)
         }.get()
     }
 

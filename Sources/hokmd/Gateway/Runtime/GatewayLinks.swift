@@ -21,6 +21,9 @@ public final class GatewayLinks: ServerPort {
     private var reporting: RepeatedTask?
     private let sendsReports: Bool
 
+    /// After a handover, a process numbers its event loops from the next multiple of this.
+    package static let loopsPerProcess: UInt16 = 1_024
+
     /// - Parameter local: the rooms of this process, if it has any.
     public init(
         eventLoop: SocketLoop, identity: LinkIdentity, keyring: Keyring,
@@ -36,7 +39,7 @@ public final class GatewayLinks: ServerPort {
         own = NodeID(name: identity.name)
         // A node that also runs rooms sends its report from there. Otherwise the node's first event
         // loop sends it.
-        sendsReports = local == nil && identity.loop == 1
+        sendsReports = local == nil && identity.loop % Self.loopsPerProcess == 1
         hub.carry(reports.queries)
         hub.onEvent = { [unowned self] in handle($0) }
         hub.onFrame = { [unowned self] in receive($0, $1, on: $2, from: $3) }
@@ -61,6 +64,17 @@ public final class GatewayLinks: ServerPort {
         hub.send(
             .nodeReport, report.encode().span.bytes, to: hub.reportForwarder(preferring: server))
     }
+
+    package var reachableServers: Set<NodeID> { sessions?.reachableServers ?? [] }
+
+    /// Fixes the instance number of the links for a handover, and returns it.
+    @discardableResult
+    package func keepInstance() -> UInt64 {
+        hub.keepsInstance = true
+        return hub.instance
+    }
+
+    package func stopReporting() { reporting?.cancel() }
 
     /// Closes all links in an orderly way.
     public func stop() -> EventLoopFuture<Void> {

@@ -32,10 +32,14 @@ public final class PlayerSessions: SessionSource, Flushable {
     }
 
     public func session(for address: SocketAddress?, now: Instant) -> PlayerSession {
+        session(gateway.sessions.newID(), for: address)
+    }
+
+    func session(_ id: SessionID, for address: SocketAddress?) -> PlayerSession {
         let monitor = SessionMonitor(
             origin: Admission.origin(of: address, limits: loop.limits), moderation: moderation,
             counters: loop.counters)
-        return PlayerSession(id: gateway.sessions.newID(), sessions: self, monitor: monitor)
+        return PlayerSession(id: id, sessions: self, monitor: monitor)
     }
 
     public func echo(_ room: RoomCode, now: Instant) -> RoomEchoSession {
@@ -102,6 +106,25 @@ extension PlayerSessions {
     func closed(_ id: SessionID) {
         gateway.sessions.closed(id)
         sockets[id] = nil
+        performEffects()
+    }
+}
+
+// MARK: - Handing over
+
+extension PlayerSessions {
+    var reachableServers: Set<NodeID> { gateway.sessions.router.reachable }
+
+    func saved(_ id: SessionID) -> SavedSession? { gateway.sessions.saved(id) }
+
+    func suspend(_ id: SessionID) {
+        sockets[id] = nil
+        gateway.sessions.suspend(id)
+        performEffects()
+    }
+
+    func restore(_ saved: SavedSession) {
+        gateway.sessions.restore(saved, now: loop.now)
         performEffects()
     }
 }

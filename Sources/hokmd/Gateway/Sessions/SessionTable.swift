@@ -258,3 +258,22 @@ extension SessionTable {
         }
     }
 }
+
+// MARK: - Handing over
+
+extension SessionTable {
+    func saved(_ id: SessionID) -> SavedSession? { sessions[id]?.machine.saved }
+
+    /// Removes a saved session without telling its room.
+    mutating func suspend(_ id: SessionID) {
+        sessions[id]?.machine.suspend(effects: &sessionEffects)
+        closed(id)
+    }
+
+    /// Continues a saved session, which was just opened with its old ID.
+    mutating func restore(_ saved: SavedSession, now: Instant) {
+        sessions[saved.id]?.machine.restore(
+            saved, now: now, router: router, effects: &sessionEffects)
+        finish(saved.id)
+    }
+}

@@ -259,3 +259,58 @@ extension FrameParser {
         return .close(code)
     }
 }
+
+// MARK: - Handing over
+
+extension FrameParser {
+    /// Bytes that bring a new parser to the state of this one, without completing a frame. Empty
+    /// between messages.
+    func unfinishedFrames() -> [UInt8] {
+        var bytes: [UInt8] = []
+        if let fragmentedKind {
+            // What has arrived of the message becomes its first fragment.
+            let opcode: Opcode = fragmentedKind == .text ? .text : .binary
+            bytes = [opcode.rawValue] + Self.encode(length: message.count) + Self.encode(key: 0)
+            message.bytes.withUnsafeBytes { bytes += $0 }
+        }
+        switch stage {
+        case .opcode, .failed: break
+        case .length(let header): bytes += Self.encode(header)
+        case .extendedLength(let header, let value, let bytesLeft, let shortest):
+            let (marker, size): (UInt8, Int) = shortest == 126 ? (0xFE, 2) : (0xFF, 8)
+            bytes += Self.encode(header) + [marker] + Self.bigEndian(value, count: size - bytesLeft)
+        case .key(let header, let length, let key, let bytesRead):
+            bytes += Self.encode(header) + Self.encode(length: length)
+            bytes += Self.encode(key: key).prefix(bytesRead)
+        case .payload(let header, let bytesLeft, let key):
+            // A control frame has no fragments, so its first bytes are masked again.
+            let done = header.opcode.isControl ? control.bytes.withUnsafeBytes { Array($0) } : []
+            let shift = UInt32(done.count & 3) * 8
+            let mask = Self.encode(key: key << shift | key >> (32 - shift))
+            bytes += Self.encode(header) + Self.encode(length: done.count + bytesLeft) + mask
+            bytes += done.enumerated().map { $1 ^ mask[$0 & 3] }
+        }
+        return bytes
+    }
+
+    private static func encode(_ header: Header) -> [UInt8] {
+        let opcode = header.opcode.isControl ? header.opcode : .continuation
+        return [opcode.rawValue | (header.isFinal ? 0x80 : 0)]
+    }
+
+    private static func encode(length: Int) -> [UInt8] {
+        switch length {
+        case ..<126: [0x80 | UInt8(length)]
+        case ..<65_536: [0xFE] + bigEndian(UInt64(length), count: 2)
+        default: [0xFF] + bigEndian(UInt64(length), count: 8)
+        }
+    }
+
+    private static func encode(key: UInt32) -> [UInt8] {
+        bigEndian(UInt64(key), count: 4).reversed()
+    }
+
+    private static func bigEndian(_ value: UInt64, count: Int) -> [UInt8] {
+        withUnsafeBytes(of: value.bigEndian) { Array($0.suffix(count)) }
+    }
+}

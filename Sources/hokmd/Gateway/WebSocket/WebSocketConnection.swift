@@ -13,11 +13,13 @@ public final class WebSocketConnection {
     private var machine: WebSocketMachine
     private let slowReaderPolicy: SlowReaderPolicy
     /// These two are set while the socket is open.
-    private var owner: (any WebSocketConnectionOwner)?
+    private(set) var owner: (any WebSocketConnectionOwner)?
     private var socket: StreamSocket?
     private var outbound = ByteBuffer()
     private var willFlush = false
     private var isPaused = false
+    /// Set once it is known that no other process can continue this connection.
+    var isBoundToProcess = false
     private var wakeAt = Instant.never
     private var departure: (code: WebSocketCloseCode, at: Instant)?
     var loopIndex = -1
@@ -205,6 +207,29 @@ extension WebSocketConnection: Flushable {
         case .invalidText: loop.counters.count(.invalidText)
         default: loop.counters.count(.protocolErrors)
         }
+    }
+}
+
+// MARK: - Handing over
+
+extension WebSocketConnection {
+    var nextPing: Instant {
+        get { machine.nextPing }
+        set { machine.nextPing = newValue }
+    }
+
+    /// Gives up the socket without telling the session or the client.
+    ///
+    /// - Returns: `nil` if the connection must stay in this process.
+    func suspend() -> (StreamSocket, SocketState)? {
+        if willFlush { flush() }
+        guard machine.isOpen, let socket, let state = socket.suspend() else {
+            isBoundToProcess = true
+            return nil
+        }
+        (self.socket, socket.reader, owner) = (nil, nil, nil)
+        loop.remove(self)
+        return (socket, state)
     }
 }
 

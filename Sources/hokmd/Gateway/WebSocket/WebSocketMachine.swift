@@ -98,6 +98,14 @@ public struct WebSocketMachine: Equatable {
         if case .open(_, let lastActivity) = state { lastActivity } else { nil }
     }
 
+    /// When the next Ping is due.
+    var nextPing: Instant {
+        get { if case .open(let nextPing, _) = state { nextPing } else { .never } }
+        set {
+            if let lastActivity { state = .open(nextPing: newValue, lastActivity: lastActivity) }
+        }
+    }
+
     /// Records that bytes arrived, whatever they contain.
     public mutating func recordActivity(now: Instant) {
         guard case .open(let nextPing, _) = state else { return }

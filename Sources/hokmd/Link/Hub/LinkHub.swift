@@ -38,6 +38,10 @@ public final class LinkHub {
     private var generator: Randomness
     private var timer: Scheduled<Void>?
     private var timerAt = Instant.never
+    /// Whether the links keep their instance number when gossip's rises. Both processes of a handover
+    /// need the same, or servers would close the links of one.
+    package var keepsInstance = false
+    package var instance: UInt64 { registry.instance }
     /// The service whose queries the links carry, and this hub's number there.
     private var queries: (service: QueryService, hub: Int)?
 
@@ -117,7 +121,7 @@ extension LinkHub {
     /// - Parameter excluded: the server of this process, which is reached without a link.
     public func keepLinks(to snapshot: ClusterSnapshot, except excluded: NodeID?) {
         eventLoop.preconditionInEventLoop()
-        adoptNewerInstance(snapshot.own.instance)
+        if !keepsInstance { adoptNewerInstance(snapshot.own.instance) }
         for member in snapshot.members where member.id != excluded {
             perform(
                 registry.updateMember(

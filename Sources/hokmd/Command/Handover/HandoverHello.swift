@@ -1,0 +1,63 @@
+internal import Core
+
+/// The first message of a new process. Its layout never changes, so that any two releases can find
+/// out whether they have a format in common.
+struct HandoverHello: Equatable {
+    /// The formats that the new process reads.
+    var formats = HandoverMessage.format...HandoverMessage.format
+    var version = Hokmd.version
+    /// The values of the options on which the inherited identity, files and sockets depend.
+    var options: [String: String]
+
+    var message: HandoverMessage {
+        HandoverMessage(.hello) { writer in
+            writer.count(formats.lowerBound)
+            writer.count(formats.upperBound)
+            writer.text(version)
+            for (name, value) in options.sorted(by: { $0.key < $1.key }) {
+                writer.text(name)
+                writer.text(value)
+            }
+        }
+    }
+
+    /// Throws if the sender can't take over from a process with this hello.
+    func requireFit(with old: HandoverHello) throws(Failure) {
+        guard formats.contains(HandoverMessage.format) else {
+            throw Failure(
+                .failed,
+                "version \(version) does not read handover format \(HandoverMessage.format) of version \(old.version), so it needs a restart"
+            )
+        }
+        let changed = old.options.filter { options[$0.key] != $0.value }.keys.sorted()
+        guard changed.isEmpty else {
+            throw Failure(.failed, "a change of \(changed.joined(separator: ", ")) needs a restart")
+        }
+    }
+}
+
+extension HandoverHello {
+    init(_ settings: Settings) {
+        options = [
+            "mode": settings.mode.text, "name": settings.nodeName, "cluster": settings.cluster.text,
+            "gossip": settings.gossip.text, "advertise": settings.advertise?.text ?? "",
+            "players": settings.playersAddress?.text ?? "", "admin": settings.admin.text,
+            "loops": "\(settings.loops)", "key-file": settings.keyFile?.text ?? "",
+            "state-dir": settings.stateDirectory?.text ?? "",
+        ]
+    }
+
+    init(_ message: HandoverMessage) throws(Failure) {
+        self = try message.decode { reader in
+            let (oldest, newest) = (try reader.count(max: .max), try reader.count(max: .max))
+            guard oldest <= newest else { throw WireError.badValue }
+            let version = try reader.text(maxBytes: reader.remaining)
+            var options: [String: String] = [:]
+            while reader.remaining > 0 {
+                let name = try reader.text(maxBytes: reader.remaining)
+                options[name] = try reader.text(maxBytes: reader.remaining)
+            }
+            return HandoverHello(formats: oldest...newest, version: version, options: options)
+        }
+    }
+}

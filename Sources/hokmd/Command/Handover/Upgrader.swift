@@ -1,0 +1,106 @@
+internal import Core
+import Glibc
+import Logging
+import NIOCore
+
+/// Answers `hokmd upgrade` in a balancer, one request after the other.
+actor Upgrader {
+    private let parts: BalancerParts
+    private var isStopping = false
+    /// The handover in progress. Its task returns the new process, if that has taken over.
+    private var current: (channel: HandoverChannel, task: Task<SuccessorProcess?, Never>)?
+    private let listener: CInt
+
+    /// The command sends its request as soon as it has connected.
+    private static let requestTimeMax = TimeAmount.seconds(10)
+
+    /// Returns nil if the system forbids Unix sockets. The balancer then runs without upgrades.
+    init?(_ parts: BalancerParts) {
+        self.parts = parts
+        do {
+            listener = try UpgradeSocket.listen(node: parts.node.name)
+        } catch {
+            parts.log.warning("upgrades not possible", metadata: ["reason": "\(error.reason)"])
+            return nil
+        }
+    }
+
+    /// Returns when another process has become the node.
+    func run() async {
+        let players = await parts.players()
+        while await !parts.admin.isServing { await HandoverThread.pause() }
+        while true {
+            let accepted = try? await HandoverThread.run { [listener] in accept(listener, nil, nil)
+            }
+            guard let accepted, accepted >= 0 else {
+                await HandoverThread.pause()
+                continue
+            }
+            let command = HandoverChannel(accepted, peer: "the command")
+            guard let timeout = await request(of: command) else { continue }
+            do {
+                guard !isStopping else { throw Failure(.failed, "the balancer is stopping") }
+                let attempt = try HandoverAttempt(parts, players: players, timeout: timeout)
+                let task = Task { await carryOut(attempt, for: command) }
+                current = (attempt.channel, task)
+                defer { current = nil }
+                if await task.value != nil { return }
+            } catch { report(error, to: command) }
+        }
+    }
+
+    /// Ends a handover in progress, because the node was told to stop.
+    func stop() async {
+        isStopping = true
+        current?.channel.end()
+        await current?.task.value?.end(with: SIGTERM)
+    }
+
+    /// - Returns: the timeout of a request that this process accepts.
+    private func request(of command: HandoverChannel) async -> Duration? {
+        guard [0, geteuid()].contains(command.credentials?.user) else {
+            command.sendLast(
+                HandoverMessage(.failed, text: "only root and the balancer's user may upgrade it"))
+            return nil
+        }
+        guard !FirstProcess.endsContainer else {
+            let reason = "the container would end with this process: replace the container instead"
+            command.sendLast(HandoverMessage(.unsupported, text: reason))
+            return nil
+        }
+        return try? await command.receive(.request, by: .now() + Self.requestTimeMax).decode {
+            .seconds(try $0.count(max: UpgradeCommand.timeoutSeconds.upperBound))
+        }
+    }
+
+    private func carryOut(_ attempt: HandoverAttempt, for command: HandoverChannel) async
+        -> SuccessorProcess?
+    {
+        var attempt = attempt
+        let pid = attempt.successor.pid
+        parts.log.notice("handing over", metadata: ["pid": "\(pid)"])
+        do {
+            try await attempt.commit()
+        } catch {
+            report(error, to: command)
+            return nil
+        }
+        parts.node.isReplaced = true
+        close(listener)
+        do {
+            command.sendLast(HandoverMessage(.done, text: try await attempt.finish()))
+        } catch {
+            let reason = "process \(pid) took over, but \(Failure.reason(of: error))"
+            parts.log.error("handover not confirmed", metadata: ["reason": "\(reason)"])
+            command.sendLast(HandoverMessage(.failed, text: reason))
+        }
+        return attempt.successor
+    }
+
+    private func report(_ error: any Error, to command: HandoverChannel) {
+        let reason = Failure.reason(of: error)
+        parts.log.error("handover failed", metadata: ["reason": "\(reason)"])
+        command.sendLast(
+            HandoverMessage(.failed, text: "not upgraded, process \(getpid()) goes on: \(reason)"))
+    }
+}

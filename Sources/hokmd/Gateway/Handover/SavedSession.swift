@@ -1,0 +1,89 @@
+internal import Core
+internal import Game
+internal import Link
+internal import PlayerProtocol
+
+/// A player's session as another process continues it. Its time limits begin anew there.
+struct SavedSession {
+    enum Place {
+        case outside
+        case queued(name: String, position: Int)
+        case room(RoomMembership)
+    }
+
+    let id: SessionID
+    let profile: ClientProfile
+    let place: Place
+
+    private enum Kind: UInt8 { case outside, queued, room }
+
+    func encode(into writer: inout WireWriter) {
+        writer.fixed(id.rawValue)
+        profile.encode(into: &writer)
+        switch place {
+        case .outside: writer.byte(Kind.outside.rawValue)
+        case .queued(let name, let position):
+            writer.byte(Kind.queued.rawValue)
+            writer.text(name)
+            writer.count(position)
+        case .room(let membership):
+            writer.byte(Kind.room.rawValue)
+            membership.encode(into: &writer)
+        }
+    }
+}
+
+extension SavedSession {
+    init(from reader: inout WireReader) throws(WireError) {
+        id = SessionID(try reader.fixed())
+        profile = try ClientProfile(from: &reader)
+        switch Kind(rawValue: try reader.byte()) {
+        case .outside: place = .outside
+        case .queued:
+            place = .queued(
+                name: try reader.text(maxBytes: PlayerText.nameBytesMax),
+                position: try reader.count(max: .max))
+        case .room: place = .room(try RoomMembership(from: &reader))
+        case nil: throw .badValue
+        }
+    }
+}
+
+// A membership is stored as the frames with which it rejoins its room.
+extension RoomMembership {
+    fileprivate func encode(into writer: inout WireWriter) {
+        let rejoin = Rejoin(viewer: viewer, roomInstance: roomInstance, version: version)
+        GatewayFrame.attach(session, id: nil, room, .rejoin(rejoin), ClientProfile()).write(
+            to: &writer)
+        writer.flags([level > 1, pause.byRoom, pause.byRoute])
+        writer.count(pending.inputs.count)
+        for held in pending.inputs {
+            GatewayFrame.input(session, id: held.id, room, index: held.index, held.input).write(
+                to: &writer)
+        }
+        writer.varint(pending.nextIndex)
+    }
+
+    fileprivate init(from reader: inout WireReader) throws(WireError) {
+        guard
+            case .attach(let session, _, let room, .rejoin(let rejoin), _) = try GatewayFrame(
+                from: &reader)
+        else { throw .badValue }
+        let flags = try reader.flags(count: 3)
+        var inputs: [PendingInputs.Input] = []
+        for _ in 0..<(try reader.count(max: reader.remaining)) {
+            guard
+                case .input(session, let id, room, let index, let input) = try GatewayFrame(
+                    from: &reader)
+            else { throw .badValue }
+            inputs.append(PendingInputs.Input(index: index, id: id, input: input))
+        }
+        let seat: Seat? = if case .seat(let seat) = rejoin.viewer { seat } else { nil }
+        self.init(
+            Attached(
+                room: room, seat: seat, roomInstance: rejoin.roomInstance, version: rejoin.version,
+                level: flags[0] ? 2 : 1),
+            session: session, pending: PendingInputs(inputs, nextIndex: try reader.varint()))
+        pause = PauseNotice(byRoom: flags[1], byRoute: flags[2])
+    }
+}

@@ -10,6 +10,7 @@ The exit status is 0 for success, 1 for a fault, and 77 if this machine can't bo
 """
 
 import asyncio
+import contextlib
 import ctypes
 import json
 import os
@@ -18,6 +19,7 @@ import shutil
 import subprocess
 import sys
 import time
+from collections.abc import Iterator
 
 sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
 from player import Player
@@ -192,6 +194,15 @@ def members(machine):
             if member["status"] == "alive" and member["state"] == "ready"]
 
 
+@contextlib.contextmanager
+def handing_over(machine: Machine) -> Iterator[None]:
+    """The body must give the balancer a new main process, without a restart of its unit."""
+    process, run = machine.show("hokmd", "MainPID"), machine.show("hokmd", "InvocationID")
+    yield
+    wait("a new main process", lambda: machine.show("hokmd", "MainPID") != process)
+    assert is_active(machine, "hokmd") and machine.show("hokmd", "InvocationID") == run
+
+
 async def played(machine):
     """Plays a match over wss while nodes are reloaded, killed, suspended and stopped."""
     player = await Player.connect("wss://127.0.0.1:8443/v1/play", f"{root}/etc/hokmd/cert.pem")
@@ -200,11 +211,14 @@ async def played(machine):
     await player.play(until=3)
 
     before = machine.show("hokmd", "MainPID")
-    machine.run("systemctl", "reload", "hokmd")
+    machine.run("sh", "-c", f"kill -HUP {before['MainPID']}")
     wait("a reload", lambda: " reloaded" in machine.log("hokmd"))
-    assert machine.show("hokmd", "MainPID") == before, "a reload is no restart"
-    await player.play(until=player.plays + 2)
-    say("systemctl reload: the same process, the same socket")
+    assert machine.show("hokmd", "MainPID") == before, "SIGHUP is no restart"
+    for _ in range(2):
+        with handing_over(machine):
+            machine.run("systemctl", "reload", "hokmd")
+        await player.play(until=player.plays + 1)
+    say("systemctl reload: a new process, the same socket")
 
     unit = f"hokmd-server@{holder(machine, player.room)}"
     restarts = int(machine.show(unit, "NRestarts")["NRestarts"])
@@ -255,8 +269,15 @@ def scaled(machine):
                 "/etc/polkit-1/rules.d/50-hokmd-scaler.rules")
     machine.configure(mode="all", dry_run="false")
     limits(machine, least=2)
-    machine.run("systemctl", "restart", "hokmd")
+    machine.run("systemctl", "stop", "hokmd")
+    assert "not our child" not in machine.log("hokmd"), "systemd would not wait for the drain of a new process"
+    assert machine.show("hokmd", "Result", "ExecMainStatus") == {"Result": "success", "ExecMainStatus": "0"}
+    machine.run("systemctl", "start", "hokmd")
     wait("two servers by systemd", lambda: servers(machine) == {"auto-1", "auto-2"} <= set(members(machine)))
+    process, reloads = machine.show("hokmd", "MainPID"), machine.log("hokmd").count(" reloaded")
+    machine.run("systemctl", "reload", "hokmd")
+    wait("mode all reloads", lambda: machine.log("hokmd").count(" reloaded") > reloads)
+    assert machine.show("hokmd", "MainPID") == process
     # systemd restarts what is killed, before the scaler thinks of another.
     machine.run("systemctl", "kill", "--signal=KILL", "hokmd-server@auto-1")
     wait("auto-1 is back", lambda: int(machine.show("hokmd-server@auto-1", "NRestarts")["NRestarts"]) == 1
@@ -297,8 +318,8 @@ def refused(machine):
     """Checks that a wrong configuration is reported, not retried, and doesn't end a running node."""
     kept = open(f"{root}/etc/hokmd/hokmd.yaml").read()
     machine.configure(log_level="loud")
-    machine.run("systemctl", "reload", "hokmd")
-    wait("a refusal", lambda: "log-level" in machine.log("hokmd"))
+    assert "failed" in machine.run("systemctl", "reload", "hokmd", fails=True)
+    wait("a refusal", lambda: "reload refused" in machine.log("hokmd"))
     assert is_active(machine, "hokmd")
     machine.run("systemctl", "restart", "hokmd", fails=True)
     shown = machine.show("hokmd", "ActiveState", "NRestarts", "ExecMainStatus")
@@ -311,17 +332,15 @@ def refused(machine):
 def upgraded(machine):
     machine.run("systemctl", "start", "hokmd-server@s1")
     wait("a server beside it", lambda: {"b1", "s1"} <= set(members(machine)))
-    process = machine.show("hokmd", "MainPID")
-    machine.run("apt-get", "install", "--yes", "-o", "Dpkg::Options::=--force-confold",
-                "/next.deb")
-    assert is_active(machine, "hokmd") and machine.show("hokmd", "MainPID") != process
+    with handing_over(machine):
+        machine.run("apt-get", "install", "--yes", "-o", "Dpkg::Options::=--force-confold", "/next.deb")
     wait("the server is back, too", lambda: {"b1", "s1"} <= set(members(machine)))
     machine.run("apt-get", "purge", "--yes", "hokmd")
     units = machine.run("systemctl", "list-units", "--all", "--plain", "--no-legend", "hokmd*", fails=True)
     running = [line for line in units.splitlines() if " running " in line]
     assert not running, running
     assert "no such user" in machine.run("id", "hokmd", fails=True)
-    say("an upgrade restarts it, a purge ends it")
+    say("an upgrade hands the balancer over and restarts the server, a purge ends it")
 
 
 def main():

@@ -1,0 +1,75 @@
+"""Checks of a balancer that runs alone, without TLS and state directory."""
+
+import os
+import pathlib
+import re
+import socket
+import subprocess
+from collections.abc import Sequence
+
+from balancers import upgrade
+from client import BINARY, Client, frame
+from nodes import PATIENCE, wait
+
+NOBODY = 65534
+
+
+def listening_sockets() -> str:
+    return "\n".join(re.findall(r"(?m)^.* 00010000 .*$", pathlib.Path("/proc/net/unix").read_text(errors="replace")))
+
+
+class Single:
+    """`prefix` is a command that runs the program."""
+
+    def __init__(self, program: str, folder: str, prefix: Sequence[str] = ()) -> None:
+        self.name = f"single-{os.urandom(6).hex()}"
+        self.configuration, self.log = (pathlib.Path(f"{folder}/{self.name}.{end}") for end in ("yaml", "log"))
+        self.configuration.write_text("echo: true")
+        ports = [word for port in ("gossip", "admin", "players") for word in (f"--{port}", "127.0.0.1:0")]
+        with self.log.open("ab") as output:
+            self.process = subprocess.Popen(
+                [*prefix, program, "--mode", "balancer", "--name", self.name, "--config", self.configuration,
+                 "--key-file", f"{folder}/cluster.key", *ports], stdout=output, stderr=output)
+
+    def port(self, name: str) -> int:
+        return int(wait("it listens", lambda: re.search(rf"{name}=127.0.0.1:(\d+)\s", self.log.read_text()))[1])
+
+
+def check_plain(program: str, folder: str, count: int) -> str:
+    """Plain sockets go on under a new configuration, even one that would not admit them."""
+    old = Single(program, folder)
+    port = old.port("players")
+    clients = [Client(port, None, "/v1/echo") for _ in range(count)]
+    frames = [frame(BINARY, b"%d is this client" % index) for index in range(count)]
+    for client, wire in zip(clients, frames):
+        client.write(wire[:11])
+    old.configuration.write_text(f"log-format: json\nconnections-max: {count - 1}")
+    code, answer = upgrade(program, "--name", old.name, "--timeout", f"{PATIENCE}s")
+    assert code == 0 and f" {count} players" in answer and old.process.wait(PATIENCE) == 0, answer + old.log.read_text()
+    for index, client in enumerate(clients):
+        client.write(frames[index][11:])
+        assert client.payload() == b"%d is this client" % index
+    wait("the new log format", lambda: '"took over"' in old.log.read_text())
+    return answer.split(": ")[1].strip()
+
+
+def check_refusals(program: str, folder: str) -> str:
+    isolated = ["unshare", "--pid", "--kill-child"]
+    if os.geteuid() != 0 or subprocess.run([*isolated, "true"], check=False).returncode != 0:
+        return "not root: the refusals of process 1 and of another user were not checked"
+    first = Single(program, folder, isolated)
+    first.port("players")
+    done = subprocess.run(
+        ["nsenter", f"--pid=/proc/{first.process.pid}/ns/pid_for_children", program, "upgrade", "--name", first.name],
+        capture_output=True, text=True, check=False, timeout=PATIENCE)
+    assert done.returncode == 69 and "replace the container" in done.stderr, done
+    name = re.search(rf"hokmd/1/{first.name}/\w+", listening_sockets())[0]
+    with socket.socket(socket.AF_UNIX) as stranger:
+        stranger.settimeout(PATIENCE)
+        os.seteuid(NOBODY)
+        try:
+            stranger.connect(f"\0{name}")
+        finally:
+            os.seteuid(0)
+        assert b"only root and the balancer's user" in stranger.recv(200)
+    return "process 1 refuses, and another user is refused"

@@ -84,6 +84,7 @@ upgrades:
 	Tests/Upgrade/rolling --players 16 $(or $(BINARY),.build/debug/hokmd) $(RELEASED_PACKAGES)
 	Tests/Upgrade/rollouts $(or $(BINARY),.build/debug/hokmd)
 	Tests/Upgrade/incompatible $(or $(BINARY),.build/debug/hokmd)
+	Tests/Handover/run $(or $(BINARY),.build/debug/hokmd)
 	Tests/Upgrade/admin $(or $(BINARY),.build/debug/hokmd) $(RELEASED_PACKAGES)
 	Tests/Upgrade/placement $(or $(BINARY),.build/debug/hokmd) $(RELEASED_PACKAGES)
 

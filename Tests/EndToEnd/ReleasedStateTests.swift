@@ -46,8 +46,14 @@ extension EndToEnd {
                     try await node.page("/readyz").hasPrefix("ready")
                 }
                 #expect(ContinuousClock.now - begin < .seconds(10))
+                let players = try await node.waitForPort("players")
+                _ = try await hokmd(
+                    "load", "burst", "--size", "4", "--duration", "1s", "--think", "100ms",
+                    "--url", "ws://127.0.0.1:\(players)")
                 #expect(try await node.end(by: SIGTERM) == .exit(0))
             }
+            let keys = lines(of: "\(Self.stored)/\(release)/cluster.key")
+            #expect(lines(of: "\(files)/cluster.key") == keys)
             #expect(lines(of: "\(files)/audit.log").prefix(entries.count) == entries[...])
             #expect(lines(of: "\(files)/audit.log").count > entries.count)
             _ = try await hokmd("audit", "verify", "\(files)/audit.log")

@@ -113,8 +113,9 @@ dry-run: false
 # --players-tls true|false, HOKMD_PLAYERS_TLS
 players-tls: true
 
-# Whether hokmd takes a player's TLS 1.3 connection over from OpenSSL after the handshake, which
-# saves memory. With `--tls-own-records=false` OpenSSL keeps it.
+# Whether hokmd takes the TLS 1.3 connections of players and links over from OpenSSL after the
+# handshake. That saves memory and time, and lets players stay connected through a restart. With
+# `--tls-own-records=false` OpenSSL keeps them.
 # --tls-own-records true|false, HOKMD_TLS_OWN_RECORDS
 tls-own-records: true
 

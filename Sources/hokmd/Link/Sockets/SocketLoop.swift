@@ -34,7 +34,7 @@ public final class SocketLoop: EventLoop, @unchecked Sendable {
         do {
             try poller.add(tasks.descriptor, for: .readable, owner: tasks)
             try poller.add(timers.descriptor, for: .readable, owner: timers)
-        } catch { fatalError("cannot create an event loop: \(error)") }
+        } catch { preconditionFailure("cannot create an event loop: \(error)") }
         var handle = pthread_t()
         let status = pthread_create(
             &handle, nil,
@@ -42,7 +42,7 @@ public final class SocketLoop: EventLoop, @unchecked Sendable {
                 if let loop { Unmanaged<SocketLoop>.fromOpaque(loop).takeRetainedValue().run() }
                 return nil
             }, Unmanaged.passRetained(self).toOpaque())
-        guard status == 0 else { fatalError("cannot start a thread: error \(status)") }
+        precondition(status == 0, "cannot start a thread: error \(status)")
         pthread_detach(handle)
     }
 

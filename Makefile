@@ -40,7 +40,8 @@ SIMULATE_SECONDS ?= 90
 RELEASED_PACKAGES ?= $(wildcard ../*/released/*/hokmd_*.deb)
 
 .PHONY: run test build-tests computing-tests waiting-tests end-to-end-tests other-tests external-tests FORCE \
-	upgrades ci debug optimised build-optimised computing build-fuzz simulate simulate-clusters profile fuzz conformance \
+	upgrades earlier-releases replacements \
+	ci debug optimised build-optimised computing build-fuzz simulate simulate-clusters profile fuzz conformance \
 	bench mutations release deb check-package check-docs example lint format clean dependencies package-dependencies test-dependencies \
 	image image-dependencies engines-dependencies bench-dependencies bench-peers bench-moves budgets
 
@@ -77,16 +78,23 @@ waiting-tests:
 end-to-end-tests:
 	$(FEW) $(TEST) --filter EndToEnd
 
-# Nodes of each earlier release and of today in one cluster, with players on it.
+# Nodes of each earlier release and of today in one cluster, with players on it; then rollouts and
+# restarts. They mostly wait, so two run at a time.
+UPGRADED = $(or $(BINARY),.build/debug/hokmd)
 upgrades:
-	$(if $(RELEASED_PACKAGES),Tests/Upgrade/run $(or $(BINARY),.build/debug/hokmd) $(RELEASED_PACKAGES),\
+	$(MAKE) --jobs=2 --output-sync=target earlier-releases replacements
+
+earlier-releases:
+	$(if $(RELEASED_PACKAGES),Tests/Upgrade/run $(UPGRADED) $(RELEASED_PACKAGES),\
 		@echo 'upgrades: no package of an earlier release in RELEASED_PACKAGES, nothing was tested')
-	Tests/Upgrade/rolling --players 16 $(or $(BINARY),.build/debug/hokmd) $(RELEASED_PACKAGES)
-	Tests/Upgrade/rollouts $(or $(BINARY),.build/debug/hokmd)
-	Tests/Upgrade/incompatible $(or $(BINARY),.build/debug/hokmd)
-	Tests/Handover/run $(or $(BINARY),.build/debug/hokmd)
-	Tests/Upgrade/admin $(or $(BINARY),.build/debug/hokmd) $(RELEASED_PACKAGES)
-	Tests/Upgrade/placement $(or $(BINARY),.build/debug/hokmd) $(RELEASED_PACKAGES)
+	Tests/Upgrade/rolling --players 16 $(UPGRADED) $(RELEASED_PACKAGES)
+	Tests/Upgrade/admin $(UPGRADED) $(RELEASED_PACKAGES)
+	Tests/Upgrade/placement $(UPGRADED) $(RELEASED_PACKAGES)
+
+replacements:
+	Tests/Upgrade/rollouts $(UPGRADED)
+	Tests/Upgrade/incompatible $(UPGRADED)
+	Tests/Handover/run $(UPGRADED)
 
 other-tests:
 	$(FEW) $(TEST) --skip '$(COMPUTING)|EndToEnd'

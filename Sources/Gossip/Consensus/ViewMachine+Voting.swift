@@ -14,7 +14,7 @@ extension ViewMachine {
             let refusal = consent(to: lineage, after: former, absent: absent, now: now)
             send(.recoveryAnswer(lineage: lineage, agrees: refusal == nil), to: source)
         case .recoveryAnswer(let lineage, let agrees):
-            recordAnswer(to: lineage, agrees: agrees, from: source)
+            recordAnswer(to: lineage, agrees: agrees, from: source, now: now)
         case .prepare(let ballot, let intended):
             guard mayVote(intended.number, from: source) else { return }
             prepare(ballot, intended, from: source, now: now, using: &generator)

@@ -97,6 +97,18 @@ import Testing
         }
     }
 
+    @Test func `an answer that a paused node reads too late recovers nothing`() throws {
+        var nodes = Nodes.afterLoss()
+        nodes.reachable = [1]
+        #expect(nodes.recover() == nil)
+        let lineage = try #require(nodes.machines[0].recovery.attempt?.lineage)
+        nodes.pass(.seconds(60))
+        nodes.handle(
+            .message(.recoveryAnswer(lineage: lineage, agrees: true), from: nodes.ids[1]), at: 0)
+        nodes.handle(.tick, at: 0)
+        #expect(nodes.machines[0].installed?.number == 9)
+    }
+
     @Test func `it is refused with a majority, and soon after its loss`() {
         var nodes = Nodes()
         #expect(nodes.recover() == .hasMajority)

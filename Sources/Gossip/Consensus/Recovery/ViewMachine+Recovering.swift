@@ -54,8 +54,12 @@ extension ViewMachine {
         return nil
     }
 
-    mutating func recordAnswer(to lineage: UInt64, agrees: Bool, from source: NodeID) {
-        guard recovery.attempt?.lineage == lineage else { return }
+    mutating func recordAnswer(to lineage: UInt64, agrees: Bool, from source: NodeID, now: Instant)
+    {
+        // After the end, the sender may have agreed to another recovery.
+        guard let attempt = recovery.attempt, attempt.lineage == lineage, now < attempt.end else {
+            return
+        }
         guard agrees else { return endRecovery(.failure(.opposed(by: source))) }
         recovery.attempt?.awaited.removeAll { $0 == source }
     }

@@ -59,6 +59,9 @@ extension FrameBatch {
     }
 
     /// Does the same in the memory of `writer`, and passes each batch to `send`.
+    @_specialize(where LinkFrame == GatewayFrame)
+    @_specialize(where LinkFrame == RoomFrame)
+    @_specialize(where LinkFrame == PeerFrame)
     func encode(using writer: inout WireWriter, _ send: (RawSpan) -> Void) {
         writer.removeAll()
         writer.varint(view)

@@ -294,9 +294,6 @@ extension LinkHub {
     }
 
     /// Sends frames in as few batches as possible.
-    @_specialize(where Frame == GatewayFrame)
-    @_specialize(where Frame == RoomFrame)
-    @_specialize(where Frame == PeerFrame)
     package func send<Frame>(_ type: FrameType, _ batch: FrameBatch<Frame>, on id: LinkID?) {
         let connection = id.flatMap { connections[$0] }
         batch.encode(using: &batchWriter) { _ = send(type, $0, on: connection) }

@@ -103,8 +103,8 @@ import Testing
         #expect(nodes.recover() == nil)
         let lineage = try #require(nodes.machines[0].recovery.attempt?.lineage)
         nodes.pass(.seconds(60))
-        nodes.handle(
-            .message(.recoveryAnswer(lineage: lineage, agrees: true), from: nodes.ids[1]), at: 0)
+        let answer = ViewMessage(lineage: 1 << 40, .recoveryAnswer(lineage: lineage, agrees: true))
+        nodes.handle(.message(answer, from: nodes.ids[1]), at: 0)
         nodes.handle(.tick, at: 0)
         #expect(nodes.machines[0].installed?.number == 9)
     }

@@ -42,9 +42,6 @@ struct PayloadBuffer: ~Copyable {
 
     /// Unmasks bytes and appends them. Byte i is XORed with byte i modulo 4 of the key (RFC 6455
     /// section 5.3); the key's first byte is its lowest.
-    ///
-    /// The masked bytes are not changed in place. They are in a receive buffer that the channel
-    /// still references, so a write would copy the buffer first.
     mutating func append(_ masked: RawSpan, key: UInt32) {
         let bytes = masked.byteCount
         guard bytes > 0 else { return }

@@ -70,6 +70,10 @@ extension Table {
         self.init(
             identity: parts.identity, position: position, history: history,
             deadline: parts.remaining.map { now + $0 })
+        // The log was checked by the rules at the body's start, but the table has its company's.
+        guard identity.options.houseRules == parts.identity.options.houseRules else {
+            throw .impossible
+        }
         log = parts.log
     }
 

@@ -290,13 +290,15 @@ public final class GossipService: Sendable {
         return (try? await promise.futureResult.get()) ?? []
     }
 
-    /// Stops without informing other nodes. Call it once, after `leave` if the departure is
-    /// planned.
+    /// Stops without informing other nodes, and completes the writes that wait. Call it once, after
+    /// `leave` if the departure is planned.
     public func close() async {
-        let closed = eventLoop.submit { [driver] in
+        let closed = eventLoop.flatSubmit { [driver] in
             driver.value.close()
+            let store = driver.value.store
             // Releasing a shared lock would release it for the other process too.
-            return driver.value.store.queue.isHeld ? nil : driver.value.store.directory
+            let locked = store.queue.isHeld ? nil : store.directory
+            return store.queue.finish().map { locked }
         }
         let state = try? await closed.get()
         failing.finish()

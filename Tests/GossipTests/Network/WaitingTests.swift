@@ -42,6 +42,39 @@ import Testing
         #expect(log.all == ["warning state waits for files"])
     }
 
+    /// Regression: a node that stopped during a write ended its thread before the next write. It
+    /// lost that write, and logged "promises not written".
+    @Test func `finishing waits for the write in progress and for those behind it`() async throws {
+        let pool = NIOThreadPool(numberOfThreads: 1)
+        pool.start()
+        let disk = DispatchSemaphore(value: 0)
+        let reports = Mutex<[String]>([])
+        try await loop.flatSubmit { [loop] in
+            let queue = DiskQueue(eventLoop: loop, pool: pool, log: LogRecorder().logger)
+            func write(_ kind: DiskQueue.Kind, _ work: @escaping @Sendable () throws -> Void) {
+                queue.write(kind, work) { error in
+                    reports.withLock { $0.append("\(kind) \(error == nil ? "written" : "failed")") }
+                }
+            }
+            write(.peers) { disk.wait() }
+            write(.keys) { throw FileFailure(errno: EMFILE) }
+            write(.promises) {}
+            defer { disk.signal() }
+            return queue.finish()
+        }.get()
+        try await pool.shutdownGracefully()
+        #expect(reports.withLock { $0 } == ["peers written", "promises written", "keys failed"])
+    }
+
+    @Test func `finishing writes nothing while the files belong to another process`() async throws {
+        try await loop.flatSubmit { [loop] in
+            let queue = DiskQueue(eventLoop: loop, pool: .singleton, log: LogRecorder().logger)
+            queue.isHeld = true
+            queue.write(.promises, { Issue.record("written") }, report: { _ in })
+            return queue.finish()
+        }.get()
+    }
+
     /// Regression: three names that could not be resolved took 45 seconds, before the node listened
     /// and again before its process ended.
     @Test func `a slow name lookup delays neither other lookups nor closing`() async throws {

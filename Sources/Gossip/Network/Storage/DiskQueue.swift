@@ -27,6 +27,8 @@ final class DiskQueue {
     private var waiting: [Job] = []
     private var isBusy = false
     private var isOutOfResources = false
+    /// Set by `finish`.
+    private var finished: EventLoopPromise<Void>?
     /// Whether jobs wait, because the node's files belong to another process.
     var isHeld = false { didSet { next() } }
 
@@ -45,14 +47,29 @@ final class DiskQueue {
         next()
     }
 
+    /// Completes when no job is left, so that the pool can end. Jobs that are held are dropped, and
+    /// a job that lacks resources is no longer repeated.
+    func finish() -> EventLoopFuture<Void> {
+        let promise = finished ?? eventLoop.makePromise()
+        finished = promise
+        next()
+        return promise.futureResult
+    }
+
     private func next() {
-        guard !isBusy, !isHeld, !waiting.isEmpty else { return }
+        guard !isBusy else { return }
+        guard !isHeld, !waiting.isEmpty else {
+            finished?.succeed()
+            return
+        }
         // A vote waits for the promises. The other files are less urgent.
         let index = waiting.firstIndex { $0.kind == .promises } ?? 0
         let job = waiting.remove(at: index)
         isBusy = true
         pool.runIfActive(eventLoop: eventLoop, job.work).assumeIsolated().whenComplete { result in
-            if case .failure(let error as FileFailure) = result, error.isTransient {
+            if case .failure(let error as FileFailure) = result, error.isTransient,
+                self.finished == nil
+            {
                 return self.postpone(job, error)
             }
             self.isOutOfResources = false

@@ -52,6 +52,7 @@ class Page:
     def __init__(self, driver, url, view=DESKTOP, language="fa", name="سارا", settings=None, path="/",
                  still=True):
         self.driver, self.url, self.touch = driver, url, view[2]
+        self.preferences = {}
         driver.switch_to.new_window("tab")
         self.handle = driver.current_window_handle
         self.resize(*view[:2])
@@ -79,7 +80,10 @@ class Page:
             "const done = arguments[0]; requestAnimationFrame(() => requestAnimationFrame(done))")
 
     def media(self, feature, value):
-        self.cdp("Emulation.setEmulatedMedia", features=[{"name": feature, "value": value}])
+        """Sets one preference of the user. Chromium resets those that a call does not repeat."""
+        self.preferences[feature] = value
+        self.cdp("Emulation.setEmulatedMedia",
+                 features=[{"name": name, "value": chosen} for name, chosen in self.preferences.items()])
 
     def to_front(self):
         if self.driver.current_window_handle != self.handle:

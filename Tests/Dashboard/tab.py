@@ -24,7 +24,7 @@ class Tab(Page):
     """On exit, it fails if the page threw an error or broke its Content-Security-Policy."""
 
     def __init__(self, driver: Chrome, url: str) -> None:
-        self.driver, self.touch = driver, False
+        self.driver, self.touch, self.preferences = driver, False, {}
         driver.switch_to.new_window("tab")
         self.handle = driver.current_window_handle
         self.look(1440, "light")

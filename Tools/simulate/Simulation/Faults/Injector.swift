@@ -224,11 +224,12 @@ package struct Injector {
         case .drain, .leave:
             guard let index = randomNode(in: world), world.nodes[index].lifecycle == .staying,
                 world.nodes.count(where: { $0.lifecycle == .staying }) > 3,
-                // The last node that no scaler launched can't hand its vote to another node.
+                // The last node that no scaler launched can't hand its vote to another node. A
+                // newcomer without a view does not count: no seed would lead it to the cluster.
                 world.nodes[index].isLaunched
                     || world.nodes.contains(where: {
                         $0.index != index && $0.lifecycle == .staying && !$0.isLaunched
-                            && !shortLived.contains($0.index)
+                            && !shortLived.contains($0.index) && $0.views.installed != nil
                     }),
                 world.hasStayingVoter(besides: index)
                     || !shortLived.contains(where: { world.nodes[$0].isAlive }),

@@ -18,10 +18,12 @@
 #define HOKMD_SSL_OPTION(name) \
     static inline uint64_t hokmd_##name(void) { return name; }
 
+HOKMD_SSL_OPTION(SSL_OP_CIPHER_SERVER_PREFERENCE)
 HOKMD_SSL_OPTION(SSL_OP_IGNORE_UNEXPECTED_EOF)
 HOKMD_SSL_OPTION(SSL_OP_NO_COMPRESSION)
 HOKMD_SSL_OPTION(SSL_OP_NO_RENEGOTIATION)
 HOKMD_SSL_OPTION(SSL_OP_NO_TICKET)
+HOKMD_SSL_OPTION(SSL_OP_PRIORITIZE_CHACHA)
 
 static inline int hokmd_SSL_CTX_set_min_proto_version(SSL_CTX *context, int version) {
     return SSL_CTX_set_min_proto_version(context, version);

@@ -52,6 +52,20 @@ import Testing
         #expect(client.serverLog.error == nil)
     }
 
+    @Test(arguments: [
+        ("TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256", RecordSuite.aes128),
+        ("TLS_CHACHA20_POLY1305_SHA256:TLS_AES_256_GCM_SHA384", RecordSuite.chacha20),
+    ])
+    func `a client gets AES-128 unless it prefers ChaCha20`(preferred: String, suite: RecordSuite)
+        throws
+    {
+        let client = try OpenSSLClient(context) {
+            SSL_set_ciphersuites($0, preferred + ":TLS_AES_128_GCM_SHA256")
+        }
+        try exchange("hello", client)
+        #expect(SSL_CIPHER_get_protocol_id(SSL_get_current_cipher(client.ssl)) == suite.rawValue)
+    }
+
     @Test func `a resumed session and a repeated hello are taken over too`() throws {
         let first = try OpenSSLClient(context) { ssl in
             _ = "X448:P-256".withCString {

@@ -58,6 +58,11 @@ public final class TLSContext: @unchecked Sendable {
         let context = try TLSContext(role: .players(tickets), oldest: TLS1_2_VERSION)
         try context.require(SSL_CTX_set_cipher_list(context.pointer, ciphers) == 1)
         try context.require(SSL_CTX_set_ciphersuites(context.pointer, suites) == 1)
+        // Many clients offer AES-256 first, whose handshake is slower: processors have instructions
+        // for SHA-256, but not for SHA-384. A client that prefers ChaCha20 lacks those for AES.
+        SSL_CTX_set_options(
+            context.pointer,
+            hokmd_SSL_OP_CIPHER_SERVER_PREFERENCE() | hokmd_SSL_OP_PRIORITIZE_CHACHA())
         // Tickets are valid for all contexts with the same session ID context.
         let name = Array("hokmd".utf8)
         try context.require(

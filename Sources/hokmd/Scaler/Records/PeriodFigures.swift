@@ -18,7 +18,7 @@ struct PeriodFigures: Equatable, Sendable {
     init() {}
 
     /// - Parameters:
-    ///   - servers: the number of ready servers, whoever started them.
+    ///   - servers: the number of ready servers, launched or started by hand.
     ///   - seconds: for how long the metrics were valid.
     init(_ metrics: ClusterMetrics, servers: Int, seconds: Double, policy: ScalingPolicy) {
         let (players, waiting) = (metrics[.players].value(.sum), metrics[.queueLength].value(.sum))

@@ -180,6 +180,23 @@ import Testing
             })
     }
 
+    @Test func `a player whose leave is not committed is sent to the room's new owner`() {
+        let stage = stage(servers: 3)
+        let pair = stage.gatewayMap.holders(of: code)
+        let rest = stage.instances.filter { $0 != pair[0] }
+        for other in rest { stage.disconnect(pair[0], other) }
+        let leave = GatewayFrame.input(SessionID(2), id: nil, code, index: 1, .leave)
+        stage.post(.toRoom(leave), from: nil, to: pair[0])
+        stage.runUntilIdle(200)
+        stage.agree(on: rest.map { .init(id: $0.id, instance: $0.instance) })
+        stage.install(at: pair[0])
+        let delivered = stage.queues[.init(source: pair[0], target: nil)]
+        #expect(
+            delivered.contains { envelope in
+                if case .toGateway(.moved(SessionID(2))) = envelope { true } else { false }
+            })
+    }
+
     @Test func `an owner that missed its own removal shows its state to no spectator`() {
         let stage = stage(servers: 3)
         let pair = stage.gatewayMap.holders(of: code)

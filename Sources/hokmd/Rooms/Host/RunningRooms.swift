@@ -68,8 +68,8 @@ struct RunningRooms {
             record: running.room.record(at: turn.now))
         if running.room.botTurn?.isSearching ?? false { turn.effects.append(.cancelBotMove(code)) }
         for member in running.room.members { turn.send(.moved(member.session), to: member.gateway) }
-        // A session that this server refused may be accepted by the room's new owner.
-        for (session, gateway) in running.room.outbox.refused {
+        // The room's new owner decides again about the sessions that this server refused or closed.
+        for (session, gateway) in running.room.outbox.dismissed {
             turn.send(.moved(session), to: gateway)
         }
         turn.counters.players -= running.room.metrics().players

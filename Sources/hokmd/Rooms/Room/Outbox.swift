@@ -30,10 +30,13 @@ struct Outbox {
         }
     }
 
-    /// Sessions whose refusal is not released yet.
-    var refused: [(session: SessionID, gateway: GatewayID)] {
+    /// Sessions whose refusal or close is not released yet. They are not members, but still wait.
+    var dismissed: [(session: SessionID, gateway: GatewayID)] {
         held.compactMap { each in
-            if case .refused(let session, _) = each.frame { (session, each.gateway) } else { nil }
+            switch each.frame {
+            case .refused(let session, _), .close(let session, _): (session, each.gateway)
+            default: nil
+            }
         }
     }
 

@@ -7,11 +7,14 @@ import PackageDescription
 let isFuzzing = Context.environment["HOKMD_FUZZ"] != nil
 
 /// Warnings are errors only where `CI` is set, so that a newer compiler can still build a release.
+///
+/// `MemberImportVisibility` must stay off. Every C module that includes a header of the C library
+/// has its own copy of `timespec` and the like, and the compiler assigns the type to the module in
+/// which it finds it first. So a file would compile or not by the other files of its batch.
 let commonSettings: [SwiftSetting] =
     [
         .enableExperimentalFeature("Lifetimes"),
         .enableUpcomingFeature("ExistentialAny"),
-        .enableUpcomingFeature("MemberImportVisibility"),
         .enableUpcomingFeature("InternalImportsByDefault"),
         .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
     ] + (Context.environment["CI"] == nil ? [] : [.treatAllWarnings(as: .error)])

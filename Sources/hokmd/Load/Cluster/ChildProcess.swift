@@ -1,4 +1,4 @@
-package import Glibc
+internal import Glibc
 package import NIOCore
 internal import NIOPosix
 internal import Synchronization
@@ -10,7 +10,7 @@ package final class ChildProcess: Sendable {
         case signal(Int32)
     }
 
-    package let pid: pid_t
+    package let pid: Int32
     private let contents = Mutex(Contents())
 
     private struct Contents {

@@ -4,8 +4,11 @@ import Testing
 extension EndToEnd {
     /// Tests that the current program reads the files that nodes of earlier releases stored.
     @Suite struct ReleasedStateTests {
-        /// The releases of which the repository has a node's stored files.
-        private static let releases = ["0.1.0"]
+        /// The releases of which the repository has a node's stored files, each with the further
+        /// flags of that node.
+        private static let releases = [
+            ("0.1.0", []), ("0.2.0", ["--region", "eu", "--zone", "z1"]),
+        ]
         private static let stored =
             #filePath.split(separator: "/").dropLast(2)
             .reduce(into: "") { $0 += "/\($1)" } + "/Released"
@@ -14,7 +17,7 @@ extension EndToEnd {
         /// scaler had launched.
         @Test(.tags(.slow), arguments: releases)
         func `a node starts on a release's state and keeps the history, the keys and the audit log`(
-            release: String
+            release: String, flags: [String]
         ) async throws {
             let folder = try TemporaryFolder()
             let files = "\(folder.path)/\(release)"
@@ -39,7 +42,7 @@ extension EndToEnd {
                         "--players", "127.0.0.1:0", "--state-dir", "\(files)/state",
                         "--key-file", "\(files)/cluster.key", "--audit-log", "\(files)/audit.log",
                         "--policy", "\(files)/policy.yaml",
-                    ])
+                    ] + flags)
                 add(node)
                 try await node.wait("listening", "admin=")
                 try await node.wait(until: "the node is ready") {

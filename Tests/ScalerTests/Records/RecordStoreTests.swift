@@ -43,6 +43,23 @@ import Testing
         #expect(try #require(fixture.ask(.costs)["today"]?.double) > 0.1)
     }
 
+    @Test mutating func `the events and costs of release 0_2_0 are those that it answered`()
+        throws
+    {
+        try load("Released/0.2.0/state", at: "2026-12-25T23:30Z")
+        func answered(_ name: String) throws -> JSONValue {
+            let path = "\(Self.tests)/Released/0.2.0/\(name).json"
+            return try JSONValue.parse(try #require(ProcFile.read(path, bytesMax: 1_000)))
+        }
+        #expect(try fixture.ask(.events)["events"] == answered("events")["events"])
+        let (day, expected) = (
+            try fixture.ask(.costs)["days"]?[0], try answered("costs")["days"]?[0]
+        )
+        for field in ["day", "player_hours", "matches_started", "matches_completed"] {
+            #expect(try day?[field] == #require(expected?[field]), "\(field)")
+        }
+    }
+
     @Test func `the minutes in a backup can be read years later`() throws {
         let backup = HistoryStore(directory: "\(Self.tests)/Released/0.1.0/state/history")
         let later = try #require(Moment(text: "2030-01-01T00:00Z"))

@@ -23,7 +23,7 @@ policies:
 
 provisioner:
   type: docker
-  image: hokmd:0.2.0
+  image: hokmd:0.3.0
   scope: hokmd
   network: hokmd_default
   aliases: [server]

@@ -62,7 +62,7 @@ spec:
             app.kubernetes.io/component: server
       containers:
       - name: hokmd
-        image: hokmd:0.2.0
+        image: hokmd:0.3.0
         imagePullPolicy: IfNotPresent
         command: [/bin/sh, /etc/hokmd/config/start-server]
         env:

@@ -69,7 +69,7 @@ spec:
             hokmd/voter: "true"
       containers:
       - name: hokmd
-        image: hokmd:0.2.0
+        image: hokmd:0.3.0
         imagePullPolicy: IfNotPresent
         args:
         - --mode=balancer
@@ -185,7 +185,7 @@ spec:
             hokmd/voter: "true"
       containers:
       - name: hokmd
-        image: hokmd:0.2.0
+        image: hokmd:0.3.0
         imagePullPolicy: IfNotPresent
         args:
         - --mode=scaler

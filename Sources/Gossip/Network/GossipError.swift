@@ -16,6 +16,8 @@ public enum GossipError: Error, Equatable, CustomStringConvertible {
     case newerState(path: String, release: String?)
     /// The cluster already has a node with this name.
     case nameTaken(String, at: String)
+    /// This server is new, and can't link to a server that has rooms.
+    case incompatible(VersionConflict)
 
     public var description: String {
         switch self {
@@ -37,6 +39,8 @@ public enum GossipError: Error, Equatable, CustomStringConvertible {
                 + "with an empty state-dir"
         case .nameTaken(let name, let address):
             "a node named \(name) is in the cluster already, at \(address); choose another name with --name"
+        case .incompatible(let conflict):
+            "incompatible versions: \(conflict); run at most two consecutive minor releases in a cluster"
         }
     }
 

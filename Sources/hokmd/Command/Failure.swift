@@ -46,7 +46,11 @@ extension Failure {
     static func exit(with error: any Error) -> Never {
         if let failure = error as? Failure { end(failure) }
         if let error = error as? ListenError { end(Failure(.unavailable, error.description)) }
-        if let error = error as? GossipError { end(Failure(.unavailable, error.description)) }
+        if let error = error as? GossipError {
+            // systemd does not restart after 78. Each restart would hold up the cluster again.
+            if case .incompatible = error { end(Failure(.badConfiguration, error.description)) }
+            end(Failure(.unavailable, error.description))
+        }
         if let error = error as? AdminStartError {
             end(Failure(.badConfiguration, error.description))
         }

@@ -59,6 +59,15 @@ import Testing
         #expect(!serves("s1") && serves("s3"))
     }
 
+    @Test func `a node of a release that is too old gets neither rooms nor a vote`() {
+        for name in ["s1", "s2", "s3"] { announce(name) }
+        let before = view
+        for name in ["s4", "b1"] { announce(name, version: "0.1.0") }
+        #expect(view == before)
+        for name in ["s4", "b1"] { announce(name) }
+        #expect(serves("s4") && view.voters.members.count == 5)
+    }
+
     @Test func `regions are off while a node of the first release is present`() {
         announce("s1")
         #expect(!view.isRegional)

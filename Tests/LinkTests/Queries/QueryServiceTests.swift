@@ -11,7 +11,8 @@ import Testing
         _ settings: Node.Settings = .init(), answer: @escaping QueryService.Handler,
         _ body: (_ ask: @Sendable (Duration) async throws -> NodeAnswer) async throws -> Void
     ) async throws {
-        try await withNodes([("server", .init()), ("balancer", .init()), ("scaler", settings)]) {
+        let server = Node.Settings(protocols: ProtocolRange(1...ProtocolRange.ours.newest))
+        try await withNodes([("server", server), ("balancer", .init()), ("scaler", settings)]) {
             nodes in
             let services = nodes.map { _ in QueryService() }
             for (node, service) in zip(nodes, services) { try await node.on { $0.carry(service) } }

@@ -56,8 +56,10 @@ import Testing
         }
     }
 
-    @Test(arguments: zip(GoldenFiles.all, [1, 2] as [UInt16]))
-    func `a hello leads to the release's link version`(files: GoldenFiles, version: UInt16) throws {
+    @Test(arguments: zip(GoldenFiles.all, [nil, 2] as [UInt16?]))
+    func `only the previous release's hello leads to a link`(files: GoldenFiles, version: UInt16?)
+        throws
+    {
         for (node, bytes) in try files.payloads(.hello) {
             var reader = WireReader(bytes.span.bytes)
             let hello = try Hello(from: &reader)

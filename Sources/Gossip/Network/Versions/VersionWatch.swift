@@ -2,7 +2,7 @@ internal import Core
 internal import Logging
 
 /// Records the nodes whose versions are incompatible with this one, for the log, the alarms and
-/// the readiness check. Membership and views do not depend on it.
+/// the readiness check. It also ends a new server that would hold up an incompatible cluster.
 final class VersionWatch {
     /// A node that can't join repeats its notice every 5 s, and dials links every second.
     private static let lifetime = Duration.seconds(15)
@@ -49,6 +49,18 @@ final class VersionWatch {
             node: node, layer: .link, theirs: .init(release: release, versions: theirs),
             ours: .init(release: driver.options.metadata.version, versions: ours))
         record(conflict, driver: driver)
+        if holdsUp(NodeID(name: node), driver: driver) { driver.fail(.incompatible(conflict)) }
+    }
+
+    /// Whether the view lists this new server beside a peer that has rooms. The peer opens no room
+    /// without a link to each listed server, and voters remove a server only when it has ended.
+    private func holdsUp(_ peer: NodeID, driver: GossipDriver) -> Bool {
+        let own = driver.swim.own
+        guard let view = driver.views.installed, own.metadata.state == .joining, peer != own.id,
+            view.server(own.id)?.instance == own.incarnation.instance,
+            let listed = view.server(peer), listed.state != .warming
+        else { return false }
+        return listed.instance == driver.swim.table[peer]?.member.incarnation.instance
     }
 
     // MARK: Entries

@@ -80,7 +80,7 @@ extension Settings {
             | 1 | it failed while running, or `hokmd check` found something wrong |
             | 64 | a flag or a variable is wrong |
             | 69 | an address to listen on is in use or not local, the name is taken, or `state-dir` cannot be used |
-            | 78 | the configuration file is wrong, or a key, token, certificate or policy that it names |
+            | 78 | the configuration file is wrong, or a key, token, certificate or policy that it names; or the cluster runs an incompatible release |
             | 143 | a second SIGTERM ended it at once |
 
             """

@@ -121,9 +121,10 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         }
         // Each start draws again, so a restart can be an upgrade or a way back.
         let isOld = clients.mixesVersions && generator.chance(0.5)
+        let mixed = ProtocolRange(1...(isOld ? 1 : ProtocolRange.ours.newest))
         links = NodeLinks(
             own: own, instance: instance.instance, purposes: purposes,
-            protocols: isOld ? ProtocolRange(1...1) : .ours)
+            protocols: clients.mixesVersions ? mixed : .ours)
         if rooms != nil, let gateway {
             rooms?.register(Self.local, version: links.protocols.newest)
             gateway.linkUp(own, version: links.protocols.newest, now: now)

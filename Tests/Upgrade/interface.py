@@ -1,4 +1,4 @@
-"""Checks that today's program has the commands, options and configuration keys of a release."""
+"""Checks that today's program has the commands, options, configuration keys and provisioner calls of a release."""
 
 import json
 import re
@@ -6,7 +6,18 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
+from nodes import Node, cluster, wait
+
 SCHEMA = Path(__file__).parents[2] / "config/policy.schema.json"
+PROVISIONER = """#!/bin/sh
+cd FOLDER
+case $2 in
+launch) touch "$3" ;;
+terminate) rm -f "$3" ;;
+list) ls | grep ^auto- ;;
+esac
+{ env | grep ^HOKMD_; echo done; } | sed "s/^/$*: /" >>calls
+"""
 
 
 def commands(program: str, words: tuple[str, ...] = ()) -> set[str]:
@@ -46,6 +57,27 @@ def check_files(program: str, package: str) -> None:
     subprocess.check_output([program, "check", "--config", f"{package}/etc/hokmd/hokmd.yaml", *flags])
 
 
+def provisioner_calls(program: str, folder: str) -> set[str]:
+    """The arguments and variables that a `command` provisioner gets for a server that never becomes ready."""
+    node = Node(folder, "sc1", "scaler", flags=["--policy", f"{folder}/policy.yaml"])
+    nodes = [node, *(Node(folder, name, "balancer", node) for name in ("b1", "b2"))]
+    script, calls = Path(folder, "servers"), Path(folder, "calls")
+    with cluster(program, folder, nodes):
+        calls.touch()
+        script.write_text(PROVISIONER.replace("FOLDER", folder))
+        script.chmod(0o755)
+        Path(folder, "policy.yaml").write_text(json.dumps({
+            "apiVersion": "hokmd/v1", "kind": "ScalingPolicy", "policy": "one", "limits": {"min": 1, "max": 1},
+            "capacity": {"playersPerInstance": 100}, "policies": {"one": {"fixed": 1}},
+            "guards": {"failedAction": {"readyWithin": "1s"}},
+            "provisioner": {"type": "command", "command": [str(script), "eu-1"]}}))
+        for each in nodes:
+            each.start(program)
+        wait("the server is terminated", lambda: "terminate auto-1: done" in calls.read_text())
+    return {re.sub(r":\d+", ":PORT", line).split(",")[0] for line in calls.read_text().splitlines()
+            if "auto-" not in line or "auto-1" in line}
+
+
 def check(program: str, package: str) -> None:
     """`package` is the folder into which the release's package was extracted."""
     released = commands(f"{package}/usr/bin/hokmd")
@@ -55,4 +87,9 @@ def check(program: str, package: str) -> None:
     missing = released - commands(program) - policy_keys(json.loads(SCHEMA.read_bytes()))
     assert not missing, f"today's program lacks {sorted(missing)}"
     check_files(program, package)
-    print(f"upgrade: all {len(released)} commands, options and policy keys of the release exist", flush=True)
+    calls = provisioner_calls(f"{package}/usr/bin/hokmd", f"{package}/calls-released")
+    assert {"eu-1 list: HOKMD_CLUSTER=hokm", "eu-1 launch auto-1: HOKMD_INSTANCE=auto-1"} <= calls, calls
+    missing = calls - provisioner_calls(program, f"{package}/calls-today")
+    assert not missing, f"a provisioner no longer gets {sorted(missing)}"
+    print(f"upgrade: all {len(released)} commands, options and policy keys of the release exist, "
+          "and a provisioner gets the same calls", flush=True)

@@ -16,15 +16,15 @@ from typing import Any
 PATIENCE = 60
 
 
-def wait(what: str, condition: Callable[[], Any]) -> Any:
+def wait(what: str, condition: Callable[[], Any], seconds: int = PATIENCE) -> Any:
     """The first true value of `condition`, which nothing announces."""
-    deadline = time.monotonic() + PATIENCE
+    deadline = time.monotonic() + seconds
     while time.monotonic() < deadline:
         value = condition()
         if value:
             return value
         time.sleep(0.05)
-    raise AssertionError(f"not within {PATIENCE} s: {what}")
+    raise AssertionError(f"not within {seconds} s: {what}")
 
 
 class Node:
@@ -38,7 +38,8 @@ class Node:
         self.environment = {"PATH": os.environ["PATH"], "SWIFT_BACKTRACE": "enable=no"}
         self.process = None
 
-    def start(self, binary: str) -> None:
+    def spawn(self, binary: str) -> int:
+        """Starts the process without waiting for it. Returns where its lines begin in the log."""
         self.binary = binary
         log = f"{self.folder}/{self.name}.log"
         before = os.path.getsize(log) if os.path.exists(log) else 0
@@ -51,6 +52,10 @@ class Node:
             words += [f"--{port}", self.address(port) if port in self.ports else "127.0.0.1:0"]
         with open(log, "ab") as output:
             self.process = subprocess.Popen(words, stdout=output, stderr=output, env=self.environment)
+        return before
+
+    def start(self, binary: str) -> None:
+        before = self.spawn(binary)
 
         def listening() -> bool:
             assert self.process.poll() is None, f"{self.name} ended:\n{self.text(before)}"
@@ -127,6 +132,17 @@ def unpack(package: str, folder: str) -> str:
 
 def release(program: str) -> str:
     return subprocess.check_output([program, "--version"], text=True).strip()
+
+
+def compatible(program: str, packages: Sequence[str]) -> list[str]:
+    """The packages whose nodes form a cluster with the program's: those of its minor release and the one before."""
+    def numbers(version: str) -> list[int]:
+        return [int(part) for part in version.split(".")[:2]]
+
+    major, minor = numbers(release(program))
+    return [package for package in packages
+            if numbers(subprocess.check_output(["dpkg-deb", "--field", package, "Version"], text=True))
+            in ([major, minor], [major, minor - 1])]
 
 
 class Players:

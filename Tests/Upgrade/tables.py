@@ -1,4 +1,4 @@
-"""Checks tables of level 2 while the servers of a cluster go back to release 0.1.0 and are upgraded again."""
+"""Checks tables of level 2 while the servers of a cluster go back to the previous release and are upgraded again."""
 
 import asyncio
 import json
@@ -42,15 +42,6 @@ class Client:
         reply = await self.ask(kind, **fields)
         assert reply.get("code", reply["type"]) == outcome, (kind, reply)
 
-    async def closed(self) -> tuple[int, Message]:
-        """Returns the close code and the last message before it."""
-        last: Message = {}
-        try:
-            while True:
-                last = await self.receive()
-        except websockets.ConnectionClosed:
-            return self.socket.close_code, last
-
 
 class Balancer:
     """The player port of a node."""
@@ -85,59 +76,31 @@ async def running_match(new: Balancer) -> Client:
     return friend
 
 
-async def check_upgraded(new: Balancer, old: Balancer) -> Client:
-    """Returns the host of a table with house rules, which no old client can enter."""
-    house = await new.enter(2, "create", options=HOUSE_RULES)
-    room = house.entered["room"]
-    await new.enter("needs_level_2", "join", room=room, level=1)
-    await old.enter("room_full", "join", room=room)
-    await old.enter("room_full", "watch", room=room)
-    host = await new.enter(2, "create", options=FRIENDS)
-    await old.enter(1, "join", room=host.entered["room"])
-    return house
-
-
-async def check_ended(new: Balancer, house: Client) -> None:
-    # The room's notice comes too late if the balancer installs the new view first.
-    code, notice = await house.closed()
-    assert code in (1012, 1013) or "house rules" in notice["text"], (code, notice)
-    reply = await (await new.connect()).ask("resume", token=house.token, version=0, level=2)
-    assert reply.get("code") in ("bad_token", "unavailable"), reply
-
-
-async def check_mixed(new: Balancer) -> None:
-    for _ in range(TABLES):
-        await new.enter("not_supported", "create", options=HOUSE_RULES)
-    for _ in range(TABLES):
-        host = await new.enter(1, "create", options=FRIENDS)
-        await host.expect("needs_level_2", "start")
-        await host.expect("ok", "bots")
+async def check_new_tables(new: Balancer, old: Balancer) -> None:
+    """Players of both balancers meet at tables with house rules, which a client of level 1 can't enter."""
+    for first, second in [(new, old), (old, new)] * (TABLES // 2):
+        room = (await first.enter(2, "create", options={**HOUSE_RULES, "public": False})).entered["room"]
+        await second.enter("needs_level_2", "join", room=room, level=1)
+        await second.enter(2, "join", room=room)
+        room = (await first.enter(2, "create", options=FRIENDS)).entered["room"]
+        await second.enter(1, "join", room=room, level=1)
 
 
 async def check(new: Balancer, old: Balancer, replace: Callable[[int, bool], None]) -> None:
-    """`replace` restarts the first or second server, as release 0.1.0 (True) or as today's program."""
+    """`replace` restarts the first or second server, as the release (True) or as today's program."""
     try:
-        house = await check_upgraded(new, old)
-        seeker = await new.enter(2, "quick")
-        assert seeker.entered["room"] != house.entered["room"]
-        friends = [await running_match(new) for _ in range(TABLES)]
-
-        await asyncio.to_thread(replace, 0, True)
-        await check_ended(new, house)
-        await check_mixed(new)
-
-        await asyncio.to_thread(replace, 1, True)
-        await check_mixed(new)
-        for index, friend in enumerate(friends):
-            assert (await friend.closed())[0] == 1012
-            friends[index] = await new.enter(1, "resume", token=friend.token, version=0)
-            joined = friends[index].entered
-            assert joined["seat"] == 2 and joined["state"]["hand"] == 1, joined
-
-        for server in (0, 1):
-            await asyncio.to_thread(replace, server, False)
+        hosts = [await balancer.enter(2, "create", options=HOUSE_RULES) for balancer in (new, old)]
+        friends = [await running_match(balancer) for balancer in (new, old) * (TABLES // 2)]
+        for is_released in (True, False):
+            for server in (0, 1):
+                await asyncio.to_thread(replace, server, is_released)
+                for client in hosts + friends:
+                    await client.expect("ok", "say", text="still here")
+                await check_new_tables(new, old)
+        for host in hosts:
+            await old.enter("needs_level_2", "join", room=host.entered["room"], level=1)
         for friend in friends:
-            await friend.expect("ok", "say", text="still here")
-        await check_upgraded(new, old)
+            joined = (await old.enter(2, "resume", token=friend.token, version=0)).entered
+            assert joined["seat"] == 2, joined
     finally:
         await asyncio.gather(*(client.socket.close() for client in new.clients + old.clients))

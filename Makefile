@@ -23,30 +23,26 @@ RELEASE_FLAGS := $(COMMON_FLAGS) --scratch-path $(OPTIMISED) \
 RELEASE := $(RELEASE_FLAGS) --product hokmd
 SIMULATE := $(RELEASE_FLAGS) --product hokmd-simulate
 FUZZ := $(RELEASE_FLAGS) --product hokmd-fuzz
-# CI needs no incremental builds, and compiling whole modules takes a fifth less time.
-DEBUG_FLAGS := $(if $(CI),-Xswiftc -whole-module-optimization -Xswiftc -num-threads -Xswiftc 2)
-# Objects of the two kinds of debug builds do not link with each other, so a change removes them.
-BUILD_DEBUG = echo '$(DEBUG_FLAGS)' | cmp --silent - .build/flags || \
-	{ rm -rf .build/*/debug/*.build && mkdir -p .build && echo '$(DEBUG_FLAGS)' >.build/flags; } && \
-	swift build $(DEBUG_FLAGS)
 # More flags for `make run` and the benchmarks, as in: make run FLAGS='--players 0.0.0.0:8080'
 FLAGS ?=
 
 # How long each parser is fuzzed, and how long fresh seeds are simulated.
 SECONDS ?= 60
 SIMULATE_SECONDS ?= 90
+# Random tests draw the same numbers in every run, unless you name another seed.
+export SEED ?= 1
 
 # Packages of earlier releases, for the tests of upgrades; without any, these are left out.
 RELEASED_PACKAGES ?= $(wildcard ../*/released/*/hokmd_*.deb)
 
 .PHONY: run test build-tests computing-tests waiting-tests end-to-end-tests other-tests external-tests FORCE \
 	upgrades earlier-releases replacements \
-	ci debug optimised build-optimised computing build-fuzz simulate simulate-clusters profile fuzz conformance \
+	ci optimised long-tests computing build-fuzz simulate simulate-clusters profile fuzz conformance \
 	bench mutations release deb check-package check-docs example lint format clean dependencies package-dependencies test-dependencies \
-	image image-dependencies engines-dependencies bench-dependencies bench-peers bench-moves budgets
+	image image-dependencies engines-dependencies bench-dependencies ci-dependencies bench-peers bench-moves budgets
 
 run: dependencies
-	@$(BUILD_DEBUG) --product hokmd
+	@swift build --product hokmd
 	@exec .build/debug/hokmd --mode all $(FLAGS)
 
 # CPU-bound tests would make tests with sockets and timers miss their deadlines. So the two kinds run
@@ -54,21 +50,20 @@ run: dependencies
 COMPUTING := (Core|Game|JSON|PlayerProtocol|Policy|Referee|Simulation|Text|YAML)Tests|RandomFailoverTests|StormTests
 # Nothing is built here, so two may run beside each other.
 TEST := swift test --skip-build --ignore-lock --disable-xctest
-# The storms of `make test` are the same each time, those of `make simulate` are fresh.
-SEED ?= 1
 FEW := SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=2
 
 # All tests; the unit tests' closing lines come last.
-test: test-dependencies lint
+test: lint
 	$(MAKE) build-tests
+	Tests/FirstUse/run
 	$(MAKE) computing-tests
 	$(MAKE) waiting-tests
 
-build-tests:
-	@$(BUILD_DEBUG) --build-tests
+build-tests: dependencies
+	@swift build --build-tests
 
 computing-tests:
-	SEED=$(SEED) $(FEW) $(TEST) --filter '$(COMPUTING)' $(SKIP)
+	$(FEW) $(TEST) --filter '$(COMPUTING)'
 
 waiting-tests:
 	$(MAKE) --jobs=2 --output-sync=target external-tests
@@ -78,10 +73,10 @@ waiting-tests:
 end-to-end-tests:
 	$(FEW) $(TEST) --filter EndToEnd
 
-# Nodes of each earlier release and of today in one cluster, with players on it; then rollouts and
-# restarts. They mostly wait, so two run at a time.
+# What docs/upgrading.md promises for each earlier release; then rollouts and restarts. They mostly wait,
+# so two run at a time.
 UPGRADED = $(or $(BINARY),.build/debug/hokmd)
-upgrades:
+upgrades: test-dependencies
 	$(MAKE) --jobs=2 --output-sync=target earlier-releases replacements
 
 earlier-releases:
@@ -90,11 +85,11 @@ earlier-releases:
 	Tests/Upgrade/rolling --players 16 $(UPGRADED) $(RELEASED_PACKAGES)
 	Tests/Upgrade/admin $(UPGRADED) $(RELEASED_PACKAGES)
 	Tests/Upgrade/placement $(UPGRADED) $(RELEASED_PACKAGES)
+	Tests/Upgrade/incompatible $(UPGRADED) $(RELEASED_PACKAGES)
 
 replacements:
 	Tests/Upgrade/rollouts $(UPGRADED)
-	Tests/Upgrade/incompatible $(UPGRADED)
-	Tests/Handover/run $(UPGRADED)
+	Tests/Handover/run $(UPGRADED) $(RELEASED_PACKAGES)
 
 other-tests:
 	$(FEW) $(TEST) --skip '$(COMPUTING)|EndToEnd'
@@ -108,55 +103,43 @@ $(EXTERNAL_TESTS): FORCE
 	$@
 FORCE:
 
-# CI runs `make test`, the simulators, fuzzing, upgrades, budgets, the package in Debian 12 and the image (Debian 13).
-# The simulators' new seeds are derived from the commit, so you can try them first:
-# `make simulate SIMULATE_COMMIT=HEAD`.
-#
-# Two jobs run at a time, and the CPU-bound one has the lowest priority: first the debug tests beside the
-# optimised build, then the end-to-end tests beside the simulators. The package test measures times, so it
-# runs alone.
-ci: test-dependencies package-dependencies bench-dependencies lint
-	$(MAKE) --jobs=2 --output-sync=target debug optimised
+ci:
+	@.ci/run
+
+# Copies of the programs of `make ci`, since the build of the fuzzers overwrites the originals.
+BUILT := .build/programs
+optimised: dependencies
+	$(BUILD_RELEASE) $(SIMULATE)
+	$(BUILD_RELEASE) $(RELEASE)
+	install -D -t $(BUILT) $(OPTIMISED)/release/hokmd-simulate $(OPTIMISED)/release/hokmd
+	packaging/make-deb $(BUILT)/hokmd
+
+# What CI runs after `make test` and `make optimised`: the simulators, fuzzing, upgrades, budgets, the
+# package in Debian 12 and the image (Debian 13). The end-to-end tests mostly wait, so the CPU-bound tests
+# run beside them at the lowest priority. The package test measures times, so it runs alone.
+long-tests:
 	BINARY=$(CURDIR)/$(BUILT)/hokmd $(MAKE) --jobs=2 --output-sync=target end-to-end-tests computing
 	BINARY=$(CURDIR)/$(BUILT)/hokmd $(MAKE) upgrades
 	Tools/bench/cluster/budgets $(BUILT)/hokmd
 	$(call check-package,$(BUILT)/hokmd,bookworm)
 	$(MAKE) ci-engines
 
-debug:
-	$(MAKE) build-tests
-	$(MAKE) --jobs=2 --output-sync=target external-tests
-	$(MAKE) other-tests
-	# The seeds that these would simulate are simulated by the optimised program.
-	$(MAKE) computing-tests SKIP="--skip 'ClusterSimulationTests|SeedTests'"
-
-# Copies of the programs of `make ci`, since the build of the fuzzers overwrites the originals.
-BUILT := .build/programs
-optimised:
-	nice -n 19 $(MAKE) build-optimised
-
-build-optimised:
-	$(BUILD_RELEASE) $(SIMULATE)
-	$(BUILD_RELEASE) $(RELEASE)
-	install -D -t $(BUILT) $(OPTIMISED)/release/hokmd-simulate $(OPTIMISED)/release/hokmd
-	packaging/make-deb $(BUILT)/hokmd
-
+# Fixed seeds and counts, so that the result depends neither on the commit's name nor on the machine's speed.
 computing:
 	nice -n 19 $(MAKE) build-fuzz
-	nice -n 19 Tests/SimulationTests/run $(BUILT)/hokmd-simulate 90 HEAD
-	nice -n 19 Tests/ClusterSimulationTests/run $(BUILT)/hokmd-simulate 60 HEAD
-	SECONDS_EACH=6 nice -n 19 Tools/fuzz/run $(OPTIMISED)/release/hokmd-fuzz
+	nice -n 19 Tests/SimulationTests/run $(BUILT)/hokmd-simulate 0
+	nice -n 19 Tests/ClusterSimulationTests/run $(BUILT)/hokmd-simulate 0
+	RUNS=20000 nice -n 19 Tools/fuzz/run $(OPTIMISED)/release/hokmd-fuzz
 
-# Three core-minutes of fresh seeds in the simulator (90 s on two cores), every seed that ever failed,
-# and some twice: those must come out alike.
+# The seeds that CI runs, and then three core-minutes of fresh ones (90 s on two cores).
 simulate: dependencies
 	$(BUILD_RELEASE) $(SIMULATE)
-	Tests/SimulationTests/run $(OPTIMISED)/release/hokmd-simulate $(SIMULATE_SECONDS) $(SIMULATE_COMMIT)
+	Tests/SimulationTests/run $(OPTIMISED)/release/hokmd-simulate $(SIMULATE_SECONDS)
 
 # The same for clusters with rooms, gateways and players, on one core.
 simulate-clusters: dependencies
 	$(BUILD_RELEASE) $(SIMULATE)
-	Tests/ClusterSimulationTests/run $(OPTIMISED)/release/hokmd-simulate $(SIMULATE_SECONDS) $(SIMULATE_COMMIT)
+	Tests/ClusterSimulationTests/run $(OPTIMISED)/release/hokmd-simulate $(SIMULATE_SECONDS)
 
 # Puts bugs into a copy of the source, one at a time, and checks that the simulator finds each.
 mutations: dependencies
@@ -182,7 +165,7 @@ fuzz: dependencies build-fuzz
 
 # The Autobahn test suite against our WebSocket and sslyze against our TLS: a part of `make test`.
 conformance: test-dependencies
-	@$(BUILD_DEBUG) --product hokmd
+	@swift build --product hokmd
 	Tests/Conformance/autobahn
 	Tests/Conformance/tls
 
@@ -269,13 +252,14 @@ check-package: package-dependencies deb
 
 # Runs the commands of the documents.
 check-docs: dependencies
-	@$(BUILD_DEBUG) --product hokmd
+	@swift build --product hokmd
 	Tests/Docs/run
 
-lint:
+lint: test-dependencies
 	swift format lint --strict --parallel --recursive $(SOURCES)
+	Tools/lint/scripts
 
-format:
+format: dependencies
 	swift format format --in-place --parallel --recursive $(SOURCES)
 
 clean:
@@ -284,5 +268,5 @@ clean:
 dependencies:
 	@packaging/install-build-dependencies
 
-package-dependencies test-dependencies image-dependencies engines-dependencies bench-dependencies:
+package-dependencies test-dependencies image-dependencies engines-dependencies bench-dependencies ci-dependencies:
 	@packaging/install-build-dependencies $(@:-dependencies=)

@@ -36,7 +36,7 @@ struct ObservedNode {
     /// The rate between the node's last two traffic reports.
     var bytesSentPerSecond: Double? {
         let reports = Array(lines(with: ["gossip traffic"]).suffix(2))
-        let bytes = reports.compactMap { $0["bytes-sent"].flatMap(Double.init) }
+        let bytes = reports.compactMap { $0["bytes-sent"].flatMap { Double($0) } }
         guard bytes.count == 2 else { return nil }
         return (bytes[1] - bytes[0]) / (reports[1].time - reports[0].time)
     }

@@ -2,6 +2,7 @@ import ArgumentParser
 internal import Core
 import Glibc
 import NIOCore
+import YAML
 
 /// `hokmd upgrade`: makes a balancer of this machine hand its players to a new process.
 struct UpgradeCommand: AsyncParsableCommand {
@@ -36,7 +37,7 @@ struct UpgradeCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        guard let seconds = (try? Duration(text: timeout)).map({ Int($0.components.seconds) }),
+        guard let seconds = Duration(text: timeout).map({ Int($0.components.seconds) }),
             Self.timeoutSeconds.contains(seconds)
         else { throw Failure(.badUsage, "--timeout: '\(timeout)' is not a time from 1s to 10m") }
         do {

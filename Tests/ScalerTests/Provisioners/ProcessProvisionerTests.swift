@@ -73,6 +73,16 @@ import Testing
         #expect(try await first.list() == [])
     }
 
+    @Test func `a server is listed while its script starts another program`() async throws {
+        let provisioner = try provisioner(
+            "[ ${N:=0} -lt 2000 ] || exec sleep 1000; export N=$((N + 1)); exec /bin/sh \"$0\"")
+        _ = try await provisioner.launch(LaunchRequest(InstanceID("auto-1")))
+        var missed = 0
+        for _ in 0..<50 where try await provisioner.list().isEmpty { missed += 1 }
+        try await provisioner.endAll(within: .seconds(60))
+        #expect(missed == 0)
+    }
+
     @Test func `a server that ignores SIGTERM is killed after the stop time`() async throws {
         let provisioner = try provisioner(
             "trap '' TERM; echo deaf; exec sleep 1000", stopTimeMax: .milliseconds(100))

@@ -28,6 +28,8 @@ struct ProcessTable {
     /// its exec a process shows its parent's environment, or none.
     private var unrelated: Set<ProcessIdentity> = []
     private static let execTimeMax = Duration.seconds(10)
+    /// An exec takes about a millisecond, and longer on a busy machine.
+    private static let execWaitMillisecondsMax = 1_000
 
     static let idVariable = "HOKMD_INSTANCE"
     static let scopeVariable = "HOKMD_INSTANCE_SCOPE"
@@ -86,9 +88,7 @@ struct ProcessTable {
     }
 
     private func server(_ identity: ProcessIdentity) -> ServerChild? {
-        guard
-            let bytes = ProcFile.read("/proc/\(identity.pid)/environ", bytesMax: 128 << 10)
-        else { return nil }
+        guard let bytes = Self.environment(of: identity.pid) else { return nil }
         var values: [String: String] = [:]
         for part in bytes.split(separator: 0) {
             let text = String(decoding: part, as: UTF8.self)
@@ -101,6 +101,20 @@ struct ProcessTable {
             values[Self.scopeVariable] == scope
         else { return nil }
         return ServerChild(identity: identity, id: id, version: values[Self.versionVariable])
+    }
+
+    /// Reads a process's initial environment. It is empty during an exec, so this waits for the end
+    /// of that: otherwise a server that was just launched would count as gone.
+    private static func environment(of pid: pid_t) -> [UInt8]? {
+        for _ in 0..<execWaitMillisecondsMax {
+            guard let before = status(pid), !before.isZombie,
+                let bytes = ProcFile.read("/proc/\(pid)/environ", bytesMax: 128 << 10)
+            else { return nil }
+            if !bytes.isEmpty { return bytes }
+            if before.codeStart != 0, status(pid)?.codeStart == before.codeStart { return bytes }
+            poll(nil, 0, 1)
+        }
+        return nil
     }
 
     /// The environment variables by which the server is found later.
@@ -129,24 +143,28 @@ struct ProcessTable {
         let parent: pid_t
         let session: pid_t
         let startTicks: UInt64
+        /// The address of the program's code; 0 until an exec has set up the environment.
+        let codeStart: UInt64
     }
 
     /// Reads /proc/PID/stat. The program's name in parentheses may contain any character, so the
     /// fields are counted after the last parenthesis: state (3rd field), parent (4th), session
-    /// (6th), starttime (22nd).
+    /// (6th), starttime (22nd), startcode (26th).
     private static func status(_ pid: pid_t) -> Status? {
         guard let bytes = ProcFile.read("/proc/\(pid)/stat", bytesMax: 4_096),
             let bracket = bytes.lastIndex(of: UInt8(ascii: ")"))
         else { return nil }
         let fields = bytes[bracket...].dropFirst().split(separator: UInt8(ascii: " "))
-        guard fields.count > 19,
+        guard fields.count > 23,
             let parent = pid_t(String(decoding: fields[1], as: UTF8.self)),
             let session = pid_t(String(decoding: fields[3], as: UTF8.self)),
-            let start = UInt64(String(decoding: fields[19], as: UTF8.self))
+            let start = UInt64(String(decoding: fields[19], as: UTF8.self)),
+            let code = UInt64(String(decoding: fields[23], as: UTF8.self))
         else { return nil }
         let isZombie = "ZX".utf8.contains(fields[0].first ?? 0)
         return Status(
-            isZombie: isZombie, parent: parent, session: session, startTicks: start)
+            isZombie: isZombie, parent: parent, session: session, startTicks: start, codeStart: code
+        )
     }
 
     private static func number(_ entry: UnsafeMutablePointer<dirent>) -> pid_t? {

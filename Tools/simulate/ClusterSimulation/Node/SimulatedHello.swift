@@ -22,7 +22,9 @@ struct SimulatedHello {
             purpose = LinkPurpose(rawValue: try reader.byte())
             instance = try reader.varint()
             view = try reader.varint()
-            if reader.remaining > 0 { protocols.newest = try reader.fixed() }
+            if reader.remaining > 0 {
+                protocols = ProtocolRange(try reader.fixed()...reader.fixed())
+            }
         } catch { return nil }
     }
 
@@ -32,7 +34,10 @@ struct SimulatedHello {
         writer.byte(purpose.rawValue)
         writer.varint(instance)
         writer.varint(view)
-        if protocols != .ours { writer.fixed(protocols.newest) }
+        if protocols != .ours {
+            writer.fixed(protocols.oldest)
+            writer.fixed(protocols.newest)
+        }
         return writer.bytes
     }
 }

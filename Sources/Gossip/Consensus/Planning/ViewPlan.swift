@@ -98,8 +98,7 @@ struct ViewPlan {
 
     private func newServer(_ member: Member, state: View.Server.State) -> View.Server? {
         let metadata = member.metadata
-        guard metadata.modes.contains(.server), metadata.state != .draining, !metadata.isTooOld
-        else { return nil }
+        guard metadata.modes.contains(.server), metadata.mayEnterView else { return nil }
         return View.Server(
             id: member.id, instance: member.incarnation.instance, zone: metadata.zone,
             weight: metadata.capacity, state: state)

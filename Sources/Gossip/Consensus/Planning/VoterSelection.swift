@@ -81,8 +81,7 @@ struct VoterSelection {
     func needsLaunchedVoter(_ id: NodeID, in view: View) -> Bool {
         let isVoter = view.voters.contains(id)
         let candidates = evidence.present.filter { member in
-            member.metadata.state != .draining && !member.metadata.isTooOld
-                && evidence.mayTakePart(member, in: view)
+            member.metadata.mayEnterView && evidence.mayTakePart(member, in: view)
         }
         let others = candidates.count { !$0.isLaunched && $0.metadata.disk != 0 }
         guard others > 0 else { return isVoter }
@@ -118,9 +117,7 @@ struct VoterSelection {
 
     private func voter(_ member: Member) -> VoterID? {
         let metadata = member.metadata
-        guard metadata.disk != 0, metadata.state != .draining, !metadata.isTooOld else {
-            return nil
-        }
+        guard metadata.disk != 0, metadata.mayEnterView else { return nil }
         return VoterID(node: member.id, disk: metadata.disk)
     }
 

@@ -68,9 +68,9 @@ public struct Metadata: Equatable, Sendable {
     /// Whether the server could take rooms, but asks for none.
     public var isOnStandby: Bool { state == .warming }
 
-    /// Whether the node's release has no link protocol in common with this one. Such a node gets no
-    /// place in a view: a listed server without links would hold up every new room.
-    var isTooOld: Bool { version == "0.1.0" }
+    /// Whether a view may add the node as a server or voter. Release 0.1.0 has no link protocol in
+    /// common with this one, and a listed server without links would hold up every new room.
+    var mayEnterView: Bool { state != .draining && version != "0.1.0" }
 
     /// Whether the node can read a view whose placement follows regions.
     var supportsRegions: Bool { version != "0.1.0" }

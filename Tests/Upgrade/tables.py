@@ -90,6 +90,8 @@ async def check(new: Balancer, old: Balancer, replace: Callable[[int, bool], Non
     """`replace` restarts the first or second server, as the release (True) or as today's program."""
     try:
         hosts = [await balancer.enter(2, "create", options=HOUSE_RULES) for balancer in (new, old)]
+        seeker = await new.enter(2, "quick")
+        assert seeker.entered["room"] not in [host.entered["room"] for host in hosts]
         friends = [await running_match(balancer) for balancer in (new, old) * (TABLES // 2)]
         for is_released in (True, False):
             for server in (0, 1):
@@ -101,6 +103,6 @@ async def check(new: Balancer, old: Balancer, replace: Callable[[int, bool], Non
             await old.enter("needs_level_2", "join", room=host.entered["room"], level=1)
         for friend in friends:
             joined = (await old.enter(2, "resume", token=friend.token, version=0)).entered
-            assert joined["seat"] == 2, joined
+            assert joined["seat"] == 2 and joined["state"]["hand"] == 1, joined
     finally:
         await asyncio.gather(*(client.socket.close() for client in new.clients + old.clients))

@@ -23,7 +23,6 @@ let commonSettings: [SwiftSetting] =
 /// The package that each module of a dependency comes from.
 let packageOfModule: [String: String] = [
     "ArgumentParser": "swift-argument-parser",
-    "CoreMetrics": "swift-metrics",
     "DequeModule": "swift-collections",
     "HeapModule": "swift-collections",
     "Histogram": "hdrhistogram-swift",
@@ -116,7 +115,7 @@ let sources: [Target] = [
         ["CPolicy", "CSodium", "Link", "Policy", "NIOHTTP1"] + io, exclude: ["Default"]),
     .module(
         "Admin", "Sources/hokmd/Admin",
-        ["CDashboard", "Gateway", "Rooms", "Text", "CoreMetrics"] + io, exclude: ["Dashboard"]),
+        ["CDashboard", "Gateway", "Rooms", "Text"] + io, exclude: ["Dashboard"]),
     .module("Referee", "Sources/hokmd/Referee", ["JSON"]),
     .module("Load", "Sources/hokmd/Load", ["Core", "Referee", "SVG", "Histogram"] + io),
     .program(
@@ -206,7 +205,6 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
         .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
-        .package(url: "https://github.com/apple/swift-metrics", from: "2.13.0"),
         .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
         .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", from: "0.2.0"),
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),

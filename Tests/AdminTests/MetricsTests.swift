@@ -1,4 +1,3 @@
-import CoreMetrics
 import Gateway
 import Gossip
 import Rooms
@@ -105,28 +104,6 @@ import Testing
         }
         #expect(counter.value == 8_000 && gauge.value == 8_000)
         #expect(histogram.samples(labels: []).suffix(2).map(\.value) == [2_000, 8_000])
-    }
-
-    @Test func `what libraries measure through swift-metrics is shown`() async throws {
-        let registry = MetricsRegistry()
-        let backend = MetricsBackend(registry)
-        Counter(label: "nio.accepts", dimensions: [("the loop", "1")], factory: backend)
-            .increment(by: 2)
-        Gauge(label: "depth", factory: backend).record(4)
-        Meter(label: "level", factory: backend).set(2.5)
-        let recorder = Recorder(label: "size_bytes", factory: backend)
-        recorder.record(100)
-        Timer(label: "took", factory: backend).recordMilliseconds(20)
-        let parsed = try ExpositionParser(await text(registry))
-        let accepts = try #require(parsed.families["nio_accepts_total"]).samples
-        #expect(accepts.map(\.value) == [2] && accepts[0].labels == ["the_loop": "1"])
-        #expect(parsed.families["depth"]?.samples.map(\.value) == [4])
-        #expect(parsed.families["level"]?.samples.map(\.value) == [2.5])
-        #expect(parsed.families["size_bytes"]?.kind == "histogram")
-        let took = try #require(parsed.families["took_seconds"]).samples
-        #expect(took.first { $0.name == "took_seconds_sum" }?.value == 0.02)
-        recorder.destroy()
-        #expect(!(await text(registry)).contains("size_bytes"))
     }
 
     @Test func `every part's counters have names after the conventions`() async throws {

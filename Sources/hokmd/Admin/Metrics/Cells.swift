@@ -11,10 +11,6 @@ package final class CounterCell: Sendable {
     package func add(_ number: UInt64 = 1) {
         count.wrappingAdd(number, ordering: .relaxed)
     }
-
-    func reset() {
-        count.store(0, ordering: .relaxed)
-    }
 }
 
 /// A gauge metric: a number that can increase and decrease.
@@ -45,8 +41,6 @@ package final class HistogramCell: Sendable {
     package static let secondsBounds = [
         0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10,
     ]
-    /// Bytes, in powers of four from 16 to 1 MiB.
-    package static let bytesBounds = (2...10).map { Double(1 << (2 * $0)) }
 
     /// Ascending. A value is counted at the first bound that is not below it.
     package let bounds: [Double]

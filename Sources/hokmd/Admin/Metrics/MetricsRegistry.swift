@@ -82,11 +82,6 @@ package final class MetricsRegistry: Sendable {
         return Exposition.text(of: all)
     }
 
-    /// Removes the series of a swift-metrics handler that was destroyed.
-    func remove(_ name: String, labels: [MetricFamily.Label]) {
-        state.withLock { _ = $0.families[name]?.series.removeValue(forKey: labels) }
-    }
-
     private func cell(
         _ name: String, _ kind: MetricFamily.Kind, _ help: String, _ labels: [MetricFamily.Label],
         make: () -> Cell

@@ -1,6 +1,5 @@
 import Admin
 internal import Core
-import CoreMetrics
 import Glibc
 import Gossip
 import Link
@@ -39,7 +38,6 @@ actor AdminService: Service {
         self.inherits = inherits
         self.log = log
         let metrics = node.metrics
-        MetricsSystem.bootstrap(MetricsBackend(metrics))
         metrics.collect { await source.families() }
         metrics.collect { ProcessMetrics.current.families }
         metrics.collect { node.audit?.families() ?? [] }

@@ -23,13 +23,20 @@ import Testing
 
     private static let faults = Mutex(0)
 
-    /// Most bugs are found within a few runs. The rarest sometimes takes more than a thousand.
+    /// Seeds that find the rare bugs, for which a search takes hundreds of runs.
+    private static let knownSeeds: [InjectedBug: [UInt64]] = [
+        .ownCopyPreferred: [10_891_817], .stalePromoted: [69_225_870],
+        .offersNotAwaited: [93_627_727],
+    ]
+
+    /// A change of the code can outdate a known seed. The test then searches, and prints a new one.
     @Test(arguments: InjectedBug.allCases)
-    func `each injected bug is found`(bug: InjectedBug) {
-        let found = BugSearch.first(in: TestSeed.series(count: 6_000, step: 104_729)) {
+    func `each injected bug is found`(bug: InjectedBug) throws {
+        let seeds = Self.knownSeeds[bug, default: []] + TestSeed.series(count: 6_000, step: 104_729)
+        let found = BugSearch.first(in: seeds) {
             Storm(seed: $0, bug: $1 ? bug : nil)
         }
-        #expect(found != nil)
+        print("seed \(try #require(found).seed) finds \(bug)")
     }
 }
 

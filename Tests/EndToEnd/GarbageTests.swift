@@ -163,7 +163,10 @@ extension EndToEnd {
 
         private static func noise(using generator: inout SplitMix64) -> [UInt8] {
             let count = Int.random(in: 1...2_000, using: &generator)
-            return (0..<count).map { _ in UInt8.random(in: 0...255, using: &generator) }
+            // Eight bytes at a time, since a debug build takes a microsecond for each number.
+            var words: [UInt64] = []
+            while words.count * 8 < count { words.append(generator.next()) }
+            return words.withUnsafeBytes { Array($0[..<count]) }
         }
 
         @Test(.tags(.slow)) func `the server's memory does not grow under garbage`() async throws {

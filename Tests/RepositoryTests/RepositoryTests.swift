@@ -90,6 +90,6 @@ import Testing
         if getenv("UPDATE") != nil { #expect(repository.write(expected, to: path)) }
         #expect(
             repository.text(path) == expected,
-            "run: UPDATE=1 swift test --skip-build --disable-xctest --filter RepositoryTests")
+            "run: make test FILTER=RepositoryTests UPDATE=1")
     }
 }

@@ -1,0 +1,147 @@
+# The steps of the tests. CONTRIBUTING.md says what each target covers and how long it takes.
+#
+# Most steps wait for sockets and timers, so several run at a time. Tests/step keeps them apart.
+
+# Four steps that wait and one that computes keep two cores busy.
+JOBS ?= 5
+AT_ONCE = --no-print-directory --jobs=$(JOBS) --keep-going --output-sync=target
+STEP = @Tests/step $@
+
+# Packages of earlier releases, for the tests of upgrades; without any, these are left out.
+RELEASED_PACKAGES ?= $(wildcard ../*/released/*/hokmd_*.deb)
+
+.PHONY: test build-tests test-steps browser-tests conformance example check-docs upgrades optimised ci FORCE
+FORCE:
+
+# MARK: make test
+
+# `swift test` would load the package again for each step.
+SWIFT_TESTS := env SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=2 \
+	.build/debug/hokmdPackageTests.xctest --testing-library swift-testing
+# CPU-bound tests have a process of their own. They would hold the threads that tests with timers need.
+COMPUTING := (Core|Game|JSON|PlayerProtocol|Policy|Referee|Simulation|Text|YAML)Tests|RandomFailoverTests|StormTests
+END_TO_END := ^EndToEnd\.EndToEnd/([A-Za-z]+)/
+SUITES_END_TO_END = $(or $(shell $(SWIFT_TESTS) --list-tests | sed -nE 's,$(END_TO_END).*,\1,p' | sort -u),\
+	$(error the test program lists no end-to-end suite))
+
+ifdef FILTER
+test: build-tests
+	@$(SWIFT_TESTS) --filter "$$FILTER"
+else
+test: lint
+	@$(MAKE) --no-print-directory test-steps
+	@echo 'All tests have passed.'
+endif
+
+build-tests: test-dependencies
+	@swift build --build-tests
+
+test-steps: build-tests
+	@$(MAKE) $(AT_ONCE) unit/computing unit/waiting docs/commands first-use/make-run browser/basics \
+		$(SUITES_END_TO_END:%=end-to-end/%)
+
+unit/computing: FORCE
+	$(STEP) --idle $(SWIFT_TESTS) --filter '$(COMPUTING)' --skip '$(END_TO_END)'
+unit/waiting: FORCE
+	$(STEP) --own-network $(SWIFT_TESTS) --skip '$(COMPUTING)|$(END_TO_END)'
+end-to-end/%: FORCE
+	$(STEP) --own-network $(SWIFT_TESTS) --filter '^EndToEnd\.EndToEnd/$*/'
+docs/commands: FORCE
+	$(STEP) --own-network Tests/Docs/run
+first-use/make-run: FORCE
+	$(STEP) Tests/FirstUse/run
+browser/basics: FORCE
+	$(STEP) Tests/Browser/run files linked unloaded words units languages back_again
+
+# MARK: Long tests of the debug program
+
+BROWSER := browser/client browser/dashboard
+CONFORMANCE := conformance/autobahn conformance/tls conformance/proxies conformance/prometheus
+
+browser-tests: test-dependencies debug
+	@$(MAKE) $(AT_ONCE) $(BROWSER)
+browser/client: FORCE
+	$(STEP) Tests/Browser/run
+browser/dashboard: FORCE
+	$(STEP) Tests/Dashboard/run
+
+conformance: test-dependencies debug
+	@$(MAKE) $(AT_ONCE) $(CONFORMANCE)
+conformance/autobahn conformance/tls: FORCE
+	$(STEP) Tests/Conformance/$(@F)
+conformance/proxies: FORCE
+	$(STEP) --own-network Tests/Proxies/run
+conformance/prometheus: FORCE
+	$(STEP) packaging/monitoring/check
+
+# Builds Examples/Bot as a package that depends on hokmd's libraries by URL and version, and runs it.
+example: dependencies
+	$(STEP) --idle Examples/check
+
+# Runs the commands of the documents.
+check-docs: test-dependencies debug
+	Tests/Docs/run
+
+# What docs/upgrading.md promises for each earlier release; then rollouts and restarts.
+UPGRADES := $(addprefix upgrade/,releases admin rollouts incompatible handover rolling placement)
+UPGRADED = $(or $(BINARY),.build/debug/hokmd)
+upgrades: test-dependencies $(if $(BINARY),,debug)
+	@$(MAKE) $(AT_ONCE) $(UPGRADES)
+upgrade/releases: FORCE
+	$(if $(RELEASED_PACKAGES),$(STEP) --own-network Tests/Upgrade/run $(UPGRADED) $(RELEASED_PACKAGES),\
+		@echo 'upgrades: no package of an earlier release in RELEASED_PACKAGES, nothing was tested')
+upgrade/admin upgrade/incompatible upgrade/placement: FORCE
+	$(STEP) --own-network Tests/Upgrade/$(@F) $(UPGRADED) $(RELEASED_PACKAGES)
+upgrade/rolling: FORCE
+	$(STEP) --own-network Tests/Upgrade/rolling --players 16 $(UPGRADED) $(RELEASED_PACKAGES)
+upgrade/rollouts: FORCE
+	$(STEP) --own-network Tests/Upgrade/rollouts $(UPGRADED)
+upgrade/handover: FORCE
+	$(STEP) --own-network Tests/Handover/run $(UPGRADED) $(RELEASED_PACKAGES)
+
+# MARK: The stages of .ci/run
+
+.PHONY: ci-builds ci-debug ci-optimised ci-engines
+
+ci:
+	@.ci/run
+
+# Beside `make test` and `ci-debug`, with the CPU time that they leave.
+ci-builds:
+	@$(MAKE) $(AT_ONCE) build/optimised fuzz/fixed-inputs
+build/optimised: FORCE
+	$(STEP) --idle $(MAKE) optimised
+optimised: dependencies
+	$(BUILD_RELEASE) $(RELEASE)
+	$(BUILD_RELEASE) $(SIMULATE)
+	packaging/make-deb $(PROGRAM)
+# For so few inputs, optimising the fuzzers takes much longer than it saves.
+fuzz/fixed-inputs: FORCE
+	$(STEP) --idle $(MAKE) fuzz FUZZ_CONFIGURATION=debug RUNS=20000
+
+ci-debug:
+	@$(MAKE) $(AT_ONCE) --jobs=2 $(BROWSER) $(CONFORMANCE) example
+
+# Fixed seeds and counts, so that the result depends neither on the commit's name nor on the machine's speed.
+ci-optimised:
+	@BINARY=$(abspath $(PROGRAM)) $(MAKE) $(AT_ONCE) --jobs=6 simulation/clusters engines/brief package/bookworm \
+		$(UPGRADES) $(SUITES_END_TO_END:%=optimised/%) cost/budgets simulation/gossip
+optimised/%: FORCE
+	$(STEP) --own-network $(SWIFT_TESTS) --filter '^EndToEnd\.EndToEnd/$*/'
+simulation/gossip: FORCE
+	$(STEP) --idle Tests/SimulationTests/run $(SIMULATOR) 0
+simulation/clusters: FORCE
+	$(STEP) --idle Tests/ClusterSimulationTests/run $(SIMULATOR) 0
+cost/budgets: FORCE
+	$(STEP) --own-network Tools/bench/cluster/budgets $(PROGRAM)
+package/bookworm: FORCE
+	$(STEP) $(MAKE) -o deb check-package SUITES=bookworm
+engines/brief: FORCE
+	$(STEP) $(MAKE) ci-engines
+
+# The part of `make check-engines` that CI has time for.
+ci-engines: engines-dependencies
+	packaging/make-image $(ARTIFACT).deb
+	$(MAKE) --jobs=1 -o image check-image check-kubernetes
+	Tests/Engines/compose/run $(IMAGE) --brief
+	Tests/Engines/ecs/lint $(abspath $(PROGRAM))

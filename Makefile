@@ -75,7 +75,8 @@ profile: bench-dependencies
 FUZZ_CONFIGURATION ?= release
 fuzz: dependencies
 	HOKMD_FUZZ=1 swift build --product hokmd-fuzz -c $(FUZZ_CONFIGURATION) --scratch-path .build/fuzzers \
-		--disable-index-store -Xswiftc -whole-module-optimization
+		--disable-index-store -Xswiftc -gline-tables-only \
+		-Xswiftc -whole-module-optimization -Xswiftc -num-threads -Xswiftc 2
 	SECONDS_EACH=$(SECONDS) Tools/fuzz/run .build/fuzzers/$(FUZZ_CONFIGURATION)/hokmd-fuzz
 
 release: dependencies

@@ -101,14 +101,11 @@ upgrade/handover: FORCE
 
 # MARK: The stages of .ci/run
 
-.PHONY: ci-builds ci-debug ci-optimised ci-engines
+.PHONY: ci-debug ci-optimised ci-engines
 
 ci:
 	@.ci/run
 
-# Beside `make test` and `ci-debug`, with the CPU time that they leave.
-ci-builds:
-	@$(MAKE) $(AT_ONCE) build/optimised fuzz/fixed-inputs
 build/optimised: FORCE
 	$(STEP) --idle $(MAKE) optimised
 optimised: dependencies
@@ -124,8 +121,8 @@ ci-debug:
 
 # Fixed seeds and counts, so that the result depends neither on the commit's name nor on the machine's speed.
 ci-optimised:
-	@BINARY=$(abspath $(PROGRAM)) $(MAKE) $(AT_ONCE) --jobs=6 simulation/clusters engines/brief package/bookworm \
-		$(UPGRADES) $(SUITES_END_TO_END:%=optimised/%) cost/budgets simulation/gossip
+	@BINARY=$(abspath $(PROGRAM)) $(MAKE) $(AT_ONCE) --jobs=6 engines/brief package/bookworm simulation/clusters \
+		simulation/gossip optimised/Failover $(UPGRADES) optimised/Partitions cost/budgets
 optimised/%: FORCE
 	$(STEP) --own-network $(SWIFT_TESTS) --filter '^EndToEnd\.EndToEnd/$*/'
 simulation/gossip: FORCE

@@ -89,9 +89,10 @@ extension EndToEnd {
                 let core = limits.split(separator: "\n").first { $0.hasPrefix("Max core file") }
                 #expect(core?.split(separator: " ").suffix(3) == ["0", "0", "bytes"])
                 // The kernel assigns the files in /proc to root if the process must not be dumped.
-                var status = stat()
+                // In a user namespace, root has another id than 0.
+                var (status, root) = (stat(), stat())
                 #expect(stat("/proc/\(server.pid)/environ", &status) == 0)
-                #expect(status.st_uid == 0)
+                #expect(stat("/proc", &root) == 0 && status.st_uid == root.st_uid)
             }
         }
 

@@ -47,10 +47,10 @@ final class ScriptedServers {
         var found: [String: pid_t] = [:]
         for name in Set(started) {
             guard let pid = lines(of: file("\(name)/pid")).first.flatMap({ pid_t($0) }),
-                // Checks the environment too: another process may have the same id by now.
-                lines(of: "/proc/\(pid)/environ").contains(where: {
-                    $0.contains("TEST_FOLDER=\(folder.path)")
-                })
+                // Another process may have the same id by now. Only root can read a server's
+                // environment, and a faulty release may have replaced its command line.
+                (lines(of: "/proc/\(pid)/cmdline") + lines(of: "/proc/\(pid)/environ"))
+                    .contains(where: { $0.contains(folder.path) })
             else { continue }
             found[name] = pid
         }

@@ -57,10 +57,10 @@ extension EndToEnd {
                 try await load.value
 
                 // From here on the test sends no requests, which would count as traffic. It reads
-                // only the node's log and files.
-                for _ in 0..<7 {
-                    node.forget()
-                    try await node.wait("decision")
+                // only the node's files.
+                let busy = lines(of: decisions).count
+                try await poll(until: "seven decisions after the load") {
+                    lines(of: decisions).count >= busy + 7
                 }
                 let latest = try rates(in: decisions).suffix(3)
                 #expect(latest.count == 3)

@@ -117,7 +117,7 @@ fuzz/fixed-inputs: FORCE
 	$(STEP) --idle $(MAKE) fuzz FUZZ_CONFIGURATION=debug RUNS=20000
 
 ci-debug:
-	@$(MAKE) $(AT_ONCE) --jobs=2 $(BROWSER) $(CONFORMANCE) example
+	@$(MAKE) $(AT_ONCE) --jobs=1 $(CONFORMANCE) example fuzz/fixed-inputs
 
 # Fixed seeds and counts, so that the result depends neither on the commit's name nor on the machine's speed.
 ci-optimised:

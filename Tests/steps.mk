@@ -26,7 +26,8 @@ SUITES_END_TO_END = $(or $(shell $(SWIFT_TESTS) --list-tests | sed -nE 's,$(END_
 
 ifdef FILTER
 test: build-tests
-	@$(SWIFT_TESTS) --filter "$$FILTER"
+	@$(SWIFT_TESTS) --filter "$$FILTER" || \
+		{ code=$$?; [ $$code != 69 ] || echo "make test: no test matches FILTER=$$FILTER" >&2; exit $$code; }
 else
 test: lint
 	@$(MAKE) --no-print-directory test-steps

@@ -109,10 +109,8 @@ ci:
 
 build/optimised: FORCE
 	$(STEP) --idle $(MAKE) optimised
-optimised: dependencies
-	$(BUILD_RELEASE) $(RELEASE)
+optimised: deb
 	$(BUILD_RELEASE) $(SIMULATE)
-	packaging/make-deb $(PROGRAM)
 # For so few inputs, optimising the fuzzers takes much longer than it saves.
 fuzz/fixed-inputs: FORCE
 	$(STEP) --idle $(MAKE) fuzz FUZZ_CONFIGURATION=debug RUNS=20000
@@ -123,9 +121,7 @@ ci-debug:
 # Fixed seeds and counts, so that the result depends neither on the commit's name nor on the machine's speed.
 ci-optimised:
 	@BINARY=$(abspath $(PROGRAM)) $(MAKE) $(AT_ONCE) --jobs=6 engines/brief package/bookworm simulation/clusters \
-		simulation/gossip optimised/Failover $(UPGRADES) optimised/Partitions cost/budgets
-optimised/%: FORCE
-	$(STEP) --own-network $(SWIFT_TESTS) --filter '^EndToEnd\.EndToEnd/$*/'
+		simulation/gossip end-to-end/Failover $(UPGRADES) end-to-end/Partitions cost/budgets
 simulation/gossip: FORCE
 	$(STEP) --idle Tests/SimulationTests/run $(SIMULATOR) 0
 simulation/clusters: FORCE

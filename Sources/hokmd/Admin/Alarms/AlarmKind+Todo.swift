@@ -23,6 +23,7 @@ extension AlarmKind {
             "Free the disk of the audit log, or correct its permissions."
         case .keyFileNotWritten: "Write the key into the key-file, then reload."
         case .unlinked: "Open the link ports between the two servers."
+        case .diskSlow: "Move the state-dir to a faster disk, or take other load off this one."
         case .policyRefused: "Correct that line of the policy file."
         case .scalerNotSaved: "Free the disk of the state-dir."
         case .scalerLaunchesFail: "Check the provisioner, and the logs of the launched servers."

@@ -24,6 +24,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case auditNotWritable = "audit_not_writable"
     case keyFileNotWritten = "key_file_not_written"
     case unlinked
+    case diskSlow = "disk_slow"
     // Alarms of the active scaler.
     case policyRefused = "policy_refused"
     case scalerNotSaved = "scaler_not_saved"
@@ -52,7 +53,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
             .scalerPlayersCollapsed, .noScaler, .scalerAtMaximum, .playersLockedOut:
             .critical
         case .answersSlow, .nodeFailed, .votingDisabled, .foundedApart, .roomsUnreplicated,
-            .policyRefused, .incompatibleVersion,
+            .policyRefused, .incompatibleVersion, .diskSlow,
             .scalerNotSaved, .scalerTerminationsFail, .scalerDrainSlow, .scalerBadRelease,
             .scalerForeignInstances, .scalerBudgetSpent, .scalerBudgetBelowMinimum,
             .scalerFlapping, .scalerMetricsMissing:

@@ -9,6 +9,8 @@ public struct GossipOptions: Sendable {
     public var listen: SeedAddress
     /// The name or address at which other nodes reach this one, if it differs from `listen`.
     public var advertise: String?
+    /// The port at which other nodes reach `listen`, if it is mapped to another number.
+    public var advertisedPort: UInt16?
     /// Nodes through which this one joins. It contacts them repeatedly without a limit, and
     /// resolves their names again each time.
     public var seeds: [SeedAddress] = []
@@ -39,6 +41,11 @@ public struct GossipOptions: Sendable {
 
     /// The addresses of each seed; empty for a name, which must be looked up first.
     var numericSeeds: [[Address]] { seeds.map { $0.numeric.map { [$0] } ?? [] } }
+
+    /// An address of this node with the port that other nodes use.
+    func mapped(_ bound: Address) -> Address {
+        Address(high: bound.high, low: bound.low, port: advertisedPort ?? bound.port)
+    }
 
     var foundersCount: Int { founders ?? (seeds.isEmpty ? 1 : 0) }
 

@@ -68,7 +68,8 @@ final class AddressDiscovery {
             return
         }
         let (machine, present) = (
-            OwnAddress(bound: driver.transport.sockets.address), driver.swim.own.address
+            OwnAddress(bound: driver.options.mapped(driver.transport.sockets.address)),
+            driver.swim.own.address
         )
         let members = driver.swim.table.entries.dropFirst().map(\.member.address)
         let address: Address? =

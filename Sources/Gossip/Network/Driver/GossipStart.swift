@@ -72,6 +72,7 @@ struct GossipStart: Sendable {
     private static func advertised(
         _ options: GossipOptions, bound: Address, peers: [Address]
     ) throws(GossipError) -> Address {
+        let bound = options.mapped(bound)
         if let host = options.advertise {
             return try SeedAddress(host: host, port: bound.port).ownAddress()
         }

@@ -39,7 +39,7 @@ struct RoomsRuntime {
                 botWorkers: BotWorkers(pool: botThreads),
                 logger: log)
             log.info("listening", metadata: ["link": "\(service.linkAddress)"])
-            let port = service.linkAddress.port
+            let port = settings.advertiseLinkPort?.number ?? service.linkAddress.port
             gossip.update { $0.linkPort = port }
             node.loops.add(loop)
             return RoomsRuntime(

@@ -117,9 +117,26 @@ struct HostName: SettingValue, Equatable {
     init(text: String) throws(InvalidValue) {
         let bracketed = text.contains(":") && !text.hasPrefix("[") ? "[\(text)]" : text
         guard let host = try? HostPort(text: "\(bracketed):0") else {
-            throw InvalidValue(text, expected: "a host's name or address")
+            let hasPort = (try? HostPort(text: text)) != nil
+            let hint = " without a port; advertise-gossip-port and advertise-link-port name ports"
+            throw InvalidValue(text, expected: "a host's name or address" + (hasPort ? hint : ""))
         }
         self.text = host.host
+    }
+}
+
+/// The number of a port that other nodes connect to.
+struct PortNumber: SettingValue, Equatable {
+    static let placeholder = "PORT"
+    let number: UInt16
+
+    var text: String { "\(number)" }
+
+    init(text: String) throws(InvalidValue) {
+        guard let number = UInt16(text), number > 0 else {
+            throw InvalidValue(text, expected: "a port from 1 to 65535")
+        }
+        self.number = number
     }
 }
 

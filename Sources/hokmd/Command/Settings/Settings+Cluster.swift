@@ -9,6 +9,7 @@ extension Settings {
         var options = GossipOptions(
             name: name, cluster: cluster.text, listen: listening(gossip).seed, keyring: keyring)
         options.advertise = advertise?.text
+        options.advertisedPort = advertiseGossipPort?.number
         options.seeds = join.map(\.address.seed)
         options.founders = bootstrapExpect == 0 ? nil : bootstrapExpect
         options.keyFile = keyFile?.text

@@ -13,6 +13,8 @@ struct Settings: Sendable, Equatable {
     var gossip = HostPort(host: "0.0.0.0", port: 7946)
     var link = HostPort(host: "0.0.0.0", port: 7947)
     var advertise: HostName?
+    var advertiseGossipPort: PortNumber?
+    var advertiseLinkPort: PortNumber?
     var zone: ZoneName?
     var region: RegionName?
     var regionCopies = NodeLocation.Copies.same
@@ -88,6 +90,15 @@ struct Settings: Sendable, Equatable {
             "advertise", optional: \.advertise,
             absent: "the local address of the route to other nodes",
             "The host at which other nodes reach this one, if it differs from the listening address."
+        ),
+        Setting(
+            "advertise-gossip-port", optional: \.advertiseGossipPort,
+            absent: "the port of `gossip`",
+            "The UDP and TCP port at which other nodes reach `gossip`, if a container or a router maps it to another number."
+        ),
+        Setting(
+            "advertise-link-port", optional: \.advertiseLinkPort, absent: "the port of `link`",
+            "The TCP port at which other nodes reach `link`, if it is mapped to another number."
         ),
         Setting(
             "zone", optional: \.zone, absent: "none",

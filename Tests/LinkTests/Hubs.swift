@@ -80,7 +80,7 @@ final class Node: Sendable {
         switch event {
         case .up(let link):
             lines.yield("up \(link.peer.name) \(link.direction.rawValue) view \(link.peer.view)")
-        case .incompatible: break
+        case .incompatible, .broken: break
         case .down(let link, let ending):
             lines.yield("down \(link.peer.name) \(link.direction.rawValue): \(ending)")
         }

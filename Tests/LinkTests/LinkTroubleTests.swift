@@ -46,15 +46,15 @@ import Testing
 
     @Test func `a frame above the peer's limit ends the link with a reason`() async throws {
         var small = Node.Settings()
-        small.limits.frameBytesMax = 1_000
+        small.limits.frameBytesMax = 10_000
         try await withNodes([("a", Node.Settings()), ("b", small)]) { nodes in
             let (a, b) = (nodes[0], nodes[1])
             try await a.dial(b)
             _ = await a.next(startingWith: "up")
-            #expect(try await a.send(String(repeating: "x", count: 1_001), to: b))
+            #expect(try await a.send(String(repeating: "x", count: 10_001), to: b))
             #expect(
                 await b.next(startingWith: "down")
-                    == "down a accepted: a frame of 1001 bytes is above the limit")
+                    == "down a accepted: a frame of 10001 bytes is above the limit")
             #expect(await a.next(startingWith: "down") != nil)
         }
     }

@@ -54,14 +54,19 @@ enum ViewRules {
     }
 
     /// Whether a voter agrees that `proposal` follows `view`. This stops a wrong suspicion: by the
-    /// voter's own evidence, each removed server must be gone, and each removed voter must be gone
-    /// or no longer needed.
+    /// voter's own evidence, each removed server must be gone or excluded for its broken links, no
+    /// added one may be excluded, and each removed voter must be gone or no longer needed.
     static func voterAgrees(to proposal: View, after view: View, evidence: Evidence, now: Instant)
         -> Bool
     {
         guard mayFollow(proposal, after: view) else { return false }
+        let excluded = evidence.excludedServers(after: view)
         for server in view.servers where proposal.server(server.id)?.instance != server.instance {
-            guard evidence.isGone(server, from: view, now: now) else { return false }
+            guard excluded.contains(server.id) || evidence.isGone(server, from: view, now: now)
+            else { return false }
+        }
+        if excluded.contains(where: { view.server($0) == nil && proposal.server($0) != nil }) {
+            return false
         }
         let selection = VoterSelection(evidence: evidence, now: now)
         let removed = view.voters.members.filter {

@@ -160,6 +160,20 @@ public final class GossipService: Sendable {
         }
     }
 
+    /// Replaces the broken links of one of this node's event loops, and announces those of all.
+    package func report(_ links: [BrokenLink], of source: ObjectIdentifier) {
+        run { driver in
+            driver.input { now in
+                driver.brokenLinks[source] = links.isEmpty ? nil : links
+                var metadata = driver.swim.own.metadata
+                metadata.brokenLinks = BrokenLink.merged(driver.brokenLinks.values) {
+                    driver.swim.table[$0]?.member.metadata.state == .joining
+                }
+                driver.swim.update(metadata, now: now)
+            }
+        }
+    }
+
     /// Reports that something was received from the node over a link.
     public func confirmAlive(_ id: NodeID) {
         run { driver in driver.input { _ in driver.viewInputs.append(.confirmAlive(id)) } }

@@ -25,7 +25,7 @@ import Testing
         #expect(try Metadata(from: &reader) == metadata)
     }
 
-    @Test(arguments: [(8, 7801), (10, 0)] as [(Int, UInt16)])
+    @Test(arguments: [(9, 7801), (11, 0)] as [(Int, UInt16)])
     func `an older node's metadata has no cluster, a still older one's no admin port`(
         missing: Int, adminPort: UInt16
     ) throws {
@@ -38,6 +38,15 @@ import Testing
         expected.adminPort = adminPort
         expected.lineage = 0
         #expect(try Metadata(from: &reader) == expected)
+    }
+
+    @Test func `the metadata of release 0.2.0 has no broken links`() throws {
+        var writer = WireWriter()
+        metadata.encode(into: &writer)
+        var older = WireWriter()
+        older.bytes(writer.bytes.dropFirst().dropLast())
+        var reader = WireReader(older.bytes.span.bytes)
+        #expect(try Metadata(from: &reader) == metadata)
     }
 
     @Test func `ids are hashes of names and incarnations sort by instance first`() {

@@ -93,7 +93,7 @@ private final class BatchSender {
         case .up:
             start = .now
             send(hub)
-        case .incompatible: break
+        case .incompatible, .broken: break
         case .down(_, let ending): promise.fail(ending)
         }
     }

@@ -195,6 +195,15 @@ struct Evidence: Sendable {
                 member.id, instance: member.incarnation.instance, lineage: member.metadata.lineage)
     }
 
+    /// The present servers that the view after this one must leave out for their broken links.
+    func excludedServers(after view: View) -> Set<NodeID> {
+        guard known.values.contains(where: { !$0.member.metadata.brokenLinks.isEmpty }) else {
+            return []
+        }
+        let members = present.filter { mayTakePart($0, in: view) }
+        return BrokenPaths(among: members, in: view).excludedServers
+    }
+
     func isGone(_ server: View.Server, from view: View, now: Instant) -> Bool {
         gone(server.id, instance: server.instance).map { $0 <= now } ?? false
             || member(server.id).map { !mayTakePart($0, in: view) } ?? false

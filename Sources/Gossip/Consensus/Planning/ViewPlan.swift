@@ -37,8 +37,10 @@ struct ViewPlan {
     }
 
     private func servers(after view: View, of present: [Member]) -> [View.Server] {
-        var servers = view.servers.filter { !evidence.isGone($0, from: view, now: now) }.map {
-            server in
+        let excluded = evidence.excludedServers(after: view)
+        var servers = view.servers.filter {
+            !evidence.isGone($0, from: view, now: now) && !excluded.contains($0.id)
+        }.map { server in
             var next = server
             let member = evidence.member(server.id)
             if let member, member.incarnation.instance == server.instance {
@@ -54,12 +56,17 @@ struct ViewPlan {
         }
         // Both lists are in ascending order of id.
         var staying = servers[...]
+        let isEmpty = servers.isEmpty
         for member in present {
             staying = staying.drop { $0.id < member.id }
             guard staying.first?.id != member.id, servers.count < GossipLimits.serversMax,
-                member.status == .alive, evidence.mayTakePart(member, in: view)
+                member.status == .alive, evidence.mayTakePart(member, in: view),
+                !excluded.contains(member.id),
+                // A server opens no room before each listed server has offered its copies.
+                isEmpty || !member.metadata.isUnlinkedServer
             else { continue }
-            if let server = newServer(member, state: .warming) { servers.append(server) }
+            let state: View.Server.State = member.metadata.state == .ready ? .serving : .warming
+            if let server = newServer(member, state: state) { servers.append(server) }
         }
         // If no server is serving, no server has rooms to copy, so the warming servers can serve at
         // once. Servers on standby take over too.

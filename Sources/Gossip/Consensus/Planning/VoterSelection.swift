@@ -40,7 +40,7 @@ struct VoterSelection {
             guard let voter = voter(member), !staying.contains(voter),
                 !isListedWithLostDisk(voter, in: view)
             else { continue }
-            if evidence.stableFrom(member.id) <= now {
+            if evidence.stableFrom(member.id) <= now, isReached(member, among: present) {
                 stable.append(voter)
             } else {
                 unstable.append(voter)
@@ -80,8 +80,10 @@ struct VoterSelection {
     /// without this server.
     func needsLaunchedVoter(_ id: NodeID, in view: View) -> Bool {
         let isVoter = view.voters.contains(id)
-        let candidates = evidence.present.filter { member in
+        let present = evidence.present
+        let candidates = present.filter { member in
             member.metadata.mayEnterView && evidence.mayTakePart(member, in: view)
+                && (view.voters.contains(member.id) || isReached(member, among: present))
         }
         let others = candidates.count { !$0.isLaunched && $0.metadata.disk != 0 }
         guard others > 0 else { return isVoter }
@@ -94,6 +96,16 @@ struct VoterSelection {
         if ranked.prefix(max(0, size - others)).contains(id) { return true }
         // While another voter is missing, this server may be needed to replace it.
         return isVoter && view.voters.members.contains { !evidence.isPresent($0.node) }
+    }
+
+    /// Whether the other nodes can reach a member, as far as its record shows. They can't reach a
+    /// loopback address from another machine.
+    private func isReached(_ member: Member, among present: [Member]) -> Bool {
+        guard !member.metadata.isUnlinkedServer else { return false }
+        guard member.address.isLoopback else { return true }
+        let hosts = present.lazy.map(\.address).filter { !$0.isLoopback }
+        guard let first = hosts.first else { return true }
+        return hosts.allSatisfy { $0.high == first.high && $0.low == first.low }
     }
 
     func isGone(_ voter: VoterID) -> Bool {

@@ -43,6 +43,8 @@ public struct Metadata: Equatable, Sendable {
     public var adminPort: UInt16
     /// The lineage of the node's view (`View.lineage`); 0 until it has a view.
     public var lineage: UInt64
+    /// The servers that this node can't link to. Release 0.2.0 neither sends nor passes them on.
+    public var brokenLinks: [BrokenLink] = []
 
     public init(
         modes: Modes = [], state: State = .joining, capacity: UInt32 = 0, linkPort: UInt16 = 0,
@@ -72,6 +74,12 @@ public struct Metadata: Equatable, Sendable {
     /// common with this one, and a listed server without links would hold up every new room.
     var mayEnterView: Bool { state != .draining && version != "0.1.0" }
 
+    /// Whether the node announces its broken links, and leaves servers out of a view for them.
+    var supportsBrokenLinks: Bool { version != "0.1.0" && version != "0.2.0" }
+
+    /// Whether the node is a server that has not been linked to the cluster since its start.
+    var isUnlinkedServer: Bool { state == .joining && modes.contains(.server) }
+
     /// Whether the node can read a view whose placement follows regions.
     var supportsRegions: Bool { version != "0.1.0" }
 
@@ -87,6 +95,8 @@ public struct Metadata: Equatable, Sendable {
             body.fixed(disk)
             body.fixed(adminPort)
             body.fixed(lineage)
+            body.count(brokenLinks.count)
+            for link in brokenLinks { link.encode(into: &body) }
         }
     }
 
@@ -108,5 +118,9 @@ public struct Metadata: Equatable, Sendable {
         // Older versions do not send the following fields.
         adminPort = body.remaining >= 2 ? try body.fixed() : 0
         lineage = body.remaining >= 8 ? try body.fixed() : 0
+        guard body.remaining > 0 else { return }
+        for _ in 0..<(try body.count(max: BrokenLink.announcedMax)) {
+            brokenLinks.append(try BrokenLink(from: &body))
+        }
     }
 }

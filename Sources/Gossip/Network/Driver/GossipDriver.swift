@@ -41,6 +41,8 @@ final class GossipDriver {
     /// The node that has this node's name, and when that was first reported.
     var nameTaken: (by: Address, since: Instant)?
     var departure: Departure?
+    /// The broken links of each event loop that has some.
+    var brokenLinks: [ObjectIdentifier: [BrokenLink]] = [:]
     /// Receives the result of the recovery that is under way.
     var recovery: EventLoopPromise<View>?
     var firstView: EventLoopPromise<Void>?

@@ -53,8 +53,22 @@ public struct ClusterSnapshot: Sendable, Equatable {
 
     /// The reason why this node must not get new work, as text for operators; nil if it may.
     public var notReadyReason: String? {
-        detachedReason ?? (facesPlayers && !hasServers ? "no server takes players" : nil)
+        if let detachedReason { return detachedReason }
+        guard facesPlayers else { return nil }
+        guard hasServers else { return "no server takes players" }
+        return isCutOffFromServers ? "this node can't link to the servers" : nil
     }
+
+    /// Whether players are better off at another balancer.
+    private var isCutOffFromServers: Bool {
+        guard let view, !own.metadata.brokenLinks.isEmpty else { return false }
+        let unreached = own.metadata.brokenLinks.map(\.server)
+        return view.servers.allSatisfy { $0.state != .serving || unreached.contains($0.id) }
+            || BrokenPaths(among: participants, in: view).cutOffBalancers.contains(own.id)
+    }
+
+    /// The present members of this cluster.
+    package var participants: [ClusterMember] { present.filter { !isOfOtherCluster($0) } }
 
     /// The reason why this node does not take part in its cluster, as text for operators; nil if it
     /// does.

@@ -106,7 +106,7 @@ public final class GatewayLinks: ServerPort {
         guard let sessions else { return }
         switch event {
         case .up(let link): sessions.linkUp(link.node, version: link.version)
-        case .incompatible: break
+        case .incompatible, .broken: break
         case .down(let link, _): sessions.linkDown(link.node)
         }
     }

@@ -4,7 +4,8 @@ internal import Gossip
 /// The first frame in each direction, with which a node introduces itself.
 ///
 /// Its first fields never change, so that nodes without a common version can still report the
-/// problem. Unknown fields at the end are skipped.
+/// problem. Unknown fields at the end are skipped. The first of them is padding, with its length
+/// before it (`LinkConnection`).
 public struct Hello: Equatable, Sendable {
     public var protocols: ProtocolRange
     public var cluster: String

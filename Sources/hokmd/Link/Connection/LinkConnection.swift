@@ -28,6 +28,12 @@ final class LinkConnection {
     /// The size of the outbound buffer that a link keeps from one tick to the next, in bytes.
     private static let retainedBytesMax = 64 << 10
 
+    /// A hello is padded to more than a jumbo frame, so that no link comes up over a path that
+    /// loses large packets. It would break with the first large frame, again and again.
+    private static let helloPadding = [UInt8](repeating: 0, count: 9_216)
+    /// More than an Ethernet frame holds.
+    private static let pingPadding = [UInt8](repeating: 0, count: 1_500)
+
     init(id: LinkID, role: LinkMachine.Role, hub: LinkHub) {
         self.id = id
         self.hub = hub
@@ -99,9 +105,10 @@ extension LinkConnection {
         perform(machine.tick(now: now))
     }
 
-    /// Sends a ping that is at least half due, because the event loop is active for other links
-    /// anyway.
+    /// Sends a large ping that is due, or a small one that is at least half due, because the event
+    /// loop is active for other links anyway.
     func pingEarly(now: Instant) {
+        perform(machine.pingLarge(now: now))
         perform(machine.pingEarly(now: now))
     }
 
@@ -115,6 +122,9 @@ extension LinkConnection {
         case .nothing, .deliver: return
         case .sendHello: sendHello()
         case .ping: append(.ping, RawSpan())
+        case .largePing:
+            let padding = Self.pingPadding
+            append(.ping, padding.span.bytes)
         case .helloReceived(let peer):
             if let refusal = hub.admit(peer, on: id) {
                 perform(machine.refuse(refusal))
@@ -138,6 +148,8 @@ extension LinkConnection {
     private func sendHello() {
         var writer = WireWriter()
         machine.hello.encode(into: &writer)
+        writer.count(Self.helloPadding.count)
+        writer.raw(Self.helloPadding)
         let payload = writer.bytes
         append(.hello, payload.span.bytes)
     }

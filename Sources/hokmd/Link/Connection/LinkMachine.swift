@@ -23,6 +23,8 @@ public struct LinkMachine: Equatable, Sendable {
         /// Pass the frame to the owner.
         case deliver
         case ping
+        /// Send a ping that fills a packet.
+        case largePing
         /// Send the hello if requested, then `LinkEnding.closeReason`, then close.
         case end(LinkEnding, sendHello: Bool = false)
     }
@@ -40,6 +42,7 @@ public struct LinkMachine: Equatable, Sendable {
         var version: UInt16
         var lastReceived: Instant
         var lastSent: Instant
+        var lastLargePing: Instant
     }
 
     public let role: Role
@@ -103,7 +106,7 @@ extension LinkMachine {
         guard case .awaitingAdmission(let peer) = state,
             let version = hello.protocols.common(with: peer.protocols)
         else { return .nothing }
-        state = .up(Up(version: version, lastReceived: now, lastSent: now))
+        state = .up(Up(version: version, lastReceived: now, lastSent: now, lastLargePing: now))
         return .up(peer, sendHello: role == .accepted)
     }
 
@@ -235,6 +238,17 @@ extension LinkMachine {
             guard up.lastSent.advanced(by: timing.pingInterval) <= now else { return .nothing }
             return recordSend(.ping, now: now)
         }
+    }
+
+    /// Sends a large ping if one is due. It needs no deadline of its own, since a hub checks its
+    /// links several times a second.
+    public mutating func pingLarge(now: Instant) -> Effect {
+        guard case .up(var up) = state,
+            up.lastLargePing.advanced(by: timing.largePingInterval) <= now
+        else { return .nothing }
+        up.lastLargePing = now
+        state = .up(up)
+        return recordSend(.largePing, now: now)
     }
 
     /// Sends a ping that is at least half due.

@@ -16,6 +16,17 @@ public struct LinkTiming: Equatable, Sendable {
     /// A link that lasted this long counts as a success, and the next wait starts at `retryMin`
     /// again.
     public var steady: Duration = .seconds(1)
+    /// The time without a link after which a path counts as broken (`PathHealth`). Gossip finds a
+    /// dead server sooner.
+    public var brokenAfter: Duration = .milliseconds(2_500)
+    /// How long a link must last before a broken path has healed: at first, and at most.
+    public var healedMin: Duration = .seconds(2)
+    public var healedMax: Duration = .seconds(30)
+    /// After a link that lasted this long, `healedMin` applies again.
+    public var forgivenAfter: Duration = .seconds(600)
+    /// The time between two pings that fill a packet. Without them, an idle link would not show that
+    /// large packets vanish.
+    public var largePingInterval: Duration = .seconds(5)
     /// The minimum time between two checks of the deadlines.
     public var tick: Duration = .milliseconds(10)
     /// If a deadline is checked later than this, the machine assumes that the event loop was not
@@ -31,5 +42,6 @@ public struct LinkTiming: Equatable, Sendable {
         silenceMax *= 2
         connectMax *= 2
         helloMax *= 2
+        brokenAfter *= 2
     }
 }

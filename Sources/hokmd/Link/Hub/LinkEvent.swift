@@ -1,3 +1,5 @@
+public import Gossip
+
 /// The events that a hub reports to its owner, on its event loop.
 public enum LinkEvent {
     case up(Link)
@@ -6,4 +8,6 @@ public enum LinkEvent {
     case down(Link, LinkEnding)
     /// No link was established, because the peer has no protocol version in common with this node.
     case incompatible(peer: String, ProtocolRange)
+    /// The servers to which this hub has no working link have changed to these.
+    case broken([BrokenLink])
 }

@@ -125,8 +125,8 @@ extension LinkHub {
         for member in snapshot.members where member.id != excluded {
             perform(
                 registry.updateMember(
-                    member.id, status: member.status, modes: member.modes,
-                    address: member.linkAddress, now: now))
+                    member.id, instance: member.instance, status: member.status,
+                    modes: member.modes, address: member.linkAddress, now: now))
         }
     }
 
@@ -168,6 +168,7 @@ extension LinkHub {
             switch effect {
             case .dial(let id, let node, let address): dial(id, node, address)
             case .close(let id, let ending): connections[id]?.end(ending)
+            case .report(let links): onEvent(.broken(links))
             }
         }
     }
@@ -241,7 +242,7 @@ extension LinkHub {
 // MARK: - Hints for gossip
 
 extension LinkHub {
-    /// Informs gossip of a link that was established, refused or lost.
+    /// Informs gossip of a link that was established, refused or lost, and of broken paths.
     public func informGossip(_ event: LinkEvent, to gossip: GossipService) {
         switch event {
         case .up(let link):
@@ -252,6 +253,7 @@ extension LinkHub {
             pass(registry.probeAfterLinkLoss(to: link.node, ending), to: gossip)
         case .incompatible(let peer, let theirs):
             gossip.linkRefused(by: peer, ours: identity.protocols.versions, theirs: theirs.versions)
+        case .broken(let links): gossip.report(links, of: ObjectIdentifier(self))
         }
     }
 

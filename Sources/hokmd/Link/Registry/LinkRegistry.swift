@@ -10,6 +10,8 @@ package struct LinkRegistry: Sendable {
     package enum Effect: Equatable, Sendable {
         case dial(LinkID, NodeID, Address)
         case close(LinkID, LinkEnding)
+        /// The servers that can't be linked to have changed to these.
+        case report([BrokenLink])
     }
 
     /// The answer to a peer's hello.
@@ -22,7 +24,9 @@ package struct LinkRegistry: Sendable {
     /// A node to which this node keeps a link.
     private struct Peer {
         var address: Address
+        var instance: UInt64
         var redial: Redial
+        var health: PathHealth
         /// The link, or the current attempt to establish it.
         var link: LinkID?
         /// Why the latest link or attempt ended.
@@ -47,6 +51,7 @@ package struct LinkRegistry: Sendable {
     private var links: [LinkID: Entry] = [:]
     /// The established links that this node dialled. Every send looks its link up here.
     private var outgoing: [NodeID: LinkID] = [:]
+    private var reported: [BrokenLink] = []
     private var acceptedCount = 0
     private var lastID: UInt64 = 0
     private var isStopped = false
@@ -71,19 +76,31 @@ package struct LinkRegistry: Sendable {
 
     /// Keeps a link to a member while it is a present server, and no longer.
     package mutating func updateMember(
-        _ node: NodeID, status: MemberStatus, modes: Metadata.Modes, address: Address?, now: Instant
+        _ node: NodeID, instance: UInt64 = 0, status: MemberStatus, modes: Metadata.Modes,
+        address: Address?, now: Instant
     ) -> [Effect] {
         guard status.isPresent, modes.contains(.server), let address else {
             return removePeer(node)
         }
-        return setPeer(node, address, now: now)
+        return setPeer(node, address, instance: instance, now: now)
     }
 
     /// Keeps a link to this node. A changed address is used from the next attempt on.
-    mutating func setPeer(_ node: NodeID, _ address: Address, now: Instant) -> [Effect] {
-        guard peers[node]?.address != address else { return [] }
-        var peer = peers[node] ?? Peer(address: address, redial: Redial(timing: timing, now: now))
-        peer.address = address
+    mutating func setPeer(
+        _ node: NodeID, _ address: Address, instance: UInt64 = 0, now: Instant
+    ) -> [Effect] {
+        guard peers[node]?.address != address || peers[node]?.instance != instance else {
+            return []
+        }
+        let health = PathHealth(timing: timing, now: now)
+        var peer =
+            peers[node]
+            ?? Peer(
+                address: address, instance: instance, redial: Redial(timing: timing, now: now),
+                health: health)
+        // The time in which a server was restarted says nothing about the path to it.
+        (peer.address, peer.instance, peer.health) = (address, instance, health)
+        if outgoing[node] != nil { peer.health.linkUp(now: now) }
         peer.redial.resetBackoff(now: now)
         peers[node] = peer
         return tick(now: now)
@@ -91,17 +108,40 @@ package struct LinkRegistry: Sendable {
 
     /// Stops dialling this node and closes the link to it. Links that the node dialled remain.
     mutating func removePeer(_ node: NodeID) -> [Effect] {
-        guard let link = peers.removeValue(forKey: node)?.link else { return [] }
-        return [.close(link, .closed)]
+        guard let peer = peers.removeValue(forKey: node) else { return [] }
+        return (peer.link.map { [.close($0, .closed)] } ?? []) + report()
     }
 
     /// When `tick` must be called next.
     package var deadline: Instant {
-        peers.values.reduce(.never) { min($0, $1.redial.deadline) }
+        peers.values.reduce(.never) { min($0, $1.redial.deadline, $1.health.deadline) }
     }
 
-    /// Dials the peers whose back-off is over.
+    /// Dials the peers whose back-off is over, and reports paths that have broken or healed.
     package mutating func tick(now: Instant) -> [Effect] {
+        if peers.values.contains(where: { $0.health.deadline <= now }) { updateHealth(now: now) }
+        return dialDuePeers(now: now) + report()
+    }
+
+    /// Paths that break at about the same time are reported together. Otherwise the first report of
+    /// a node that has lost all its links would blame one server.
+    private mutating func updateHealth(now: Instant) {
+        let isEarly = peers.values.contains { $0.health.fault == nil && $0.health.deadline <= now }
+        for index in peers.values.indices {
+            peers.values[index].health.update(now: now, isEarly: isEarly)
+        }
+    }
+
+    private mutating func report() -> [Effect] {
+        let broken = peers.compactMap { node, peer in
+            peer.health.fault.map { BrokenLink(to: node, $0) }
+        }.sorted { $0.server < $1.server }
+        guard broken != reported else { return [] }
+        reported = broken
+        return [.report(broken)]
+    }
+
+    private mutating func dialDuePeers(now: Instant) -> [Effect] {
         // Effects are sorted here and below, so that a simulated run can be repeated.
         let due = peers.compactMap { $1.redial.deadline <= now ? $0 : nil }.sorted()
         return due.compactMap { node in
@@ -148,6 +188,7 @@ package struct LinkRegistry: Sendable {
         links[id]?.remote = remote
         guard case .dialled(let node) = links[id]?.role else { return }
         peers[node]?.redial.succeeded(now: now)
+        peers[node]?.health.linkUp(now: now)
         outgoing[node] = id
     }
 
@@ -164,6 +205,7 @@ package struct LinkRegistry: Sendable {
             guard var peer = peers[node], peer.link == id else { return }
             peer.link = nil
             peer.lastEnding = ending
+            peer.health.ended(ending, now: now)
             peer.redial.ended(now: now, using: &generator)
             peers[node] = peer
         }
@@ -181,7 +223,7 @@ package struct LinkRegistry: Sendable {
     mutating func stop() -> [Effect] {
         isStopped = true
         peers.removeAll()
-        return close(links.keys, .closed)
+        return close(links.keys, .closed) + report()
     }
 
     private func close(_ ids: some Sequence<LinkID>, _ ending: LinkEnding) -> [Effect] {

@@ -77,7 +77,10 @@ package final class Fleet {
         var words =
             (namespace?.commandPrefix ?? []) + [binary, "--mode", mode.rawValue, "--name", name]
         words += ["--cluster", "fleet", "--key-file", "\(folder)/key"]
-        words += ["--admin", "127.0.0.1:0", "--gossip", "\(host):0", "--link", "\(host):0"]
+        words += ["--admin", "127.0.0.1:0"]
+        for flag in ["--gossip", "--link"] where !more.contains(flag) {
+            words += [flag, "\(host):0"]
+        }
         // Without a state directory, the servers of a scaler always end with it.
         if mode != .scaler { words += ["--state-dir", "\(folder)/\(name)"] }
         // The storm decides about the number of nodes, so the node's own scaler must not.

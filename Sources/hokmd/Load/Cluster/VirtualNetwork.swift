@@ -91,6 +91,13 @@ package final class VirtualNetwork {
         ]
     }
 
+    /// Runs a shell command in the namespace of a node, which need not have started yet.
+    ///
+    /// - Throws: `ConditionNotMet` if the command fails.
+    package func shell(_ command: String, at node: String) async throws {
+        try await run(namespace(of: node).commandPrefix + ["sh", "-c", command])
+    }
+
     /// Deletes the namespaces and the bridge.
     package func end() async throws {
         for name in namespaces.keys {

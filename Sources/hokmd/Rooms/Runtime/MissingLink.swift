@@ -1,9 +1,9 @@
 public import Core
 
-/// A server that isn't linked with this one both ways.
+/// A server or balancer that a joining server waits for, because a link between them is missing.
 public struct MissingLink: Sendable, Equatable {
     public let server: NodeID
-    /// Whether this server's own link to it is up, so that only the link in the other direction is missing.
+    /// Whether only the link that the other node dials is missing.
     public let isDialled: Bool
     /// Why the last attempt failed.
     public let reason: String?

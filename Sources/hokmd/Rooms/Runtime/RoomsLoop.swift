@@ -67,11 +67,13 @@ final class RoomsLoop {
     // MARK: Queries
 
     var totals: RoomsTotals {
-        let missingLinks = server.awaitedServers.map { node in
-            MissingLink(
-                server: node, isDialled: hub.isUp(node),
-                reason: hub.lastFailure(of: node).map { "\($0)" })
-        }
+        let missingLinks =
+            server.awaitedServers.map { node in
+                MissingLink(
+                    server: node, isDialled: hub.isUp(node),
+                    reason: hub.lastFailure(of: node).map { "\($0)" })
+            }
+            + server.awaitedBalancers.map { MissingLink(server: $0, isDialled: true, reason: nil) }
         let host = server.host
         return RoomsTotals(
             counters: host.counters, rooms: host.roomCount,
@@ -133,10 +135,14 @@ final class RoomsLoop {
         let draining = snapshot.present.filter { $0.state == .draining }
             .map { ServerInstance(id: $0.id, instance: $0.instance) }
         let regions = snapshot.members.reduce(into: [:]) { $0[$1.id] = $1.region }
+        var balancers: Set<NodeID> = []
+        if server.isJoining, let view = snapshot.view {
+            balancers = BrokenPaths.awaitedBalancers(among: snapshot.participants, in: view)
+        }
         run {
             $0.updateCluster(
                 views: views, draining: Set(draining), seesMajority: snapshot.seesMajority,
-                regions: regions, now: $1)
+                regions: regions, balancers: balancers, now: $1)
         }
     }
 
@@ -146,7 +152,7 @@ final class RoomsLoop {
         case .up(let link):
             refreshOwnReport()
             run { $0.linkUp(ServerLink(link), now: $1) }
-        case .incompatible: break
+        case .incompatible, .broken: break
         case .down(let link, _): run { $0.linkDown(ServerLink(link), now: $1) }
         }
     }

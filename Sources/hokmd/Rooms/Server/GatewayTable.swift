@@ -25,6 +25,8 @@ struct GatewayTable {
 
     func region(of gateway: GatewayID) -> String { nodes[gateway].flatMap { regions[$0] } ?? "" }
 
+    func hasGateway(on node: NodeID) -> Bool { nodes.values.contains(node) }
+
     mutating func add(_ gateway: GatewayID, on node: NodeID, version: UInt16) {
         nodes[gateway] = node
         if version < ProtocolRange.extended { levelOne.insert(gateway) }

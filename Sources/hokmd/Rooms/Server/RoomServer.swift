@@ -22,7 +22,9 @@ public struct RoomServer {
     private var generator: SplitMix64
     private var gateways = GatewayTable()
     private var peers = PeerTable()
-    private var isJoining = true
+    public private(set) var isJoining = true
+    /// The balancers that must have a link to this server before it takes rooms.
+    private var balancers: Set<NodeID> = []
     private var effects: Deque<RoomServerEffect> = []
 
     public static let reportInterval = Duration.seconds(1)
@@ -90,10 +92,12 @@ public struct RoomServer {
     ///   - views: every view since the last call, in order. A room continues from one view to the
     ///     next only if none is missing.
     ///   - draining: the present members that drain according to gossip.
+    ///   - balancers: those that a joining server waits for (`BrokenPaths.awaitedBalancers`).
     public mutating func updateCluster(
         views: [View], draining: Set<ServerInstance>, seesMajority: Bool,
-        regions: [NodeID: String] = [:], now: Milliseconds
+        regions: [NodeID: String] = [:], balancers: Set<NodeID> = [], now: Milliseconds
     ) {
+        self.balancers = balancers
         gateways.regions = regions
         host.seesMajority = seesMajority
         if draining != host.draining {
@@ -116,7 +120,7 @@ public struct RoomServer {
     }
 
     /// The servers that may have rooms to offer and are not connected yet, while this one joins.
-    /// Without those links it would pause every room that a view assigns to it.
+    /// Voters add it to a view only when it is linked to them all.
     var awaitedServers: [NodeID] {
         guard isJoining, let view = host.map.view else { return [] }
         return view.servers.filter {
@@ -124,8 +128,15 @@ public struct RoomServer {
         }.map(\.id)
     }
 
+    /// The balancers that have no link to this server yet, while it joins.
+    var awaitedBalancers: [NodeID] {
+        isJoining ? balancers.filter { !gateways.hasGateway(on: $0) }.sorted() : []
+    }
+
     private mutating func announceIfReady() {
-        if isJoining, host.map.view != nil, awaitedServers.isEmpty { effects.append(.ready) }
+        guard isJoining, host.map.view != nil, awaitedServers.isEmpty, awaitedBalancers.isEmpty
+        else { return }
+        effects.append(.ready)
     }
 
     /// The announcement for a `ready` effect.
@@ -147,7 +158,9 @@ public struct RoomServer {
 
     public mutating func linkUp(_ link: ServerLink, now: Milliseconds) {
         switch link.purpose {
-        case .gateway: register(GatewayID(link: link.id), on: link.peer.id, version: link.version)
+        case .gateway:
+            register(GatewayID(link: link.id), on: link.peer.id, version: link.version)
+            announceIfReady()
         case .scaler: reporter.addScaler(link.id)
         default:
             if let replaced = peers.connectedServer(link.peer.id) { lost(replaced, now: now) }

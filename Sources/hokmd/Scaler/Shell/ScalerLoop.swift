@@ -138,7 +138,7 @@ final class ScalerLoop {
         hub.informGossip(event, to: gossip)
         switch event {
         case .up(let link): handle(.linkUp(link.node))
-        case .incompatible: break
+        case .incompatible, .broken: break
         case .down(let link, _): handle(.linkDown(link.node))
         }
     }

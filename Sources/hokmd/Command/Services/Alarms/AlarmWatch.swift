@@ -59,7 +59,7 @@ final class AlarmWatch: Sendable {
     /// - Parameter totals: the metrics of this node's rooms; nil if it hosts none.
     func update(_ totals: RoomsTotals?) -> Alarms {
         let snapshot = gossip.snapshot
-        let members = snapshot.present.filter { !snapshot.isOfOtherCluster($0) }
+        let members = snapshot.participants
         let (reading, now) = (ClusterReading(snapshot, node.reports), SystemClock.nanoseconds)
         let cluster = ClusterCauses(
             snapshot: snapshot, load: reading.load,
@@ -71,7 +71,9 @@ final class AlarmWatch: Sendable {
             override: reading.scaling?.override, now: now / 1_000_000
         ).all
         var own = node.causes
-        if let unlinked = UnlinkedServer(snapshot, totals) {
+        let links = BrokenLinkCauses(snapshot)
+        if links.reason(of: snapshot.own.id) == nil, let unlinked = UnlinkedServer(snapshot, totals)
+        {
             own.append(.init(.unlinked, unlinked.reason))
         }
         for index in own.indices { own[index].alarm.node = node.name }
@@ -79,7 +81,7 @@ final class AlarmWatch: Sendable {
         let alarms = trackers.withLock { [own] trackers in
             let (uptime, previous) = (node.uptime, trackers.previous)
             var alarms = Alarms(
-                ofCluster: trackers.ofCluster.update(cluster + service, uptime: uptime),
+                ofCluster: trackers.ofCluster.update(cluster + links.all + service, uptime: uptime),
                 ofNode: trackers.ofNode.update(own, uptime: uptime),
                 elsewhere: trackers.elsewhere.update(others, uptime: uptime))
             if uptime > Self.startTime {

@@ -1,8 +1,8 @@
 import Gossip
 import Rooms
 
-/// A server that is a member of the cluster but gets no rooms, because it has no link to another
-/// server.
+/// A server that is a member of the cluster but gets no rooms, because a link to another node is
+/// missing.
 struct UnlinkedServer {
     /// The explanation for operators.
     let reason: String
@@ -11,8 +11,14 @@ struct UnlinkedServer {
     /// - Returns: nil if the server gets rooms, or gets none for another reason.
     init?(_ snapshot: ClusterSnapshot, _ totals: RoomsTotals?) {
         guard snapshot.detachedReason != nil, snapshot.refusal == nil,
-            let missing = totals?.missingLinks.first
+            snapshot.own.state != .draining, totals != nil
         else { return nil }
+        if let broken = BrokenLinkCauses(snapshot).reason(of: snapshot.own.id) {
+            reason = "not given any rooms: \(broken)"
+            return
+        }
+        // A node that hangs or runs release 0.2.0 announces no broken link.
+        guard let missing = totals?.missingLinks.first else { return nil }
         let server = snapshot[missing.server]
         let name = server?.name ?? "\(missing.server)"
         guard !missing.isDialled else {

@@ -1,5 +1,4 @@
 package import Core
-package import Gossip
 
 /// The fields that the scaler reads of a member, in a snapshot or directly from gossip.
 package protocol MemberRecord {

@@ -1,0 +1,120 @@
+import Core
+import Testing
+
+@testable import Gossip
+
+@Suite struct BrokenPathsTests {
+    /// A name's first letter gives the mode: server, balancer or all.
+    private func members(_ links: [String: [String]], version: String = "0.3.0") -> [Member] {
+        links.map { name, unreached in
+            var metadata = Metadata(
+                modes: name.first == "s" ? .server : name.first == "b" ? .balancer : .all,
+                state: .ready, version: version)
+            metadata.brokenLinks = unreached.map { BrokenLink(to: NodeID(name: $0), .noAnswer) }
+            return Member(
+                name: name, address: Address(ipv4: 0x0A00_0001, port: 1),
+                incarnation: Incarnation(instance: 1), metadata: metadata)
+        }
+    }
+
+    private func view(_ servers: [String]) -> View {
+        View(
+            number: 1, lineage: 1,
+            servers: servers.map { .init(id: NodeID(name: $0), instance: 1) },
+            voters: Voters([]))
+    }
+
+    private func excluded(_ links: [String: [String]], listed: [String]? = nil) -> [String] {
+        let servers = listed ?? links.keys.filter { $0.first != "b" }
+        let paths = BrokenPaths(among: members(links), in: view(servers))
+        return links.keys.filter { paths.excludedServers.contains(NodeID(name: $0)) }.sorted()
+    }
+
+    @Test func `the server with the closed port goes, or the one with the most broken links`() {
+        #expect(excluded(["s1": ["s2"], "s2": [], "s3": []]) == ["s2"])
+        #expect(excluded(["s1": ["s2", "s3"], "s2": [], "s3": []]) == ["s1"])
+        #expect(excluded(["b1": ["s3"], "s1": [], "s2": [], "s3": []]) == ["s3"])
+    }
+
+    @Test func `a listed server never gives way to servers without copies`() {
+        let links = ["s1": ["s2", "s3"], "s2": [], "s3": []]
+        #expect(excluded(links, listed: ["s1"]) == ["s2", "s3"])
+    }
+
+    @Test func `a balancer that reaches few servers removes none, if another reaches more`() {
+        let servers: [String: [String]] = ["s1": [], "s2": [], "s3": []]
+        let alone = servers.merging(["b1": ["s1", "s2"]]) { $1 }
+        #expect(excluded(alone) == ["s1", "s2"])
+        let links = alone.merging(["b2": []]) { $1 }
+        #expect(excluded(links) == [])
+        let all = view(Array(servers.keys))
+        #expect(
+            BrokenPaths.awaitedBalancers(among: members(links), in: all) == [NodeID(name: "b2")])
+    }
+
+    @Test func `one of two nodes in mode all stays`() {
+        #expect(excluded(["a1": ["a2"], "a2": ["a1"]]).count == 1)
+    }
+
+    @Test func `no server goes if all links are broken in a larger cluster`() {
+        let names = (1...4).map { "s\($0)" }
+        let links = names.map { name in (name, names.filter { $0 != name }) }
+        #expect(excluded(Dictionary(uniqueKeysWithValues: links)) == [])
+    }
+
+    @Test func `no server goes while a node of release 0.2.0 is present`() {
+        let all = members(["s1": ["s2"], "s2": []]) + members(["s3": []], version: "0.2.0")
+        #expect(BrokenPaths(among: all, in: view(["s1", "s2", "s3"])).excludedServers.isEmpty)
+    }
+
+    @Test func `the next view excludes the same servers, whatever links are broken`() {
+        var random = Randomness(seed: 1)
+        let servers = ["a1", "a2", "s1", "s2", "s3"]
+        for _ in 0..<300 {
+            let links = Dictionary(
+                uniqueKeysWithValues: (servers + ["b1", "b2"]).map { name in
+                    (
+                        name,
+                        servers.filter { $0 != name && Int.random(in: 0..<8, using: &random) == 0 }
+                    )
+                })
+            var views = [servers]
+            for _ in 0..<4 {
+                let gone = excluded(links, listed: views.last)
+                views.append(servers.filter { !gone.contains($0) })
+            }
+            #expect(views[3] == views[4] && !views[4].isEmpty, "\(links)")
+        }
+    }
+
+    @Test func `the longest metadata with broken links is read again`() throws {
+        let text = String(repeating: "x", count: GossipLimits.zoneBytesMax)
+        var metadata = Metadata(capacity: .max, zone: text, version: text)
+        let links = (1...20).map { BrokenLink(to: NodeID(rawValue: $0), .stalled) }
+        metadata.brokenLinks = BrokenLink.merged([links, links]) { $0.rawValue <= 8 }
+        #expect(metadata.brokenLinks == Array(links.suffix(12)))
+        var writer = WireWriter()
+        metadata.encode(into: &writer)
+        let bytes = writer.bytes
+        var reader = WireReader(bytes.span.bytes)
+        #expect(try Metadata(from: &reader) == metadata)
+    }
+
+    @Test func `a node with a loopback address gets no vote among several machines`() {
+        func voters(hosts: [UInt32]) -> Int {
+            var evidence = Evidence(own: NodeID(name: "b0"), timing: ViewTiming(), now: .origin)
+            for (index, host) in hosts.enumerated() {
+                let member = Member(
+                    name: "b\(index)", address: Address(ipv4: host, port: 1),
+                    incarnation: Incarnation(instance: 1),
+                    metadata: Metadata(modes: .balancer, state: .ready, disk: 1))
+                evidence.update(member, receivedAt: .origin, now: .origin)
+            }
+            let selection = VoterSelection(
+                evidence: evidence, now: .origin.advanced(by: .seconds(9)))
+            return selection.desired(after: view([]), of: evidence.present).count
+        }
+        #expect(voters(hosts: [0x0A00_0001, 0x0A00_0002, 0x7F00_0001]) == 1)
+        #expect(voters(hosts: [0x0A00_0001, 0x7F00_0001, 0x7F00_0001]) == 3)
+    }
+}

@@ -41,6 +41,9 @@ struct Simulate: ParsableCommand {
     @Flag(help: "Clusters with rooms, gateways and players, a fault every 5 simulated seconds.")
     var cluster = false
 
+    @Flag(help: "Clusters with one lasting fault of the network, during which games must continue.")
+    var brokenPaths = false
+
     @Flag(help: "With --cluster: scalers that launch servers and end them, too.")
     var scaling = false
 
@@ -82,6 +85,11 @@ struct Simulate: ParsableCommand {
         if placement, mixedVersions {
             throw ValidationError(
                 "--placement needs the newest protocol: leave out --mixed-versions")
+        }
+        if brokenPaths {
+            let first = seed ?? UInt64.random(in: 1...(1 << 40))
+            let count = seeds ?? (trace ? 1 : 100)
+            return try BrokenPathCommand(seeds: first..<first + count, isTraced: trace).run()
         }
         if cluster || findBugs {
             try ClusterCommand(

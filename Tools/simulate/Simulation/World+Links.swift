@@ -23,6 +23,12 @@ extension World {
                 guard metadata.state != .draining else { break }
                 (metadata.state, metadata.capacity) = (state, capacity)
                 nodes[index].swim.update(metadata, now: local(index))
+            case .report(let links):
+                guard announcesBrokenLinks else { break }
+                hasActorChanges = true
+                var metadata = nodes[index].swim.own.metadata
+                metadata.brokenLinks = links
+                nodes[index].swim.update(metadata, now: local(index))
             case .confirmAlive(let id):
                 hasActorChanges = true
                 sendToViews(index, .confirmAlive(id))
@@ -70,7 +76,7 @@ extension World {
         for id in links.ids {
             guard let link = links[id] else { continue }
             let (one, other) = (link.ends[0].node, link.ends[1].node)
-            let isCut = network.isBlocked(one, other) || network.isBlocked(other, one)
+            let isCut = network.blocksLink(from: one, to: other)
             guard isCut || nodes[one].state == .paused || nodes[other].state == .paused else {
                 continue
             }
@@ -107,7 +113,7 @@ extension World {
     private mutating func open(_ end: LinkEnd, to id: NodeID) {
         guard let target = indexOf[id], target != end.node else { return }
         let isCut =
-            network.isBlocked(end.node, target) || network.isBlocked(target, end.node)
+            network.blocksLink(from: end.node, to: target)
             || nodes[end.node].cannotSend || nodes[target].state == .down(isHostUp: false)
         let isRefused = nodes[target].state == .down(isHostUp: true)
         let delay =

@@ -257,11 +257,12 @@ extension World {
         let own = view.server(nodes[index].id)
         let ourselves = nodes[index].swim.own
         if !actorsReportReady, nodes[index].lifecycle == .staying,
-            own?.instance == ourselves.incarnation.instance, ourselves.metadata.state != .ready
+            ourselves.metadata.modes.contains(.server), ourselves.metadata.state != .ready
         {
             // A serving node has no rooms to wait for.
             let wait: Duration =
-                own?.state == .warming ? random.duration(in: .zero...(.seconds(1))) : .zero
+                own?.instance == ourselves.incarnation.instance && own?.state == .serving
+                ? .zero : random.duration(in: .zero...(.seconds(1)))
             eventQueue.add(
                 .warmed(index, startNumber: nodes[index].startNumber), at: now.advanced(by: wait))
         }

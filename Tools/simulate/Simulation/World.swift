@@ -51,6 +51,8 @@ package struct World {
     /// Whether the actors decide when a lost link starts a probe. Otherwise every lost or refused
     /// link does.
     package var actorsRequestProbes = false
+    /// False injects a bug: nodes do not announce their broken links.
+    package var announcesBrokenLinks = true
     /// How late the event loops run their timers, in nanoseconds.
     package var lateness: ClosedRange<Int64> = 20_000...500_000
     package var timing = Timing()
@@ -120,7 +122,7 @@ package struct World {
         return violation == nil && isReached(self) ? start.duration(to: now) : nil
     }
 
-    mutating func fail(_ fault: (Violation.Invariant, String)?) {
+    package mutating func fail(_ fault: (Violation.Invariant, String)?) {
         guard let fault, violation == nil else { return }
         violation = Violation(invariant: fault.0, at: now, text: fault.1)
         trace.log(now, "VIOLATION \(fault.0.rawValue): \(fault.1)")

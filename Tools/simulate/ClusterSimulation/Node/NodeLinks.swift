@@ -30,6 +30,7 @@ final class NodeLinks {
         let purpose: LinkPurpose
         var registry: LinkRegistry
         var connections: [LinkID: Connection] = [:]
+        var brokenLinks: [BrokenLink] = []
 
         init(_ purpose: LinkPurpose, instance: UInt64) {
             self.purpose = purpose
@@ -124,8 +125,8 @@ final class NodeLinks {
         guard member.id != own else { return }
         for hub in diallingHubs {
             let changes = hub.registry.updateMember(
-                member.id, status: member.status, modes: member.metadata.modes,
-                address: member.address, now: now)
+                member.id, instance: member.incarnation.instance, status: member.status,
+                modes: member.metadata.modes, address: member.address, now: now)
             perform(changes, of: hub, now: now, using: &generator)
         }
     }
@@ -224,6 +225,12 @@ final class NodeLinks {
             case .close(let id, let ending):
                 guard let connection = hub.connections[id] else { continue }
                 end(connection, ending, now: now, using: &generator)
+            // No view depends on the links of a scaler.
+            case .report where hub.purpose == .scaler: break
+            case .report(let links):
+                hub.brokenLinks = links
+                let lists = diallingHubs.map(\.brokenLinks)
+                effects.append(.report(BrokenLink.merged(lists) { _ in false }))
             }
         }
         updateDeadline()

@@ -114,10 +114,15 @@ final class RoomsActor {
     }
 
     private func updateCluster(views: [View] = [], now: Milliseconds) {
+        var balancers: Set<NodeID> = []
+        if read({ $0.isJoining }), let view = views.last ?? host.map.view {
+            let participants = members.values.filter { $0.metadata.lineage == view.lineage }
+            balancers = BrokenPaths.awaitedBalancers(among: participants, in: view)
+        }
         run {
             $0.updateCluster(
                 views: views, draining: draining, seesMajority: seesMajority, regions: regions,
-                now: now)
+                balancers: balancers, now: now)
         }
     }
 

@@ -37,7 +37,8 @@ final class PlayerActor {
     /// The newest acknowledged version of the table when this player connected. The server must
     /// show at least that.
     private var acknowledgedVersion = 0
-    private var isWaiting = false
+    /// Since when the room has been paused.
+    private var pausedAt = Instant.never
     private var connectUntil = Instant.never
     /// Since when the player has been trying to join.
     private var outSince = Instant.never
@@ -62,6 +63,12 @@ final class PlayerActor {
     var isQuiet: Bool {
         if friend != nil, case .disconnected = stage { return true }
         return stage == .done || isJoined && unanswered.isEmpty
+    }
+
+    /// Since when the player has waited for an answer, or in a paused room.
+    var waitsSince: Instant {
+        socket == nil
+            ? .never : unanswered.values.reduce(isJoined ? pausedAt : .never) { min($0, $1.at) }
     }
 
     private var socket: SocketID? {
@@ -203,8 +210,8 @@ final class PlayerActor {
             table.acknowledged(message["version"]?.int ?? 0)
             if message["re"]?.int == moveID { moveID = nil }
         case "error": refused(requestType, message, now: now)
-        case "waiting": isWaiting = true
-        case "running": isWaiting = false
+        case "waiting": pausedAt = min(pausedAt, now)
+        case "running": pausedAt = .never
         default: break
         }
         think(now: now)
@@ -215,7 +222,7 @@ final class PlayerActor {
         guard case .greeting(let socket) = stage else { return }
         stage = .joined(socket)
         outSince = .never
-        isWaiting = false
+        pausedAt = .never
         if table.isQuick { unanswered = unanswered.filter { $0.value.type != "quick" } }
         let version = message["version"]?.int ?? 0
         if message["resumed"]?.bool == false {
@@ -342,7 +349,7 @@ final class PlayerActor {
             }
             return "player \(viewer) has not joined: \(stage)"
         case .joined:
-            if isWaiting { return "player \(viewer)'s room is still paused" }
+            if pausedAt != .never { return "player \(viewer)'s room is still paused" }
             if let duty = friend?.stall.overdue(at: clients.now) {
                 return "player \(viewer) still waits for \(duty)"
             }

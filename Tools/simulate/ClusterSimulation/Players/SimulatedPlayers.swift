@@ -22,7 +22,7 @@ package final class SimulatedPlayers: ExternalClients {
     let replicas: Int
     let botThinkMilliseconds: ClosedRange<Milliseconds>
     /// How long the players of this run think before a move, in milliseconds.
-    let think: ClosedRange<Int>
+    var think: ClosedRange<Int>
     /// Time in milliseconds after which a player drops the connection for no reason; nil for never.
     let disconnectDelays: ClosedRange<Int>?
     var generator: Randomness
@@ -148,7 +148,7 @@ package final class SimulatedPlayers: ExternalClients {
 
     // MARK: Players
 
-    private func addTable() {
+    func addTable() {
         tableCount += 1
         tables.append(PlayerTable(tableCount, clients: self, now: now))
     }
@@ -222,6 +222,11 @@ package final class SimulatedPlayers: ExternalClients {
 
     func record(_ event: PlayerStatistics.Event) { statistics.record(event) }
     func count(_ message: JSONValue) { statistics.count(message) }
+
+    /// The longest time for which a player is waiting now.
+    func longestWait(now: Instant) -> Duration {
+        tables.flatMap(\.players).reduce(now) { min($0, $1.waitsSince) }.duration(to: now)
+    }
 
     // MARK: Checks after the faults
 

@@ -23,6 +23,7 @@ package struct Violation: Error, Equatable, Sendable, CustomStringConvertible {
         case socketsStay = "a player's socket closes only with its gateway"
         case scaling = "S: the desired servers run, and none is ended with rooms"
         case agreement = "R6: the cluster recovers after the last fault"
+        case progress = "R7: games continue while a path is broken"
         case injectedNothing = "a run injects at least one fault"
     }
 

@@ -34,6 +34,17 @@ package enum Partition: Sendable {
     case cannotSend(Int)
     /// Between two nodes.
     case between(Int, Int)
+    /// From one node to another.
+    case path(from: Int, to: Int)
+    /// Only the links that one node dials to another; nil stands for any node. Gossip works.
+    case links(from: Int?, to: Int?)
+
+    func blocksLink(from opener: Int, to target: Int) -> Bool {
+        guard case .links(let from, let to) = self else {
+            return blocks(opener, target) || blocks(target, opener)
+        }
+        return (from ?? opener) == opener && (to ?? target) == target
+    }
 
     func blocks(_ source: Int, _ target: Int) -> Bool {
         switch self {
@@ -46,6 +57,8 @@ package enum Partition: Sendable {
         case .cannotSend(let node): source == node && target != node
         case .between(let one, let other):
             source == one && target == other || source == other && target == one
+        case .path(let from, let to): source == from && target == to
+        case .links: false
         }
     }
 

@@ -42,6 +42,14 @@ package struct Network: Sendable {
         return false
     }
 
+    /// Whether no link can exist that `opener` dials to `target`.
+    func blocksLink(from opener: Int, to target: Int) -> Bool {
+        for entry in partitions where entry.partition.blocksLink(from: opener, to: target) {
+            return true
+        }
+        return false
+    }
+
     /// The additional delay in one direction between two nodes of different regions.
     func distance(_ source: Int, _ target: Int) -> Duration {
         guard let regions, regions.region(of: source) != regions.region(of: target) else {

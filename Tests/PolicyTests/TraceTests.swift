@@ -113,10 +113,9 @@ import Testing
         ("1,2\n2,-1\n", "2: '-1' is not a number"),
         ("1,2\n2,96.2 K\n", "2: '96.2 K' is not a number"),
         ("1,2\n99999999999999999999,1\n", "2: '99999999999999999999' is no time"),
-        ("t,n\n44200.725,1\n44200.729,2\n", "2: '44200.725' is no time"),
+        ("t,n\n44200.725,1\n1609781100,2\n", "2: '44200.725' is no time"),
         ("t,n\n1.60978E+12,1\n", "2: '1.60978E+12' is no time"),
         ("time,n\n2021-02-30 10:00,1\n", "2: '2021-02-30 10:00' is no time"),
-        ("time,n\n1,1\n2,1\nTotal,2\n", "4: 'Total' is no time"),
         ("time,n\n1,1\n2,1\n1,2\n2,2\n", "4: not later"),
         (
             "{\"status\":\"error\",\"error\":\"parse error\"}",

@@ -2,30 +2,32 @@
 enum DecimalMark: Equatable {
     case point, comma
 
-    /// What a number reveals about the decimal mark. In `1,234`, the comma may be one or may
-    /// separate thousands.
+    /// What a number reveals about the decimal mark. In `1,234` and `1.234`, the mark may be one or
+    /// may separate thousands.
     enum Evidence: Equatable {
         case none, ambiguous
         case certain(DecimalMark)
     }
 
     static func evidence(of text: String) -> Evidence {
+        // A text that is no number is reported with its line later.
+        guard Self.point.number(text) != nil || Self.comma.number(text) != nil else { return .none }
         let bytes = Array(text.utf8)
         let commas = bytes.indices.filter { bytes[$0] == UInt8(ascii: ",") }
         let points = bytes.indices.filter { bytes[$0] == UInt8(ascii: ".") }
+        func isGroup(at mark: Int) -> Bool {
+            bytes.count - mark == 4 && (1...3).contains(mark) && bytes[0] != UInt8(ascii: "0")
+                && bytes.count(where: { (0x30...0x39).contains($0) }) == bytes.count - 1
+        }
         switch (commas.last, points.last) {
         case (nil, nil): return .none
         case (let comma?, let point?): return .certain(comma > point ? .comma : .point)
         case (let comma?, nil):
             if commas.count > 1 { return .certain(.point) }
-            let isGroup =
-                bytes.count - comma == 4 && (1...3).contains(comma) && bytes[0] != UInt8(ascii: "0")
-            return isGroup ? .ambiguous : .certain(.comma)
+            return isGroup(at: comma) ? .ambiguous : .certain(.comma)
         case (nil, let point?):
             if points.count > 1 { return .certain(.comma) }
-            // `1.234` has always been read as a fraction. It is one unless other numbers have a
-            // decimal comma.
-            return bytes.count - point == 4 ? .none : .certain(.point)
+            return isGroup(at: point) ? .ambiguous : .certain(.point)
         }
     }
 

@@ -10,12 +10,24 @@ struct TableRows {
         var hasDigits: Bool {
             cells.contains { $0.utf8.contains { (0x30...0x39).contains($0) } }
         }
+        /// Whether a cell has a label such as `Grand Total`, or the row is a comment.
+        var isSummary: Bool {
+            self[0].hasPrefix("#")
+                || cells.contains { cell in
+                    cell.lowercased().split { !$0.isLetter }.contains(where: Self.labels.contains)
+                }
+        }
+
+        private static let labels = Set(
+            ("total totals subtotal sum average avg mean median min minimum max maximum peak count "
+                + "summe gesamt gesamtergebnis ergebnis mittelwert somme moyenne suma promedio "
+                + "جمع مجموع میانگین").split(separator: " "))
 
         subscript(column: Int) -> String { cells.indices.contains(column) ? cells[column] : "" }
     }
 
     private let text: [UInt8]
-    private let separator: UInt8
+    let separator: UInt8
     /// The columns to read; `nil` means all. The cells of other columns are returned empty.
     var columns: [Int]?
     private var position: Int
@@ -80,13 +92,24 @@ struct TableRows {
         return (bytes + text[rest..<position])[...]
     }
 
-    /// Removes spaces at both ends and replaces non-breaking ones by plain spaces.
+    /// Removes spaces at both ends and replaces non-breaking ones by plain spaces. Persian and
+    /// full-width digits become ASCII.
     private static func trimmed(_ bytes: ArraySlice<UInt8>) -> String {
         var text = bytes.drop { $0 == 0x20 }
         while text.last == 0x20 { text.removeLast() }
         let string = String(decoding: text, as: UTF8.self)
         guard text.contains(where: { !(0x20...0x7E).contains($0) }) else { return string }
-        return string.split { $0.isWhitespace }.joined(separator: " ")
+        return String(string.map(plain)).split { $0.isWhitespace }.joined(separator: " ")
+    }
+
+    private static func plain(_ character: Character) -> Character {
+        // The Arabic separators of decimals and thousands.
+        if character == "\u{66B}" { return "." }
+        if character == "\u{66C}" { return "'" }
+        guard character.unicodeScalars.first?.properties.numericType == .decimal,
+            let digit = character.wholeNumberValue
+        else { return character }
+        return Character(String(digit))
     }
 
     /// Returns the separator that appears in most of the first lines. A decimal comma appears in at

@@ -14,7 +14,7 @@ package struct Trace: Equatable, Sendable {
 
     /// At least two samples, in the order of time.
     package private(set) var samples: [Sample]
-    /// A note for the operator about an ambiguity in the file; `nil` if there was none.
+    /// A note for the operator about ambiguities and omitted rows; `nil` if there were none.
     package private(set) var remark: String?
 
     package struct Fault: Error, Equatable, CustomStringConvertible {
@@ -43,7 +43,7 @@ package struct Trace: Equatable, Sendable {
         } else {
             var table = try TraceTable(text, options: options)
             samples = try table.samples()
-            remark = table.remark
+            remark = table.remarks.isEmpty ? nil : table.remarks.joined(separator: ". Also, ")
         }
     }
 

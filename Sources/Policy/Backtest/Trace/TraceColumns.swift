@@ -2,7 +2,9 @@ import YAML
 
 /// Finds the columns of a table that contain the times and the load. It uses the names of the
 /// columns or, if there are none, the content of the first lines.
-struct TraceColumns: Equatable {
+struct TraceColumns {
+    /// The row with the names of the columns; empty if there is none.
+    let names: TableRows.Row
     /// One column, or two if the date and the time of day are separate.
     var time: [Int]
     var value: Int
@@ -25,13 +27,14 @@ struct TraceColumns: Equatable {
         }
         let start = Self.firstSample(rows, after: named)
         let names = (named ?? start - 1) >= 0 ? rows[named ?? start - 1] : TableRows.Row()
-        let samples = rows[start...]
+        self.names = names
+        let samples = rows[start...].filter { !$0.isSummary || Self.hasTime($0) }
         guard let first = samples.first else {
             (time, value, firstLine) = ([0], 1, .max)
             return
         }
         let times = Self.timeColumns(names, first)
-        (time, firstLine) = (times, first.line)
+        (time, firstLine) = (times, rows[start].line)
         if let column {
             guard
                 let index = names.cells.firstIndex(where: { Self.plain($0) == Self.plain(column) })
@@ -47,7 +50,8 @@ struct TraceColumns: Equatable {
         let last = times[times.count - 1]
         let columns = Array(first.cells.indices).filter { !times.contains($0) }
         let others = columns.filter { $0 > last } + columns.filter { $0 < last }
-        let numeric = others.filter { Self.hasNumbers(samples, $0) }
+        let timed = samples.filter { row in times.contains { TraceTime.isTime(row[$0]) } }
+        let numeric = others.filter { Self.hasNumbers(timed, $0) }
         for name in Self.valueNames {
             guard let index = others.first(where: { Self.plain(names[$0]) == name }) else {
                 continue
@@ -60,11 +64,32 @@ struct TraceColumns: Equatable {
         alternatives = numeric.dropFirst().map { names[$0] }
     }
 
+    func timeText(_ row: TableRows.Row) -> String {
+        time.count == 1 ? row[time[0]] : time.map { row[$0] }.joined(separator: " ")
+    }
+
+    func isBlank(_ row: TableRows.Row) -> Bool {
+        row[value].isEmpty && time.allSatisfy { row[$0].isEmpty }
+    }
+
+    /// Whether the row has the names of the columns again, as in files that were joined.
+    func repeatsNames(_ row: TableRows.Row) -> Bool {
+        !names.isEmpty && timeText(row) == timeText(names)
+    }
+
+    private static func hasTime(_ row: TableRows.Row) -> Bool {
+        TraceTime.isTime(row[0])
+            || row.cells.contains {
+                TraceTime.date($0) != nil || (Double($0) ?? 0) >= TraceTime.epochSecondsMin
+            }
+    }
+
     /// Returns the index of the first sample. Titles, names and units come before it. They have no
     /// digits, except possibly in the first line.
     private static func firstSample(_ rows: [TableRows.Row], after named: Int?) -> Int {
         var start = named.map { $0 + 1 } ?? 0
-        if start == 0, let letter = rows.first?[0].utf8.first,
+        if start == 0, let cell = rows.first?[0], !TraceTime.isTime(cell),
+            let letter = cell.utf8.first,
             letter == UInt8(ascii: "#") || (0x61...0x7A).contains(letter | 0x20)
         {
             start = 1
@@ -77,18 +102,23 @@ struct TraceColumns: Equatable {
         let columns = Array(first.cells.indices)
         let named = columns.filter { timeNames.contains(plain(names[$0])) }
         let candidates = named.isEmpty ? columns : named
-        if let date = candidates.first(where: { TimeText(first[$0])?.isDateOnly == true }),
+        if let date = candidates.first(where: { TraceTime.date(first[$0])?.isDateOnly == true }),
             let time = columns.first(where: { TimeText("1970-01-01 \(first[$0])") != nil })
         {
             return [date, time]
         }
+        if named.count == 2, Int(first[named[0]]) != nil,
+            TraceTime.dayNumber("\(first[named[0]]) \(first[named[1]])") != nil
+        {
+            return named
+        }
         let column =
-            named.first ?? columns.first { TimeText(first[$0]) != nil }
+            named.first ?? columns.first { TraceTime.date(first[$0]) != nil }
             ?? columns.first { (Double(first[$0]) ?? 0) >= TraceTime.epochSecondsMin }
         return [column ?? 0]
     }
 
-    private static func hasNumbers(_ rows: ArraySlice<TableRows.Row>, _ column: Int) -> Bool {
+    private static func hasNumbers(_ rows: [TableRows.Row], _ column: Int) -> Bool {
         let values = rows.map { $0[column] }.filter { !TraceTable.isGap($0) }
         return !values.isEmpty
             && values.allSatisfy {

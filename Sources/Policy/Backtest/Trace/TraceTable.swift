@@ -7,17 +7,21 @@ import YAML
 struct TraceTable {
     private let text: [UInt8]
     private let columns: TraceColumns
-    private var dateOrder: DateOrder?
-    private var mark = DecimalMark.point
-    /// A note for the operator about an ambiguity in the table.
-    let remark: String?
+    private let separator: UInt8
+    private let dateOrder: DateOrder?
+    /// Notes for the operator about ambiguities in the table and about rows that were left out.
+    private(set) var remarks: [String] = []
 
     /// The number of rows that are used to detect the columns.
     private static let headRows = 50
+    /// So many rows of notes may follow the last sample. More are probably samples in another form.
+    private static let footerRowsMax = 10
 
     init(_ text: [UInt8], options: TraceOptions) throws(Trace.Fault) {
         self.text = text
+        dateOrder = options.dateOrder
         var rows = TableRows(text)
+        separator = rows.separator
         var head: [TableRows.Row] = []
         while head.count < Self.headRows, let row = rows.next() {
             if !row.isEmpty { head.append(row) }
@@ -25,20 +29,27 @@ struct TraceTable {
         columns = try TraceColumns(head, column: options.column)
         let name = columns.valueName
         let others = columns.alternatives.map { quoted($0) }.joined(separator: ", ")
-        remark =
-            others.isEmpty || name.isEmpty
-            ? nil : "the load is column \(quoted(name)); --column names another: \(others)"
-        dateOrder = options.dateOrder
-        try findForms()
+        if !others.isEmpty, !name.isEmpty {
+            remarks.append("the load is column \(quoted(name)); --column names another: \(others)")
+        }
     }
 
     mutating func samples() throws(Trace.Fault) -> [Trace.Sample] {
+        var (times, numbers) = (TimeEvidence(order: dateOrder), NumberEvidence())
+        var widths = RowWidths()
+        _ = try forEachSample { row throws(Trace.Fault) in
+            try times.add(columns.timeText(row), line: row.line)
+            try numbers.add(row[columns.value], line: row.line)
+            if separator == UInt8(ascii: ",") { widths.add(row, columns) }
+        }
+        let time = try times.resolved()
+        let (mark, remark) = try numbers.resolved(hasSemicolons: separator == UInt8(ascii: ";"))
         var collector = SampleCollector()
-        let lastLine = try forEachRow { row throws(Trace.Fault) in
+        let (endLine, omitted) = try forEachSample { row throws(Trace.Fault) in
             guard row.cells.count > 1 else {
                 throw Trace.Fault(line: row.line, reason: "expected 'time,value'")
             }
-            let moment = try time(row)
+            guard let moment = time.moment(columns.timeText(row)) else { throw fault(in: row) }
             let value = row[columns.value]
             // A missing value is unknown, not zero.
             guard !Self.isGap(value) else { return }
@@ -48,98 +59,73 @@ struct TraceTable {
             }
             try collector.append(at: moment, number, line: row.line)
         }
-        return try collector.finish(line: lastLine)
+        remarks += [remark, try widths.remark(), omitted].compactMap { $0 }
+        return try collector.finish(line: endLine)
     }
 
     /// Whether the text is one that exports use for a missing sample.
     static func isGap(_ text: String) -> Bool {
-        ["", "-", "null", "nan", "na", "n/a", "#n/a", "none", "undefined"].contains(
-            text.lowercased())
+        ["", "-", "null", "nan", "na", "n/a", "#n/a", "#nv", "#div/0!", "none", "undefined"]
+            .contains(text.lowercased())
     }
 
-    private func time(_ row: TableRows.Row) throws(Trace.Fault) -> Moment {
-        let text = timeText(row)
-        if let moment = TraceTime.sinceEpoch(text) { return moment }
-        guard let moment = TimeText(text)?.moment(dateOrder ?? .dayFirst) else {
-            throw Trace.Fault(line: row.line, reason: TraceTime.problem(text))
-        }
-        return moment
+    private func fault(in row: TableRows.Row) -> Trace.Fault {
+        Trace.Fault(line: row.line, reason: TraceTime.problem(columns.timeText(row)))
     }
 
-    private func timeText(_ row: TableRows.Row) -> String {
-        columns.time.count == 1
-            ? row[columns.time[0]] : columns.time.map { row[$0] }.joined(separator: " ")
-    }
-
-    /// - Returns: the line after the last row.
-    private func forEachRow(
+    /// Passes on all rows but sums, repeated names of columns, and the notes below the table.
+    ///
+    /// - Returns: the line after the last row, and a remark about the rows that were left out.
+    private func forEachSample(
         _ body: (TableRows.Row) throws(Trace.Fault) -> Void
-    ) throws(Trace.Fault) -> Int {
+    ) throws(Trace.Fault) -> (endLine: Int, remark: String?) {
         var rows = TableRows(text)
-        rows.columns = columns.time + [columns.value]
+        rows.columns = [0, columns.value, columns.value + 1] + columns.time
+        var (samples, omitted, footer) = (0, [Int](), [TableRows.Row]())
         while let row = rows.next() {
-            if row.line >= columns.firstLine, !row.isEmpty { try body(row) }
-        }
-        return rows.line
-    }
-
-    /// Searches all lines for one that shows the order of day and month and one that shows the
-    /// decimal mark. Throws an error if lines contradict each other or if the format stays
-    /// ambiguous.
-    private mutating func findForms() throws(Trace.Fault) {
-        var order = FormatEvidence<DateOrder>()
-        var decimal = FormatEvidence<DecimalMark>()
-        _ = try forEachRow { row throws(Trace.Fault) in
-            let value = row[columns.value]
-            switch DecimalMark.evidence(of: value) {
-            case .none: break
-            case .ambiguous: decimal.addAmbiguous(value, line: row.line)
-            case .certain(let mark):
-                try decimal.add(mark, line: row.line, "\(quoted(value)) has another decimal mark")
+            guard row.line >= columns.firstLine, !columns.isBlank(row) else { continue }
+            let time = columns.timeText(row)
+            if TraceTime.isTime(time) {
+                if let note = footer.first { throw fault(in: note) }
+            } else if row.isSummary || columns.repeatsNames(row) {
+                omitted.append(row.line)
+                continue
+            } else if samples >= 2, time.first?.isNumber != true {
+                footer.append(row)
+                guard footer.count <= Self.footerRowsMax else { throw fault(in: footer[0]) }
+                continue
             }
-            guard dateOrder == nil, let time = TimeText(timeText(row)), time.form == .open,
-                time.first != time.second
-            else { return }
-            let text = timeText(row)
-            switch (time.first > 12, time.second > 12) {
-            case (true, _):
-                try order.add(.dayFirst, line: row.line, "\(quoted(text)) has the day first")
-            case (_, true):
-                try order.add(.monthFirst, line: row.line, "\(quoted(text)) has the month first")
-            default: order.addAmbiguous(text, line: row.line)
-            }
+            samples += 1
+            try body(row)
         }
-        if dateOrder == nil {
-            dateOrder = try order.resolved(
-                "may have the day or the month first; --date-order dmy or mdy says which, or export dates "
-                    + "as 2021-04-03")
-        }
-        let found = try decimal.resolved(
-            "may have a decimal comma or separate thousands; export numbers without separators of thousands"
-        )
-        mark = found ?? .point
+        omitted += footer.map(\.line)
+        guard let first = omitted.min() else { return (rows.line, nil) }
+        let more = omitted.count > 1 ? ", as are \(omitted.count - 1) more" : ""
+        return (rows.line, "line \(first) has no time and is left out\(more)")
     }
 }
 
-/// What the lines of a file reveal about one aspect of its format.
-private struct FormatEvidence<Form: Equatable> {
-    private var form: (value: Form, line: Int)?
-    private var open: (text: String, line: Int)?
+/// Finds values such as `1,200` that lack their quotation marks, and so fill two cells.
+private struct RowWidths {
+    private var split: (text: String, line: Int)?
+    private var hasRegularRow = false
 
-    mutating func addAmbiguous(_ text: String, line: Int) { open = open ?? (text, line) }
-
-    mutating func add(_ value: Form, line: Int, _ reason: String) throws(Trace.Fault) {
-        if let form, form.value != value {
-            throw Trace.Fault(line: line, reason: "\(reason), unlike line \(form.line)")
+    mutating func add(_ row: TableRows.Row, _ columns: TraceColumns) {
+        let (value, next) = (row[columns.value], row[columns.value + 1])
+        if row.cells.count <= columns.names.cells.count {
+            hasRegularRow = true
+        } else if split == nil, !columns.names.isEmpty, UInt(value) != nil, UInt(next) != nil {
+            split = ("\(value),\(next)", row.line)
         }
-        form = form ?? (value, line)
     }
 
-    /// Returns the format, or `nil` if it makes no difference. Throws an error for the first
-    /// ambiguous text if no line shows the format.
-    func resolved(_ reason: String) throws(Trace.Fault) -> Form? {
-        if let form { return form.value }
-        guard let open else { return nil }
-        throw Trace.Fault(line: open.line, reason: "\(quoted(open.text)) \(reason)")
+    /// Throws if only some rows are too wide. If all are, a column may just have no name.
+    func remark() throws(Trace.Fault) -> String? {
+        guard let split else { return nil }
+        let reason =
+            "more cells than the columns have names; if \(quoted(split.text)) is one number, "
+            + "put it in quotation marks"
+        guard !hasRegularRow else { throw Trace.Fault(line: split.line, reason: reason) }
+        return "line \(split.line) has \(reason)"
     }
 }

@@ -40,6 +40,32 @@ import Testing
     }
 
     @Test(arguments: [
+        "ᵃˢˢ", "ᴵᴰᴵᴼᵀ", "ᵢdᵢₒₜ", "ℎℯℓℓ", "ⅰⅾⅰot", "ⅬOSER", "idioⓣ", "crªp", "cra㎰", "⒜⒮⒮", "🄐🄢🄢",
+        "🅐🅢🅢", "🄰🅂🅂", "𝚨𝐒𝐒", "ａ＄＄", "¹d¹⁰t", "ass™", "lo①ser", "\u{FEA7}\u{1EE13}",
+        "ا\u{FCAA}ق",
+    ])
+    func `a listed word is found in compatibility characters`(text: String) {
+        #expect(filter.refuses(text, in: .chat))
+    }
+
+    /// The standard library has no NFKC, but it has the property of being changed by it.
+    @Test func `no letter keeps a compatibility form`() {
+        let kept = (0x80...0x1_FFFF as ClosedRange<UInt32>).compactMap { Unicode.Scalar($0) }.filter
+        {
+            let properties = $0.properties
+            return properties.changesWhenNFKCCaseFolded && properties.isAlphabetic
+                && !properties.changesWhenCaseFolded && (properties.age?.major ?? 0) <= 16
+                && !properties.isIdeographic
+                && LetterFolding.fold($0, spellsSymbols: true).unicodeScalars.elementsEqual([$0])
+        }
+        // NFKC spells these with a space: vowel marks that stand alone, and whole phrases.
+        let spaced: [ClosedRange<UInt32>] = [
+            0xFC5E...0xFC63, 0xFDFA...0xFDFB, 0xFE70...0xFE7E, 0x37A...0x37A,
+        ]
+        #expect(kept.filter { scalar in !spaced.contains { $0.contains(scalar.value) } } == [])
+    }
+
+    @Test(arguments: [
         "Hassan", "pass", "as", "AS 5S", "as soon", "c l a s s", "hello", "he'll", "he’ll", "455",
         "Michelle", "looser", "closer", "scrapbook", "music rap", "ago away", "👍", "", "!!!",
         "آخر", "خرید", "خرم", "می\u{200C}خرم", "احمد", "سرخ رو", "آواز خر در چمن",

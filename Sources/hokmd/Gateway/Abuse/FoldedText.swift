@@ -21,11 +21,12 @@ struct FoldedText {
     /// Words of one letter, which may stand before a word that is spelled out.
     private static let shortWords: Set<Unicode.Scalar> = ["a", "i", "u", "و"]
 
-    init(_ text: String) {
+    init(_ text: String, spellsSymbols: Bool = true) {
         var followsSmall = false
         for original in text.unicodeScalars {
             let startsWord = followsSmall && original.properties.isUppercase
-            for scalar in LetterFolding.fold(original).unicodeScalars {
+            for scalar in LetterFolding.fold(original, spellsSymbols: spellsSymbols).unicodeScalars
+            {
                 signs.append(Sign(scalar: scalar, kind: Self.kind(scalar), startsWord: startsWord))
             }
             followsSmall = original.properties.isLowercase

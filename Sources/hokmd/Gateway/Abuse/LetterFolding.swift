@@ -2,7 +2,21 @@
 enum LetterFolding {
     /// Returns the plain lower-case form: nothing for accents, vowel marks, the Persian stretching
     /// stroke and invisible characters, and two letters for a ligature.
-    static func fold(_ scalar: Unicode.Scalar) -> String {
+    ///
+    /// - Parameter spellsSymbols: whether symbols such as ™ and ① become their letters and digits.
+    static func fold(_ scalar: Unicode.Scalar, spellsSymbols: Bool) -> String {
+        guard !scalar.isASCII, table[scalar] == nil, spellsSymbols || !isSpelledSymbol(scalar),
+            let plain = CompatibilityForms.plain[scalar]
+        else { return foldPlain(scalar) }
+        return plain.map(foldPlain).joined()
+    }
+
+    static func isSpelledSymbol(_ scalar: Unicode.Scalar) -> Bool {
+        !scalar.isASCII && !scalar.properties.isAlphabetic
+            && CompatibilityForms.plain[scalar] != nil
+    }
+
+    private static func foldPlain(_ scalar: Unicode.Scalar) -> String {
         if let plain = table[scalar] { return plain }
         let properties = scalar.properties
         switch properties.generalCategory {
@@ -16,7 +30,7 @@ enum LetterFolding {
     /// Letters that only sound alike stay apart, as do alef and alef with madda: they tell
     /// ordinary words from each other.
     private static let lookalikes: KeyValuePairs<String, String> = [
-        "a": "аАαΑ", "b": "вВβΒ", "c": "сСϲ", "e": "еЕёЁεΕ", "h": "нНһ", "i": "іІїЇιΙ", "j": "јЈ",
+        "a": "аАαΑẚ", "b": "вВβΒ", "c": "сСϲ", "e": "еЕёЁεΕ", "h": "нНһ", "i": "іІїЇιΙ", "j": "јЈ",
         "k": "кКκΚ", "m": "мМ", "o": "оОοΟ", "p": "рРρΡ", "s": "ѕЅ", "t": "тТτΤ", "u": "υΥ",
         "x": "хХχΧ", "y": "уУ", "ss": "ßẞ", "'": "’ʼ", "": "\u{640}",
         "ا": "أإٱ",
@@ -24,44 +38,29 @@ enum LetterFolding {
         "و": "ؤۆ",
         "ه": "ةۀہھە",
         "ی": "يىئےې",
-        "لا": "\u{FEF7}\u{FEF8}\u{FEF9}\u{FEFA}\u{FEFB}\u{FEFC}",
     ]
 
-    /// Latin letters with accents, small capitals, and circled, full-width and mathematical letters.
+    /// Latin letters with accents, small capitals, and letters in parentheses or on black. NFKC does
+    /// not make these plain.
     private static let latinBlocks: [ClosedRange<UInt32>] = [
-        0xC0...0x2AF, 0x1D00...0x1D22, 0x1E00...0x1EFF, 0x2102...0x2134, 0x249C...0x24E9,
-        0xA730...0xA731, 0xFF21...0xFF5A, 0x1D400...0x1D6A3, 0x1F130...0x1F189,
+        0xC0...0x2AF, 0x1D00...0x1D22, 0x1E00...0x1EFF, 0x249C...0x24B5, 0xA730...0xA731,
+        0xA7AF...0xA7AF, 0x1F110...0x1F129, 0x1F150...0x1F169, 0x1F170...0x1F189,
     ]
-    /// The isolated, initial, medial and final forms of Arabic letters.
-    private static let arabicFormBlocks: [ClosedRange<UInt32>] = [0xFB50...0xFBFF, 0xFE80...0xFEF4]
 
-    /// The standard library has no compatibility decomposition, so the table is derived from the
-    /// characters' names, which Unicode never changes.
+    /// The plain letter is taken from a character's name, which Unicode never changes.
     private static let table: [Unicode.Scalar: String] = {
         var table: [Unicode.Scalar: String] = [:]
-        for (scalar, name) in names(in: latinBlocks) {
-            guard let letter = name.prefix(while: { $0 != "WITH" }).last, letter.count == 1
+        for value in latinBlocks.joined() {
+            guard let scalar = Unicode.Scalar(value), let name = scalar.properties.name,
+                !scalar.properties.isAlphabetic || CompatibilityForms.plain[scalar] == nil,
+                let letter = name.split(separator: " ").prefix(while: { $0 != "WITH" }).last,
+                letter.count == 1
             else { continue }
             table[scalar] = letter.lowercased()
         }
         for (plain, variants) in lookalikes {
             for scalar in variants.unicodeScalars { table[scalar] = plain }
         }
-        var arabic: [[Substring]: String] = [:]
-        for (scalar, name) in names(in: [0x621...0x6D5]) {
-            arabic[name] = table[scalar] ?? String(scalar)
-        }
-        for (scalar, name) in names(in: arabicFormBlocks) {
-            table[scalar] = arabic[Array(name.dropLast(2))]
-        }
         return table
     }()
-
-    private static func names(in blocks: [ClosedRange<UInt32>]) -> [(Unicode.Scalar, [Substring])] {
-        blocks.joined().compactMap { value in
-            guard let scalar = Unicode.Scalar(value), let name = scalar.properties.name
-            else { return nil }
-            return (scalar, name.split(separator: " "))
-        }
-    }
 }

@@ -47,7 +47,13 @@ public struct WordFilter: Sendable {
     }
 
     public func refuses(_ text: String, in scope: Scope) -> Bool {
-        count > 0 && FoldedText(text).readings.contains { refuses(LetterRun.runs(of: $0), scope) }
+        guard count > 0 else { return false }
+        var readings = FoldedText(text).readings
+        // A symbol such as ™ may also be a decoration beside a word.
+        if text.unicodeScalars.contains(where: LetterFolding.isSpelledSymbol) {
+            readings.formUnion(FoldedText(text, spellsSymbols: false).readings)
+        }
+        return readings.contains { refuses(LetterRun.runs(of: $0), scope) }
     }
 
     /// Whether an entry matches at a place that no exception covers.

@@ -53,6 +53,7 @@ extension EndToEnd {
                 let ana = try await Caller(node)
                 let insult = #""type":"say","text":"ای احـمق""#
                 #expect(try await ana.outcome(#""type":"quick","name":"1di0t""#) == "name_refused")
+                #expect(try await ana.outcome(#""type":"quick","name":"ⁱᵈⁱᵒᵗ""#) == "name_refused")
                 let room = try await ana.ask(create).text("room")
                 let guest = try await Caller(node)
                 _ = try await guest.ask(#""type":"watch","room":"\#(room)","level":2"#)
@@ -81,16 +82,19 @@ extension EndToEnd {
                 "--wrong-codes-per-address-max", "1", "--loops", "2",
             ]) { node in
                 let addresses = ["2001:db8::1", "2001:db8::2", "2001:db8:1::1", nil, nil]
+                let loopback = ["127.0.0.1", "127.0.0.1"]
                 for (request, usual, refusal) in [
                     (create, "joined", "too_many_rooms"),
                     (#""type":"watch","room":"K7M2QX""#, "no_such_room", "too_many_tries"),
                 ] {
                     var outcomes: [String] = []
-                    for address in addresses {
+                    for address in addresses + loopback {
                         outcomes.append(try await Caller(node, from: address).outcome(request))
                     }
-                    #expect(outcomes == [usual, refusal, usual, usual, usual])
+                    #expect(outcomes == [usual, refusal, usual, usual, usual, usual, refusal])
                 }
+                try await node.wait("warning", "too many rooms", "peer=2001:db8::2")
+                try await node.wait("warning", "too many wrong codes", "peer=2001:db8::2")
             }
         }
 

@@ -1,4 +1,4 @@
-import NIOCore
+import Core
 import Testing
 
 @testable import Gateway
@@ -8,7 +8,8 @@ import Testing
     {
         var limits = GatewayLimits()
         limits.countsLoopback = countsLoopback
-        return Admission.origin(of: try SocketAddress(ipAddress: address, port: 1), limits: limits)
+        let parsed = try #require(Address(host: address, port: 1))
+        return Admission.origin(of: parsed, limits: limits)
     }
 
     @Test func `an IPv6 address counts by its 64-bit prefix, and a mapped IPv4 address as IPv4`()
@@ -24,6 +25,18 @@ import Testing
     func `loopback addresses count only if the limits include them`(address: String) throws {
         #expect(try origin(address) == nil)
         #expect(try origin(address, countsLoopback: true) != nil)
+    }
+
+    @Test func `the subnets of an IPv6 site share four times the limit`() throws {
+        var limits = GatewayLimits()
+        limits.connectionsPerAddressMax = 1
+        let admission = Admission(limits: limits)
+        let subnets = try ["0", "1", "ff00", "ffff", "2"].map { try origin("2001:db8:7:\($0)::1") }
+        #expect(subnets.prefix(4).allSatisfy { admission.admit($0) == .admitted })
+        #expect(admission.admit(subnets[4]) == .refused(.site))
+        #expect(admission.admit(try origin("2001:db8:6::1")) == .admitted)
+        admission.ended(subnets[0], decision: .admitted)
+        #expect(admission.admit(subnets[4]) == .admitted)
     }
 
     @Test func `connections above a limit are refused until others end`() throws {

@@ -67,7 +67,7 @@ import Testing
         ("GET /nothing HTTP/1.0\r\n\r\n", 404), ("POST / HTTP/1.0\r\n\r\n", 405),
         ("POST / HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 9\r\n\r\n", 405),
         ("DELETE /readyz HTTP/1.0\r\n\r\n", 405), ("GET /v1/play HTTP/1.0\r\n\r\n", 426),
-        ("GET /\(String(repeating: "a", count: 9_000)) HTTP/1.0\r\n\r\n", 431),
+        ("GET /\(String(repeating: "a", count: 34_000)) HTTP/1.0\r\n\r\n", 431),
     ])
     func `every response has a date, and announces the end of the connection`(
         request: String, status: Int

@@ -12,7 +12,8 @@ class Player:
     def __init__(self, name, proxy, address, trust):
         self.connecting = websockets.connect(
             f"wss://{name}/v1/play", host=proxy, port=443, ssl=trust, server_hostname=name, origin=f"https://{name}",
-            subprotocols=["hokm.v1"], local_addr=(address, 0), open_timeout=ANSWER_SECONDS)
+            subprotocols=["hokm.v1"], local_addr=(address, 0), open_timeout=ANSWER_SECONDS,
+            extra_headers={"Cookie": "site=" + "x" * 32_000})
 
     async def __aenter__(self):
         self.socket = await self.connecting.__aenter__()

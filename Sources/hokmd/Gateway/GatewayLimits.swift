@@ -4,9 +4,11 @@ public struct GatewayLimits: Sendable {
     /// response. Long enough for a phone on a bad network, and short enough that slow clients
     /// cannot occupy sockets.
     public var requestHeadTimeMax = Duration.seconds(5)
-    /// The size of a request's head in bytes. The web client sends about 300; a browser with many
-    /// cookies sends a few thousand.
-    public var requestHeadBytesMax = 8192
+    /// The size of a request's head in bytes: 32 KiB of headers, and room for the request line and
+    /// for what proxies add. The web client needs 300, but browsers add the parent site's cookies.
+    public var requestHeadBytesMax = 33 << 10
+    /// The number of headers in a request. A proxy may send each cookie in a header of its own.
+    public var requestHeadersMax = 1024
     /// The size of one game message in bytes. The longest valid message is under 1 KiB.
     public var gameMessageBytesMax = 4096
     /// The size of one echo message in bytes: the most that conformance suites send.
@@ -36,7 +38,7 @@ public struct GatewayLimits: Sendable {
     public var connectionsMax = 20_000
     /// The number of open connections from one IPv4 address or one IPv6 /64. The value allows for a
     /// household or a café but not for an attack. Behind a proxy that is not in `proxies`, all
-    /// clients share the proxy's address.
+    /// clients share the proxy's address. An IPv6 /48 gets a multiple of each limit per address.
     public var connectionsPerAddressMax = 256
     /// The rooms that one address may open in a minute; 0 for no limit. `nil` follows
     /// `connectionsPerAddressMax`.

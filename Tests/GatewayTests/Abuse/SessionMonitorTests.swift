@@ -14,10 +14,11 @@ import Testing
 
     private func at(_ seconds: Int) -> Instant { Instant.origin.advanced(by: .seconds(seconds)) }
 
+    /// - Parameter address: the first 64 bits of an IPv6 address.
     private func connect(_ address: UInt64? = 1) -> SessionMonitor {
         SessionMonitor(
-            origin: address.map { Admission.Origin(isIPv6: false, bits: $0) },
-            moderation: moderation, counters: counters)
+            address: address.map { Address(high: $0, low: 1, port: 0) }, moderation: moderation,
+            counters: counters, refusals: RefusalLog(LogRecorder().logger))
     }
 
     /// How many of 300 connections may send this request.
@@ -67,6 +68,22 @@ import Testing
         #expect(admitted(watch) == 0)
         #expect(admitted(.resume(token: "t", version: 0)) == 300)
         #expect(admitted(watch, second: 1) == 300)
+    }
+
+    @Test func `a code counts as wrong until it is answered`() {
+        var monitors = (0..<100).map { _ in connect() }
+        #expect(monitors.indices.count { monitors[$0].screen(watch, now: at(0)) == nil } == 64)
+        for index in 0..<10 { monitors[index].answered(.roomFull, now: at(0)) }
+        for index in monitors.indices { monitors[index].closed(now: at(0)) }
+        #expect(admitted(watch, answer: .noSuchRoom) == 10)
+    }
+
+    @Test func `the subnets of an IPv6 site share four times each quota`() {
+        let subnets: [UInt64] = [1, 2, 3, 0xFFFF, 4, 0x1_0000]
+        #expect(subnets.map { admitted(create, from: $0) } == [256, 256, 256, 256, 0, 256])
+        #expect(
+            subnets.map { admitted(watch, from: $0, answer: .noSuchRoom) }
+                == [64, 64, 64, 64, 0, 64])
     }
 
     @Test func `an address may send ten reports a minute`() {

@@ -92,8 +92,9 @@ import Testing
             #expect(answer.hasPrefix("HTTP/1.1 400 ") && answer.contains(reason))
             #expect(listener.total(.badProxyHeaders) == 1)
         }
-        #expect(log.all.count == 1 && log.all[0].contains(reason), "\(log.all)")
-        #expect(log.all.first?.contains("peer=127.0.0.1") == true)
+        let refusals = log.all.filter { $0.hasPrefix("connection refused") }
+        #expect(refusals.count == 1 && refusals[0].contains(reason), "\(log.all)")
+        #expect(refusals.first?.contains("peer=127.0.0.1") == true)
     }
 
     @Test(arguments: [ProxyProtocolUse.required, .never])
@@ -113,6 +114,21 @@ import Testing
             let (_, again) = try await upgrade("192.0.2.7")
             #expect([one, other, again] == ["101", "101", "503"])
             for client in [first, second] { try await client.close() }
+        }
+    }
+
+    @Test(arguments: [(ProxyProtocolUse.optional, "503"), (.never, "101")])
+    func `a named address is exempt only if no client can have named it`(
+        use: ProxyProtocolUse, second: String
+    ) async throws {
+        var limits = try limits(from: "127.0.0.1")
+        limits.proxyProtocol = use
+        try await withListener(limits: limits) { listener in
+            let (client, _) = try await status(
+                listener, [], headers: ["X-Forwarded-For: 127.0.0.1"])
+            let (_, again) = try await status(listener, [], headers: ["X-Forwarded-For: 127.0.0.1"])
+            #expect(again == second)
+            try await client.close()
         }
     }
 
@@ -139,7 +155,7 @@ import Testing
             #expect(await client.receiveToEnd() == "")
             #expect(listener.total(.badProxyHeaders) == 1)
         }
-        #expect(log.all.first?.contains("malformed") == true)
+        #expect(log.all.last?.contains("malformed") == true)
     }
 
     @Test func `an incomplete header times out like a request's head`() async throws {

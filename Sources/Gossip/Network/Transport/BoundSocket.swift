@@ -1,4 +1,5 @@
 internal import Glibc
+package import Logging
 package import NIOCore
 package import NIOPosix
 
@@ -105,11 +106,18 @@ extension ServerBootstrap {
     ///
     /// If NIO did not bind the socket itself, it listens before it reads its `backlog` option. So
     /// this method sets the length of the queue.
-    package func listen(on socket: BoundSocket) -> EventLoopFuture<any Channel> {
+    ///
+    /// - Parameter log: receives the failures to accept a connection.
+    package func listen(on socket: BoundSocket, log: Logger? = nil) -> EventLoopFuture<any Channel>
+    {
         withBoundSocket(socket.descriptor).flatMapThrowing { channel in
             // Before NIO's own handler, which sets an accepted connection up.
             try channel.pipeline.syncOperations.addHandler(
                 AcceptedTrafficHandler(), position: .first)
+            if let log {
+                try channel.pipeline.syncOperations.addHandler(
+                    AcceptFailureLog(log, port: channel.localAddress), position: .first)
+            }
             guard Glibc.listen(socket.descriptor, BoundSocket.acceptQueueMax) == 0 else {
                 throw IOError(errnoCode: errno, reason: "listen")
             }

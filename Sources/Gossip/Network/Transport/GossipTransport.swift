@@ -63,7 +63,7 @@ final class GossipTransport {
                         AnswerHandler(bound.value, source: source))
                 }
             }
-            .listen(on: sockets.streams)
+            .listen(on: sockets.streams, log: driver.log)
             .map { bound.value.transport.opened($0, isListener: true, driver: bound.value) }
     }
 

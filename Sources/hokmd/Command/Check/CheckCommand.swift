@@ -1,4 +1,5 @@
 import ArgumentParser
+import Gateway
 import JSON
 
 /// `hokmd check`: checks whether a node would start with this configuration on this machine,
@@ -38,7 +39,7 @@ struct CheckCommand: ParsableCommand {
             + settings.unusedVariables.map {
                 CheckFinding("variable \($0)", .warning, "not used: the file takes precedence")
             } + FilesCheck(settings: settings).findings
-            + MachineCheck(settings: settings).findings
+            + MachineCheck(settings: settings).findings + Self.proxyFindings(settings)
         let errors = findings.filter { $0.outcome == .error }
         if printsJSON {
             print(Self.json(findings))
@@ -61,6 +62,12 @@ struct CheckCommand: ParsableCommand {
             ])
         }
         return table.lines(style)
+    }
+
+    private static func proxyFindings(_ settings: Settings) -> [CheckFinding] {
+        guard settings.playersAddress != nil, let warning = settings.gatewayLimits.proxyWarning
+        else { return [] }
+        return [CheckFinding("proxies", .warning, warning)]
     }
 
     static func json(_ findings: [CheckFinding]) -> String {

@@ -1,7 +1,7 @@
 internal import Core
 
 /// Limits how often each address may do something in a minute. An address may use a whole minute's
-/// quota at once, and regains it evenly.
+/// quota at once, and regains it evenly. An IPv6 address also uses the larger quota of its /48.
 struct AddressQuota {
     /// The time in which an address regains one use; zero without a limit.
     private let interval: Duration
@@ -18,22 +18,28 @@ struct AddressQuota {
         interval = perMinute > 0 ? .microseconds(60_000_000 / perMinute) : .zero
     }
 
-    mutating func allows(_ origin: Admission.Origin, now: Instant) -> Bool {
-        debt(of: origin, now: now) + interval <= Self.period
-    }
-
     /// Counts uses, or returns them if `uses` is negative.
     mutating func count(_ uses: Int, of origin: Admission.Origin, now: Instant) {
         guard interval > .zero else { return }
-        let debt = min(max(.zero, debt(of: origin, now: now) + interval * uses), Self.debtMax)
-        restoredAt.set(now.advanced(by: debt), for: origin, now: now)
+        for (unit, cost) in costs(origin) {
+            let debt = min(max(.zero, debt(of: unit, now: now) + cost * uses), Self.debtMax)
+            restoredAt.set(now.advanced(by: debt), for: unit, now: now)
+        }
     }
 
     /// Counts a use if the quota allows it.
     mutating func take(_ origin: Admission.Origin, now: Instant) -> Bool {
-        guard allows(origin, now: now) else { return false }
+        for (unit, cost) in costs(origin) where debt(of: unit, now: now) + cost > Self.period {
+            return false
+        }
         count(1, of: origin, now: now)
         return true
+    }
+
+    /// The units that a use counts for, each with the time in which it regains the use.
+    private func costs(_ origin: Admission.Origin) -> [(Admission.Origin, Duration)] {
+        guard let site = origin.site else { return [(origin, interval)] }
+        return [(origin, interval), (site, interval / Admission.Origin.siteFactor)]
     }
 
     mutating func expire(now: Instant) { restoredAt.expire(now: now) }

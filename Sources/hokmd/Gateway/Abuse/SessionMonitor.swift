@@ -1,4 +1,5 @@
 internal import Core
+internal import Logging
 internal import PlayerProtocol
 internal import Synchronization
 
@@ -19,9 +20,10 @@ struct SessionMonitor {
     }
 
     /// `nil` if the client's address is not limited.
-    private let origin: Admission.Origin?
+    private let address: Address?
     private let moderation: Moderation
     private let counters: GatewayCounters
+    private let refusals: RefusalLog
     var phase = Phase.outside
     /// Whether the client asked for a seat in another's room and has not left it. If abandoned, that
     /// seat keeps the room open after its creator has left, so it then counts as a room.
@@ -30,8 +32,11 @@ struct SessionMonitor {
     /// A resume counts as failed if its client gives up after waiting this long.
     private static let resumeWaitMax = Duration.seconds(3)
 
-    init(origin: Admission.Origin?, moderation: Moderation, counters: GatewayCounters) {
-        self.origin = origin
+    init(
+        address: Address?, moderation: Moderation, counters: GatewayCounters, refusals: RefusalLog
+    ) {
+        self.address = address
+        self.refusals = refusals
         self.moderation = moderation
         self.counters = counters
     }
@@ -42,23 +47,23 @@ struct SessionMonitor {
     mutating func screen(_ body: ClientMessage.Body, now: Instant) -> ErrorCode? {
         switch body {
         case .create(let name, _), .quick(let name):
-            return screen(name: name) ?? begin(.newRoom, now: now)
+            return screen(name: name, now: now) ?? begin(.newRoom, now: now)
         case .join(_, let name, _):
             isGuest = true
-            return screen(name: name) ?? begin(.byCode, now: now)
+            return screen(name: name, now: now) ?? begin(.byCode, now: now)
         case .watch: return begin(.byCode, now: now)
         case .resume: return begin(.resume, now: now)
         case .input(.table(.sit(_, let name?, _))):
             isGuest = true
-            return screen(name: name)
+            return screen(name: name, now: now)
         case .input(.say(let text)), .input(.emote(let text)):
             guard moderation.filter.refuses(text, in: .chat) else { return nil }
-            counters.count(.chatRefused)
+            report(.word, .chatRefused, now: now)
             return .textRefused
         case .input(.table(.report)):
             guard case .inRoom = phase else { return .notJoined }
             guard withQuotas({ $0.reports.take($1, now: now) }) ?? true else {
-                counters.count(.rateLimited)
+                report(.reports, .rateLimited, now: now)
                 return .rateLimited
             }
             counters.count(.namesReported)
@@ -89,9 +94,9 @@ struct SessionMonitor {
         case (.resume, nil): counters.count(.resumesOk)
         case (.resume, .unavailable): counters.count(.resumesUnavailable)
         case (.resume, _): counters.count(.resumesBadToken)
-        case (.byCode, .noSuchRoom): withQuotas { $0.wrongCodes.count(1, of: $1, now: now) }
+        case (.byCode, .noSuchRoom), (.newRoom, nil): break
+        case (.byCode, _): withQuotas { $0.wrongCodes.count(-1, of: $1, now: now) }
         case (.newRoom, .some): withQuotas { $0.rooms.count(-1, of: $1, now: now) }
-        case (.byCode, _), (.newRoom, nil): break
         }
     }
 
@@ -101,30 +106,38 @@ struct SessionMonitor {
             counters.count(stay: since.duration(to: now))
             if request == .byCode, isGuest { withQuotas { $0.rooms.count(1, of: $1, now: now) } }
         case .asking(.resume, let since) where since.duration(to: now) < Self.resumeWaitMax: break
+        // The client may have closed because the answer was late, so the try stays counted.
+        case .asking(.byCode, _): break
         case .asking: answered(.unavailable, now: now)
         case .outside: break
         }
         phase = .outside
     }
 
-    private func screen(name: String) -> ErrorCode? {
+    private func screen(name: String, now: Instant) -> ErrorCode? {
         guard moderation.filter.refuses(name, in: .names) else { return nil }
-        counters.count(.namesRefused)
+        report(.word, .namesRefused, now: now)
         return .nameRefused
     }
 
     private mutating func begin(_ request: Request, now: Instant) -> ErrorCode? {
         if request == .newRoom, withQuotas({ $0.rooms.take($1, now: now) }) == false {
-            counters.count(.refusedRoomLimit)
+            report(.rooms, .refusedRoomLimit, now: now)
             return .tooManyRooms
         }
-        // A right code is refused as well. Otherwise the limit would not slow down guessing.
-        if request == .byCode, withQuotas({ $0.wrongCodes.allows($1, now: now) }) == false {
-            counters.count(.refusedTryLimit)
+        // Each code counts as wrong until a room answers, so that many connections at once get no
+        // more tries. A right code is refused as well, or the limit would not slow down guessing.
+        if request == .byCode, withQuotas({ $0.wrongCodes.take($1, now: now) }) == false {
+            report(.wrongCodes, .refusedTryLimit, now: now)
             return .tooManyTries
         }
         phase = .asking(request, since: now)
         return nil
+    }
+
+    private func report(_ reason: RefusalLog.Reason, _ event: GatewayCounters.Event, now: Instant) {
+        counters.count(event)
+        refusals.log(reason, from: address, now: now)
     }
 
     /// - Returns: `nil` if the address is not limited.
@@ -132,7 +145,7 @@ struct SessionMonitor {
     private func withQuotas<Result: Sendable>(
         _ body: (inout Moderation.Quotas, Admission.Origin) -> Result
     ) -> Result? {
-        guard let origin else { return nil }
-        return moderation.quotas.withLock { body(&$0, origin) }
+        guard let address else { return nil }
+        return moderation.quotas.withLock { body(&$0, Admission.Origin(address)) }
     }
 }

@@ -22,6 +22,9 @@ final class HTTPHandler<Source: SessionSource>: ChannelDuplexHandler, RemovableC
     private var context: ChannelHandlerContext?
     /// The bytes received since the current head began.
     private var headBytes = 0
+    /// Whether the current read has completed a head, so that a further one is pipelined.
+    private var hasReadHead = false
+    private var overhead = OverheadBudget()
     private var answers = 0
     private var missedRead = false
     /// The number of unsent bytes at the last check of the deadline.
@@ -100,6 +103,8 @@ final class HTTPHandler<Source: SessionSource>: ChannelDuplexHandler, RemovableC
     }
 
     func read(context: ChannelHandlerContext) {
+        // A client that floods a closing connection waits for the deadline.
+        if case .draining = state, overhead.isExhausted { return }
         // Read no more requests until the client has read its responses.
         guard context.channel.isWritable else {
             missedRead = true
@@ -131,6 +136,7 @@ final class HTTPHandler<Source: SessionSource>: ChannelDuplexHandler, RemovableC
             refuseHead()
         } else {
             loop.counters.count(.badRequests)
+            log(.badRequest)
             send(HTTPResponse(.badRequest, text: "not HTTP/1.1", closes: true))
         }
     }
@@ -139,19 +145,31 @@ final class HTTPHandler<Source: SessionSource>: ChannelDuplexHandler, RemovableC
 // MARK: - Requests
 
 extension HTTPHandler {
-    /// Counts the bytes of a head. Called for each read before (`decoded: false`) and after the
-    /// decoder has processed it.
-    func metered(_ bytes: Int, decoded: Bool) {
-        guard case .awaitingHead = state else { return }
-        guard decoded else {
-            headBytes += bytes
-            return
+    func readBegan() {
+        hasReadHead = false
+        if case .draining = state { overhead.spend(.filler, now: loop.now) }
+    }
+
+    /// Counts the bytes of a head.
+    ///
+    /// - Returns: whether the decoder gets the bytes.
+    func willDecode(_ bytes: Int) -> Bool {
+        switch state {
+        case .awaitingHead: headBytes += bytes
+        case .awaitingEnd, .upgraded: break
+        case .draining, .gone: return false
         }
-        if headBytes > loop.limits.requestHeadBytesMax { refuseHead() }
+        return true
+    }
+
+    func didDecode() {
+        if case .awaitingHead = state, headBytes > loop.limits.requestHeadBytesMax { refuseHead() }
     }
 
     private func received(_ head: HTTPRequestHead) {
         loop.counters.count(.requests)
+        if hasReadHead { overhead.spend(.pipelinedRequest, now: loop.now) }
+        hasReadHead = true
         guard head.bytes <= loop.limits.requestHeadBytesMax else { return refuseHead() }
         if case .refused = client.decision { return refuseConnection(head) }
         // No route accepts a body. Respond without reading it and close the connection.
@@ -162,10 +180,12 @@ extension HTTPHandler {
     private func answer(_ head: HTTPRequestHead, last: Bool = false) {
         switch routes.answer(head, isFromProxy: client.isProxy, isSecured: isSecured) {
         case .respond(var response):
-            // The decoder stops after a request with an `Upgrade` header, so the connection must
-            // close.
+            if overhead.isExhausted { log(.pipelining) }
+            // The decoder stops after a request with an `Upgrade` header, such as an offer of
+            // HTTP/2, so the connection must close. A client repeats the pipelined requests that
+            // remain unanswered (RFC 9112 section 9.3.2).
             response.closes =
-                response.closes || last || !head.isKeepAlive
+                response.closes || last || !head.isKeepAlive || overhead.isExhausted
                 || head.headers.contains(name: "upgrade")
             response.announcesKeepAlive = head.version.minor == 0
             send(response, to: head)
@@ -176,10 +196,12 @@ extension HTTPHandler {
             send(response, to: head)
         case .upgrade where last:
             loop.counters.count(.refusedUpgrade)
+            log(.badUpgrade)
             send(
                 HTTPResponse(
                     .badRequest, text: "an upgrade request must not have a body", closes: true))
         case .upgrade where departure != .never:
+            log(.stopping)
             send(
                 HTTPResponse(
                     .unavailable, text: "this gateway is shutting down",
@@ -206,6 +228,7 @@ extension HTTPHandler {
 
     private func refuseHead() {
         loop.counters.count(.headsTooLarge)
+        log(.headTooLarge, ["limit": "\(loop.limits.requestHeadBytesMax)"])
         send(
             HTTPResponse(
                 .headTooLarge, text: "at most \(loop.limits.requestHeadBytesMax) bytes",
@@ -219,22 +242,24 @@ extension HTTPHandler {
                 headers: [HTTPResponse.Header("Retry-After", "5")], closes: true), to: head)
     }
 
-    /// Logs a refusal if it probably comes from a wrong setting that keeps players from connecting.
+    private func log(_ reason: RefusalLog.Reason, _ metadata: Logger.Metadata = [:]) {
+        loop.refusals.log(reason, from: client.address, now: loop.now, metadata)
+    }
+
     private func logRefusal(_ event: GatewayCounters.Event, _ head: HTTPRequestHead) {
         func field(_ name: String) -> Logger.MetadataValue {
             "\(head.headers[name].joined(separator: ", ").prefix(200))"
         }
         if event == .refusedOrigin {
-            loop.refusals.log(
-                .origin, from: client.address, now: loop.now,
-                ["origin": field("origin"), "host": field("host")])
+            log(.origin, ["origin": field("origin"), "host": field("host")])
         } else if event == .refusedUpgrade, head.headers.contains(name: "sec-websocket-key"),
             !head.headers.contains(name: "upgrade")
         {
             // A proxy that is not configured for WebSocket removes the hop-by-hop headers `Upgrade`
             // and `Connection` but keeps the key.
-            loop.refusals.log(
-                .noUpgrade, from: client.address, now: loop.now, ["host": field("host")])
+            log(.noUpgrade, ["host": field("host")])
+        } else {
+            log(event == .refusedUpgrade ? .badUpgrade : .badRequest)
         }
     }
 
@@ -283,9 +308,9 @@ extension HTTPHandler {
         leaveLoop(.upgraded)
 
         let now = loop.now
-        let address = client.socketAddress
+        let peer = WebSocketConnection.Peer(address: client.address, isLimited: client.isLimited)
         let webSocket = WebSocketHandler(
-            session(address, now), loop: loop, address: address, now: now)
+            session(peer.limitedAddress?.socketAddress, now), loop: loop, peer: peer, now: now)
         let pipeline = context.pipeline.syncOperations
         do {
             let decoder = try pipeline.context(
@@ -326,6 +351,7 @@ extension HTTPHandler: LoopMember {
             drain()
         case .awaitingHead, .awaitingEnd:
             loop.counters.count(.headTimeouts)
+            log(.headTimeout)
             send(HTTPResponse(.requestTimeout, text: "the request took too long", closes: true))
         case .draining, .upgraded, .gone:
             context.close(mode: .all, promise: nil)

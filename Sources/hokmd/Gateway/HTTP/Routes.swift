@@ -13,6 +13,8 @@ public struct Routes: Sendable {
     public var notReadyReason: @Sendable () -> String?
 
     public static let subprotocol = "hokm.v1"
+    /// How many proxies in a row may each name a host. Parsing an international name is slow.
+    private static let proxiesMax = 8
 
     public init(
         files: [String: WebFile] = [:], origins: OriginPolicy = OriginPolicy(), echo: Bool = false,
@@ -59,7 +61,8 @@ public struct Routes: Sendable {
             return .respond(path == "/healthz" ? Self.health : readiness)
         }
         if isFromProxy {
-            hosts += head.headers[canonicalForm: "x-forwarded-host"].map(String.init)
+            hosts += head.headers[canonicalForm: "x-forwarded-host"].prefix(Self.proxiesMax).map(
+                String.init)
         }
         switch path {
         case "/v1/play": return upgrade(head, to: .play, hosts: hosts)

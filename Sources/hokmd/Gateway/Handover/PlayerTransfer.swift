@@ -59,7 +59,7 @@ final class PlayerTransfer {
         for player in players {
             do {
                 let socket = try StreamSocket(adopting: player.socket, on: loop.eventLoop, tls: tls)
-                let origin = Admission.origin(of: player.address, limits: loop.limits)
+                let origin = player.address.map { Admission.Origin($0) }
                 let decision = admission.adopt(origin)
                 loop.channelBegan()
                 socket.onClose = { [admission, loop] in
@@ -76,15 +76,15 @@ final class PlayerTransfer {
     /// Continues the held connections in this process.
     func resume() {
         release { socket, player in
-            let (address, now) = (player.address?.socketAddress, loop.now)
+            let (peer, now) = (WebSocketConnection.Peer(address: player.address), loop.now)
             guard let saved = player.session else {
-                return WebSocketHandler(EchoSession(), loop: loop, address: address, now: now)
+                return WebSocketHandler(EchoSession(), loop: loop, peer: peer, now: now)
                     .resume(socket, as: player)
             }
-            let session = sessions.session(saved.id, for: address)
+            let session = sessions.session(saved.id, for: player.address)
             session.monitor.phase = player.usage
             session.monitor.isGuest = player.isGuest
-            WebSocketHandler(session, loop: loop, address: address, now: now).resume(
+            WebSocketHandler(session, loop: loop, peer: peer, now: now).resume(
                 socket, as: player)
             sessions.restore(saved)
         }

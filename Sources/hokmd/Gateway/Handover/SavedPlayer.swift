@@ -5,7 +5,7 @@ internal import Link
 /// A WebSocket connection as another process of the same machine continues it.
 package struct SavedPlayer: Sendable {
     let socket: SocketState
-    /// The client's address, which a proxy may have named.
+    /// The client's address, which a proxy may have named; `nil` if it is not limited.
     let address: Address?
     /// Kept so that the pings stay spread over time. Both processes read the same clock.
     let nextPing: Instant

@@ -18,13 +18,23 @@ final class Admission: Sendable {
     enum Reason: Equatable {
         case connections
         case address
+        case site
     }
 
-    /// The unit that the limit per address counts: an IPv4 address, or the /64 of an IPv6 address,
-    /// which is what one subscriber gets.
+    /// The unit that the limits per address count: an IPv4 address, or the /64 of an IPv6 address,
+    /// which is the least that one subscriber gets.
     struct Origin: Hashable {
         var isIPv6: Bool
+        /// Whether this is the /48 around an IPv6 origin.
+        var isSite = false
         var bits: UInt64
+
+        /// A /48 gets this multiple of each limit. One customer can have all of its 65,536 /64s
+        /// (RFC 6177), but a mobile network spreads them over as many phones.
+        static let siteFactor = 4
+
+        /// The /48 for which an IPv6 origin counts too.
+        var site: Origin? { isIPv6 ? Origin(isIPv6: true, isSite: true, bits: bits >> 16) : nil }
     }
 
     private struct State {
@@ -49,13 +59,8 @@ final class Admission: Sendable {
             if state.connections >= limits.connectionsMax {
                 return refuse(.connections, &state)
             }
-            if let origin {
-                let number = state.byOrigin[origin, default: 0]
-                guard number < limits.connectionsPerAddressMax else {
-                    return refuse(.address, &state)
-                }
-                state.byOrigin[origin] = number + 1
-            }
+            if let limit = reachedLimit(of: origin, state) { return refuse(limit, &state) }
+            count(1, for: origin, &state)
             state.connections += 1
             return .admitted
         }
@@ -64,7 +69,7 @@ final class Admission: Sendable {
     /// Counts a connection that another process had admitted, even above the limits.
     func adopt(_ origin: Origin?) -> Decision {
         state.withLock { state in
-            if let origin { state.byOrigin[origin, default: 0] += 1 }
+            count(1, for: origin, &state)
             state.connections += 1
             return .admitted
         }
@@ -74,14 +79,12 @@ final class Admission: Sendable {
     func reassign(_ decision: Decision, from origin: Origin?, to next: Origin?) -> Decision {
         guard decision == .admitted else { return decision }
         return state.withLock { state in
-            leave(origin, &state)
-            guard let next else { return .admitted }
-            let number = state.byOrigin[next, default: 0]
-            guard number < limits.connectionsPerAddressMax else {
+            count(-1, for: origin, &state)
+            if let limit = reachedLimit(of: next, state) {
                 state.connections -= 1
-                return refuse(.address, &state)
+                return refuse(limit, &state)
             }
-            state.byOrigin[next] = number + 1
+            count(1, for: next, &state)
             return .admitted
         }
     }
@@ -95,14 +98,24 @@ final class Admission: Sendable {
                 state.refusals -= 1
             case .admitted:
                 state.connections -= 1
-                leave(origin, &state)
+                count(-1, for: origin, &state)
             }
         }
     }
 
-    private func leave(_ origin: Origin?, _ state: inout State) {
-        guard let origin, let number = state.byOrigin[origin] else { return }
-        state.byOrigin[origin] = number > 1 ? number - 1 : nil
+    private func reachedLimit(of origin: Origin?, _ state: State) -> Reason? {
+        guard let origin else { return nil }
+        let limit = limits.connectionsPerAddressMax
+        guard state.byOrigin[origin, default: 0] < limit else { return .address }
+        guard let site = origin.site else { return nil }
+        return state.byOrigin[site, default: 0] / Origin.siteFactor < limit ? nil : .site
+    }
+
+    private func count(_ change: Int, for origin: Origin?, _ state: inout State) {
+        for case let unit? in [origin, origin?.site] {
+            let number = state.byOrigin[unit, default: 0] + change
+            state.byOrigin[unit] = number > 0 ? number : nil
+        }
     }
 
     private func refuse(_ reason: Reason, _ state: inout State) -> Decision {
@@ -114,17 +127,19 @@ final class Admission: Sendable {
 
 extension Admission {
     /// Returns the unit that an address counts for, or `nil` if it is not counted.
-    static func origin(of address: SocketAddress?, limits: GatewayLimits) -> Origin? {
-        origin(of: address.flatMap { Address($0) }, limits: limits)
-    }
-
     static func origin(of address: Address?, limits: GatewayLimits) -> Origin? {
         guard let address, !address.isLoopback || limits.countsLoopback else { return nil }
         // The address of a proxy is not counted, because all of its clients share it.
         guard !limits.isProxy(address) else { return nil }
-        return address.isIPv4
-            ? Origin(isIPv6: false, bits: UInt64(UInt32(truncatingIfNeeded: address.low)))
-            : Origin(isIPv6: true, bits: address.high)
+        return Origin(address)
+    }
+}
+
+extension Admission.Origin {
+    init(_ address: Address) {
+        self.init(
+            isIPv6: !address.isIPv4,
+            bits: address.isIPv4 ? UInt64(UInt32(truncatingIfNeeded: address.low)) : address.high)
     }
 }
 

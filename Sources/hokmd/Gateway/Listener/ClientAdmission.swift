@@ -1,5 +1,6 @@
 internal import Core
 import Gossip
+import Logging
 import NIOCore
 import NIOHTTP1
 
@@ -10,48 +11,45 @@ import NIOHTTP1
 /// such, once the proxy has named the client.
 final class ClientAdmission {
     private let admission: Admission
-    private let limits: GatewayLimits
-    private let counters: GatewayCounters
+    private let loop: ConnectionLoop
     private var origin: Admission.Origin?
     private(set) var address: Address?
     private(set) var decision: Admission.Decision
 
-    init(
-        at socketAddress: SocketAddress?, admission: Admission, limits: GatewayLimits,
-        counters: GatewayCounters
-    ) {
+    init(at socketAddress: SocketAddress?, admission: Admission, loop: ConnectionLoop) {
         self.admission = admission
-        self.limits = limits
-        self.counters = counters
+        self.loop = loop
         address = socketAddress.flatMap { Address($0) }
-        origin = Admission.origin(of: address, limits: limits)
+        origin = Admission.origin(of: address, limits: loop.limits)
         decision = admission.admit(origin)
-        if decision == .admitted { counters.count(.connections) }
-        countRefusal()
+        if decision == .admitted { loop.counters.count(.connections) }
+        reportRefusal()
     }
 
     /// Whether the current address belongs to a trusted proxy, which may name the client.
-    var isProxy: Bool { address.map { limits.isProxy($0) } ?? false }
+    var isProxy: Bool { address.map { loop.limits.isProxy($0) } ?? false }
 
-    /// The address that is passed to the session.
-    var socketAddress: SocketAddress? {
-        address.flatMap { try? SocketAddress(ipAddress: $0.host, port: Int($0.port)) }
-    }
+    /// Whether the limits per address apply to the client.
+    var isLimited: Bool { origin != nil }
 
     /// Replaces the address by the one that the proxy named.
     func identify(as address: Address) {
         self.address = address
-        let next = Admission.origin(of: address, limits: limits)
+        // With `optional`, the client itself may have named the address, through a proxy that
+        // only forwards bytes. So no named address is exempt from the limits.
+        let next =
+            loop.limits.proxyProtocol == .optional
+            ? Admission.Origin(address) : Admission.origin(of: address, limits: loop.limits)
         let before = decision
         decision = admission.reassign(decision, from: origin, to: next)
         origin = next
-        if decision != before { countRefusal() }
+        if decision != before { reportRefusal() }
     }
 
     /// Replaces the address by the one in `X-Forwarded-For`, if the peer is a trusted proxy.
     func identify(by headers: HTTPHeaders) {
         guard isProxy,
-            let client = ForwardedFor.client(headers, isTrusted: { limits.isProxy($0) })
+            let client = ForwardedFor.client(headers, isTrusted: { loop.limits.isProxy($0) })
         else { return }
         identify(as: client)
     }
@@ -61,14 +59,22 @@ final class ClientAdmission {
         admission.ended(origin, decision: decision)
     }
 
-    private func countRefusal() {
+    private func reportRefusal() {
+        let (limits, perAddress) = (loop.limits, loop.limits.connectionsPerAddressMax)
         switch decision {
         case .admitted: return
         case .refused(.connections), .dropped(.connections):
-            counters.count(.refusedConnectionLimit)
+            report(.connections, .refusedConnectionLimit, limit: limits.connectionsMax)
         case .refused(.address), .dropped(.address):
-            counters.count(.refusedAddressLimit)
+            report(.address, .refusedAddressLimit, limit: perAddress)
+        case .refused(.site), .dropped(.site):
+            report(.site, .refusedAddressLimit, limit: perAddress * Admission.Origin.siteFactor)
         }
+    }
+
+    private func report(_ reason: RefusalLog.Reason, _ event: GatewayCounters.Event, limit: Int) {
+        loop.counters.count(event)
+        loop.refusals.log(reason, from: address, now: loop.now, ["limit": "\(limit)"])
     }
 }
 

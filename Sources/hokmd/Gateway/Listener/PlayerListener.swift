@@ -47,7 +47,7 @@ public final class PlayerListener: Sendable {
     ///   - timeScale: the clock for the times in `limits`.
     ///   - secure: returns the TLS handlers for the start of a connection's pipeline. Called on the
     ///     connection's event loop.
-    ///   - log: receives refusals that the operator can prevent with a setting.
+    ///   - log: receives the refusals.
     ///   - makeSource: called once on each event loop; the source stays on that loop.
     /// - Throws: `ListenError`.
     public static func start<Source: SessionSource>(
@@ -62,6 +62,7 @@ public final class PlayerListener: Sendable {
         }
         let admission = Admission(limits: limits)
         let refusals = RefusalLog(log)
+        if let warning = limits.proxyWarning { log.warning("\(warning)") }
         var address = resolved
         var ports: [Port] = []
         do {
@@ -141,7 +142,8 @@ extension PlayerListener.Port {
                 refusals: refusals, timeScale: timeScale)
             let source = try makeSource(loop)
             let listener = try SocketListener(
-                adopting: socket.descriptor, on: eventLoop, unsentBytesMax: limits.unsentBytesMax
+                adopting: socket.descriptor, on: eventLoop, unsentBytesMax: limits.unsentBytesMax,
+                log: refusals.logger
             ) { socket, peer in
                 do {
                     try accept(
@@ -174,8 +176,7 @@ extension PlayerListener.Port {
         source: some SessionSource, routes: Routes, admission: Admission,
         secure: PlayerListener.Secure?
     ) throws {
-        let client = ClientAdmission(
-            at: peer, admission: admission, limits: loop.limits, counters: loop.counters)
+        let client = ClientAdmission(at: peer, admission: admission, loop: loop)
         if case .dropped = client.decision { return socket.close() }
         loop.channelBegan()
         socket.onClose = {
@@ -194,10 +195,11 @@ extension PlayerListener.Port {
         var limits = NIOHTTPDecoderLimitConfiguration()
         limits.maxHeaderFieldSize = loop.limits.requestHeadBytesMax
         limits.maxHeaderListSize = loop.limits.requestHeadBytesMax
+        limits.maxHeaderFieldCount = loop.limits.requestHeadersMax
         let decoder = HTTPRequestDecoder(
             leftOverBytesStrategy: .forwardBytes, informationalResponseStrategy: .drop,
             limitConfiguration: limits)
-        handlers += [RequestHeadMeter(http), ByteToMessageHandler(decoder), http]
+        handlers += [RequestMeter(http), ByteToMessageHandler(decoder), http]
         try channel.pipeline.syncOperations.addHandlers(handlers)
     }
 }

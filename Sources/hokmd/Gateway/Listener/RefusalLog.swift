@@ -4,8 +4,7 @@ internal import Link
 internal import Logging
 internal import Synchronization
 
-/// Logs refused connections if a setting of this node, or of the proxy in front of it, can prevent
-/// the refusal. All other refusals are only counted.
+/// Logs what the player port refuses.
 final class RefusalLog: Sendable {
     /// The text of the log line, which tells the operator what to change.
     enum Reason: String {
@@ -20,9 +19,44 @@ final class RefusalLog: Sendable {
         case noProxyHeader =
             "connection refused: no PROXY protocol header came, and proxy-protocol is required"
         case badProxyHeader = "connection refused: the PROXY protocol header is malformed"
+        case connections =
+            "connection refused: this node is full; add a balancer, or raise connections-max and the limit of open files"
+        case address =
+            "connection refused: too many connections from one address; raise connections-per-address-max, or name the proxy in proxy-protocol-from"
+        case site =
+            "connection refused: too many connections from one IPv6 /48; raise connections-per-address-max"
+        case rooms = "request refused: too many rooms from one address; see rooms-per-address-max"
+        case wrongCodes =
+            "request refused: too many wrong codes from one address; see wrong-codes-per-address-max"
+        case headTooLarge = "request refused: its headers are too large, probably the cookies"
+
+        case headTimeout = "request refused: it did not arrive in time"
+        case badRequest = "request refused: it is not valid HTTP/1.1"
+        case badUpgrade = "request refused: it is no valid WebSocket handshake"
+        case stopping = "connection refused: this node is stopping"
+        case reports = "request refused: too many reports from one address"
+        case word = "request refused: the word filter lists a word of the name or text"
+        case pipelining = "connection closed: too many pipelined requests"
+        case messages = "connection closed: too many messages"
+        case frames = "connection closed: too many pings, pongs or fragments"
+        case badFrame = "connection closed: a frame is invalid or too large"
+        case slowReader = "connection closed: the client reads too slowly"
+        case idle = "connection closed: the client asked for no seat"
+
+        /// A refusal is a warning if a setting of the node, the proxy or the site can prevent it.
+        var level: Logger.Level {
+            switch self {
+            case .origin, .noUpgrade, .untrustedProxyHeader, .unwantedProxyHeader, .noProxyHeader,
+                .badProxyHeader, .connections, .address, .site, .rooms, .wrongCodes, .headTooLarge:
+                .warning
+            case .headTimeout, .badRequest, .badUpgrade, .stopping, .reports, .word, .pipelining,
+                .messages, .frames, .badFrame, .slowReader, .idle:
+                .info
+            }
+        }
     }
 
-    private let logger: Logger
+    let logger: Logger
     /// Limits each reason to one line per interval, however many connections are refused.
     private let throttle = Mutex(LogThrottle())
 
@@ -37,6 +71,6 @@ final class RefusalLog: Sendable {
         var metadata = metadata
         metadata["peer"] = "\(peer?.host ?? "unknown")"
         metadata["suppressed"] = "\(suppressed)"
-        logger.warning("\(reason.rawValue)", metadata: metadata)
+        logger.log(level: reason.level, "\(reason.rawValue)", metadata: metadata)
     }
 }

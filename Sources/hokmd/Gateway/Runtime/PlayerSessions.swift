@@ -32,13 +32,13 @@ public final class PlayerSessions: SessionSource, Flushable {
     }
 
     public func session(for address: SocketAddress?, now: Instant) -> PlayerSession {
-        session(gateway.sessions.newID(), for: address)
+        session(gateway.sessions.newID(), for: address.flatMap { Address($0) })
     }
 
-    func session(_ id: SessionID, for address: SocketAddress?) -> PlayerSession {
+    func session(_ id: SessionID, for address: Address?) -> PlayerSession {
         let monitor = SessionMonitor(
-            origin: Admission.origin(of: address, limits: loop.limits), moderation: moderation,
-            counters: loop.counters)
+            address: address, moderation: moderation, counters: loop.counters,
+            refusals: loop.refusals)
         return PlayerSession(id: id, sessions: self, monitor: monitor)
     }
 

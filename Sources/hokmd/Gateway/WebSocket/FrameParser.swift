@@ -28,6 +28,8 @@ public struct FrameParser: ~Copyable {
     private var control = PayloadBuffer()
     private var text = UTF8Validator()
     private var last: Last = .nothing
+    /// The fragments that completed no message. The caller resets the counts.
+    var fragments = (all: 0, empty: 0)
 
     private struct Header {
         var isFinal: Bool
@@ -190,6 +192,10 @@ extension FrameParser {
         if !header.opcode.isControl {
             let spaceLeft = acceptance.messageBytesMax - message.count
             guard length <= UInt64(spaceLeft) else { return .frame(fail(.messageTooBig)) }
+        }
+        if !header.isFinal {
+            fragments.all += 1
+            if length == 0 { fragments.empty += 1 }
         }
         stage = .key(header, length: Int(length), key: 0, bytesRead: 0)
         return .needsMore

@@ -1,14 +1,24 @@
 public import Core
 internal import Gossip
 internal import Link
-public import NIOCore
+internal import Logging
+internal import NIOCore
 
 /// A player's WebSocket, as used by its session.
 ///
 /// Sent messages are collected and written together, at the end of the event loop's turn.
 public final class WebSocketConnection {
+    struct Peer {
+        /// The client's address, which a proxy may have named.
+        let address: Address?
+        /// Whether the limits per address apply to the client.
+        var isLimited = true
+
+        var limitedAddress: Address? { isLimited ? address : nil }
+    }
+
     public let loop: ConnectionLoop
-    public let address: SocketAddress?
+    let peer: Peer
 
     private var machine: WebSocketMachine
     private let slowReaderPolicy: SlowReaderPolicy
@@ -18,6 +28,7 @@ public final class WebSocketConnection {
     private var outbound = ByteBuffer()
     private var willFlush = false
     private var isPaused = false
+    private var overhead = OverheadBudget()
     /// Set once it is known that no other process can continue this connection.
     var isBoundToProcess = false
     private var wakeAt = Instant.never
@@ -28,12 +39,9 @@ public final class WebSocketConnection {
     /// bytes.
     private static let retainedBytesMax = 4096
 
-    init(
-        loop: ConnectionLoop, address: SocketAddress?, slowReaderPolicy: SlowReaderPolicy,
-        now: Instant
-    ) {
+    init(loop: ConnectionLoop, peer: Peer, slowReaderPolicy: SlowReaderPolicy, now: Instant) {
         self.loop = loop
-        self.address = address
+        self.peer = peer
         self.slowReaderPolicy = slowReaderPolicy
         let limits = loop.limits
         machine = WebSocketMachine(
@@ -83,6 +91,7 @@ extension WebSocketConnection {
     /// that is already closing.
     public func close(_ code: WebSocketCloseCode, reason: StaticString = "") {
         guard machine.isOpen else { return }
+        if code == .tooManyMessages { log(.messages) } else if code == .idle { log(.idle) }
         // The client's Close frame must be read.
         resumeReading()
         _ = machine.close(code, now: loop.now)
@@ -149,9 +158,22 @@ extension WebSocketConnection: Flushable {
     func received(_ frame: WebSocketFrame, payload: RawSpan, now: Instant) -> Bool {
         let effect = machine.received(frame, now: now)
         if case .deliver = effect { return true }
-        if case .fail(let code) = frame, effect != .nothing { count(failure: code) }
+        if case .fail(let code) = frame, case .sendLastClose = effect { report(failure: code) }
         perform(effect, payload: payload)
         flushSoon()
+        return false
+    }
+
+    /// Counts input that is no message. If there is too much, the connection closes with 4008 and
+    /// is not read any more.
+    ///
+    /// - Returns: whether the client is within its budget.
+    func spend(_ input: OverheadBudget.Input, count: Int = 1, now: Instant) -> Bool {
+        guard !overhead.isExhausted else { return false }
+        overhead.spend(input, count: count, now: now)
+        guard overhead.isExhausted else { return true }
+        _ = received(.fail(.tooManyMessages), payload: RawSpan(), now: now)
+        updateReading()
         return false
     }
 
@@ -172,7 +194,8 @@ extension WebSocketConnection: Flushable {
 
     /// Stops or continues the reading, after one of its conditions has changed.
     func updateReading() {
-        let reads = !isPaused && !(isBehind && slowReaderPolicy == .pauseReading)
+        let reads =
+            !isPaused && !overhead.isExhausted && !(isBehind && slowReaderPolicy == .pauseReading)
         // The client was not silent: the gateway had stopped reading.
         if reads, socket?.isReading == false { machine.recordActivity(now: loop.now) }
         socket?.isReading = reads
@@ -181,6 +204,7 @@ extension WebSocketConnection: Flushable {
     private func readerIsSlow() {
         guard slowReaderPolicy == .close, machine.isOpen else { return updateReading() }
         loop.counters.count(.slowReaders)
+        log(.slowReader)
         close(.tryAgainLater, reason: "the client reads too slowly")
     }
 
@@ -200,8 +224,14 @@ extension WebSocketConnection: Flushable {
         owner?.reportEnd(ending, now: loop.now)
     }
 
-    private func count(failure code: WebSocketCloseCode) {
+    private func log(_ reason: RefusalLog.Reason) {
+        loop.refusals.log(reason, from: peer.address, now: loop.now)
+    }
+
+    private func report(failure code: WebSocketCloseCode) {
+        log(code == .tooManyMessages ? .frames : .badFrame)
         switch code {
+        case .tooManyMessages: loop.counters.count(.tooManyMessages)
         case .messageTooBig: loop.counters.count(.messagesTooBig)
         case .unacceptableData: loop.counters.count(.binaryRefused)
         case .invalidText: loop.counters.count(.invalidText)

@@ -9,14 +9,18 @@ final class WebSocketHandler<Session: WebSocketSession>: StreamReader {
     private let connection: WebSocketConnection
     private let counters: GatewayCounters
     private var parser: FrameParser
+    /// `false` for an echo, whose messages may be larger and so have any number of pieces.
+    private let limitsPieces: Bool
     private var hasReportedEnd = false
 
-    init(_ session: Session, loop: ConnectionLoop, address: SocketAddress?, now: Instant) {
+    init(_ session: Session, loop: ConnectionLoop, peer: WebSocketConnection.Peer, now: Instant) {
         self.session = session
         counters = loop.counters
         connection = WebSocketConnection(
-            loop: loop, address: address, slowReaderPolicy: Session.whenReaderIsSlow, now: now)
-        parser = FrameParser(Session.acceptance(loop.limits))
+            loop: loop, peer: peer, slowReaderPolicy: Session.whenReaderIsSlow, now: now)
+        let acceptance = Session.acceptance(loop.limits)
+        limitsPieces = acceptance.messageBytesMax <= loop.limits.gameMessageBytesMax
+        parser = FrameParser(acceptance)
     }
 
     func attach(_ socket: StreamSocket) {
@@ -29,7 +33,7 @@ final class WebSocketHandler<Session: WebSocketSession>: StreamReader {
     func suspend() -> (StreamSocket, SavedPlayer)? {
         guard let (socket, state) = connection.suspend() else { return nil }
         let player = SavedPlayer(
-            socket: state, address: connection.address.flatMap { Address($0) },
+            socket: state, address: connection.peer.limitedAddress,
             nextPing: connection.nextPing, unfinishedFrames: parser.unfinishedFrames())
         return (socket, player)
     }
@@ -46,10 +50,16 @@ final class WebSocketHandler<Session: WebSocketSession>: StreamReader {
     func received(_ buffer: UnsafeRawBufferPointer) {
         let now = connection.loop.now
         connection.recordActivity(now: now)
+        guard connection.isOpen || connection.spend(.filler, now: now) else { return }
         var index = 0
+        var hasFrame = false
         let bytes = buffer.bytes
         while let frame = parser.next(bytes, from: &index) {
-            guard connection.received(frame, payload: parser.payload, now: now) else { continue }
+            hasFrame = true
+            guard connection.received(frame, payload: parser.payload, now: now) else {
+                guard connection.spend(.filler, now: now) else { return }
+                continue
+            }
             counters.count(.messages)
             if frame == .message(.text) {
                 session.received(text: parser.payload, now: now)
@@ -57,6 +67,14 @@ final class WebSocketHandler<Session: WebSocketSession>: StreamReader {
                 session.received(binary: parser.payload, now: now)
             }
         }
+        if !hasFrame || parser.fragments.all > 0 { countPieces(now: now) }
+    }
+
+    private func countPieces(now: Instant) {
+        let (all, empty) = parser.fragments
+        parser.fragments = (0, 0)
+        _ = connection.spend(.filler, count: empty, now: now)
+        if limitsPieces { _ = connection.spend(.piece, count: max(all - empty, 1), now: now) }
     }
 
     func unsentBytesFell() { connection.updateReading() }

@@ -47,6 +47,8 @@ public protocol SessionSource: AnyObject, SendableMetatype {
     associatedtype Echo: WebSocketSession = EchoSession
 
     /// Creates a session for a client whose connection was just upgraded.
+    ///
+    /// - Parameter address: `nil` if the limits per address do not apply to the client.
     func session(for address: SocketAddress?, now: Instant) -> Session
 
     /// Creates an echo session that sends each message by way of the server that owns this room

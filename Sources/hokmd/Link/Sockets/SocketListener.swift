@@ -1,6 +1,7 @@
 internal import CEpoll
 internal import Glibc
 internal import Gossip
+package import Logging
 package import NIOCore
 
 /// Accepts TCP connections on a `SocketLoop`. Used on that loop only.
@@ -11,6 +12,7 @@ package final class SocketListener: DescriptorOwner {
     /// `nil` once the listener is closed.
     private var accept: ((StreamSocket, SocketAddress) -> Void)?
     private var isPaused = false
+    private let failures: AcceptFailureLog?
 
     /// So many connections are accepted in one turn. More would delay the established ones.
     private static let burstMax = 16
@@ -21,15 +23,19 @@ package final class SocketListener: DescriptorOwner {
     ///
     /// - Parameters:
     ///   - unsentBytesMax: a connection takes no more data while so many bytes are unsent.
+    ///   - log: receives the failures to accept a connection.
     ///   - accept: must give the socket a reader, or close it.
     package init(
         adopting descriptor: CInt, on loop: SocketLoop, unsentBytesMax: Int? = nil,
+        log: Logger? = nil,
         accept: @escaping (StreamSocket, _ peer: SocketAddress) -> Void
     ) throws(IOError) {
         self.descriptor = descriptor
         self.loop = loop
         self.accept = accept
-        address = .local(of: descriptor)
+        let address = SocketAddress.local(of: descriptor)
+        self.address = address
+        failures = log.map { AcceptFailureLog($0, port: address) }
         // Connections inherit these options.
         setTCPOption(TCP_NODELAY, 1, of: descriptor)
         if let unsentBytesMax { setTCPOption(TCP_NOTSENT_LOWAT, unsentBytesMax, of: descriptor) }
@@ -53,12 +59,15 @@ package final class SocketListener: DescriptorOwner {
                 return accepted
             }
             guard let peer else { return acceptFailed(errno) }
-            if let socket = try? StreamSocket(accepted, on: loop) { accept(socket, peer) }
+            do throws(IOError) {
+                accept(try StreamSocket(accepted, on: loop), peer)
+            } catch { failures?.failed(error.errnoCode, now: loop.now) }
         }
     }
 
     private func acceptFailed(_ code: CInt) {
         guard [EMFILE, ENFILE, ENOBUFS, ENOMEM].contains(code) else { return }
+        failures?.failed(code, now: loop.now)
         loop.poller.change(descriptor, to: [])
         loop.assumeIsolated().scheduleTask(in: Self.retryInterval) { self.updateInterest() }
     }

@@ -85,6 +85,21 @@ import Testing
         }
     }
 
+    @Test func `a socket whose TLS state cannot be exported stays in its process`() async throws {
+        try await withSocketPair(suite: .aes128) { end, _ in
+            try await end.onLoop { socket in
+                socket.tls?.sendCloseNotify(for: socket)
+                #expect(socket.suspend() == nil)
+            }
+        }
+    }
+
+    @Test func `the start of a record without keys is not taken for plaintext`() async throws {
+        try await withSocketPair { end, _ in
+            await #expect(throws: (any Error).self) { try await end.move { $0.unread = [23, 3] } }
+        }
+    }
+
     @Test func `a damaged state is refused`() async throws {
         try await withSocketPair(suite: .aes256) { end, _ in
             await #expect(throws: (any Error).self) {

@@ -51,6 +51,8 @@ final class LinkSockets {
     }
 
     private func open(_ socket: StreamSocket, peer: SocketAddress) -> OpeningChannel {
+        // A link carries the messages of many players, and its silence counts as a failure.
+        loop.poller.serveInEveryTurn(socket.descriptor)
         openCount += 1
         socket.onClose = {
             self.openCount -= 1

@@ -22,12 +22,17 @@ package protocol DescriptorOwner: AnyObject {
 }
 
 /// Waits for descriptors with level-triggered epoll and calls their owners. Used on its loop only.
+///
+/// Clients' sockets get a limited time in each turn, so they cannot delay links, timers and output.
+/// epoll reports those that were left out again, and then a `FairShare` orders them.
 package final class Poller {
     private struct Entry {
         let owner: any DescriptorOwner
         /// The descriptor in the low half, a serial number in the high one. An event of a closed
         /// descriptor must not reach the next owner of its number.
         let token: UInt64
+        /// `nil` if the owner is served in every turn.
+        var tag: FairShare.Tag?
     }
 
     private let epoll = hokmd_epoll_create()
@@ -36,6 +41,15 @@ package final class Poller {
     /// Indexed by descriptor.
     private var entries: [Entry?] = []
     private var serial: UInt32 = 0
+    /// The events of this turn whose owners take turns.
+    private var waiting: [(tag: FairShare.Tag, event: hokmd_epoll_event)] = []
+    private var shares = FairShare()
+    /// Whether the last turn used up its time.
+    private var isCrowded = false
+
+    /// After this time, a turn serves no further client. It is enough for about 200 messages, so
+    /// their output still leaves in large batches.
+    static let turnNanosecondsMax: Int64 = 2_000_000
 
     deinit {
         Glibc.close(epoll)
@@ -43,8 +57,11 @@ package final class Poller {
     }
 
     /// Keeps the owner alive until `remove`.
+    ///
+    /// - Parameter takesTurns: whether the owner may have to wait for a later turn of a busy loop.
     package func add(
-        _ descriptor: CInt, for interest: Readiness, owner: any DescriptorOwner
+        _ descriptor: CInt, for interest: Readiness, owner: any DescriptorOwner,
+        takesTurns: Bool = false
     ) throws(IOError) {
         serial &+= 1
         let token = UInt64(serial) << 32 | UInt64(UInt32(bitPattern: descriptor))
@@ -52,8 +69,11 @@ package final class Poller {
             throw IOError(errnoCode: errno, reason: "epoll_ctl")
         }
         while entries.count <= descriptor { entries.append(nil) }
-        entries[Int(descriptor)] = Entry(owner: owner, token: token)
+        entries[Int(descriptor)] = Entry(
+            owner: owner, token: token, tag: takesTurns ? shares.par : nil)
     }
+
+    func serveInEveryTurn(_ descriptor: CInt) { entries[Int(descriptor)]?.tag = nil }
 
     func change(_ descriptor: CInt, to interest: Readiness) {
         guard let entry = entries[Int(descriptor)] else { return }
@@ -73,13 +93,56 @@ package final class Poller {
     func poll(waits: Bool) {
         let count = hokmd_epoll_wait(epoll, events, waits ? -1 : 0)
         for event in UnsafeBufferPointer(start: events, count: max(0, Int(count))) {
-            let descriptor = Int(UInt32(truncatingIfNeeded: event.token))
-            guard let entry = entries[descriptor], entry.token == event.token else { continue }
-            entry.owner.handle(Readiness(rawValue: event.events))
+            guard let entry = entry(for: event) else { continue }
+            if count > 1, let tag = entry.tag {
+                waiting.append((tag, event))
+            } else {
+                entry.owner.handle(Readiness(rawValue: event.events))
+            }
         }
+        isCrowded = !waiting.isEmpty && serveWaiting()
+    }
+
+    /// - Returns: whether the time of the turn was used up.
+    private func serveWaiting() -> Bool {
+        defer { waiting.removeAll(keepingCapacity: true) }
+        if isCrowded {
+            waiting.sort { $0.tag < $1.tag }
+            shares.begin(lowest: waiting[0].tag)
+        }
+        // A socket must not be charged for the time of other processes. But the thread's clock
+        // needs a system call, so only a crowded loop reads it and charges the sockets.
+        let clock = isCrowded ? CLOCK_THREAD_CPUTIME_ID : CLOCK_MONOTONIC
+        let start = Self.nanoseconds(of: clock)
+        var now = start
+        for (tag, event) in waiting {
+            entry(for: event)?.owner.handle(Readiness(rawValue: event.events))
+            let before = exchange(&now, with: Self.nanoseconds(of: clock))
+            if isCrowded {
+                let tag = shares.charge(tag, nanoseconds: now - before, sockets: entries.count)
+                if entry(for: event)?.tag != nil { entries[event.descriptor]?.tag = tag }
+            }
+            if now - start >= Self.turnNanosecondsMax { return true }
+        }
+        return false
+    }
+
+    private func entry(for event: hokmd_epoll_event) -> Entry? {
+        guard let entry = entries[event.descriptor], entry.token == event.token else { return nil }
+        return entry
+    }
+
+    static func nanoseconds(of clock: clockid_t) -> Int64 {
+        var time = timespec()
+        clock_gettime(clock, &time)
+        return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
     }
 
     func closeAll() {
         for entry in entries { entry?.owner.close() }
     }
+}
+
+extension hokmd_epoll_event {
+    fileprivate var descriptor: Int { Int(UInt32(truncatingIfNeeded: token)) }
 }

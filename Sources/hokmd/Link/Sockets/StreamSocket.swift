@@ -46,7 +46,7 @@ package final class StreamSocket: DescriptorOwner {
         self.descriptor = descriptor
         self.loop = loop
         do {
-            try loop.poller.add(descriptor, for: interest, owner: self)
+            try loop.poller.add(descriptor, for: interest, owner: self, takesTurns: true)
         } catch {
             Glibc.close(descriptor)
             throw error
@@ -55,7 +55,7 @@ package final class StreamSocket: DescriptorOwner {
 
     package var unsentBytes: Int { unsent?.readableBytes ?? 0 }
 
-    var isClosed: Bool {
+    package var isClosed: Bool {
         if case .closed = state { true } else { false }
     }
 
@@ -78,7 +78,11 @@ package final class StreamSocket: DescriptorOwner {
         let count = recv(descriptor, buffer.baseAddress, min(readBytesMax, buffer.count), 0)
         guard count > 0 else { return count == 0 ? close() : callFailed("read") }
         loop.meter.countReceived(count)
-        let bytes = UnsafeMutableRawBufferPointer(start: buffer.baseAddress, count: count)
+        process(UnsafeMutableRawBufferPointer(start: buffer.baseAddress, count: count))
+    }
+
+    /// Handles the bytes of one read, and overwrites them.
+    package func process(_ bytes: UnsafeMutableRawBufferPointer) {
         if let tls {
             tls.decrypt(bytes, for: self)
         } else {
@@ -191,13 +195,17 @@ extension StreamSocket {
 extension StreamSocket {
     /// Stops all I/O until `resume` or `abandon`. Not to be called from within `received`.
     ///
-    /// - Returns: `nil`, without stopping, if the socket is closing or OpenSSL holds its state.
+    /// - Returns: `nil`, without stopping, if the socket is closing or its TLS state cannot be
+    ///   exported.
     package func suspend() -> SocketState? {
-        guard case .open = state, tls?.isPortable ?? true else { return nil }
+        // Empty records mean "no TLS": the other process would send plaintext.
+        guard case .open = state, let records = tls == nil ? [] : tls?.exportRecords() else {
+            return nil
+        }
         state = .suspended(ByteBuffer())
         loop.poller.remove(descriptor)
         return SocketState(
-            descriptor: descriptor, records: tls?.exportRecords() ?? [],
+            descriptor: descriptor, records: records,
             unread: tls?.unreadBytes ?? [], unsent: unsent.map { Array(buffer: $0) } ?? [])
     }
 
@@ -206,7 +214,7 @@ extension StreamSocket {
         guard case .suspended(let held) = state else { return }
         state = .open
         do {
-            try loop.poller.add(descriptor, for: interest, owner: self)
+            try loop.poller.add(descriptor, for: interest, owner: self, takesTurns: true)
         } catch { return end(error) }
         write(held)
     }
@@ -224,7 +232,7 @@ extension StreamSocket {
         try self.init(old.descriptor, on: loop)
         _ = suspend()
         if !old.unsent.isEmpty { unsent = ByteBuffer(bytes: old.unsent) }
-        guard !old.records.isEmpty else { return }
+        if old.records.isEmpty, old.unread.isEmpty { return }
         do {
             self.tls = try StreamTLS(records: old.records, unread: old.unread, loop: tls)
         } catch {

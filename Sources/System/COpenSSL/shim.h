@@ -8,16 +8,19 @@
 #include <openssl/hmac.h>
 #include <openssl/params.h>
 #include <openssl/pem.h>
+#include <openssl/pkcs12.h>
 #include <openssl/rand.h>
 #include <openssl/sha.h>
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
+#include <openssl/x509v3.h>
 
 /* What OpenSSL has as macros, which Swift does not see. */
 
 #define HOKMD_SSL_OPTION(name) \
     static inline uint64_t hokmd_##name(void) { return name; }
 
+HOKMD_SSL_OPTION(SSL_OP_ALLOW_NO_DHE_KEX)
 HOKMD_SSL_OPTION(SSL_OP_CIPHER_SERVER_PREFERENCE)
 HOKMD_SSL_OPTION(SSL_OP_IGNORE_UNEXPECTED_EOF)
 HOKMD_SSL_OPTION(SSL_OP_NO_COMPRESSION)
@@ -35,6 +38,10 @@ static inline int hokmd_SSL_CTX_set_max_proto_version(SSL_CTX *context, int vers
 
 static inline int hokmd_SSL_CTX_set1_groups_list(SSL_CTX *context, const char *groups) {
     return SSL_CTX_set1_groups_list(context, groups);
+}
+
+static inline int hokmd_SSL_CTX_add1_chain_cert(SSL_CTX *context, X509 *certificate) {
+    return SSL_CTX_add1_chain_cert(context, certificate);
 }
 
 static inline void hokmd_SSL_CTX_set_mode(SSL_CTX *context, long mode) {

@@ -95,10 +95,10 @@ import Testing
         }
     }
 
-    @Test(arguments: ["-tls1_3", "-tls1_2"])
-    func `a ticket from one balancer is good at another, also after the keys have changed`(
-        flag: String
-    ) async throws {
+    @Test func `a ticket from one balancer is good at another, also after the keys have changed`()
+        async throws
+    {
+        let flag = "-tls1_3"
         let session = certificates.path("session")
         try await withServer { server in
             let result = try await client(server, [flag, "-sess_out", session])
@@ -113,9 +113,7 @@ import Testing
             #expect(server.dones.map(\.isResumed) == [true])
             #expect(try await server.counters.resumed == 1)
         }
-        // The server replaced the ticket by one under the new key. OpenSSL's client stores that one
-        // only with TLS 1.3.
-        guard flag == "-tls1_3" else { return }
+        // The server replaced the ticket by one under the new key.
         let muchLater = TicketKeys(keyring: Keyring(primary: key(2)), day: 20_001)
         try await withServer(tickets: muchLater) { server in
             let result = try await client(server, [flag, "-sess_in", session])
@@ -174,7 +172,7 @@ import Testing
             #expect {
                 try current.reloadIfChanged()
             } throws: { error in
-                "\(error)" == "\(certificates.path("first.key")): key values mismatch"
+                "\(error)".hasPrefix("\(certificates.path("first.key")): key values mismatch")
             }
             #expect(try await subject() == "subject=CN = first")
             #expect(try !current.reloadIfChanged())

@@ -79,6 +79,22 @@ import Testing
         #expect(first.handler.usesOwnRecords && second.handler.usesOwnRecords)
     }
 
+    @Test func `a client gets the library's best group, a post-quantum one from OpenSSL 3.5`()
+        throws
+    {
+        // Browsers send both key shares. The machine's openssl.cnf must not choose them.
+        let isNew = OpenSSL_version_num() >= 0x3050_0000
+        let client = try OpenSSLClient(context) { ssl in
+            _ = (isNew ? "*X25519MLKEM768:*X25519" : "X25519").withCString {
+                SSL_ctrl(ssl, SSL_CTRL_SET_GROUPS_LIST, 0, UnsafeMutableRawPointer(mutating: $0))
+            }
+        }
+        try exchange("hello", client)
+        let group = SSL_ctrl(client.ssl, SSL_CTRL_GET_NEGOTIATED_GROUP, 0, nil)
+        let name = String(cString: SSL_group_to_name(client.ssl, Int32(group))).uppercased()
+        #expect(name == (isNew ? "X25519MLKEM768" : "X25519"))
+    }
+
     @Test func `OpenSSL keeps TLS 1.2, short records, and everything on request`() throws {
         for client in [
             try OpenSSLClient(context) {

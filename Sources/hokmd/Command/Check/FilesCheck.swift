@@ -131,7 +131,9 @@ struct FilesCheck {
                 ]
             }
             return [Self.finding(subject, files.certificate, validity, now: Int64(time(nil)))]
-                + exposed(files.key, subject)
+                + (files.warning.map {
+                    [CheckFinding(subject, .warning, "\(files.certificate): \($0)")]
+                } ?? []) + exposed(files.key, subject)
         } catch { return [CheckFinding(subject, .error, error.description)] }
     }
 

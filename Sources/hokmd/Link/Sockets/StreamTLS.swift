@@ -8,12 +8,15 @@ final class StreamTLS {
     private let openSSL: TLSMachine?
     /// Received bytes that `records` has not handled; never empty.
     private var unread: ByteBuffer?
+    /// Limits what `records` receives from a client. `openSSL` has its own.
+    private var allowance: RecordAllowance?
     private let loop: TLSLoop
 
     /// Continues the connection of a `TLSHandler`.
     init(_ machine: TLSMachine, loop: TLSLoop) {
         records = machine.records
         openSSL = records == nil ? machine : nil
+        allowance = machine.allowance
         self.loop = loop
         if records != nil, machine.input.readableBytes > 0 { unread = machine.input }
     }
@@ -21,6 +24,7 @@ final class StreamTLS {
     /// Passes the plaintext of all complete records to the socket's reader. Overwrites the bytes.
     func decrypt(_ bytes: UnsafeMutableRawBufferPointer, for socket: StreamSocket) {
         if let openSSL { return decrypt(bytes, with: openSSL, for: socket) }
+        allowance?.countReceived(bytes: bytes.count)
         guard var joined = unread.take() else {
             let rest = openRecords(in: bytes, for: socket)
             if !rest.isEmpty { unread = ByteBuffer(bytes: UnsafeRawBufferPointer(rest)) }
@@ -43,8 +47,10 @@ final class StreamTLS {
         do throws(RecordAlert) {
             while !rest.isEmpty, !socket.isClosed, let record = try records?.open(&rest) {
                 switch record {
-                case .data(let plaintext): socket.reader?.received(plaintext)
-                case .nothing: continue
+                case .data(let plaintext):
+                    allowance?.countData(bytes: plaintext.count)
+                    socket.reader?.received(plaintext)
+                case .nothing: allowance?.countControl()
                 case .ended: socket.close()
                 case .failed(let error): fail(socket, error)
                 }
@@ -52,6 +58,9 @@ final class StreamTLS {
         } catch {
             send(on: socket) { records?.end(with: error, output: &$0) }
             fail(socket, .connection(error.reason))
+        }
+        if !socket.isClosed, allowance?.settle(now: loop.now) == false {
+            fail(socket, RecordAllowance.error)
         }
         return rest
     }
@@ -69,7 +78,9 @@ final class StreamTLS {
             sendOutput(of: machine, on: socket)
             switch reading {
             case .read: plaintext.withUnsafeReadableBytes { socket.reader?.received($0) }
-            case .wantsInput: return
+            case .wantsInput:
+                guard machine.allowance?.settle(now: loop.now) == false else { return }
+                fail(socket, RecordAllowance.error)
             case .ended: socket.close()
             case .failed(let error): fail(socket, error)
             }
@@ -125,14 +136,15 @@ final class StreamTLS {
 
     // MARK: Passing the connection to another process
 
-    var isPortable: Bool { records != nil }
     var unreadBytes: [UInt8] { unread.map { Array(buffer: $0) } ?? [] }
 
+    /// Returns `nil` if OpenSSL holds the state, or if no record may follow.
     func exportRecords() -> [UInt8]? { records?.encode() }
 
     init(records bytes: [UInt8], unread: [UInt8], loop: TLSLoop) throws(WireError) {
         records = try RecordLayer(decoding: bytes.span.bytes, cipher: loop.cipher ?? RecordCipher())
         openSSL = nil
+        allowance = RecordAllowance(debtBytesMax: loop.limits.recordDebtBytesMax)
         self.unread = unread.isEmpty ? nil : ByteBuffer(bytes: unread)
         self.loop = loop
     }

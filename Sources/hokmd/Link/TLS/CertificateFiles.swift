@@ -1,9 +1,8 @@
-internal import COpenSSL
 internal import Glibc
 internal import Gossip
 internal import Synchronization
 
-/// The PEM files of a certificate with its chain, and of its private key.
+/// The files of a certificate with its chain, and of its private key.
 public struct CertificateFiles: Hashable, Sendable {
     public var certificate: String
     public var key: String
@@ -13,19 +12,8 @@ public struct CertificateFiles: Hashable, Sendable {
         self.key = key
     }
 
-    /// Loads both files and checks that they belong together.
-    func load(into context: OpaquePointer) throws(TLSError) {
-        // By default, OpenSSL would ask for a key's pass phrase on the terminal.
-        SSL_CTX_set_default_passwd_cb(context) { _, _, _, _ in -1 }
-        ErrorQueue.clear()
-        guard SSL_CTX_use_certificate_chain_file(context, certificate) == 1 else {
-            throw .certificate(file: certificate, reason: ErrorQueue.drain())
-        }
-        // This also fails if the key does not belong to the certificate.
-        guard SSL_CTX_use_PrivateKey_file(context, key, SSL_FILETYPE_PEM) == 1,
-            SSL_CTX_check_private_key(context) == 1
-        else { throw .certificate(file: key, reason: ErrorQueue.drain()) }
-    }
+    /// What an operator should correct in files that can be used; `nil` if there is nothing.
+    public var warning: String? { (try? CertificateChain(self))?.warning }
 
     /// Loads both files in the same way as the player port does and returns how long the
     /// certificate is valid.

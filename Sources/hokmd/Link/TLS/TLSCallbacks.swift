@@ -1,7 +1,7 @@
 internal import COpenSSL
 
-/// The functions that OpenSSL calls during a handshake. They use only the machine and the context
-/// of their connection, so they cause no recursive calls.
+/// The functions that OpenSSL calls. They use only the machine and the context of their
+/// connection, so they cause no recursive calls.
 enum TLSCallbacks {
     private static func context(of ssl: OpaquePointer) -> TLSContext? {
         guard let pointer = SSL_get_SSL_CTX(ssl), let object = SSL_CTX_get_ex_data(pointer, 0)
@@ -22,9 +22,29 @@ enum TLSCallbacks {
             guard let ssl, let name, let vector, let cipher, let mac,
                 case .players(let tickets)? = TLSCallbacks.context(of: ssl)?.role
             else { return -1 }
+            // A client may still have a TLS 1.2 ticket of an earlier release: 0 ignores it.
+            guard SSL_version(ssl) >= TLS1_3_VERSION else { return 0 }
             return tickets.prepare(
-                seals: seals == 1, isSingleUse: SSL_version(ssl) >= TLS1_3_VERSION, name: name,
-                vector: vector, cipher: cipher, mac: mac)
+                seals: seals == 1, name: name, vector: vector, cipher: cipher, mac: mac)
+        }
+
+    /// Turns tickets off for TLS 1.2; `TicketKeys` has the reason. The option cannot be set for the
+    /// whole context, because it would also end the resumption of TLS 1.3.
+    static let versionChosen: @convention(c) (OpaquePointer?, UnsafeMutableRawPointer?) -> Int32 = {
+        ssl, _ in
+        if SSL_version(ssl) < TLS1_3_VERSION { SSL_set_options(ssl, hokmd_SSL_OP_NO_TICKET()) }
+        return 1
+    }
+
+    /// Reports the alerts and handshake messages that follow a player's handshake.
+    static let message:
+        @convention(c) (
+            Int32, Int32, Int32, UnsafeRawPointer?, Int, OpaquePointer?, UnsafeMutableRawPointer?
+        ) -> Void = { isSent, _, type, _, _, ssl, _ in
+            guard isSent == 0, type == SSL3_RT_ALERT || type == SSL3_RT_HANDSHAKE, let ssl else {
+                return
+            }
+            TLSCallbacks.machine(of: ssl)?.allowance?.countControl()
         }
 
     static let keyLog: @convention(c) (OpaquePointer?, UnsafePointer<CChar>?) -> Void = {

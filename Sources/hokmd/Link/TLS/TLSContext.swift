@@ -37,9 +37,11 @@ public final class TLSContext: @unchecked Sendable {
     ].joined(separator: ":")
     private static let suites =
         "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256"
-    /// OpenSSL's default list also has X448, P-521 and finite fields, which Mozilla's profile does
-    /// not allow.
-    private static let groups = "X25519:P-256:P-384"
+    /// The library's own groups, with the post-quantum ones, but without those that Mozilla's
+    /// profile does not allow. Only OpenSSL 3.5 and later understand this form.
+    private static let groups = "DEFAULT:-?X448:-?secp521r1:-?ffdhe2048:-?ffdhe3072"
+    /// What remains of the default groups of earlier versions, which have no post-quantum ones.
+    private static let classicGroups = "X25519:P-256:P-384"
     /// The only cipher suite of links. A pre-shared key is bound to a hash, so both sides must know
     /// the suite.
     private static let linkSuite = "TLS_AES_128_GCM_SHA256"
@@ -47,8 +49,8 @@ public final class TLSContext: @unchecked Sendable {
     /// openssl.cnf allows them.
     private static let securityLevel: Int32 = 2
 
-    /// Creates the context of the player port: TLS 1.3 and 1.2, HTTP/1.1, and session tickets that
-    /// every balancer accepts.
+    /// Creates the context of the player port: TLS 1.3 and 1.2, HTTP/1.1, and for TLS 1.3 session
+    /// tickets that every balancer accepts.
     ///
     /// - Parameter certificates: pairs with keys of different types. Each client gets one that it
     ///   supports.
@@ -71,9 +73,10 @@ public final class TLSContext: @unchecked Sendable {
         try context.require(SSL_CTX_set_num_tickets(context.pointer, 1) == 1)
         try context.require(
             SSL_CTX_set_tlsext_ticket_key_evp_cb(context.pointer, TLSCallbacks.ticket) == 1)
+        SSL_CTX_set_cert_cb(context.pointer, TLSCallbacks.versionChosen, nil)
         SSL_CTX_set_alpn_select_cb(context.pointer, TLSCallbacks.applicationProtocol, nil)
         SSL_CTX_set_keylog_callback(context.pointer, TLSCallbacks.keyLog)
-        for pair in certificates { try pair.load(into: context.pointer) }
+        for pair in certificates { try CertificateChain(pair).load(into: context.pointer) }
         return context
     }
 
@@ -92,8 +95,9 @@ public final class TLSContext: @unchecked Sendable {
         try context.require(SSL_CTX_set_cipher_list(context.pointer, ciphers) == 1)
         try context.require(SSL_CTX_set_ciphersuites(context.pointer, suites) == 1)
         if let authorityFile {
-            guard SSL_CTX_load_verify_file(context.pointer, authorityFile) == 1 else {
-                throw .certificate(file: authorityFile, reason: ErrorQueue.drain())
+            let store = SSL_CTX_get_cert_store(context.pointer)
+            for authority in try PEMFile(authorityFile).certificates() {
+                try context.require(X509_STORE_add_cert(store, authority.pointer) == 1)
             }
             // The file may hold an intermediate authority, as in some Kubernetes clusters.
             X509_VERIFY_PARAM_set_flags(
@@ -101,7 +105,7 @@ public final class TLSContext: @unchecked Sendable {
         } else {
             try context.require(SSL_CTX_set_default_verify_paths(context.pointer) == 1)
         }
-        try identity?.load(into: context.pointer)
+        if let identity { try CertificateChain(identity).load(into: context.pointer) }
         SSL_CTX_set_verify(context.pointer, verifies ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, nil)
         return context
     }
@@ -142,7 +146,12 @@ public final class TLSContext: @unchecked Sendable {
         SSL_CTX_set_security_level(pointer, Self.securityLevel)
         try require(hokmd_SSL_CTX_set_min_proto_version(pointer, oldest) == 1)
         try require(hokmd_SSL_CTX_set_max_proto_version(pointer, TLS1_3_VERSION) == 1)
-        try require(hokmd_SSL_CTX_set1_groups_list(pointer, Self.groups) == 1)
+        if hokmd_SSL_CTX_set1_groups_list(pointer, Self.groups) != 1 {
+            ErrorQueue.clear()
+            try require(hokmd_SSL_CTX_set1_groups_list(pointer, Self.classicGroups) == 1)
+        }
+        // Tickets and pre-shared keys need a key exchange too, even if openssl.cnf waives it.
+        SSL_CTX_clear_options(pointer, hokmd_SSL_OP_ALLOW_NO_DHE_KEX())
         // Many peers close without close_notify. This is safe here, because frames contain their
         // own length.
         SSL_CTX_set_options(

@@ -162,6 +162,7 @@ extension TLSHandler {
         loop.counters.handshakes += 1
         if done.isResumed { loop.counters.resumed += 1 }
         state = .open
+        machine.limitRecords(loop.limits)
         sendOutput(context)
         context.flush()
         // A failed write closes the channel before it returns.
@@ -231,6 +232,9 @@ extension TLSHandler {
             switch reading {
             case .read: continue
             case .wantsInput:
+                if machine.allowance?.settle(now: loop.now) == false {
+                    return fail(RecordAllowance.error)
+                }
                 // OpenSSL may have produced an answer, for example to a KeyUpdate.
                 if sendOutput(context) { context.flush() }
                 return

@@ -10,6 +10,9 @@ public struct TLSLimits: Sendable {
     public var handshakeBytesMax = 32 << 10
     /// How many bytes may be queued until the handshake ends.
     public var queuedBytesMax = 64 << 10
+    /// The debt at which a `RecordAllowance` ends a player's connection: 3,000 records of one byte,
+    /// or 60 key updates. It must exceed the size of a record, whose first part has no data yet.
+    public var recordDebtBytesMax = 64 << 10
 
     public init() {}
 }

@@ -15,6 +15,8 @@ final class TLSMachine {
 
     /// Set before the handshake if a `RecordLayer` may continue the connection.
     var secrets: HandshakeSecrets?
+    /// Set by `limitRecords`. The caller settles it when `read` wants input.
+    var allowance: RecordAllowance?
 
     /// `nil` once `records` has taken over.
     private var ssl: OpaquePointer?
@@ -69,6 +71,7 @@ final class TLSMachine {
 
     /// Adds received bytes, which the following calls process.
     func feed(_ bytes: ByteBuffer) {
+        allowance?.countReceived(bytes: bytes.readableBytes)
         if input.readableBytes == 0 {
             input = bytes
         } else {
@@ -118,8 +121,25 @@ final class TLSMachine {
         self.ssl = nil
     }
 
+    /// Starts the `allowance` after the handshake, if the peer is a client. Nodes are trusted, and
+    /// their acknowledgements are tiny records.
+    func limitRecords(_ limits: TLSLimits) {
+        guard case .players = context.role else { return }
+        allowance = RecordAllowance(debtBytesMax: limits.recordDebtBytesMax)
+        if let ssl { SSL_set_msg_callback(ssl, TLSCallbacks.message) }
+    }
+
     /// Decrypts one record, or as much of it as fits into `buffer`.
     func read(into buffer: inout ByteBuffer) -> TLSReading {
+        let before = buffer.readableBytes
+        let reading = decrypt(into: &buffer)
+        guard reading == .read else { return reading }
+        let count = buffer.readableBytes - before
+        if count > 0 { allowance?.countData(bytes: count) } else { allowance?.countControl() }
+        return reading
+    }
+
+    private func decrypt(into buffer: inout ByteBuffer) -> TLSReading {
         if let reading = records?.read(&input, into: &buffer, output: &output) {
             guard reading == .wantsInput else { return reading }
             // Keep only the start of the next record, not the channel's buffer around it.
@@ -131,11 +151,19 @@ final class TLSMachine {
             return isInputEnded ? .ended : .wantsInput
         }
         var code = SSL_ERROR_NONE
+        let outputBytes = output.readableBytes
         _ = buffer.writeWithUnsafeMutableBytes(minimumWritableBytes: 1) { room in
             ErrorQueue.clear()
             let result = SSL_read(ssl, room.baseAddress, Int32(clamping: room.count))
             code = result > 0 ? SSL_ERROR_NONE : SSL_get_error(ssl, result)
             return max(0, Int(result))
+        }
+        // In TLS 1.2, a read that succeeds writes only the alert that refuses a renegotiation. A
+        // peer that went on could fill the memory with alerts that it does not read.
+        if output.readableBytes > outputBytes, SSL_version(ssl) == TLS1_2_VERSION,
+            code == SSL_ERROR_NONE || code == SSL_ERROR_WANT_READ
+        {
+            return .failed(.connection("the peer asked for a renegotiation"))
         }
         switch code {
         case SSL_ERROR_NONE: return .read

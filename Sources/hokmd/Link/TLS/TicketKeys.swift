@@ -2,11 +2,15 @@ internal import COpenSSL
 public import Gossip
 internal import Synchronization
 
-/// The keys that encrypt TLS session tickets.
+/// The keys that encrypt TLS 1.3 session tickets.
 ///
 /// They are derived from the cluster's key and the day. A player can therefore resume a session on
 /// any balancer, even after a restart, and the balancers do not have to exchange keys. A ticket is
 /// valid on its day and the next (RFC 5077, section 4; RFC 8446, section 4.6.1).
+///
+/// The keys of any past day can be derived again, so only TLS 1.3 gets tickets. Its resumption makes
+/// a new key exchange, whereas a TLS 1.2 ticket contains the secret that decrypts a recording of
+/// the connection (RFC 9325, section 3.4).
 public final class TicketKeys: Sendable {
     /// How long a ticket is valid, in seconds. With one day, the previous day's key is sufficient.
     static let lifetimeSeconds = 86_400
@@ -65,7 +69,7 @@ extension TicketKeys {
 
     /// Prepares the encryption or decryption of a ticket (SSL_CTX_set_tlsext_ticket_key_evp_cb).
     func prepare(
-        seals: Bool, isSingleUse: Bool, name: UnsafeMutablePointer<UInt8>,
+        seals: Bool, name: UnsafeMutablePointer<UInt8>,
         vector: UnsafeMutablePointer<UInt8>, cipher: OpaquePointer, mac: OpaquePointer
     ) -> Int32 {
         let keySets = keySets.withLock { $0 }
@@ -85,7 +89,7 @@ extension TicketKeys {
         }
         // TLS 1.3 tickets should be used only once (RFC 8446, appendix C.4), so the client gets a
         // new one.
-        return index == 0 && !isSingleUse ? Answer.good : Answer.renew
+        return Answer.renew
     }
 }
 

@@ -160,7 +160,7 @@ extension RecordLayer {
 
     /// The whole state, with its secrets. If another layer continues from it, this one must not
     /// send again: both would use the same nonces.
-    func encode() -> [UInt8]? {
+    package func encode() -> [UInt8]? {
         guard let writing else { return nil }
         // With all memory reserved, no growing array leaves a copy behind.
         var writer = WireWriter(reserving: Self.encodedBytesMax)

@@ -13,6 +13,8 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
     case words
     /// A player's TLS records after the handshake.
     case records
+    /// A player's socket against OpenSSL's client, with cut reads and handovers.
+    case stream
     case json
     /// A table's snapshot.
     case snapshot
@@ -37,6 +39,7 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
         case .origin: OriginFuzz.parse(bytes)
         case .words: WordFilterFuzz.filter(bytes)
         case .records: RecordFuzz.read(bytes)
+        case .stream: StreamFuzz.run(bytes)
         case .json: JSONFuzz.scan(bytes)
         case .snapshot: SnapshotFuzz.decode(bytes)
         case .figures: ReportFuzz.decode(bytes)

@@ -53,6 +53,18 @@ def check_plain(program: str, folder: str, count: int) -> str:
     return answer.split(": ")[1].strip()
 
 
+def check_preloaded(program: str, folder: str) -> str:
+    """Only a program with a static Swift runtime, as in the package, can lose its arguments."""
+    source, library = pathlib.Path(__file__).parents[1] / "Faults/surroundings.c", f"{folder}/faults.so"
+    subprocess.run(["clang", "-shared", "-fPIC", "-o", library, source], check=True)
+    pathlib.Path(f"{folder}/setenv").touch()
+    old = Single(program, folder, ["env", f"LD_PRELOAD={library}", f"FAULTS={folder}", "HOKMD_PLAYERS=127.0.0.1:0"])
+    old.port("players")
+    code, answer = upgrade(program, "--name", old.name, "--timeout", f"{PATIENCE}s")
+    assert code == 0 and old.log.read_text().count(f"starting mode=balancer node={old.name}") == 2, answer
+    return "both processes had their arguments, although a preloaded library called setenv"
+
+
 def check_refusals(program: str, folder: str) -> str:
     isolated = ["unshare", "--pid", "--kill-child"]
     if os.geteuid() != 0 or subprocess.run([*isolated, "true"], check=False).returncode != 0:

@@ -21,6 +21,9 @@ enum Tidy {
         Rule("print(", "print is for commands; log, or return it") {
             $0.hasPrefix("Sources/") && !$0.hasPrefix("Sources/hokmd/Command/")
         },
+        Rule("CommandLine", "it is empty after a preloaded setenv; use ProcessArguments") {
+            $0.hasPrefix("Sources/")
+        },
         Rule("Date()", "time comes in as an argument") { _ in true },
         Rule("Task.sleep", "deadlines are values; nothing sleeps") { _ in true },
         Rule("usleep(", "deadlines are values; nothing sleeps") { _ in true },

@@ -60,6 +60,18 @@ int hokmd_may_lock_memory(long bytes) {
     return is_locked;
 }
 
+static char *const *arguments;
+
+/* glibc passes the arguments of main to each constructor. */
+__attribute__((constructor)) static void keep_arguments(int count, char **words) {
+    (void)count;
+    arguments = words;
+}
+
+char *const *hokmd_arguments(void) {
+    return arguments;
+}
+
 const char *const *hokmd_environment(void) {
     return (const char *const *)environ;
 }

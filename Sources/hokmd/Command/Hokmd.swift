@@ -34,8 +34,7 @@ struct Hokmd: AsyncParsableCommand {
     static func main() async {
         FirstProcess.acceptSignals()
         do {
-            let arguments = Array(CommandLine.arguments.dropFirst())
-            var command = try parseAsRoot(CommandOrder.ordered(arguments))
+            var command = try parseAsRoot(CommandOrder.ordered(ProcessArguments.all))
             if var command = command as? any AsyncParsableCommand {
                 try await command.run()
             } else {

@@ -27,6 +27,10 @@ int hokmd_entropy_is_ready(void);
    none for a process with CAP_IPC_LOCK. */
 int hokmd_may_lock_memory(long bytes);
 
+/* The program's name and its arguments, and NULL after the last. Swift's CommandLine searches for them
+   in front of `environ`, and finds none if a preloaded library has called setenv. */
+char *const *hokmd_arguments(void);
+
 /* The environment: texts NAME=VALUE, and NULL after the last. */
 const char *const *hokmd_environment(void);
 

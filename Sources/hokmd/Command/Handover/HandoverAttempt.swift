@@ -74,6 +74,7 @@ struct HandoverAttempt: Sendable {
     /// Gives up the ports after `commit`, and passes on the players who were still connecting.
     ///
     /// - Returns: a line for the operator.
+    /// - Throws: if the new process has ended, or does not confirm that it runs.
     mutating func finish() async throws -> String {
         defer { channel.end() }
         await players.retire()
@@ -85,6 +86,9 @@ struct HandoverAttempt: Sendable {
         while .now() < end, await players.listener.mayHandOverMore() {
             await HandoverThread.pause()
             guard (try? await transferPlayers(by: .now() + stepTime)) != nil else { break }
+        }
+        guard channel.isOpen || !successor.hasEnded else {
+            throw Failure(.failed, "the new process has ended")
         }
         let left = await players.listener.dismissAllButPlayers()
         let milliseconds = pause.nanoseconds / 1_000_000

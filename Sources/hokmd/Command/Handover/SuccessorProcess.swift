@@ -17,10 +17,24 @@ struct SuccessorProcess: Sendable {
         let environment = (EnvironmentVariables.assignments + variables).map { strdup($0) } + [nil]
         defer { for text in environment { free(text) } }
         let error = hokmd_spawn_detached(
-            program, CommandLine.unsafeArgv, environment, input, &pid, &group)
+            program, hokmd_arguments(), environment, input, &pid, &group)
         guard error == 0 else {
             throw Failure(.failed, "cannot start \(program): \(SystemError(number: error))")
         }
+    }
+
+    /// `PF_EXITING` among the flags in /proc/PID/stat. The kernel sets it before it closes the
+    /// sockets of a process.
+    private static let exitingFlag = 4
+
+    var hasEnded: Bool {
+        guard let status = try? TextFile.read("/proc/\(pid)/stat") else {
+            // A sandbox may hide other processes in /proc.
+            return kill(pid, 0) != 0
+        }
+        let fields = status.split(separator: UInt8(ascii: ")")).last ?? []
+        let flags = String(decoding: fields, as: UTF8.self).split(separator: " ").dropFirst(6).first
+        return flags.flatMap { Int($0) }.map { $0 & Self.exitingFlag != 0 } ?? false
     }
 
     /// Sends a signal to the process and its children. Call it at most once.

@@ -93,8 +93,18 @@ actor Upgrader {
             let reason = "process \(pid) took over, but \(Failure.reason(of: error))"
             parts.log.error("handover not confirmed", metadata: ["reason": "\(reason)"])
             command.sendLast(HandoverMessage(.failed, text: reason))
+            if !isStopping { endBoth(attempt.successor, reason: reason) }
         }
         return attempt.successor
+    }
+
+    /// Ends the node as a crash would, because this process can't take it back after `commit`.
+    ///
+    /// The service manager may regard either process as the main one by now. Both end with a
+    /// failure, so it restarts the node in either case.
+    private func endBoth(_ successor: SuccessorProcess, reason: String) -> Never {
+        successor.end(with: SIGKILL)
+        Failure.exit(with: Failure(.failed, "the node must be started again: \(reason)"))
     }
 
     private func report(_ error: any Error, to command: HandoverChannel) {

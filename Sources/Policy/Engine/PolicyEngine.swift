@@ -129,6 +129,13 @@ package struct PolicyEngine: Sendable {
         }
     }
 
+    /// Replaces what the forecasts have learned by what those of another engine have.
+    package mutating func adoptForecasts(of other: PolicyEngine) {
+        var other = other
+        other.reload(policy)
+        forecasters = other.forecasters
+    }
+
     /// Continues from the last decision of another scaler.
     package mutating func resume(after decision: Decision) {
         guard decision.input.state.timers.count == plan.rules.count,

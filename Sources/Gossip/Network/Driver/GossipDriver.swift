@@ -87,7 +87,7 @@ final class GossipDriver {
 
     var now: Instant { options.timeScale.instant(.now()) }
 
-    static var wallSeconds: UInt64 { UInt64(max(0, time(nil))) }
+    static var wallSeconds: UInt64 { SteadyClock.seconds }
 
     func begin(founded: EventLoopPromise<Void>?) {
         firstView = founded

@@ -57,7 +57,8 @@ struct DayFiles: Sendable {
     let layout: Layout
 
     /// Five weeks, and one day more for the current one.
-    private static let keptFor = Duration.seconds(36 * 86_400)
+    private static let daysKept = 36
+    private static let keptFor = Duration.seconds(daysKept * 86_400)
 
     /// The days whose files have not expired, in ascending order.
     func days(at now: Moment) -> [Moment] { days().filter { now - $0 <= Self.keptFor } }
@@ -116,7 +117,10 @@ struct DayFiles: Sendable {
     }
 
     private func prune(at now: Moment) {
-        for day in days() where now - day > Self.keptFor { unlink(path(of: day)) }
+        let days = days()
+        let last = Retention.lastExpired(
+            of: days.map(\.day), today: now.day, keeping: Self.daysKept)
+        for day in days where day.day <= last ?? .min { unlink(path(of: day)) }
     }
 
     private func path(of day: Moment) -> String { "\(directory)/\(layout.prefix)\(day.date)" }

@@ -10,6 +10,12 @@ package struct PolicyOverride: Equatable, Sendable {
     package var since: Moment
     package var until: Moment?
     package var by: String?
+    /// Postpones `until` after this scaler's clock has jumped ahead. It is not shared or saved.
+    var heldUntil: Moment?
+
+    func hasExpired(at now: Moment) -> Bool {
+        until.map { now >= max($0, heldUntil ?? $0) } ?? false
+    }
 }
 
 extension PolicyOverride {

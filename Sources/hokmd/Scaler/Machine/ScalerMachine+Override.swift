@@ -35,7 +35,7 @@ extension ScalerMachine {
         guard state.override != nil || isOverridden else { return }
         var selected = filePolicy
         if let override = state.override {
-            if override.replaces == filePolicy.active, override.until.map({ now < $0 }) ?? true,
+            if override.replaces == filePolicy.active, !override.hasExpired(at: now),
                 let chosen = filePolicy.choosing(override.policy)
             {
                 selected = chosen

@@ -101,6 +101,7 @@ extension ScalerMachine {
     mutating func clampTimesToNow() {
         let now = now
         mapTimes { min($0, now) }
+        state.override?.heldUntil = nil
     }
 
     /// Shifts all stored times by a gap in which `advance` was not called, so that a suspended
@@ -108,6 +109,9 @@ extension ScalerMachine {
     /// in the meantime, so this one stops acting.
     mutating func skip(_ gap: Duration) {
         mapTimes { $0 + gap }
+        if gap > ScalerLimits.clockJumpMin {
+            state.override?.heldUntil = now + ScalerLimits.clockSettlingTime
+        }
         var known = engine.state
         known.mapTimes { $0 + gap }
         engine.resume(known)

@@ -128,6 +128,22 @@ package struct ScalerNode {
         machine.answerRollout(parameters, refusal: plan.refusal(ofVersion:))
     }
 
+    /// Keeps the remaining time of the policy's waits when the clock has jumped back. The machine
+    /// does that itself for a jump ahead.
+    mutating func shiftWaits(by jump: Duration) {
+        var state = machine.engine.state
+        state.mapTimes { $0 + jump }
+        machine.engine.resume(state)
+    }
+
+    /// Restores the forecasts and the use of the day's budget after a jump of the clock.
+    mutating func restore(forecasts: PolicyEngine, spent: Double, on day: Int64) {
+        machine.engine.adoptForecasts(of: forecasts)
+        var state = machine.engine.state
+        (state.day, state.spent) = (day, max(spent, state.day == day ? state.spent : 0))
+        machine.engine.resume(state)
+    }
+
     private mutating func advance(
         to now: Moment, in cluster: ClusterState,
         after input: (inout ScalerMachine) -> Void = { _ in }

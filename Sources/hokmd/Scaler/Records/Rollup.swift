@@ -16,9 +16,11 @@ struct Rollup: Sendable {
         let (step, kept) = (minute / stepMinutes, window(at: now))
         guard kept.contains(step) else { return }
         steps[step, default: PeriodFigures()].fold(figures)
-        // Deleting in batches avoids a scan for each step.
+        // Deleting in batches avoids a scan for each step. Only the oldest steps go, because the
+        // window is wrong while the clock is.
         if steps.count > stepsKept + stepsKept / 8 {
-            steps = steps.filter { kept.contains($0.key) }
+            let outside = steps.keys.filter { !kept.contains($0) }.sorted()
+            for step in outside.prefix(Int(stepsKept / 16) + 1) { steps[step] = nil }
         }
     }
 

@@ -102,10 +102,15 @@ final class RecordKeeper {
         }
     }
 
+    /// Saves the minute that a jump of the clock has ended.
+    func endMinute(at time: Moment) { save(records.finish(at: time)) }
+
+    func restore(_ figures: FigureHistory) { records.history = figures }
+
     /// Saves the present minute. The result completes when all writes have ended.
     func stop() -> EventLoopFuture<Void> {
         thread.stop()
-        save(records.finish(at: .now))
+        endMinute(at: .now)
         return disk.runIfActive(eventLoop: loop) {}
     }
 

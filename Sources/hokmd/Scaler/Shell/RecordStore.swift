@@ -9,6 +9,8 @@ package struct RecordStore: Sendable {
     private let minutes: HistoryStore
 
     static let eventsBytesMax = 16 << 20
+    /// The 400 days that reports show, and room for days that a wrong clock has added.
+    private static let costLinesMax = 450
     private static let (events, costs, versions) = ("events.jsonl", "costs.jsonl", "versions.json")
 
     private var figures: DayFiles {
@@ -52,7 +54,18 @@ package struct RecordStore: Sendable {
         if size(of: Self.versions) == 0, !minutes.files.days(at: now).isEmpty {
             records.deploys.upgradedAt = now
         }
-        faults += readLines(of: Self.costs) { records.history.restore(line: $0, now: now) }
+        let recorded = Set(figures.days(at: now).map(\.day))
+        faults += readLines(of: Self.costs) { line in
+            // A clock that was ahead has written the line of a day before that day was over.
+            if let day = line["day"]?.string.flatMap(Moment.init(date:))?.day,
+                recorded.contains(day),
+                let cost = line["cost"]?.double,
+                cost + 0.01 < records.history.days.steps[day]?[.cost] ?? 0
+            {
+                return
+            }
+            records.history.restore(line: line, now: now)
+        }
         faults += readLines(of: Self.versions) { records.deploys.restore($0) }
         faults += readLines(of: Self.events) { line in
             if let event = TimelineEvent(json: line) { records.timeline.restore(event) }
@@ -90,10 +103,22 @@ package struct RecordStore: Sendable {
             }
             try files.append(bytes, to: Self.events)
         case .daily(let days, let timeline):
-            if !days.isEmpty { try files.replace(Self.costs, with: Self.lines(days)) }
+            if !days.isEmpty { try mergeCosts(days) }
             if size(of: Self.events) > 0 { try rewrite(timeline) }
         case .versions(let json): try files.replace(Self.versions, with: Self.lines([json]))
         }
+    }
+
+    /// Replaces the lines of these days and keeps the others: with a wrong clock, `days` lacks some.
+    private func mergeCosts(_ days: [JSONValue]) throws(SystemFailure) {
+        var stored: [JSONValue] = []
+        _ = readLines(of: Self.costs) { stored.append($0) }
+        var byDay: [String: JSONValue] = [:]
+        for line in stored + days {
+            if let day = line["day"]?.string { byDay[day] = line }
+        }
+        let newest = byDay.sorted { $0.key < $1.key }.suffix(Self.costLinesMax)
+        try files.replace(Self.costs, with: Self.lines(newest.map(\.value)))
     }
 
     /// Writes the newest events. A quarter of the limit stays free, so that this is rarely needed.

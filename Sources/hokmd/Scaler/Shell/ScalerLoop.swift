@@ -26,6 +26,9 @@ final class ScalerLoop {
     private var subscription: ClusterSubscription?
     private var timer: Scheduled<Void>?
     private var isStopped = false
+    private var lastEventAt: Moment
+    /// The forecasts from before the clock jumped ahead, if no state directory has their history.
+    private var forecastsBeforeJump: PolicyEngine?
     /// The recorded minutes of this run and of earlier ones.
     private(set) var minutes: MinuteTable
 
@@ -45,6 +48,7 @@ final class ScalerLoop {
             timeScale: gossip.timeScale, logger: log)
         self.options = options
         self.node = node
+        lastEventAt = node.machine.now
         self.minutes = minutes
         self.gossip = gossip
         self.reports = reports
@@ -157,11 +161,40 @@ final class ScalerLoop {
     private func handle(_ event: ScalerNode.Event) {
         guard !isStopped else { return }
         let now = Moment.now
+        let jump = now - lastEventAt
+        if max(jump, .zero - jump) > ScalerLimits.clockJumpMin { handleJump(jump, to: now) }
+        lastEventAt = now
         keeper.willHandle(event, at: now)
         let effects = node.handle(event, now: now) {
             ClusterState(gossip.snapshot, reports: reports)
         }
         for effect in effects { perform(effect) }
+    }
+
+    private func handleJump(_ jump: Duration, to now: Moment) {
+        log.warning("clock jumped", metadata: ["from": "\(lastEventAt.text)", "to": "\(now.text)"])
+        keeper.endMinute(at: lastEventAt)
+        if jump < .zero { node.shiftWaits(by: jump) }
+        if let store = options.stateFolder.map(RecordStore.init) {
+            let policy = node.machine.policy
+            disk.runIfActive(eventLoop: loop) {
+                RestoredHistory(from: store, policy: policy, at: now)
+            }
+            .assumeIsolated().whenSuccess { history in
+                self.minutes = history.minutes
+                self.keeper.restore(history.figures)
+                self.restore(history.forecasts, on: now.day)
+            }
+        } else if jump > .zero {
+            forecastsBeforeJump = forecastsBeforeJump ?? node.machine.engine
+        } else {
+            restore(forecastsBeforeJump.take() ?? node.machine.engine, on: now.day)
+        }
+    }
+
+    private func restore(_ forecasts: PolicyEngine, on day: Int64) {
+        let spent = keeper.records.history.days.steps[day]?[.cost] ?? 0
+        node.restore(forecasts: forecasts, spent: spent, on: day)
     }
 
     /// Passes an event to `handle` from any thread.

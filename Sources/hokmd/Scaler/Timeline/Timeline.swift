@@ -62,7 +62,12 @@ package struct Timeline: Sendable {
     }
 
     mutating func expire(at now: Moment) {
-        events = events.filter { now - $0.value.at <= Self.keptFor }
+        // Of the 35 days, the first and today are incomplete.
+        let days = events.values.map(\.at.day)
+        guard let last = Retention.lastExpired(of: days, today: now.day, keeping: 34) else {
+            return
+        }
+        events = events.filter { $0.value.at.day > last || now - $0.value.at <= Self.keptFor }
         unfinished = unfinished.filter { events[$0] != nil }
     }
 

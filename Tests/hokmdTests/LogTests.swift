@@ -54,6 +54,30 @@ import Testing
         #expect(LogLine.timestamp(nanoseconds) == expected)
     }
 
+    @Test(arguments: [0, O_NONBLOCK])
+    func `lines that the reader does not take are dropped and counted`(flags: CInt) throws {
+        var ends: [CInt] = [0, 0]
+        try #require(pipe(&ends) == 0)
+        defer { for end in ends { close(end) } }
+        _ = fcntl(ends[1], F_SETFL, flags)
+        let writer = LogWriter(descriptor: ends[1]) { Array("\($0)!".utf8) }
+        for _ in 0..<200 { writer.write(Array(repeating: 10, count: 10_000)) }
+        let dropped = writer.droppedCount
+        try #require((50..<100).contains(dropped))
+        var (text, buffer) = ([UInt8](), [UInt8](repeating: 0, count: 1 << 16))
+        func read(through last: Unicode.Scalar) {
+            while text.last != UInt8(ascii: last) {
+                let count = Glibc.read(ends[0], &buffer, buffer.count)
+                text += buffer.prefix(count)
+            }
+        }
+        read(through: "!")
+        writer.write(Array("next.".utf8))
+        read(through: ".")
+        let rest = text.dropFirst((200 - dropped) * 10_000)
+        #expect(String(decoding: rest, as: UTF8.self) == "\(dropped)!next.")
+    }
+
     @Test func `a changed level holds for loggers that exist already`() throws {
         var ends: [CInt] = [0, 0]
         try #require(pipe(&ends) == 0)
@@ -65,6 +89,7 @@ import Testing
         logger.debug("shown")
         output.level = .error
         logger.warning("hidden")
+        output.writer.flush()
         close(ends[1])
         var buffer = [UInt8](repeating: 0, count: 4096)
         let count = read(ends[0], &buffer, buffer.count)

@@ -22,6 +22,7 @@ struct Daemon: Sendable {
         _ = MachineMetrics.ownIO
         let isHidden = CoreDumps.forbid()
         let output = LogOutput(format: settings.logFormat, level: settings.logLevel)
+        LogWriter.standard.withLock { $0 = output.writer }
         let log = output.logger(label: "hokmd")
         log.info(
             "starting",
@@ -64,6 +65,7 @@ struct Daemon: Sendable {
         let gossip = try await startGossip(keyring, inheriting: inheritance?.gossip, log: log)
         let node = LocalNode(name: settings.nodeName)
         node.loops.add(gossip.eventLoop)
+        node.metrics.collect { output.families }
         FirstProcess.reapOrphans(on: gossip.eventLoop)
         gossip.subscribe { node.isKeyFileStale = $0.snapshot.isKeyFileStale }
         let supervisor = manager.map {

@@ -4,6 +4,7 @@ import Gateway
 import Glibc
 import Gossip
 import NIOCore
+import Synchronization
 
 /// The error of a command: one line for people, and an exit code from `sysexits.h` for programs.
 struct Failure: Error, Equatable {
@@ -76,6 +77,8 @@ extension Failure {
     static func printError(_ reason: String) {
         let line = reason.split(whereSeparator: \.isNewline).joined(separator: "; ")
         let bytes = Array("hokmd: \(line)\n".utf8)
+        // A node's log may be blocked, and the process must end nevertheless.
+        if let writer = LogWriter.standard.withLock({ $0 }) { return writer.write(bytes) }
         write(STDERR_FILENO, bytes, bytes.count)
     }
 }

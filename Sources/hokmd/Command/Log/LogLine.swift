@@ -19,6 +19,8 @@ struct LogLine {
         fields = metadata.map { ($0.key, "\($0.value)") }.sorted { $0.key < $1.key }
     }
 
+    func bytes(in format: LogFormat) -> [UInt8] { format == .json ? json : logfmt }
+
     /// `2026-11-24T08:30:00.250Z info listening players=127.0.0.1:43121`, with a line feed.
     var logfmt: [UInt8] {
         var line = Array("\(Self.timestamp(time)) \(level) ".utf8)

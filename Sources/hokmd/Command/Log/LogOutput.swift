@@ -1,3 +1,4 @@
+import Admin
 import Glibc
 import Logging
 import Synchronization
@@ -5,15 +6,18 @@ import Synchronization
 /// Writes the log lines of the whole process to one descriptor, from a minimum level on. The
 /// loggers of all threads share it.
 final class LogOutput: Sendable {
-    private let descriptor: CInt
+    let writer: LogWriter
     private let format: LogFormat
     private let rank: Atomic<Int>
-    /// Held while a line is written: the kernel may accept only a part of it at a time.
-    private let writing = Mutex(())
 
     /// Writes to `descriptor`, which the caller must close.
     init(descriptor: CInt = STDERR_FILENO, format: LogFormat, level: LogLevel) {
-        self.descriptor = descriptor
+        writer = LogWriter(descriptor: descriptor) { count in
+            LogLine(
+                time: SystemClock.nanoseconds, level: .warning, event: "log lines dropped",
+                metadata: ["count": "\(count)"]
+            ).bytes(in: format)
+        }
         self.format = format
         rank = Atomic(level.rank)
     }
@@ -23,19 +27,15 @@ final class LogOutput: Sendable {
         set { rank.store(newValue.rank, ordering: .relaxed) }
     }
 
-    func write(_ line: LogLine) {
-        let bytes = format == .json ? line.json : line.logfmt
-        writing.withLock { _ in
-            var rest = bytes[...]
-            while !rest.isEmpty {
-                let written = rest.withUnsafeBytes {
-                    Glibc.write(descriptor, $0.baseAddress, $0.count)
-                }
-                // The reader is gone or the disk is full. There is no other place to report that.
-                guard written > 0 || errno == EINTR else { return }
-                rest = rest.dropFirst(max(0, written))
-            }
-        }
+    func write(_ line: LogLine) { writer.write(line.bytes(in: format)) }
+
+    var families: [MetricFamily] {
+        [
+            MetricFamily(
+                "hokmd_log_dropped_total", .counter,
+                "Lines of the log that were dropped, because its reader or its disk did not take them.",
+                Double(writer.droppedCount))
+        ]
     }
 
     /// A logger that writes to this output.
@@ -69,15 +69,10 @@ final class LogOutput: Sendable {
             if let error = event.error { fields["error"] = "\(error)" }
             output.write(
                 LogLine(
-                    time: LogOutput.now, level: event.level, event: event.message.description,
+                    time: SystemClock.nanoseconds, level: event.level,
+                    event: event.message.description,
                     metadata: fields))
         }
-    }
-
-    private static var now: Int64 {
-        var time = timespec()
-        clock_gettime(CLOCK_REALTIME, &time)
-        return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
     }
 }
 

@@ -38,8 +38,7 @@ struct Signals: Sendable {
                 reload()
             } else if stopping {
                 log.warning("stopped at once", metadata: ["signal": "\(signal)"])
-                // `_exit` instead of `exit`, so that no lock or exit handler can delay the end.
-                _exit(128 + (signal == .sigint ? SIGINT : SIGTERM))
+                ProcessExit.now(code: 128 + (signal == .sigint ? SIGINT : SIGTERM))
             } else {
                 stopping = true
                 log.info("stopping", metadata: ["signal": "\(signal)"])

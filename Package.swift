@@ -182,7 +182,7 @@ let tests: [Target] = [
     .tests("RoomsTests", ["Rooms"]),
     .tests("GatewayTests", ["Gateway", "NIOEmbedded"]),
     .tests("ScalerTests", ["Scaler"]),
-    .tests("AdminTests", ["Admin", "hokmd"]),
+    .tests("AdminTests", ["Admin", "hokmd", "NIOEmbedded"]),
     .tests("RefereeTests", ["Core", "Referee", "PlayerProtocol"]),
     .tests("LoadTests", ["Load"]),
     .tests("hokmdTests", ["hokmd"]),

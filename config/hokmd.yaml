@@ -80,6 +80,7 @@ admin: 127.0.0.1:7801
 
 # The file that records operators' actions. Each entry is chained to the previous one with the key
 # in `FILE.key`; `hokmd audit verify` checks it. While it cannot be written, actions are refused.
+# Launched servers write to their scaler's.
 # --audit-log FILE, HOKMD_AUDIT_LOG
 # audit-log: FILE
 

@@ -4,14 +4,18 @@ import Gossip
 package enum AdminLimits {
     /// Simultaneous connections: a hundred browsers with up to six each, and scrapers and commands.
     package static let connectionsMax = 768
-    /// Bytes of a request's header fields. A browser with many cookies sends a few thousand.
-    package static let headBytesMax = 16 << 10
+    /// Bytes of a request's header fields. A browser also sends the cookies of the parent domain.
+    package static let headBytesMax = 32 << 10
     /// Bytes of a request's body. The longest is a key or an announcement, with JSON escapes.
     package static let bodyBytesMax = 16 << 10
     /// How long a request may take to answer. After that, the server responds with 504.
     package static let answerTimeMax = Duration.seconds(30)
-    /// How long a connection may be idle or a request may take to arrive. Scrapers send a request
-    /// every 15 to 60 seconds.
+    /// How long a request may take to arrive, from its first byte or from the start of a new
+    /// connection. It includes the TLS handshake.
+    package static let requestTimeMax = Duration.seconds(10)
+    /// How long a client may take to read a response: the largest at about 500 kbit/s.
+    static let sendTimeMax = Duration.seconds(30)
+    /// How long a connection may be idle. Scrapers send a request every 15 to 60 seconds.
     package static let idleTimeMax = Duration.seconds(75)
     /// Rooms in one response: 2 MB at 200 bytes each.
     package static let roomsMax = 10_000

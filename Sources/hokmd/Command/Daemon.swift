@@ -54,6 +54,11 @@ struct Daemon: Sendable {
                 "variable not used",
                 metadata: ["name": "\(name)", "reason": "the configuration file takes precedence"])
         }
+        if settings.isAdminLocked {
+            log.warning(
+                "admin port locked",
+                metadata: ["reason": "the scaler's admin-token-file is not on this machine"])
+        }
         if !isHidden { log.warning("core dumps", metadata: ["reason": "the kernel allows them"]) }
         let connectionsMax = raiseDescriptors(log)
         let keyring = try KeyFile.keyring(of: settings)

@@ -4,19 +4,23 @@ internal import Synchronization
 
 /// The node's audit log. A thread of its own writes the entries one after the other, so that no
 /// event loop waits for the disk.
-package final class AuditLog: Sendable {
+package final class AuditLog: AuditSink {
     /// Bytes after which the log continues in a new file: about 50,000 entries.
     package static let fileBytesMax = 16 << 20
 
     /// The default number of older files to keep: 1 GiB.
     package static let filesMax = 64
 
-    private struct State {
-        var writer: AuditWriter<AuditDisk>
+    private struct Status {
+        var head: AuditHead
+        var lostCount: UInt64 = 0
         var fault: AuditFault?
     }
 
-    private let state: Mutex<State>
+    /// Locked while the disk is waited for, so only `thread` may use it.
+    private let writer: Mutex<AuditWriter<AuditDisk>>
+    /// What event loops read.
+    private let status: Mutex<Status>
     private let thread = NIOThreadPool(numberOfThreads: 1)
     private let log: Logger
 
@@ -34,7 +38,8 @@ package final class AuditLog: Sendable {
         let writer = AuditWriter(
             disk, contents: disk.contents, head: disk.head, bytesMax: fileBytesMax,
             filesMax: filesMax, node: node, key: key)
-        state = Mutex(State(writer: writer))
+        status = Mutex(Status(head: writer.head))
+        self.writer = Mutex(writer)
         self.log = log
         thread.start()
     }
@@ -59,7 +64,7 @@ package final class AuditLog: Sendable {
     /// lost. To be called once a second, and after SIGHUP.
     package func reopenIfNeeded() {
         thread.submit { outcome in
-            guard outcome == .active, self.state.withLock({ $0.writer.isBehind }) else { return }
+            guard outcome == .active, self.writer.withLock({ $0.isBehind }) else { return }
             try? self.append(nil, syncs: true)
         }
     }
@@ -68,22 +73,20 @@ package final class AuditLog: Sendable {
     package var isWritable: Bool { fault == nil }
 
     /// Why the last entry could not be written; nil if it was written.
-    package var fault: String? { state.withLock { $0.fault?.reason } }
+    package var fault: String? { status.withLock { $0.fault?.reason } }
 
     /// Stops the thread after it has written all pending events. Nothing can be recorded
     /// afterwards.
     package func close() async {
         try? await thread.runIfActive {
-            self.state.withLock { $0.writer.storage.closeFiles() }
+            self.writer.withLock { $0.storage.closeFiles() }
         }
         try? await thread.shutdownGracefully()
     }
 
     /// The log's metrics: whether it is writable, and how many entries exist and were lost.
     package func families() -> [MetricFamily] {
-        let (isWritable, head, lost) = state.withLock {
-            ($0.writer.isWritable, $0.writer.head, $0.writer.lostCount)
-        }
+        let (isWritable, head, lost) = status.withLock { ($0.fault == nil, $0.head, $0.lostCount) }
         return [
             MetricFamily(
                 "hokmd_audit_writable", .gauge,
@@ -100,18 +103,16 @@ package final class AuditLog: Sendable {
 
     private func append(_ event: AuditEvent?, syncs: Bool) throws(AuditFault) {
         let time = RFC3339.text(nanoseconds: SystemClock.nanoseconds)
-        let (fault, wasAlarmed, head) = state.withLock { state -> (AuditFault?, Bool, AuditHead) in
-            let wasAlarmed = state.fault != nil
+        let wasAlarmed = !isWritable
+        let new = writer.withLock { writer -> Status in
+            var fault: AuditFault?
             do throws(AuditFault) {
-                try state.writer.append(event, time: time, syncs: syncs)
-                state.fault = nil
-                return (nil, wasAlarmed, state.writer.head)
-            } catch {
-                state.fault = error
-                return (error, wasAlarmed, state.writer.head)
-            }
+                try writer.append(event, time: time, syncs: syncs)
+            } catch { fault = error }
+            return Status(head: writer.head, lostCount: writer.lostCount, fault: fault)
         }
-        if let fault {
+        status.withLock { $0 = new }
+        if let fault = new.fault {
             if !wasAlarmed { log.error("audit log not writable", metadata: ["reason": "\(fault)"]) }
             throw fault
         }
@@ -119,7 +120,7 @@ package final class AuditLog: Sendable {
         // If the journal is sent to another machine, this line allows a check that the audit log is
         // complete.
         if let event, syncs {
-            log.info("audit", metadata: ["event": "\(event.name)", "head": "\(head.text)"])
+            log.info("audit", metadata: ["event": "\(event.name)", "head": "\(new.head.text)"])
         }
     }
 }

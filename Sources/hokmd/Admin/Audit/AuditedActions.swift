@@ -5,12 +5,12 @@ internal import Synchronization
 /// the outcome. An action that can't be recorded is refused.
 final class AuditedActions: Sendable {
     /// Nil if the node has no audit log. Actions are then only in the daemon's log.
-    private let audit: AuditLog?
+    private let audit: (any AuditSink)?
     private let log: Logger
     private let throttle = RefusalThrottle()
     private let logins = Mutex(LoginThrottle())
 
-    init(audit: AuditLog?, log: Logger) {
+    init(audit: (any AuditSink)?, log: Logger) {
         self.audit = audit
         self.log = log
     }
@@ -41,7 +41,7 @@ final class AuditedActions: Sendable {
 
     /// Records a request that the admin port refused.
     func refused(_ status: Int, path: String, of requester: Requester) {
-        guard let suppressed = throttle.next(at: SystemClock.nanoseconds) else { return }
+        guard let suppressed = throttle.next(at: .now) else { return }
         var fields = [(key: "status", value: "\(status)"), ("path", String(path.prefix(100)))]
         fields += requester.fields
         fields.append(("suppressed", "\(suppressed)"))
@@ -70,18 +70,18 @@ final class AuditedActions: Sendable {
 /// them.
 private final class RefusalThrottle: Sendable {
     private struct State {
-        var last = Int64.min
+        var last: ContinuousClock.Instant?
         var suppressed = 0
     }
 
-    private static let interval: Int64 = 1_000_000_000
+    private static let interval = Duration.seconds(1)
     private let state = Mutex(State())
 
     /// How many refusals were skipped since the last recorded one; nil if this one is to be skipped
     /// too.
-    func next(at time: Int64) -> Int? {
+    func next(at time: ContinuousClock.Instant) -> Int? {
         state.withLock { state in
-            guard state.last == .min || time - state.last >= Self.interval else {
+            guard state.last.map({ time - $0 >= Self.interval }) ?? true else {
                 state.suppressed += 1
                 return nil
             }

@@ -11,6 +11,14 @@ package struct AdminConfiguration: Sendable {
     package var secure: Secure?
     /// A socket that listens on the address already. The server closes it.
     package var descriptor: CInt?
+    /// Whether the port answers health checks only, because it lacks the tokens that it requires.
+    package var isLocked = false
+    /// Records actions if this node has no audit log of its own.
+    package var remoteAudit: (any AuditSink)?
+    /// Returns why this process needs a restart; nil if it works. It MUST NOT block.
+    package var unhealthyReason: @Sendable () -> String? = { nil }
+    var connectionsMax = AdminLimits.connectionsMax
+    var requestTimeMax = AdminLimits.requestTimeMax
 
     package typealias Secure = @Sendable (any Channel) throws -> [any ChannelHandler]
 

@@ -12,6 +12,8 @@ struct AdminGuard: Sendable {
     var host: String
     /// Empty if the port requires no token.
     var tokens: [AdminToken]
+    /// See `AdminConfiguration.isLocked`.
+    var isLocked = false
 
     enum Verdict {
         /// The operator is nil if the request needed no token.
@@ -23,6 +25,12 @@ struct AdminGuard: Sendable {
     func verdict(on request: AdminRequest) -> Verdict {
         // Health probes send any `Host` or none, and the response reveals only the node's health.
         guard !request.isHealthCheck else { return .allowed(nil) }
+        guard !isLocked else {
+            let reason =
+                "the scaler of this server requires a token, but its admin-token-file is not on "
+                + "this machine: give the server one, or ask another node"
+            return .refused(AdminResponse(403, error: "forbidden", reason: reason))
+        }
         if let refusal = refusal(ofOrigin: request) { return .refused(refusal) }
         // The dashboard's page contains no data.
         guard !tokens.isEmpty, request.path != "/" else { return .allowed(nil) }

@@ -10,7 +10,11 @@ final class AdminHandler: ChannelInboundHandler {
     private let responder: AdminResponder
     /// The client's IP address.
     private let peer: String
+    private let deadline: AdminDeadline
+    private let connections: AdminConnections
     private var state = State.awaitingHead
+    /// Set while a response is being written.
+    private var sending: EventLoopFuture<Void>?
     private var isFirst = true
     /// The client has closed its sending direction, but may still wait for a response.
     private var isInputClosed = false
@@ -25,7 +29,12 @@ final class AdminHandler: ChannelInboundHandler {
         case draining
     }
 
-    init(responder: AdminResponder, peer: String) {
+    init(
+        responder: AdminResponder, peer: String, deadline: AdminDeadline,
+        connections: AdminConnections
+    ) {
+        self.deadline = deadline
+        self.connections = connections
         self.peer = peer
         self.responder = responder
     }
@@ -44,7 +53,15 @@ final class AdminHandler: ChannelInboundHandler {
             }
         case (.end, .collecting(let head, let body)):
             state = .answering(head)
-            answer(AdminRequest(head, body: body), head: head, context: context)
+            if head.offersUpgrade { deadline.discardsInput = true }
+            let request = AdminRequest(head, body: body)
+            guard let sending else { return answer(request, head: head, context: context) }
+            // Responses must not pile up for a client that sends requests and does not read.
+            sending.assumeIsolated().whenSuccess {
+                context.eventLoop.assumeIsolated().execute {
+                    self.answer(request, head: head, context: context)
+                }
+            }
         default:
             break
         }
@@ -74,7 +91,10 @@ final class AdminHandler: ChannelInboundHandler {
     private func answer(
         _ request: AdminRequest, head: HTTPRequestHead, context: ChannelHandlerContext
     ) {
-        let reply = responder.reply(to: request, from: peer, isFirst: isFirst)
+        deadline.enter(.answering)
+        let reply = responder.reply(to: request, from: peer, isFirst: isFirst) {
+            connections.recordAccess(of: context.channel)
+        }
         isFirst = false
         switch reply {
         case .ready(let response): finish(response, closes: !head.isKeepAlive, context: context)
@@ -104,7 +124,7 @@ final class AdminHandler: ChannelInboundHandler {
         _ response: AdminResponse, closes: Bool, context: ChannelHandlerContext
     ) {
         guard case .answering(let head) = state else { return }
-        let closes = closes || isInputClosed
+        let closes = closes || isInputClosed || head.offersUpgrade
         state = closes ? .finishing : .awaitingHead
         write(response, to: head, closes: closes, context: context)
     }
@@ -133,9 +153,24 @@ final class AdminHandler: ChannelInboundHandler {
             context.write(
                 wrapOutboundOut(.body(.byteBuffer(ByteBuffer(bytes: response.body)))), promise: nil)
         }
-        let written = context.writeAndFlush(wrapOutboundOut(.end(nil)))
-        guard closes else { return }
-        written.assumeIsolated().whenComplete { _ in self.drain(context) }
+        deadline.enter(.sending)
+        let written = context.eventLoop.makePromise(of: Void.self)
+        sending = written.futureResult
+        written.futureResult.assumeIsolated().whenComplete { result in
+            self.sending = nil
+            guard case .success = result else { return context.close(promise: nil) }
+            if closes { self.drain(context) } else { self.awaitRequest() }
+        }
+        // The pipelining handler may deliver the next request within this call.
+        context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: written)
+    }
+
+    private func awaitRequest() {
+        switch state {
+        case .awaitingHead: deadline.enter(.idle)
+        case .collecting: deadline.enter(.receiving)
+        case .answering, .finishing, .draining: break
+        }
     }
 
     /// Closes the sending direction, and the connection once the client has closed its own. Closing
@@ -143,20 +178,15 @@ final class AdminHandler: ChannelInboundHandler {
     /// response.
     private func drain(_ context: ChannelHandlerContext) {
         state = .draining
+        deadline.enter(.closing)
         context.close(mode: isInputClosed ? .all : .output, promise: nil)
     }
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-        switch (event, state) {
-        case (ChannelEvent.inputClosed, _):
-            inputClosed(context)
-        case (is IdleStateHandler.IdleStateEvent, .answering):
-            break
-        case (is IdleStateHandler.IdleStateEvent, _):
-            context.close(promise: nil)
-        default:
-            context.fireUserInboundEventTriggered(event)
+        guard case ChannelEvent.inputClosed = event else {
+            return context.fireUserInboundEventTriggered(event)
         }
+        inputClosed(context)
     }
 
     /// The client may still wait for the response to its request.
@@ -178,4 +208,10 @@ final class AdminHandler: ChannelInboundHandler {
         default: context.close(promise: nil)
         }
     }
+}
+
+extension HTTPRequestHead {
+    /// Whether the client offers another protocol, as Java's does with HTTP/2. The port declines
+    /// (RFC 9110 section 7.8). NIO's decoder reads no further request, so the connection must end.
+    fileprivate var offersUpgrade: Bool { method == .CONNECT || headers.contains(name: "upgrade") }
 }

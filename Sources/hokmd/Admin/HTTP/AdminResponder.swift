@@ -4,8 +4,7 @@ internal import Link
 /// Answers admin requests: checks access, finds the route, and gets the data from the source. It
 /// handles no sockets.
 struct AdminResponder: Sendable {
-    /// The host in the port's configuration.
-    var host: String
+    var configuration: AdminConfiguration
     /// Nil if the port requires no token.
     var tokens: CurrentTokens?
     var source: any AdminSource
@@ -15,9 +14,15 @@ struct AdminResponder: Sendable {
     var actions: AuditedActions
     let cache = ResponseCache()
 
-    /// - Parameter isFirst: whether this is the connection's first request.
-    func reply(to request: AdminRequest, from peer: String, isFirst: Bool) -> AdminReply {
-        let accessGuard = AdminGuard(host: host, tokens: tokens?.tokens(at: .now) ?? [])
+    /// - Parameters:
+    ///   - isFirst: whether this is the connection's first request.
+    ///   - onAccess: called if the request has access to more than what is open to every client.
+    func reply(
+        to request: AdminRequest, from peer: String, isFirst: Bool, onAccess: () -> Void
+    ) -> AdminReply {
+        let accessGuard = AdminGuard(
+            host: configuration.host, tokens: tokens?.tokens(at: .now) ?? [],
+            isLocked: configuration.isLocked)
         switch accessGuard.verdict(on: request) {
         case .refused(let response, let owner):
             let requester = Requester(address: peer, name: owner?.name)
@@ -25,6 +30,13 @@ struct AdminResponder: Sendable {
             return .ready(response)
         case .allowed(let owner):
             let requester = Requester(address: peer, name: owner?.name)
+            if request.isHealthCheck {
+                if let reason = configuration.unhealthyReason() {
+                    return .ready(AdminResponse(503, text: reason))
+                }
+            } else if request.path != "/" {
+                onAccess()
+            }
             if owner != nil { actions.loggedIn(requester) }
             do throws(AdminRequestError) {
                 let route = try AdminRoute(request)

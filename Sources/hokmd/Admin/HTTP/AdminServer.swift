@@ -4,7 +4,6 @@ package import Logging
 package import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
-internal import Synchronization
 
 /// The admin port: an HTTP/1.1 server on event loops that process no players' messages.
 package final class AdminServer: Sendable {
@@ -41,21 +40,18 @@ package final class AdminServer: Sendable {
         }
         let tokens = try protection(configuration, wanted)
         let responder = AdminResponder(
-            host: configuration.host,
+            configuration: configuration,
             tokens: configuration.tokenFile.map { CurrentTokens(tokens, path: $0, log: log) },
             source: source, cluster: cluster,
             metrics: { await metrics.exposition() },
-            actions: AuditedActions(audit: audit, log: log))
-        let connections = AdminConnections()
+            actions: AuditedActions(audit: audit ?? configuration.remoteAudit, log: log))
+        let connections = AdminConnections(limit: configuration.connectionsMax)
         let bootstrap = ServerBootstrap(group: group)
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
             .childChannelOption(.allowRemoteHalfClosure, value: true)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
-                    guard connections.begin(channel) else {
-                        return channel.close(promise: nil)
-                    }
-                    try configure(channel, configuration, responder)
+                    try configure(channel, configuration, responder, connections)
                 }
             }
         do {
@@ -101,12 +97,15 @@ package final class AdminServer: Sendable {
     }
 
     private static func configure(
-        _ channel: any Channel, _ configuration: AdminConfiguration, _ responder: AdminResponder
+        _ channel: any Channel, _ configuration: AdminConfiguration, _ responder: AdminResponder,
+        _ connections: AdminConnections
     ) throws {
+        let peer = channel.remoteAddress?.ipAddress ?? "?"
+        connections.add(channel, from: peer)
         let pipeline = channel.pipeline.syncOperations
+        let deadline = AdminDeadline(requestTimeMax: configuration.requestTimeMax)
+        try pipeline.addHandler(deadline)
         if let secure = configuration.secure { try pipeline.addHandlers(secure(channel)) }
-        try pipeline.addHandler(
-            IdleStateHandler(readTimeout: TimeAmount(AdminLimits.idleTimeMax)))
         var limits = NIOHTTPDecoderLimitConfiguration()
         limits.maxHeaderFieldSize = AdminLimits.headBytesMax
         limits.maxHeaderListSize = AdminLimits.headBytesMax
@@ -115,44 +114,14 @@ package final class AdminServer: Sendable {
             withDecoderLimitConfiguration: limits)
         let encoder = try pipeline.handler(type: HTTPResponseEncoder.self)
         try pipeline.addHandler(DateHandler(), position: .after(encoder))
-        let peer = channel.remoteAddress?.ipAddress ?? "?"
-        try pipeline.addHandler(AdminHandler(responder: responder, peer: peer))
+        try pipeline.addHandler(
+            AdminHandler(
+                responder: responder, peer: peer, deadline: deadline, connections: connections))
     }
 
     private static func text(_ address: SocketAddress) -> String {
         let host = address.ipAddress ?? "?"
         let port = address.port ?? 0
         return host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
-    }
-}
-
-/// The open connections: limits their number, and closes them when the server stops.
-private final class AdminConnections: Sendable {
-    private let channels = Mutex<[ObjectIdentifier: any Channel]>([:])
-
-    /// Registers a connection. Returns false if there are too many.
-    func begin(_ channel: any Channel) -> Bool {
-        let id = ObjectIdentifier(channel)
-        let fits = channels.withLock { channels in
-            guard channels.count < AdminLimits.connectionsMax else { return false }
-            channels[id] = channel
-            return true
-        }
-        if fits {
-            channel.closeFuture.whenComplete { _ in
-                _ = self.channels.withLock { $0.removeValue(forKey: id) }
-            }
-        }
-        return fits
-    }
-
-    func closeAll(at deadline: NIODeadline) async {
-        for channel in channels.withLock({ Array($0.values) }) {
-            let timer = channel.eventLoop.scheduleTask(deadline: deadline) {
-                channel.close(promise: nil)
-            }
-            try? await channel.closeFuture.get()
-            timer.cancel()
-        }
     }
 }

@@ -30,7 +30,7 @@ extension NodeQuery.Topic {
         case .events: ["range", "kind"]
         case .scaling: ["changes", "before", "limit"]
         case .costs: ["days"]
-        case .policies, .switchPolicy, .rollout, .changeRollout: []
+        case .policies, .switchPolicy, .rollout, .changeRollout, .audit: []
         }
     }
 }

@@ -111,6 +111,9 @@ actor AdminService: Service {
             host: settings.admin.host, port: settings.admin.port,
             tokenFile: settings.adminTokenFile?.text, secure: tls?.secure)
         configuration.descriptor = descriptor
+        configuration.isLocked = settings.isAdminLocked
+        configuration.unhealthyReason = { [node] in node.loops.hangReason }
+        if settings.auditsAtScaler { configuration.remoteAudit = ScalerAudit(queries: queries) }
         let server = try await AdminServer.start(
             configuration,
             group: group, source: source, cluster: cluster, metrics: node.metrics, audit: audit,

@@ -54,13 +54,15 @@ struct PlayersRuntime {
             let words = try settings.wordFilterPath.map {
                 try WordFilterFile(path: $0, moderation: moderation, log: log)
             }
+            var routes = Routes(
+                files: WebFile.client, origins: settings.originPolicy, echo: settings.echo,
+                notReadyReason: { gossip.snapshot.notReadyReason })
+            routes.unhealthyReason = { node.loops.hangReason }
             let listener = try await PlayerListener.start(
                 host: players.host, port: players.port, inherited: inheritance?.listeners,
                 group: group,
                 limits: settings.gatewayLimits,
-                routes: Routes(
-                    files: WebFile.client, origins: settings.originPolicy, echo: settings.echo,
-                    notReadyReason: { gossip.snapshot.notReadyReason }),
+                routes: routes,
                 timeScale: gossip.timeScale, secure: tls?.secure, log: log
             ) { loop in
                 let number = numbers.next()

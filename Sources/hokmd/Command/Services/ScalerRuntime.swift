@@ -74,13 +74,17 @@ final class ScalerRuntime: Service {
         var scaling = try ProvisionerPlan(policy.provisioner).scalerSettings
         scaling.isDryRun = settings.dryRun
         scaling.launchedShare = Double(settings.capacity) * Double(NodeReport.Load.usualWeight)
+        var options = ScalerOptions(
+            policy: policy, policyFile: settings.policy?.text, policySignature: signature,
+            settings: scaling, stateFolder: settings.stateDirectory?.text,
+            identity: settings.linkIdentity(.scaler, of: gossip), keyring: keyring,
+            hasRooms: settings.mode.hasRooms, ports: ports)
+        options.inherited = settings.inheritedText
+        if policy.provisioner.type == .systemd { writeInheritedOptions() }
+        let loop = SocketLoop()
         let service = try await ScalerService.start(
-            ScalerOptions(
-                policy: policy, policyFile: settings.policy?.text, policySignature: signature,
-                settings: scaling, stateFolder: settings.stateDirectory?.text,
-                identity: settings.linkIdentity(.scaler, of: gossip), keyring: keyring,
-                hasRooms: settings.mode.hasRooms, ports: ports),
-            gossip: gossip, reports: node.reports, loop: SocketLoop(), disk: disk, log: log)
+            options, gossip: gossip, reports: node.reports, loop: loop, disk: disk, log: log)
+        node.loops.add(loop)
         running.withLock { $0 = service }
         node.scaler = service
         log.info(
@@ -91,6 +95,16 @@ final class ScalerRuntime: Service {
             ])
         try? await gracefulShutdown()
         await service.stop()
+    }
+
+    /// `systemctl start` passes no variables, so the servers' unit names this file instead.
+    private func writeInheritedOptions() {
+        guard let folder = getenv("XDG_RUNTIME_DIR").map({ String(cString: $0) }) else { return }
+        do {
+            try TextFile.write(settings.inheritedText, to: "\(folder)/hokmd-inherited")
+        } catch {
+            log.warning("servers inherit no options", metadata: ["reason": "\(error)"])
+        }
     }
 
     /// Reads the policy file again.

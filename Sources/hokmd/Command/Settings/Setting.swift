@@ -11,6 +11,17 @@ struct Setting: Sendable {
         case list
     }
 
+    /// Whether a server that the scaler launches gets the scaler's value of the option.
+    enum Inheritance: String, Sendable {
+        case never = "no"
+        /// With every provisioner, unless the server has a value of its own.
+        case always = "yes"
+        /// Only with the provisioner `process`: the value is a file or a place of this machine.
+        case onThisMachine = "with `process`"
+        /// The provisioner gives the server a value of its own.
+        case assigned = "set by the provisioner"
+    }
+
     /// The key in the file, such as `log-level`. The flag is the same with `--` before it.
     let name: String
     let arity: Arity
@@ -24,6 +35,7 @@ struct Setting: Sendable {
     let help: String
     /// Whether the configuration file may contain the option.
     let inFile: Bool
+    let inherited: Inheritance
     /// Returns the current values as a user would write them.
     let texts: @Sendable (Settings) -> [String]
     /// Parses the values and replaces the current ones.
@@ -52,12 +64,14 @@ struct Setting: Sendable {
 extension Setting {
     /// An option that always has a value.
     init<Value: SettingValue>(
-        _ name: String, _ path: any WritableKeyPath<Settings, Value> & Sendable, _ help: String
+        _ name: String, _ path: any WritableKeyPath<Settings, Value> & Sendable,
+        inherited: Inheritance, _ help: String
     ) {
         self.init(
             name: name, arity: Value.self == Bool.self ? .boolean : .one,
             placeholder: Value.placeholder, defaultText: Settings()[keyPath: path].text,
-            absent: nil, help: help, inFile: true, texts: { [$0[keyPath: path].text] }
+            absent: nil, help: help, inFile: true, inherited: inherited,
+            texts: { [$0[keyPath: path].text] }
         ) { settings, values throws(InvalidValue) in
             settings[keyPath: path] = try Value(text: try Setting.single(values))
         }
@@ -66,13 +80,13 @@ extension Setting {
     /// An option whose value must be in a range.
     init<Value: SettingValue & Comparable>(
         _ name: String, _ path: any WritableKeyPath<Settings, Value> & Sendable,
-        in range: ClosedRange<Value>, _ help: String
+        in range: ClosedRange<Value>, inherited: Inheritance, _ help: String
     ) {
         let bounds = "From \(range.lowerBound.text) to \(range.upperBound.text)"
         self.init(
             name: name, arity: .one, placeholder: Value.placeholder,
             defaultText: Settings()[keyPath: path].text, absent: nil,
-            help: "\(help) \(bounds).", inFile: true,
+            help: "\(help) \(bounds).", inFile: true, inherited: inherited,
             texts: { [$0[keyPath: path].text] }
         ) { settings, values throws(InvalidValue) in
             let text = try Setting.single(values)
@@ -89,11 +103,11 @@ extension Setting {
     init<Value: SettingValue>(
         _ name: String, optional path: any WritableKeyPath<Settings, Value?> & Sendable,
         absent: String,
-        inFile: Bool = true, _ help: String
+        inFile: Bool = true, inherited: Inheritance, _ help: String
     ) {
         self.init(
             name: name, arity: .one, placeholder: Value.placeholder, defaultText: nil,
-            absent: absent, help: help, inFile: inFile,
+            absent: absent, help: help, inFile: inFile, inherited: inherited,
             texts: { $0[keyPath: path].map { [$0.text] } ?? [] }
         ) { settings, values throws(InvalidValue) in
             settings[keyPath: path] = try Value(text: try Setting.single(values))
@@ -103,12 +117,12 @@ extension Setting {
     /// An option with any number of values; `absent` describes what happens without one.
     init<Value: SettingValue>(
         _ name: String, list path: any WritableKeyPath<Settings, [Value]> & Sendable,
-        absent: String,
+        absent: String, inherited: Inheritance,
         _ help: String
     ) {
         self.init(
             name: name, arity: .list, placeholder: Value.placeholder, defaultText: nil,
-            absent: absent, help: help, inFile: true,
+            absent: absent, help: help, inFile: true, inherited: inherited,
             texts: { $0[keyPath: path].map(\.text) }
         ) { settings, values throws(InvalidValue) in
             var list: [Value] = []

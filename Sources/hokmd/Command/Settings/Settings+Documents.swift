@@ -38,6 +38,9 @@ extension Settings {
             with a warning in the log. The variables still count where the file has only the default, and where
             `HOKMD_ADMIN` has port 0 or all addresses (`0.0.0.0`, `[::]`).
 
+            The column *inherited* states whether [launched servers](provisioners.md#what-servers-inherit) get the
+            scaler's value.
+
             A time is written with its unit: `250us`, `500ms`, `1.5s`, `10m`, `2h`, `7d`; only `0`
             needs none. `true` may also be `yes`, `on` or `1`, and `false` the opposite, in any case. A list is
             text with commas (`a:1, b:2`), a repeated flag, or a YAML list. IPv6 addresses need no quotation
@@ -51,7 +54,8 @@ extension Settings {
         for setting in table {
             text +=
                 "\n## `\(setting.name)`\n\n\(wrapped(setting.help, width: 100).joined(separator: "\n"))\n\n"
-            text += "| flag | variable | in the file | default |\n|---|---|---|---|\n"
+            text +=
+                "| flag | variable | in the file | default | inherited |\n|---|---|---|---|---|\n"
             let placeholder = setting.placeholder.split(separator: "|").joined(separator: "\\|")
             let key =
                 switch (setting.inFile, setting.arity) {
@@ -61,7 +65,8 @@ extension Settings {
                 }
             let flag = setting.arity == .boolean ? setting.flag : "\(setting.flag) \(placeholder)"
             let value = setting.defaultText.map { "`\($0)`" } ?? setting.absent ?? ""
-            text += "| `\(flag)` | `\(setting.variable)` | \(key) | \(value) |\n"
+            text += "| `\(flag)` | `\(setting.variable)` | \(key) | \(value) "
+            text += "| \(setting.inherited.rawValue) |\n"
         }
         return text + """
 

@@ -36,21 +36,16 @@ extension Settings {
         func free(_ address: HostPort) -> String {
             HostPort(host: listening(address).host, port: 0).text
         }
-        var flags: [(flag: String, value: String)] = [
-            ("--mode", Mode.server.text), ("--cluster", cluster.text), ("--gossip", free(gossip)),
-            ("--link", free(link)), ("--admin", "127.0.0.1:0"), ("--capacity", capacity.text),
-            ("--replicas", replicas.text),
-            ("--bots", botStrength.text), ("--bot-think", botThink.text),
-            ("--log-level", logLevel.text), ("--log-format", logFormat.text),
+        let assigned: [(name: String, text: String)] = [
+            ("mode", Mode.server.text), ("gossip", free(gossip)), ("link", free(link)),
+            ("admin", "127.0.0.1:0"),
         ]
-        if let keyFile { flags.append(("--key-file", keyFile.text)) }
-        if let zone { flags.append(("--zone", zone.text)) }
-        if let region {
-            flags += [("--region", region.text), ("--region-copies", regionCopies.text)]
-        }
-        if let advertise { flags.append(("--advertise", advertise.text)) }
-        let given = Set(more.map { $0.split(separator: "=").first.map(String.init) ?? $0 })
-        return flags.filter { !given.contains($0.flag) }.flatMap { [$0.flag, $0.value] } + more
+        let given = Set(more.map { $0.prefix { $0 != "=" } })
+        let own = (assigned + inheritedFlags).filter { !given.contains("--\($0.name)") }
+        return own.flatMap { name, text -> [String] in
+            let isBoolean = Self.table.contains { $0.name == name && $0.arity == .boolean }
+            return isBoolean ? ["--\(name)=\(text)"] : ["--\(name)", text]
+        } + more
     }
 
     /// Identifies the scaler that launched a server, so that a restarted scaler finds its own

@@ -2,7 +2,7 @@ import YAML
 
 extension Settings {
     /// Reads the settings from flags, variables and the configuration file. A flag takes precedence
-    /// over a variable, and a variable over the file.
+    /// over a variable, a variable over the file, and the file over what a scaler passes on.
     ///
     /// `variable` returns the value of an environment variable, and `read` the content of a file.
     init(
@@ -17,22 +17,23 @@ extension Settings {
         self.init()
         try apply(variable)
         try apply(flags)
-        guard let file = config?.text else {
-            try requireTest(variable)
-            try checkLocation()
-            return
-        }
-        let bytes = try read(file)
+        let file = config?.text
         self.init()
-        do {
-            try apply(YAMLNode.parse(bytes.span, file: file))
-        } catch {
-            throw .file(error)
+        if let file {
+            let bytes = try read(file)
+            do {
+                try apply(YAMLNode.parse(bytes.span, file: file))
+            } catch {
+                throw .file(error)
+            }
         }
         let ofFile = self
+        inherit(variable, read: read)
         try apply(variable)
         keepAdminPort(of: ofFile)
         try apply(flags)
+        if adminTokenFile != nil { isAdminLocked = false }
+        if auditLog != nil { auditsAtScaler = false }
         try requireTest(variable)
         try checkLocation()
     }

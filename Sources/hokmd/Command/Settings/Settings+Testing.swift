@@ -9,7 +9,7 @@ extension Settings {
 
     static let testTable: [Setting] = [
         Setting(
-            "time-scale", \.timeScale, in: TimeScale(0.01)...TimeScale(100),
+            "time-scale", \.timeScale, in: TimeScale(0.01)...TimeScale(100), inherited: .never,
             "Real seconds per second of this node's clock. Must be the same on all nodes.")
     ]
 

@@ -55,128 +55,136 @@ struct Settings: Sendable, Equatable {
     var timeScale = TimeScale.real
     /// Variables that are set but ignored, because the configuration file takes precedence.
     var unusedVariables: [String] = []
+    /// Whether this launched server requires its scaler's tokens, but can't read their file.
+    var isAdminLocked = false
+    /// Whether this launched server records operators' actions in its scaler's audit log.
+    var auditsAtScaler = false
 
     /// Every option, in the order of the documentation. To add an option, add a property with its
     /// default value above and a row here. The flag, the variable, the key in the file, `--help`,
-    /// `config/hokmd.yaml` and `docs/configuration.md` are all made from that row.
+    /// `config/hokmd.yaml`, `docs/configuration.md` and what launched servers inherit are all made
+    /// from that row.
     static let table: [Setting] = [
         Setting(
-            "mode", \.mode,
+            "mode", \.mode, inherited: .assigned,
             "The node's role: `server` hosts rooms, `balancer` keeps the players' connections, `scaler` adds and removes servers, and `all` does everything in one process."
         ),
         Setting(
-            "config", optional: \.config, absent: "no file", inFile: false,
+            "config", optional: \.config, absent: "no file", inFile: false, inherited: .never,
             "The YAML configuration file."),
         Setting(
-            "name", optional: \.name, absent: "the host's name",
+            "name", optional: \.name, absent: "the host's name", inherited: .assigned,
             "The node's name, unique in its cluster: letters, digits, `.`, `_` and `-`."
         ),
         Setting(
-            "cluster", \.cluster,
+            "cluster", \.cluster, inherited: .always,
             "The name of the node's cluster. Nodes with another cluster name are ignored."),
         Setting(
-            "join", list: \.join, absent: "none: this node founds a cluster",
+            "join", list: \.join, absent: "none: this node founds a cluster", inherited: .assigned,
             "The `gossip` address of a node to join through; several may be given. They are tried until one answers, and host names are resolved again for each attempt."
         ),
         Setting(
-            "gossip", \.gossip,
+            "gossip", \.gossip, inherited: .assigned,
             "The UDP and TCP address on which nodes find each other. Port 0 picks a free port. Without a `key-file` it is on loopback only."
         ),
         Setting(
-            "link", \.link,
+            "link", \.link, inherited: .assigned,
             "The TCP address on which a server accepts links from other nodes. Without a `key-file` it is on loopback only."
         ),
         Setting(
             "advertise", optional: \.advertise,
-            absent: "the local address of the route to other nodes",
+            absent: "the local address of the route to other nodes", inherited: .onThisMachine,
             "The host at which other nodes reach this one, if it differs from the listening address."
         ),
         Setting(
             "advertise-gossip-port", optional: \.advertiseGossipPort,
-            absent: "the port of `gossip`",
+            absent: "the port of `gossip`", inherited: .never,
             "The UDP and TCP port at which other nodes reach `gossip`, if a container or a router maps it to another number."
         ),
         Setting(
             "advertise-link-port", optional: \.advertiseLinkPort, absent: "the port of `link`",
+            inherited: .never,
             "The TCP port at which other nodes reach `link`, if it is mapped to another number."
         ),
         Setting(
-            "zone", optional: \.zone, absent: "none",
+            "zone", optional: \.zone, absent: "none", inherited: .onThisMachine,
             "The failure domain, such as a rack or a data centre: a room's copy is kept in another zone if there is one."
         ),
         Setting(
-            "region", optional: \.region, absent: "none",
+            "region", optional: \.region, absent: "none", inherited: .onThisMachine,
             "The part of the world that this node is in: rooms run in the region of the balancer that opened them. Region and zone together may have 31 characters."
         ),
         Setting(
-            "region-copies", \.regionCopies,
+            "region-copies", \.regionCopies, inherited: .onThisMachine,
             "The region that holds the copies of this server's rooms. With `other`, rooms survive the loss of their region, and each move waits for a round trip between regions."
         ),
         Setting(
             "key-file", optional: \.keyFile, absent: "none: loopback only",
+            inherited: .onThisMachine,
             "The file with the cluster's keys, one per line; the first one encrypts. `hokmd keygen` creates it. Only its owner may read it, and its group if root owns it. SIGHUP reloads it."
         ),
         Setting(
-            "state-dir", optional: \.stateDirectory, absent: "none",
+            "state-dir", optional: \.stateDirectory, absent: "none", inherited: .never,
             "The folder in which a node stores its votes and the data to rejoin its cluster. Without it, the node is a new voter after each start."
         ),
         Setting(
-            "bootstrap-expect", \.bootstrapExpect, in: 0...200,
+            "bootstrap-expect", \.bootstrapExpect, in: 0...200, inherited: .never,
             "The number of nodes that must meet to create a new cluster. With 0, a node without `join` creates one alone, and a node with `join` never does."
         ),
         Setting(
             "players", optional: \.players, absent: "0.0.0.0:8080 in the modes all and balancer",
+            inherited: .never,
             "The address for players' browsers and WebSocket clients. Port 0 picks a free port, which is logged."
         ),
         Setting(
-            "admin", \.admin,
+            "admin", \.admin, inherited: .assigned,
             "The address for operators, scrapers and health probes: `hokmd status`, `/metrics`, `/readyz`. Beyond loopback it needs a token and TLS. Port 0 picks a free port."
         ),
         Setting(
-            "admin-token-file", optional: \.adminTokenFile, absent: "no token",
+            "admin-token-file", optional: \.adminTokenFile, absent: "no token", inherited: .always,
             "A file with the admin port's token on one line, or with a line `NAME:ROLE:TOKEN` for each operator, protected like the key file. Clients must send the token as `Authorization: Bearer …`."
         ),
         Setting(
-            "audit-log", optional: \.auditLog, absent: "none",
-            "The file that records operators' actions. Each entry is chained to the previous one with the key in `FILE.key`; `hokmd audit verify` checks it. While it cannot be written, actions are refused."
+            "audit-log", optional: \.auditLog, absent: "none", inherited: .always,
+            "The file that records operators' actions. Each entry is chained to the previous one with the key in `FILE.key`; `hokmd audit verify` checks it. While it cannot be written, actions are refused. Launched servers write to their scaler's."
         ),
         Setting(
-            "audit-files", \.auditFiles, in: 1...10_000,
+            "audit-files", \.auditFiles, in: 1...10_000, inherited: .never,
             "How many older files of the audit log are kept, 16 MiB each. Beyond that the oldest is deleted, and the log records this."
         ),
         Setting(
-            "policy", optional: \.policy, absent: "the shipped policy",
+            "policy", optional: \.policy, absent: "the shipped policy", inherited: .never,
             "The scaling policy in the modes `scaler` and `all`: a file like `config/policy.yaml`. A valid edit takes effect within a second. An invalid one changes nothing and is logged with its line and column."
         ),
         Setting(
-            "dry-run", \.dryRun,
+            "dry-run", \.dryRun, inherited: .never,
             "The scaler records its decisions but does not carry them out, whatever the policy's mode."
         ),
         Setting(
-            "tls-cert", optional: \.tlsCertificate, absent: "no TLS",
+            "tls-cert", optional: \.tlsCertificate, absent: "no TLS", inherited: .never,
             "The player port's certificate with its chain, as PEM; the port then speaks HTTPS and wss only. Changed files are reloaded within seconds. If they are invalid, the previous certificate stays in use."
         ),
         Setting(
-            "tls-key", optional: \.tlsKey, absent: "no TLS",
+            "tls-key", optional: \.tlsKey, absent: "no TLS", inherited: .never,
             "The private key of `tls-cert`, as PEM."),
         Setting(
-            "players-tls", \.playersTLS,
+            "players-tls", \.playersTLS, inherited: .never,
             "Whether the player port uses `tls-cert`. With `--players-tls=false` only the admin port does: for a node behind a proxy that ends TLS."
         ),
         Setting(
-            "tls-own-records", \.tlsOwnRecords,
+            "tls-own-records", \.tlsOwnRecords, inherited: .always,
             "Whether hokmd takes the TLS 1.3 connections of players and links over from OpenSSL after the handshake. That saves memory and time, and lets players stay connected through a restart. With `--tls-own-records=false` OpenSSL keeps them."
         ),
         Setting(
-            "loops", \.loops, in: 0...256,
+            "loops", \.loops, in: 0...256, inherited: .always,
             "The number of event loops for players' connections, each with a thread. 0: one for each core that the process may use, in a container as many as its CPU limit allows."
         ),
         Setting(
-            "capacity", \.capacity, in: 1...1_000_000,
+            "capacity", \.capacity, in: 1...1_000_000, inherited: .always,
             "The maximum number of seated players on this server. Further players get no seat on it."
         ),
         Setting(
-            "replicas", \.replicas, in: 2...3,
+            "replicas", \.replicas, in: 2...3, inherited: .always,
             """
             How many servers hold each room, including its owner. With 3, acknowledged moves \
             survive the failure of two servers at once, and each move waits for both copies. Only \
@@ -184,65 +192,68 @@ struct Settings: Sendable, Equatable {
             same on all servers.
             """),
         Setting(
-            "weight", \.weight, in: 1...1_000,
+            "weight", \.weight, in: 1...1_000, inherited: .never,
             "This server's share of new rooms, in percent of a normal server's share: 10 for a canary that tests a new version. It also applies to rooms that move when servers join or leave."
         ),
         Setting(
-            "standby", \.standby,
+            "standby", \.standby, inherited: .assigned,
             "Join without taking rooms, until the scaler assigns some or no other server is left. The scaler sets this for the servers that it launches in a rollout."
         ),
         Setting(
-            "connections-max", \.connectionsMax, in: 1...1_000_000,
+            "connections-max", \.connectionsMax, in: 1...1_000_000, inherited: .never,
             "The maximum number of player connections; more are refused with 503."),
         Setting(
             "connections-per-address-max", \.connectionsPerAddressMax, in: 1...1_000_000,
+            inherited: .never,
             "The maximum number of player connections from one IPv4 address or one IPv6 /64; loopback is not counted. Behind a proxy that `proxy-protocol-from` does not name, all players have the proxy's address."
         ),
         Setting(
-            "rooms-per-address-max", \.roomsPerAddressMax,
+            "rooms-per-address-max", \.roomsPerAddressMax, inherited: .never,
             "How many rooms one address may open in a minute, with `create` or `quick`; one that its player leaves is not counted. `auto`: 256, or `connections-per-address-max` if that is higher."
         ),
         Setting(
-            "wrong-codes-per-address-max", \.wrongCodesPerAddressMax,
+            "wrong-codes-per-address-max", \.wrongCodesPerAddressMax, inherited: .never,
             "How many invitations to rooms that do not exist one address may try in a minute. `auto`: 64, or a quarter of `connections-per-address-max` if that is higher."
         ),
         Setting(
-            "word-filter", optional: \.wordFilter, absent: "no filter",
+            "word-filter", optional: \.wordFilter, absent: "no filter", inherited: .never,
             "A file with the words that are refused in names and chat, one per line. An edit takes effect within seconds; an empty file switches the filter off."
         ),
         Setting(
-            "allow-origin", list: \.origins, absent: "the same host only",
+            "allow-origin", list: \.origins, absent: "the same host only", inherited: .never,
             "An origin whose web pages may open game connections, besides the built-in client: scheme, host and port, as in https://play.example.org. `*` allows every page. Needed if a proxy does not forward `Host`."
         ),
         Setting(
-            "proxy-protocol-from", list: \.proxyProtocolFrom, absent: "none",
+            "proxy-protocol-from", list: \.proxyProtocolFrom, absent: "none", inherited: .never,
             "A network whose proxies are trusted to report the player's address, as in 10.0.0.0/8: by PROXY protocol version 1 or 2 in front of the connection's bytes, or by `X-Forwarded-For`. From anywhere else a PROXY protocol header is refused, and `X-Forwarded-For` is ignored."
         ),
         Setting(
-            "proxy-protocol", \.proxyProtocol,
+            "proxy-protocol", \.proxyProtocol, inherited: .never,
             "Whether connections from `proxy-protocol-from` begin with a PROXY protocol header. `required`: those without one are refused. `never`: those with one are refused, and `X-Forwarded-For` names the player. `optional`: the first bytes decide."
         ),
         Setting(
-            "hold", \.hold, in: .seconds(1)...(.seconds(600)),
+            "hold", \.hold, in: .seconds(1)...(.seconds(600)), inherited: .never,
             "How long a player's connection stays open while the room is unreachable. Then it is closed with code 1013 (try again later)."
         ),
         Setting(
-            "drain-spread", \.drainSpread, in: .zero...(.seconds(600)),
+            "drain-spread", \.drainSpread, in: .zero...(.seconds(600)), inherited: .never,
             "The time over which a stopping node closes the players' sockets, so that they do not all reconnect at once. At most 1s in mode `all`."
         ),
         Setting(
-            "bots", \.botStrength,
+            "bots", \.botStrength, inherited: .always,
             "The strength of the bots that fill free seats."),
         Setting(
-            "bot-think", \.botThink,
+            "bot-think", \.botThink, inherited: .always,
             "How long a bot waits before a move: a random time in this range. Use `0` in tests."),
         Setting(
-            "echo", \.echo,
+            "echo", \.echo, inherited: .never,
             "Adds `GET /v1/echo`, a WebSocket that sends back what it gets, up to 16 MiB a message: for conformance suites and load generators, not for the open network. With `?room=CODE` a message, of less than 1 MiB, passes through the server that owns the room's code."
         ),
         Setting(
-            "log-level", \.logLevel,
+            "log-level", \.logLevel, inherited: .always,
             "The lowest level that is logged. SIGHUP reloads it."),
-        Setting("log-format", \.logFormat, "The format of log lines."),
+        Setting(
+            "log-format", \.logFormat, inherited: .always,
+            "The format of log lines."),
     ]
 }

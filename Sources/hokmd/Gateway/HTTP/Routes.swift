@@ -11,6 +11,8 @@ public struct Routes: Sendable {
     /// Returns why this node cannot serve players, or `nil` if it can. Called on an event loop, so
     /// it MUST NOT block.
     public var notReadyReason: @Sendable () -> String?
+    /// Returns why this process needs a restart, or `nil` if it works. It MUST NOT block either.
+    public var unhealthyReason: @Sendable () -> String? = { nil }
 
     public static let subprotocol = "hokm.v1"
     /// How many proxies in a row may each name a host. Parsing an international name is slow.
@@ -58,6 +60,9 @@ public struct Routes: Sendable {
                 HTTPResponse(.badRequest, text: "needs one Host", closes: true), .badRequests)
         }
         if Self.isHealthCheck(path, head.method) {
+            if let reason = unhealthyReason() {
+                return .respond(HTTPResponse(.unavailable, text: reason, headers: Self.noStore))
+            }
             return .respond(path == "/healthz" ? Self.health : readiness)
         }
         if isFromProxy {

@@ -17,6 +17,8 @@ package struct NodeQuery: Hashable, Sendable {
         case rollout = 8
         /// Starts, pauses, resumes or undoes a rollout. Only the acting scaler receives it.
         case changeRollout = 9
+        /// An entry of a launched server for a scaler's audit log.
+        case audit = 10
     }
 
     package var topic: Topic

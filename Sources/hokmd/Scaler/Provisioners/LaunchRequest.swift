@@ -14,6 +14,9 @@ package struct LaunchRequest: Equatable, Sendable {
     /// Further options of the server, by name. Their values contain no white space.
     package var options: [String: String]
 
+    /// The key in `options` for what the server inherits from the scaler.
+    static let inheritedOption = "instance-inherited"
+
     package init(
         _ instance: InstanceID, version: String? = nil, labels: [String: String] = [:],
         join: [String] = [], options: [String: String] = [:]

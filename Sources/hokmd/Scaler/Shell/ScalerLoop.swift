@@ -228,8 +228,13 @@ final class ScalerLoop {
         case .confirmEnded(let servers): gossip.reportEnded(servers)
         case .drain(let server, _): gossip.drain(server)
         case .forget(let server): gossip.forget(server)
-        case .launch(let request, let action):
-            callProvisioner(for: action) { .accepted(place: try await $0.launch(request)) }
+        case .launch(var request, let action):
+            if !options.inherited.isEmpty {
+                request.options[LaunchRequest.inheritedOption] = options.inherited
+            }
+            callProvisioner(for: action) { [request] in
+                .accepted(place: try await $0.launch(request))
+            }
         case .terminate(let instance, let action):
             callProvisioner(for: action) { provisioner in
                 try await provisioner.terminate(instance)

@@ -17,6 +17,8 @@ package struct ScalerOptions: Sendable {
     /// Whether this process also hosts rooms.
     package var hasRooms: Bool
     package var ports: ScalerPorts
+    /// The options that launched servers inherit, as one word; empty if there are none.
+    package var inherited = ""
 
     package init(
         policy: ScalingPolicy, policyFile: String?, policySignature: PolicyWatcher.Signature?,

@@ -28,6 +28,24 @@ import YAML
         #expect(rig.engine.jobs.map(\.meta) == [meta])
     }
 
+    @Test func `a job that takes no options is dispatched without the inherited ones`() async throws
+    {
+        let refusal = "Dispatch request included unpermitted metadata keys: [options]"
+        rig.inject { request, _ in
+            guard request.method == "POST", request.json["Meta"]?["options"] != nil else {
+                return nil
+            }
+            return .reject(MockResponse(500, text: refusal))
+        }
+        let options = [LaunchRequest.inheritedOption: "loops=1"]
+        _ = try await nomad.launch(LaunchRequest(InstanceID("auto-1"), options: options))
+        await #expect(throws: ProvisionerError.self) {
+            try await nomad.launch(
+                LaunchRequest(InstanceID("auto-2"), options: ["standby": "true"]))
+        }
+        #expect(rig.engine.running == ["auto-1"])
+    }
+
     @Test func `the servers of another cluster are neither listed nor stopped`() async throws {
         try await nomad.launch("auto-1")
         try rig.change { $0.jobs[0].meta["cluster"] = "other" }

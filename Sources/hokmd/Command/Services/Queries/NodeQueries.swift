@@ -56,6 +56,9 @@ struct NodeQueries: Sendable {
         if case .query(let query) = request, query.isLive || query.topic == .nodeHistory {
             return node.answer(query)
         }
+        if case .query(let query) = request, query.topic == .audit {
+            return await ScalerAudit.answer(query, on: node)
+        }
         guard let scaler = node.scaler else {
             return .refused(.unavailable, "the scaler of \(node.name) is starting")
         }

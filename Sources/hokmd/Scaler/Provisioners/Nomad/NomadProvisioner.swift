@@ -32,6 +32,20 @@ final class NomadProvisioner: Provisioner {
     var defaultVersion: String? { parentVersion.withLock { $0 } }
 
     func launch(_ request: LaunchRequest) async throws(ProvisionerError) -> String {
+        do throws(ProvisionerError) {
+            return try await dispatch(request)
+        } catch {
+            // A job that does not take `options` runs servers with its own settings alone.
+            guard Array(request.options.keys) == [LaunchRequest.inheritedOption],
+                error.description.split(separator: " ").contains("unpermitted")
+            else { throw error }
+            var plain = request
+            plain.options = [:]
+            return try await dispatch(plain)
+        }
+    }
+
+    private func dispatch(_ request: LaunchRequest) async throws(ProvisionerError) -> String {
         let client = try client.get()
         let deadline = client.http.deadline
         let earlier = try await jobs(until: deadline).filter { $0.server.id == request.instance }

@@ -1,0 +1,76 @@
+import Glibc
+
+/// Passes the options of a scaler to the servers that it launches, by `Setting.inherited`.
+///
+/// Every provisioner passes one variable with all of them. It contains no secret, only the names of
+/// files. A server uses its values only where it has none of its own, and older releases ignore it.
+extension Settings {
+    /// The variable has `NAME=VALUE` pairs between commas, or the path of a file with that text.
+    static let inheritedVariable = "HOKMD_INSTANCE_INHERITED"
+
+    /// The value of `inheritedVariable`; empty if all options have their defaults.
+    var inheritedText: String {
+        changed { $0 == .always }.map { "\($0.name)=\(Self.escaped($0.text))" }
+            .joined(separator: ",")
+    }
+
+    /// The flags for a server on this machine. They also reach a server of an older release.
+    var inheritedFlags: [(name: String, text: String)] {
+        changed { $0 == .always || $0 == .onThisMachine }.filter { name, text in
+            // An audit log has one writer, and a pipe with tokens can be read only once.
+            name != "audit-log" && (name != "admin-token-file" || Self.isReadableFile(text))
+        }
+    }
+
+    /// Takes the scaler's values for the options that have their defaults. The variables and flags
+    /// of this server are applied afterwards.
+    mutating func inherit(
+        _ variable: (String) -> String?, read: (String) throws(SettingsError) -> [UInt8]
+    ) {
+        guard var text = variable(Self.inheritedVariable) else { return }
+        if text.hasPrefix("/") { text = String(decoding: (try? read(text)) ?? [], as: UTF8.self) }
+        for pair in text.split(separator: ",").map({ $0.split(separator: "=", maxSplits: 1) }) {
+            // The scaler may be of a newer release, with other options and values.
+            guard pair.count == 2, let setting = Self.table.first(where: { $0.name == pair[0] }),
+                setting.inherited == .always, setting.texts(self) == setting.texts(Settings())
+            else { continue }
+            let value = Self.unescaped(pair[1])
+            switch setting.name {
+            case "audit-log": auditsAtScaler = true
+            case "admin-token-file" where !Self.isReadableFile(value): isAdminLocked = true
+            default: try? setting.apply(&self, setting.values(in: value))
+            }
+        }
+    }
+
+    private func changed(_ isIncluded: (Setting.Inheritance) -> Bool)
+        -> [(name: String, text: String)]
+    {
+        Self.table.filter { isIncluded($0.inherited) && $0.texts(self) != $0.texts(Settings()) }
+            .map { ($0.name, $0.texts(self).joined(separator: ",")) }
+    }
+
+    private static func isReadableFile(_ path: String) -> Bool {
+        var about = stat()
+        return stat(path, &about) == 0 && about.st_mode & S_IFMT == S_IFREG
+            && access(path, R_OK) == 0
+    }
+
+    /// Percent encoding (RFC 3986 section 2.1), because shells and templates pass the text on.
+    private static func escaped(_ text: String) -> String {
+        text.utf8.map { byte in
+            let character = Character(Unicode.Scalar(byte))
+            let isPlain = character.isLetter || character.isNumber || "/._-".contains(character)
+            if character.isASCII, isPlain { return String(character) }
+            return (byte < 16 ? "%0" : "%") + String(byte, radix: 16)
+        }.joined()
+    }
+
+    private static func unescaped(_ text: Substring) -> String {
+        let parts = text.split(separator: "%", omittingEmptySubsequences: false)
+        let rest = parts.dropFirst().flatMap { part -> [UInt8] in
+            [UInt8(part.prefix(2), radix: 16) ?? 0] + Array(part.dropFirst(2).utf8)
+        }
+        return String(decoding: Array(parts[0].utf8) + rest, as: UTF8.self)
+    }
+}

@@ -73,8 +73,11 @@ profile: bench-dependencies
 # libFuzzer over every parser of bytes from outside: make fuzz SECONDS=60
 # The instrumented build has a folder of its own, since it would replace the objects of any other.
 FUZZ_CONFIGURATION ?= release
+# `address` adds AddressSanitizer, `none` does not.
+FUZZ_SANITIZER ?= address
 fuzz: dependencies
-	HOKMD_FUZZ=1 swift build --product hokmd-fuzz -c $(FUZZ_CONFIGURATION) --scratch-path .build/fuzzers \
+	HOKMD_FUZZ=$(FUZZ_SANITIZER) swift build --product hokmd-fuzz -c $(FUZZ_CONFIGURATION) --scratch-path .build/fuzzers \
+		$(if $(filter address,$(FUZZ_SANITIZER)),--sanitize address) \
 		--disable-index-store -Xswiftc -gline-tables-only \
 		-Xswiftc -whole-module-optimization -Xswiftc -num-threads -Xswiftc 2
 	SECONDS_EACH=$(SECONDS) Tools/fuzz/run .build/fuzzers/$(FUZZ_CONFIGURATION)/hokmd-fuzz

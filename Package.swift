@@ -5,6 +5,9 @@ import PackageDescription
 
 /// With `HOKMD_FUZZ` set, everything is built for libFuzzer: see Tools/fuzz/run.
 let isFuzzing = Context.environment["HOKMD_FUZZ"] != nil
+/// One flag must name all sanitizers, because the compiler uses only the last `-sanitize`.
+let fuzzingFlag =
+    "-sanitize=fuzzer" + (Context.environment["HOKMD_FUZZ"] == "address" ? ",address" : "")
 
 /// Warnings are errors only where `CI` is set, so that a newer compiler can still build a release.
 ///
@@ -18,7 +21,7 @@ let commonSettings: [SwiftSetting] =
         .enableUpcomingFeature("InternalImportsByDefault"),
         .enableUpcomingFeature("NonisolatedNonsendingByDefault"),
     ] + (Context.environment["CI"] == nil ? [] : [.treatAllWarnings(as: .error)])
-    + (isFuzzing ? [.unsafeFlags(["-sanitize=fuzzer"])] : [])
+    + (isFuzzing ? [.unsafeFlags([fuzzingFlag])] : [])
 
 /// The package that each module of a dependency comes from.
 let packageOfModule: [String: String] = [
@@ -163,7 +166,7 @@ if Context.environment["HOKMD_RELEASE"] != nil {
 if isFuzzing {
     let driver = Target.program("hokmd-fuzz", "Tools/fuzz/Driver", ["FuzzTargets"])
     driver.swiftSettings?.append(.unsafeFlags(["-parse-as-library"]))
-    driver.linkerSettings = [.unsafeFlags(["-sanitize=fuzzer"])]
+    driver.linkerSettings = [.unsafeFlags([fuzzingFlag])]
     tools.append(driver)
 }
 

@@ -113,7 +113,7 @@ optimised: deb
 	$(BUILD_RELEASE) $(SIMULATE)
 # For so few inputs, optimising the fuzzers takes much longer than it saves.
 fuzz/fixed-inputs: FORCE
-	$(STEP) --idle $(MAKE) fuzz FUZZ_CONFIGURATION=debug RUNS=20000
+	$(STEP) --idle $(MAKE) fuzz FUZZ_CONFIGURATION=debug FUZZ_SANITIZER=none RUNS=20000
 
 ci-debug:
 	@$(MAKE) $(AT_ONCE) --jobs=1 $(CONFORMANCE) example fuzz/fixed-inputs

@@ -57,7 +57,7 @@ package final class AdminServer: Sendable {
         do {
             let socket =
                 try configuration.descriptor.map(BoundSocket.init(adopting:)) ?? BoundSocket(wanted)
-            let channel = try await bootstrap.listen(on: socket).get()
+            let channel = try await bootstrap.listen(on: socket, log: log).get()
             return AdminServer(
                 address: channel.localAddress ?? wanted, descriptor: socket.descriptor,
                 channel: channel,

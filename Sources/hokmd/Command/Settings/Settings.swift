@@ -205,7 +205,7 @@ struct Settings: Sendable, Equatable {
         Setting(
             "connections-per-address-max", \.connectionsPerAddressMax, in: 1...1_000_000,
             inherited: .never,
-            "The maximum number of player connections from one IPv4 address or one IPv6 /64; loopback is not counted. Behind a proxy that `proxy-protocol-from` does not name, all players have the proxy's address."
+            "The maximum number of player connections from one IPv4 address or one IPv6 /64; an IPv6 /48 may have four times as many. Loopback is not counted. Behind a proxy that `proxy-protocol-from` does not name, all players have the proxy's address."
         ),
         Setting(
             "rooms-per-address-max", \.roomsPerAddressMax, inherited: .never,
@@ -229,7 +229,7 @@ struct Settings: Sendable, Equatable {
         ),
         Setting(
             "proxy-protocol", \.proxyProtocol, inherited: .never,
-            "Whether connections from `proxy-protocol-from` begin with a PROXY protocol header. `required`: those without one are refused. `never`: those with one are refused, and `X-Forwarded-For` names the player. `optional`: the first bytes decide."
+            "Whether connections from `proxy-protocol-from` begin with a PROXY protocol header. `required`: those without one are refused. `never`: those with one are refused, and `X-Forwarded-For` names the player. `optional`: the first bytes decide, so a client behind a proxy that only forwards TCP can name any address."
         ),
         Setting(
             "hold", \.hold, in: .seconds(1)...(.seconds(600)), inherited: .never,

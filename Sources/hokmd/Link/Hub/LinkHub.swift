@@ -58,7 +58,7 @@ public final class LinkHub {
         self.limits = limits
         self.generator = generator
         registry = LinkRegistry(instance: identity.instance, timing: timing, limits: limits)
-        sockets = LinkSockets(loop: eventLoop)
+        sockets = LinkSockets(loop: eventLoop, logger: logger)
         log = LinkLog(logger: logger)
         tls = try LinkTLS(
             eventLoop: eventLoop, keyring: keyring,

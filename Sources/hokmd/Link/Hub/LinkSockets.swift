@@ -1,21 +1,24 @@
 internal import Core
 internal import Glibc
 internal import Gossip
+internal import Logging
 internal import NIOCore
 
 /// Opens the TCP sockets of a hub, and counts them so that the hub can wait until all are closed.
 final class LinkSockets {
     private let loop: SocketLoop
+    private let logger: Logger
     private var listener: SocketListener?
     private var openCount = 0
     private var stopped: EventLoopPromise<Void>?
 
-    init(loop: SocketLoop) { self.loop = loop }
+    init(loop: SocketLoop, logger: Logger) { (self.loop, self.logger) = (loop, logger) }
 
     func listen(on address: Address, accept: @escaping (OpeningChannel) -> Void) throws -> Address {
         precondition(listener == nil, "the hub is already listening")
         let bound = try BoundSocket(SocketAddress(ipAddress: address.host, port: Int(address.port)))
-        listener = try SocketListener(adopting: bound.descriptor, on: loop) { socket, peer in
+        listener = try SocketListener(adopting: bound.descriptor, on: loop, log: logger) {
+            socket, peer in
             accept(self.open(socket, peer: peer))
         }
         guard let local = listener?.address, let host = local.ipAddress, let port = local.port

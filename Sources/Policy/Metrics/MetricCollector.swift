@@ -8,6 +8,10 @@ package struct MetricCollector: Sendable {
     private var servers: [String: Server] = [:]
     /// When each active server was first seen as active.
     private var servingSince: [String: Moment] = [:]
+    /// The metrics that move between servers with the rooms.
+    private var moving: [Metric: MovingTotal] = [
+        .players: MovingTotal(), .rooms: MovingTotal(), .connections: MovingTotal(),
+    ]
 
     /// Reports that were held up arrive together. An increase is never divided by less than this, half the
     /// time from one report to the next.
@@ -41,6 +45,7 @@ package struct MetricCollector: Sendable {
             let index = Int(metric.rawValue)
             guard metric.kind == .counter else {
                 known.samples[index] = Sample(value: value, at: moment)
+                moving[metric]?.receive(value, from: server, at: moment)
                 continue
             }
             if let before = known.totals[index], moment >= before.at {
@@ -60,6 +65,20 @@ package struct MetricCollector: Sendable {
     /// Removes servers that no longer exist, so that their reports are not expected.
     package mutating func keep(_ present: Set<String>) {
         servers = servers.filter { present.contains($0.key) }
+        for metric in Array(moving.keys) { moving[metric]?.keep(present) }
+    }
+
+    /// Corrects the sums in which a room that has just moved is counted twice or not at all. Must be
+    /// called for each decision, with the arguments that gave `metrics`.
+    package mutating func settle(
+        _ metrics: inout ClusterMetrics, serving: [String], at moment: Moment, staleAfter: Duration
+    ) {
+        for metric in Array(moving.keys) {
+            let reporting = serving.filter {
+                value(metric, of: $0, notBefore: moment - staleAfter) != nil
+            }
+            metrics[metric].sum = moving[metric]?.update(reporting: reporting, at: moment) ?? 0
+        }
     }
 
     /// Records which servers are active, so that a new one has time for its first report.

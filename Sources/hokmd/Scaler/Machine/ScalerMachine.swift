@@ -215,6 +215,8 @@ package struct ScalerMachine: Sendable {
         var metrics = collector.metrics(
             serving: serving, starting: startingCount, startTime: state.startTime, at: now,
             staleAfter: policy.guards.missing.staleAfter)
+        collector.settle(
+            &metrics, serving: serving, at: now, staleAfter: policy.guards.missing.staleAfter)
         // A scaler that may not act has launched no server. It reports what it would do if the
         // present servers were its own.
         if policy.mode == .act { (metrics.ready, metrics.external) = (readyCount, external) }

@@ -62,7 +62,10 @@ import Testing
     @Test(
         arguments: [
             ("0", 0), ("-0", 0), ("42", 42), ("9223372036854775807", .max),
-            ("-9223372036854775808", .min),
+            ("-9223372036854775808", .min), ("1.0", 1), ("-0.00", 0), ("1e2", 100), ("1.5E+1", 15),
+            ("-1200e-2", -12), ("0.07e2", 7), ("10.0e-1", 1), ("0e999999999999999999999", 0),
+            ("0e-99", 0), ("9007199254740993.0", 9_007_199_254_740_993),
+            ("9.223372036854775807e18", .max),
         ] as [(String, Int64)])
     func `an integer is read exactly`(text: String, value: Int64) throws {
         let bytes = Array(text.utf8)
@@ -72,9 +75,10 @@ import Testing
 
     @Test(
         arguments: [
-            ("1.5", .notAnInteger(at: 0)), ("1.0", .notAnInteger(at: 0)),
-            ("1e2", .notAnInteger(at: 0)),
-            ("1e999", .notAnInteger(at: 0)), ("99999999999999999999.5", .notAnInteger(at: 0)),
+            ("1.5", .notAnInteger(at: 0)), ("15e-1", .notAnInteger(at: 0)),
+            ("1.0000000000000000001", .notAnInteger(at: 0)), ("1e-999", .notAnInteger(at: 0)),
+            ("1e19", .outOfRange(at: 0)), ("1e999", .outOfRange(at: 0)),
+            ("99999999999999999999.5", .notAnInteger(at: 0)),
             ("9223372036854775808", .outOfRange(at: 0)),
             ("-9223372036854775809", .outOfRange(at: 0)),
             (" 99999999999999999999999999999", .outOfRange(at: 1)),

@@ -9,7 +9,7 @@ public enum JSONError: Error, Equatable, Sendable {
     case tooDeep(at: Int)
     /// The value has another type than the caller requested.
     case mismatch(expected: JSONKind, found: JSONKind, at: Int)
-    /// The caller requested an integer, but the number has a fraction or an exponent.
+    /// The caller requested an integer, but the number is not whole.
     case notAnInteger(at: Int)
     /// The number does not fit the type that the caller requested.
     case outOfRange(at: Int)

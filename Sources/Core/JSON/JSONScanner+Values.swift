@@ -1,20 +1,21 @@
 extension JSONScanner {
-    /// Reads the next value as an integer. A number with a fraction or an exponent, even `1.0`,
-    /// throws `.notAnInteger`. One that does not fit into `Int64` throws `.outOfRange`.
+    /// Reads the next value as an integer, however it is written: JSON has one type of number, and
+    /// some encoders write `1.0` or `1e3`. The value is exact, also beyond 2^53.
+    ///
+    /// - Throws: `.notAnInteger` if the number is not whole, and `.outOfRange` if it does not fit
+    ///   into `Int64`.
     @_lifetime(self: copy self)
     public mutating func int() throws(JSONError) -> Int64 {
         try expect(.number)
+        let negative = bytes.byte(position) == UInt8(ascii: "-")
+        let start = negative ? position + 1 : position
         let end = scalarEnd
-        var index = position
-        let negative = bytes.byte(index) == UInt8(ascii: "-")
-        if negative { index += 1 }
-        // This comes first, so that 1e99 and 99999999999999999999.5 are reported as not integers.
-        for place in index..<end where !bytes.byte(place).isDigit {
-            throw .notAnInteger(at: position)
-        }
+        let (digitsEnd, zeros) = isDigitsOnly(start..<end) ? (end, 0) : try wholePart(start..<end)
         var value: Int64 = 0
-        while index < end {
-            let digit = Int64(bytes.byte(index) - UInt8(ascii: "0"))
+        for index in start..<digitsEnd + zeros {
+            let byte = index < digitsEnd ? bytes.byte(index) : UInt8(ascii: "0")
+            guard byte.isDigit else { continue }
+            let digit = Int64(byte - UInt8(ascii: "0"))
             let (product, overflow) = value.multipliedReportingOverflow(by: 10)
             let (sum, carry) =
                 negative
@@ -22,10 +23,47 @@ extension JSONScanner {
                 : product.addingReportingOverflow(digit)
             guard !overflow, !carry else { throw .outOfRange(at: position) }
             value = sum
-            index += 1
         }
         skip()
         return value
+    }
+
+    /// Whether the next value, a number, has neither a fraction nor an exponent.
+    var isWrittenAsInteger: Bool { isDigitsOnly(position + 1..<scalarEnd) }
+
+    private func isDigitsOnly(_ range: Range<Int>) -> Bool {
+        for index in range where !bytes.byte(index).isDigit { return false }
+        return true
+    }
+
+    /// Applies the exponent of a number without a sign.
+    ///
+    /// - Returns: the end of the digits that count, and how many zeros follow them.
+    private func wholePart(_ number: Range<Int>) throws(JSONError) -> (end: Int, zeros: Int) {
+        var end = number.lowerBound
+        var point: Int?
+        while end < number.upperBound, bytes.byte(end) | 0x20 != UInt8(ascii: "e") {
+            if bytes.byte(end) == UInt8(ascii: ".") { point = end }
+            end += 1
+        }
+        var exponent = 0
+        var isNegative = false
+        for index in end..<number.upperBound {
+            let byte = bytes.byte(index)
+            if byte == UInt8(ascii: "-") { isNegative = true }
+            // A larger exponent moves all digits beyond the point or beyond `Int64` just the same.
+            if byte.isDigit {
+                exponent = min(exponent * 10 + Int(byte - UInt8(ascii: "0")), number.count + 20)
+            }
+        }
+        var zeros = (isNegative ? -exponent : exponent) - (point.map { end - $0 - 1 } ?? 0)
+        while zeros < 0, end > number.lowerBound {
+            end -= 1
+            guard end != point else { continue }
+            guard bytes.byte(end) == UInt8(ascii: "0") else { throw .notAnInteger(at: position) }
+            zeros += 1
+        }
+        return (end, max(zeros, 0))
     }
 
     /// Reads the next value as an integer. Throws `.outOfRange` if it is not in `range`.

@@ -44,11 +44,8 @@ extension JSONValue {
     }
 
     private static func number(from scanner: inout JSONScanner) throws(JSONError) -> JSONValue {
-        do {
-            return .int(try scanner.int())
-        } catch {
-            return .double(try scanner.double())
-        }
+        if scanner.isWrittenAsInteger, let value = try? scanner.int() { return .int(value) }
+        return .double(try scanner.double())
     }
 
     public func write(to writer: inout JSONWriter) {

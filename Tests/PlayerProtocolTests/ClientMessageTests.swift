@@ -92,7 +92,7 @@ import Testing
         (#"{"type":"emote","emote":"\ufe0f"}"#, .badMessage),
         (#"{"type":"create","name":"a","options":{"target":0}}"#, .badMessage),
         (#"{"type":"create","name":"a","options":{"target":26}}"#, .badMessage),
-        (#"{"type":"create","name":"a","options":{"target":7.0}}"#, .badMessage),
+        (#"{"type":"create","name":"a","options":{"target":7.5}}"#, .badMessage),
         (#"{"type":"create","name":"a","options":{"turn_seconds":301}}"#, .badMessage),
         (#"{"type":"create","name":"a","options":{"turn_seconds":-1}}"#, .badMessage),
         (#"{"type":"create","name":"a","options":{"bots_after":3601}}"#, .badMessage),
@@ -108,7 +108,7 @@ import Testing
         (#"{"type":"resume","token":"x"}"#, .badMessage),
         (#"{"type":"resume","version":1}"#, .badMessage),
         (#"{"type":"resume","token":"x","version":-1}"#, .badMessage),
-        (#"{"type":"resume","token":"x","version":1e3}"#, .badMessage),
+        (#"{"type":"resume","token":"x","version":1e-3}"#, .badMessage),
         (#"{"type":"trump"}"#, .badMessage), (#"{"type":"trump","suit":null}"#, .badMessage),
         (#"{"type":"trump","suit":1}"#, .badMessage), (#"{"type":"trump","suit":"s"}"#, .badSuit),
         (#"{"type":"trump","suit":"SH"}"#, .badSuit), (#"{"type":"trump","suit":""}"#, .badSuit),
@@ -130,6 +130,39 @@ import Testing
     @Test(arguments: bad)
     func `an invalid message gives the right error code`(text: String, code: ErrorCode) {
         #expect(throws: ClientMessageError(id: nil, code: code)) { try parse(text) }
+        do throws(ClientMessageError) {
+            _ = try parse(text)
+        } catch { #expect((error.field != nil) == (code == .badMessage)) }
+    }
+
+    @Test(arguments: [
+        (#"[]"#, "type"), (#"{"id":1}"#, "type"), (#"{"type":"ping","id":1.5}"#, "id"),
+        (#"{"type":"create","options":{"target":7}}"#, "name"),
+        (#"{"type":"create","options":{"target":7},"name":1}"#, "name"),
+        (#"{"type":"create","name":"a","options":[]}"#, "options"),
+        (#"{"type":"create","name":"a","options":{"players":5}}"#, "options.players"),
+        (#"{"type":"quick","name":"a","level":2,"key":"x"}"#, "key"),
+        (#"{"type":"resume","token":"x"}"#, "version"), (#"{"type":"say","text":""}"#, "text"),
+        (#"{"type":"play","card":"AS","hand":1}"#, "ply"), (#"{"type":"no_trump"}"#, "call"),
+        (#"{"type":"arrange","seats":[0,"1"]}"#, "seats"), (#"{"type":"admit"}"#, "ticket"),
+    ])
+    func `a bad message names its field`(text: String, field: String) {
+        let error = #expect(throws: ClientMessageError.self) { try parse(text) }
+        let reply = String(decoding: error?.json() ?? [], as: UTF8.self)
+        #expect(reply.contains(#""field":"\#(field)","message":"the field \#(field) "#))
+    }
+
+    @Test(arguments: [
+        #"{"type":"join","id":1N,"room":"ABC234","name":"a","seat":2N,"level":2N,"picture":3N,"key":9007199254740991N}"#,
+        #"{"type":"create","name":"a","level":2N,"options":{"target":7N,"turn_seconds":0N,"bots_after":5N,"players":3N}}"#,
+        #"{"type":"resume","token":"x","version":12N}"#, #"{"type":"replay","hand":1N}"#,
+        #"{"type":"play","card":"AS","hand":1N,"ply":0N}"#, #"{"type":"admit","ticket":4N}"#,
+        #"{"type":"arrange","seats":[1N,0N]}"#,
+        #"{"type":"visit","visitor":"0123456789abcdef","days":2N}"#,
+    ])
+    func `a whole number may have a point or an exponent`(template: String) throws {
+        let messages = try ["", ".0", "e0"].map { try parse(template.replacing("N", with: $0)) }
+        #expect(messages[1] == messages[0] && messages[2] == messages[0])
     }
 
     @Test func `the limits of texts count characters, not bytes`() throws {

@@ -148,6 +148,7 @@ import Testing
     @Test func `a deserted room ends after four hours`() {
         let stage = Stage()
         stage.seatFour(options(turnSeconds: 0))
+        stage.playFirstHand()
         for person in 0..<4 { stage.detach(person) }
         stage.wait(4 * 3_600_000 - 1)
         #expect(stage.host.roomCount == 1)

@@ -186,7 +186,7 @@ final class Stage {
         }
         // The counter always equals the number of players in the rooms.
         let players = host.rooms.all.values.reduce(0) { $0 + $1.room.playerCount }
-        #expect(host.counters.players == players)
+        #expect(host.counters.heldSeats == players && host.counters.players <= players)
     }
 
     private func forward(_ frame: RoomFrame, through gateway: GatewayID) {

@@ -76,6 +76,19 @@ async def running_match(new: Balancer) -> Client:
     return friend
 
 
+async def match_with_latecomers(new: Balancer) -> tuple[Client, Client]:
+    """The host and an admitted friend of a match whose record also has a watcher in line."""
+    host = await new.enter(2, "create", options=FRIENDS)
+    await host.expect("ok", "start")
+    friend, watcher = [await new.enter(2, "watch", room=host.entered["room"]) for _ in range(2)]
+    await friend.expect("queued", "sit", name="Omid", seat=2)
+    while not (line := (await host.receive()).get("waiting")):
+        pass
+    await host.expect("ok", "admit", ticket=line[0]["ticket"])
+    await watcher.expect("queued", "sit", name="Kian", seat=3)
+    return host, friend
+
+
 async def check_new_tables(new: Balancer, old: Balancer) -> None:
     """Players of both balancers meet at tables with house rules, which a client of level 1 can't enter."""
     for first, second in [(new, old), (old, new)] * (TABLES // 2):
@@ -93,12 +106,15 @@ async def check(new: Balancer, old: Balancer, replace: Callable[[int, bool], Non
         seeker = await new.enter(2, "quick")
         assert seeker.entered["room"] not in [host.entered["room"] for host in hosts]
         friends = [await running_match(balancer) for balancer in (new, old) * (TABLES // 2)]
+        late_host, late_friend = await match_with_latecomers(new)
+        friends.append(late_friend)
         for is_released in (True, False):
             for server in (0, 1):
                 await asyncio.to_thread(replace, server, is_released)
                 for client in hosts + friends:
                     await client.expect("ok", "say", text="still here")
                 await check_new_tables(new, old)
+            await late_host.expect("no_replay" if is_released else "stale", "admit", ticket=0)
         for host in hosts:
             await old.enter("needs_level_2", "join", room=host.entered["room"], level=1)
         for friend in friends:

@@ -64,6 +64,7 @@ extension Position {
             seats[seat.index]?.guest = guest
             return (occupant == nil ? [] : [.left(seat)])
                 + [.company(.seated(seat, name: name, picture: guest.picture))]
+                + privateEvents(forNewcomerOn: seat)
         case .dismissBot:
             guard !isRunning, occupant?.isBot == true else { throw .stale }
             seats[seat.index] = nil
@@ -92,6 +93,14 @@ extension Position {
             seats[seat.index]?.guest?.isReady = isReady
         }
         return []
+    }
+
+    /// What a person who takes a seat during a hand needs to play it.
+    private func privateEvents(forNewcomerOn seat: Seat) -> [Event] {
+        guard let hand else { return [] }
+        let cards = Event.cards(seat, hand.visibleCards(of: seat))
+        guard seat == hand.turn, let offer = hand.offer else { return [cards] }
+        return [cards, .house(seat, .offer(offer))]
     }
 
     private mutating func move(_ order: SeatOrder) -> [Event] {

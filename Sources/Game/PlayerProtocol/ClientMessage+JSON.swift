@@ -4,36 +4,40 @@ internal import JSON
 extension ClientMessage {
     /// Parses one text frame. It allocates only the strings that the message holds.
     public init(json bytes: RawSpan) throws(ClientMessageError) {
-        var head = MessageHead()
         let scanner: JSONScanner
         do throws(JSONError) {
             scanner = try JSONScanner(bytes)
-            guard scanner.kind == .object else { throw JSONError.notAnInteger(at: 0) }
+        } catch { throw ClientMessageError(code: .badJSON) }
+        var head = MessageHead()
+        do throws(ClientMessageError) {
             try head.read(scanner)
+            self = try Self.message(head, scanner)
         } catch {
-            throw ClientMessageError(id: head.id, code: error.isSyntax ? .badJSON : .badMessage)
-        }
-        do throws(ErrorCode) {
-            self = try Self.message(head, bytes, scanner)
-        } catch {
-            throw ClientMessageError(id: head.id, code: error)
+            throw ClientMessageError(id: head.id, code: error.code, field: error.field)
         }
     }
 
-    private static func message(_ head: MessageHead, _ bytes: RawSpan, _ scanner: JSONScanner)
-        throws(ErrorCode) -> Self
+    private static func message(_ head: MessageHead, _ scanner: JSONScanner)
+        throws(ClientMessageError) -> Self
     {
         guard let type = head.type, let kind = ClientMessageKind(word: type) else {
-            throw .unknownType
+            throw ClientMessageError(code: .unknownType)
         }
         var fields = MessageFields()
-        var profile = ClientProfile()
-        do throws(JSONError) {
-            if kind.entersRoom { profile = try ClientProfile(json: bytes) }
-            fields.level = profile.level
-            try fields.read(scanner, for: kind)
-        } catch { throw .badMessage }
+        let profile = kind.entersRoom ? try ClientProfile(scanner) : ClientProfile()
+        fields.level = profile.level
+        try fields.read(scanner, for: kind)
         return Self(id: head.id, body: try fields.body(kind), profile: profile)
+    }
+}
+
+extension JSONScanner {
+    /// Enters the object that a message is.
+    @_lifetime(self: copy self)
+    mutating func enterMessage() throws(ClientMessageError) {
+        do throws(JSONError) {
+            try enterObject()
+        } catch { throw .wrong("type", "is missing: a message must be a JSON object") }
     }
 }
 
@@ -45,11 +49,11 @@ private struct MessageHead {
     /// type.
     var type: UInt64?
 
-    mutating func read(_ scanner: borrowing JSONScanner) throws(JSONError) {
+    mutating func read(_ scanner: borrowing JSONScanner) throws(ClientMessageError) {
         var scanner = copy scanner
         var hasType = false
-        var firstError: JSONError?
-        try scanner.enterObject()
+        var firstError: ClientMessageError?
+        try scanner.enterMessage()
         while scanner.nextMember() {
             // An error does not end the loop: the id may follow, and the reply to a bad message
             // needs it.
@@ -62,9 +66,9 @@ private struct MessageHead {
                     guard number > 0 else { throw .outOfRange(at: 0) }
                     id = number
                 }
-            } catch { firstError = firstError ?? error }
+            } catch { firstError = firstError ?? .unreadable(scanner.key(), error) }
         }
         if let firstError { throw firstError }
-        if !hasType { throw .notAnInteger(at: 0) }
+        if !hasType { throw .missing("type") }
     }
 }

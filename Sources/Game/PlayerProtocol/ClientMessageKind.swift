@@ -4,7 +4,7 @@ internal import JSON
 enum ClientMessageKind: CaseIterable {
     case create, join, quick, resume, watch, bots, trump, play, say, emote, leave, ping
     case noTrump, redeal, discard, draw
-    case sit, arrange, remove, options, start, again, back, replay, report, visit
+    case sit, arrange, remove, options, start, again, back, replay, report, visit, admit
 
     var name: StaticString {
         switch self {
@@ -34,6 +34,7 @@ enum ClientMessageKind: CaseIterable {
         case .replay: "replay"
         case .report: "report"
         case .visit: "visit"
+        case .admit: "admit"
         }
     }
 

@@ -7,21 +7,23 @@ extension ClientProfile {
 
     /// Reads the profile from a message that enters a room. Without `level`, the other fields are
     /// unknown fields of level 1, and so may have any value.
-    init(json bytes: RawSpan) throws(JSONError) {
+    init(_ message: borrowing JSONScanner) throws(ClientMessageError) {
         self.init()
-        var scanner = try JSONScanner(bytes)
-        try scanner.enterObject()
+        var scanner = copy message
+        try scanner.enterMessage()
         var second = copy scanner
         while scanner.nextMember() {
             if scanner.key(is: "level"), let asked = try? scanner.int(), asked > 1 { level = 2 }
         }
         while level > 1, second.nextMember() {
             if second.null() { continue }
-            if second.key(is: "picture") {
-                picture = UInt8(try second.int(in: Occupant.pictureRange))
-            } else if second.key(is: "key") {
-                key = UInt64(try second.int(in: 1...Self.keyMax))
-            }
+            do throws(JSONError) {
+                if second.key(is: "picture") {
+                    picture = UInt8(try second.int(in: Occupant.pictureRange))
+                } else if second.key(is: "key") {
+                    key = UInt64(try second.int(in: 1...Self.keyMax))
+                }
+            } catch { throw .unreadable(second.key(), error) }
         }
     }
 }

@@ -14,21 +14,22 @@ struct HouseMoveFields {
         if scanner.key(is: "keep") { keep = try scanner.bool() }
     }
 
-    func noTrump() throws(ErrorCode) -> HouseMove {
+    func noTrump() throws(ClientMessageError) -> HouseMove {
         guard let known = NoTrumpCall.allCases.first(where: { $0.name == call }) else {
-            throw .badMessage
+            let names = NoTrumpCall.allCases.map(\.name).joined(separator: ", ")
+            throw .wrong("call", "must be one of \(names)")
         }
         return .noTrump(known)
     }
 
-    func discard() throws(ErrorCode) -> HouseMove {
-        guard let card else { throw .badMessage }
-        guard let known = Card(card) else { throw .badCard }
+    func discard() throws(ClientMessageError) -> HouseMove {
+        guard let card else { throw .missing("card") }
+        guard let known = Card(card) else { throw ClientMessageError(code: .badCard) }
         return .discard(known)
     }
 
-    func draw() throws(ErrorCode) -> HouseMove {
-        guard let keep else { throw .badMessage }
+    func draw() throws(ClientMessageError) -> HouseMove {
+        guard let keep else { throw .missing("keep") }
         return .draw(keep: keep)
     }
 }

@@ -8,6 +8,8 @@ struct MessageFields {
     private var request = TableRequestFields()
     private var visit = VisitFields()
     private var hasOptions = false
+    /// Whether the scanner stands at a member of `options`.
+    private var isInOptions = false
     private var name: String?
     private var room: String?
     private var seat: Int?
@@ -27,9 +29,17 @@ struct MessageFields {
     /// Reads the fields that belong to this message type and skips all others.
     mutating func read(
         _ scanner: consuming JSONScanner, for kind: ClientMessageKind
-    ) throws(JSONError) {
+    ) throws(ClientMessageError) {
         var scanner = scanner
-        try scanner.enterObject()
+        try scanner.enterMessage()
+        do throws(JSONError) {
+            try readMembers(&scanner, for: kind)
+        } catch { throw .unreadable((isInOptions ? "options." : "") + scanner.key(), error) }
+    }
+
+    private mutating func readMembers(
+        _ scanner: inout JSONScanner, for kind: ClientMessageKind
+    ) throws(JSONError) {
         while scanner.nextMember() {
             if scanner.null() { continue }
             switch kind {
@@ -37,7 +47,8 @@ struct MessageFields {
             case .sit, .remove, .report, .options:
                 try request.read(&scanner, for: kind)
                 try readJoinFields(&scanner, kind)
-            case .arrange, .again, .replay, .start, .back: try request.read(&scanner, for: kind)
+            case .arrange, .again, .replay, .start, .back, .admit:
+                try request.read(&scanner, for: kind)
             case .visit: try visit.read(&scanner)
             case .resume:
                 if scanner.key(is: "token") { token = try scanner.string() }
@@ -83,6 +94,7 @@ struct MessageFields {
 
     private mutating func readOptions(_ scanner: inout JSONScanner) throws(JSONError) {
         try scanner.enterObject()
+        isInOptions = true
         while scanner.nextMember() {
             if scanner.null() { continue }
             if scanner.key(is: "target") {
@@ -102,10 +114,12 @@ struct MessageFields {
                 try options.houseRules.read(&scanner)
             }
         }
+        isInOptions = false
     }
 
     /// Builds the message from its fields.
-    consuming func body(_ kind: ClientMessageKind) throws(ErrorCode) -> ClientMessage.Body {
+    consuming func body(_ kind: ClientMessageKind) throws(ClientMessageError) -> ClientMessage.Body
+    {
         switch kind {
         case .create: .create(name: try checkedName(), options)
         case .join: .join(try checkedRoom(), name: try checkedName(), seat.flatMap { Seat($0) })
@@ -113,14 +127,15 @@ struct MessageFields {
         case .watch: .watch(try checkedRoom())
         case .resume: try resume()
         case .sit: .input(.table(try sit()))
-        case .arrange: .input(.table(.arrange(try required(request.order))))
-        case .remove: .input(.table(.remove(try required(seat.flatMap { Seat($0) }))))
-        case .options: .input(.table(.options(try required(hasOptions ? options : nil))))
+        case .arrange: .input(.table(.arrange(try request.checkedOrder())))
+        case .remove: .input(.table(.remove(try required(seat.flatMap { Seat($0) }, "seat"))))
+        case .options: .input(.table(.options(try required(hasOptions ? options : nil, "options"))))
         case .start: .input(.table(.start))
         case .again: .input(.table(.again(isReady: request.isReady)))
         case .back: .input(.table(.back))
-        case .replay: .input(.table(.replay(hand: try required(request.hand))))
-        case .report: .input(.table(.report(try required(seat.flatMap { Seat($0) }))))
+        case .replay: .input(.table(.replay(hand: try required(request.hand, "hand"))))
+        case .admit: .input(.table(.admit(ticket: try required(request.ticket, "ticket"))))
+        case .report: .input(.table(.report(try required(seat.flatMap { Seat($0) }, "seat"))))
         case .visit: try visit.body()
         case .bots: .input(.bots)
         case .trump: .input(.trump(try suit()))
@@ -136,66 +151,77 @@ struct MessageFields {
         }
     }
 
-    private func checkedName() throws(ErrorCode) -> String {
-        guard let name else { throw .badMessage }
-        guard let checked = PlayerText.checkedName(name) else { throw .badName }
+    private func checkedName() throws(ClientMessageError) -> String {
+        guard let name else { throw .missing("name") }
+        guard let checked = PlayerText.checkedName(name) else {
+            throw ClientMessageError(code: .badName)
+        }
         return checked
     }
 
-    private func required<Value>(_ field: Value?) throws(ErrorCode) -> Value {
-        guard let field else { throw .badMessage }
+    private func required<Value>(_ field: Value?, _ name: String) throws(ClientMessageError)
+        -> Value
+    {
+        guard let field else { throw .missing(name) }
         return field
     }
 
-    private func sit() throws(ErrorCode) -> TableRequest {
+    private func sit() throws(ClientMessageError) -> TableRequest {
         .sit(
             seat.flatMap { Seat($0) }, name: name == nil ? nil : try checkedName(),
             picture: request.picture)
     }
 
-    private func checkedRoom() throws(ErrorCode) -> RoomCode {
-        guard let room else { throw .badMessage }
-        guard let code = RoomCode(room) else { throw .badRoom }
+    private func checkedRoom() throws(ClientMessageError) -> RoomCode {
+        guard let room else { throw .missing("room") }
+        guard let code = RoomCode(room) else { throw ClientMessageError(code: .badRoom) }
         return code
     }
 
-    private func resume() throws(ErrorCode) -> ClientMessage.Body {
-        guard let token, let version, version >= 0 else { throw .badMessage }
+    private func resume() throws(ClientMessageError) -> ClientMessage.Body {
+        guard let token else { throw .missing("token") }
+        guard let version else { throw .missing("version") }
+        guard version >= 0 else { throw .wrong("version", "must not be negative") }
         return .resume(token: token, version: UInt64(version))
     }
 
-    private func suit() throws(ErrorCode) -> Suit {
-        guard hasSymbol else { throw .badMessage }
+    private func suit() throws(ClientMessageError) -> Suit {
+        guard hasSymbol else { throw .missing("suit") }
         guard let symbol, symbol < 0x80, let suit = Suit(letter: UInt8(symbol)) else {
-            throw .badSuit
+            throw ClientMessageError(code: .badSuit)
         }
         return suit
     }
 
-    private func play() throws(ErrorCode) -> PlayerInput {
-        guard hasSymbol else { throw .badMessage }
+    private func play() throws(ClientMessageError) -> PlayerInput {
+        guard hasSymbol else { throw .missing("card") }
         guard let symbol, symbol <= 0x7F7F,
             let card = Card(rank: UInt8(symbol & 0xFF), suit: UInt8(symbol >> 8))
-        else { throw .badCard }
+        else { throw ClientMessageError(code: .badCard) }
         return .play(card, try mark())
     }
 
     /// `hand` and `ply` identify the turn only together.
-    private func mark() throws(ErrorCode) -> TurnMark? {
+    private func mark() throws(ClientMessageError) -> TurnMark? {
         switch (hand, ply) {
         case (let hand?, let ply?): return TurnMark(hand: hand, ply: ply)
         case (nil, nil): return nil
-        default: throw .badMessage
+        case (nil, _?): throw .wrong("hand", "is missing: ply needs it")
+        case (_?, nil): throw .wrong("ply", "is missing: hand needs it")
         }
     }
 
-    private func chat(_ text: String?) throws(ErrorCode) -> String {
-        guard let text, let checked = PlayerText.checkedChat(text) else { throw .badMessage }
+    private func chat(_ text: String?) throws(ClientMessageError) -> String {
+        guard let checked = PlayerText.checkedChat(try required(text, "text")) else {
+            throw .wrong("text", "must have 1 to 200 characters and no control characters")
+        }
         return checked
     }
 
-    private func checkedEmote() throws(ErrorCode) -> String {
-        guard let emote, let checked = PlayerText.checkedName(emote) else { throw .badMessage }
+    private func checkedEmote() throws(ClientMessageError) -> String {
+        guard let checked = PlayerText.checkedName(try required(emote, "emote")) else {
+            throw .wrong("emote", "must have 1 to 24 characters and no control characters")
+        }
         return checked
     }
 }

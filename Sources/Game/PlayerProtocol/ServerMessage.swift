@@ -21,6 +21,18 @@ public enum ServerMessage {
         }
     }
 
+    /// The error `bad_message`, with the field that caused it.
+    public static func badMessage(re id: Int64?, _ field: WrongField) -> [UInt8] {
+        message("error", re: id) { writer in
+            writer.key("code")
+            writer.string(ErrorCode.badMessage.rawValue)
+            writer.key("field")
+            writer.string(field.path)
+            writer.key("message")
+            writer.string("the field \(field.path) \(field.problem)")
+        }
+    }
+
     /// - Parameter time: milliseconds since 1970.
     public static func pong(re id: Int64?, time: Int64) -> [UInt8] {
         message("pong", re: id) { writer in

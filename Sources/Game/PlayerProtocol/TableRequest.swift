@@ -13,6 +13,8 @@ public enum TableRequest: Equatable, Sendable {
     case back
     case replay(hand: Int)
     case report(Seat)
+    /// The host lets a watcher in line take a seat before the next deal.
+    case admit(ticket: Int)
     /// From the gateway: the socket is open, but the client answers no ping.
     case silent
 }
@@ -21,6 +23,10 @@ extension TableRequest {
     private enum Kind: UInt8 {
         case sit, arrange, remove, options, start, again, back, replay, report, silent
     }
+
+    /// `admit` crosses a link as the `replay` of this hand plus the ticket, which no match has. A
+    /// server of release 0.2.0 answers that with `no_replay`, but closes the link on a new kind.
+    private static let firstTicket = Latecomers.ticketRange.count
 
     public func encode(into writer: inout WireWriter) {
         switch self {
@@ -45,7 +51,10 @@ extension TableRequest {
         case .back: writer.byte(Kind.back.rawValue)
         case .replay(let hand):
             writer.byte(Kind.replay.rawValue)
-            writer.count(hand)
+            writer.count(min(hand, Self.firstTicket - 1))
+        case .admit(let ticket):
+            writer.byte(Kind.replay.rawValue)
+            writer.count(Self.firstTicket + ticket)
         case .report(let seat): writer.raw([Kind.report.rawValue, seat.rawValue])
         }
     }
@@ -66,7 +75,11 @@ extension TableRequest {
         case .again: self = .again(isReady: try reader.flags(count: 1)[0])
         case .silent: self = .silent
         case .back: self = .back
-        case .replay: self = .replay(hand: try reader.count(max: Int(Int32.max)))
+        case .replay:
+            let number = try reader.count(max: Int(Int32.max))
+            self =
+                number < Self.firstTicket
+                ? .replay(hand: number) : .admit(ticket: number - Self.firstTicket)
         case .report: self = .report(try Seat(from: &reader))
         }
     }

@@ -14,10 +14,10 @@ struct VisitFields {
         if scanner.key(is: "days") { days = try scanner.int(in: Self.daysRange) }
     }
 
-    func body() throws(ErrorCode) -> ClientMessage.Body {
+    func body() throws(ClientMessageError) -> ClientMessage.Body {
         guard Self.visitorLengthRange.contains(visitor.utf8.count),
             visitor.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "_-".contains($0)) })
-        else { throw .badMessage }
+        else { throw .wrong("visitor", "must have 16 to 64 letters, digits, _ and -") }
         return .visit(id: visitor, daysSinceLast: days)
     }
 }

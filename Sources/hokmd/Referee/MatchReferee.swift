@@ -53,6 +53,11 @@ public struct MatchReferee: Sendable {
         viewers[viewer].view.take(nil)
     }
 
+    /// The viewer returns without a key, so the room takes it for another person.
+    public mutating func becameStranger(_ viewer: Int) {
+        viewers[viewer].view.place.forgetCards()
+    }
+
     /// The viewer sent a text frame. Without valid JSON and an id, no reply is expected.
     public mutating func sent(_ bytes: [UInt8], by viewer: Int) {
         guard let message = try? JSONValue.parse(bytes) else { return }

@@ -18,6 +18,8 @@ struct OwnPlace {
         if seat == nil { name = nil }
     }
 
+    mutating func forgetCards() { shown = nil }
+
     mutating func adopt(state: JSONValue) { chart = SeatingChart(state: state) }
 
     /// Applies a public event. `MatchState` reports its mistakes, once for all viewers.

@@ -104,6 +104,7 @@ struct SeatView {
         case "deal": applyDeal(event)
         case "trump", "no_trump": if seat != nil { held.expect(.deal(rules.cardsAfterCall)) }
         case "redeal" where isOwn: applyOwnRedeal(event, &findings)
+        case "redeal": isRedealt = true
         case "discarded" where isOwn: held.expect(.discard)
         case "drew" where isOwn: held.expect(.draw(keeps: event["kept"] == true))
         case "hand": (held, turn, dealt) = (HeldCards(), nil, nil)

@@ -3,8 +3,8 @@ internal import Link
 
 /// How a server runs its rooms.
 public struct RoomSettings: Sendable {
-    /// The most players with a seat in all rooms. Above it, `create` and `join` return
-    /// `overloaded`.
+    /// The most present players in all rooms. Above it, `create` and `join` return `overloaded`.
+    /// While this many seats are held, each new player ends an abandoned room.
     public var capacity = 5_000
     /// How many servers hold each room, including its owner: 2 or 3. All servers of a cluster must
     /// agree.
@@ -27,9 +27,12 @@ public struct RoomSettings: Sendable {
 
     /// A room ends when no person has been connected for this long: 4 hours.
     static let endAfterDesertion: Milliseconds = 4 * 3_600_000
-    /// A deserted room whose match never began ends sooner, after 10 minutes: players who create
-    /// rooms and leave must not fill a server.
+    /// A room that is deserted between matches or in its first hand ends sooner, after 10 minutes:
+    /// its players lose little, and most of them only had a look.
     static let endUnstartedAfterDesertion: Milliseconds = 600_000
+    /// A disconnected person counts as a player for this long, and a full server keeps the room.
+    /// A reload of the page or a change of network takes less.
+    static let presenceLasts: Milliseconds = 15_000
     /// A room ends 10 minutes after its match, so that players can see the score and chat.
     static let endAfterMatch: Milliseconds = 600_000
     /// A token is valid for a day: longer than any room exists without its players.

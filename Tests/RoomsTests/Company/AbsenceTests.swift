@@ -55,9 +55,10 @@ import Testing
     @Test func `a late friend whose answer was lost gets the cards by resuming`() {
         let stage = match(persons: 2)
         let friend = stage.watch()
-        stage.framesLeft = 2
         stage.sit(friend, on: west)
-        #expect(friend.version == stage.room.table.version && friend.cards.isEmpty)
+        stage.framesLeft = 1
+        stage.admit(friend)
+        #expect(friend.token != nil && friend.cards.isEmpty)
         stage.framesLeft = .max
         #expect(stage.resume(friend).cards.count == stage.position.hand?.held[3].count)
     }
@@ -101,7 +102,7 @@ import Testing
         #expect(stage.join().refusal == .roomFull)
         let friend = stage.watch()
         #expect(stage.sit(friend, on: east) == "seat_taken")
-        #expect(stage.sit(friend, on: west) == "joined")
+        #expect(stage.sit(friend, on: west) == "queued" && stage.admit(friend) == "ok")
         #expect(friend.cards == Set(stage.position.hand!.held[3].map(\.description)))
         #expect(stage[0].seats[3]["picture"] == 5)
         #expect(stage.sit(friend, on: north) == "seats_locked")
@@ -123,10 +124,11 @@ import Testing
         try stage.takeOver()
         #expect(stage.sit(friend, on: east) == "seat_taken")
         stage.wait(1)
-        stage.framesLeft = 0
         stage.sit(friend, on: east)
+        stage.framesLeft = 0
+        stage.admit(friend)
         try stage.takeOver()
-        #expect(friend.reply["type"] == "joined" && friend.seat == east)
+        #expect(friend.seat == east && friend.cards == stage.cards(of: east))
         #expect(idle.isIn && idle.seat == nil && stage.ask(idle, .back) == "not_joined")
         #expect(stage.resume(idle, token: token).refusal == .badToken)
     }

@@ -91,6 +91,7 @@ import Testing
         case 12...15: stage.ask(client, .again(isReady: below(5) > 0))
         case 16: stage.ask(client, .back)
         case 17: stage.send(client, .say(String(repeating: "س", count: 1 + below(200))))
+        case 18: stage.admit(client, by: host)
         default: stage.playOne()
         }
     }

@@ -87,8 +87,9 @@ public struct SessionMachine {
                 message, now: now, wallClock: wallClock, router: &router, using: &generator,
                 effects: &effects, screen: screen)
         } catch {
-            if verdict == .refused { effects.append(.countRateLimited) }
-            refuse(error.id, verdict == .refused ? .rateLimited : error.code, effects: &effects)
+            guard verdict == .refused else { return effects.append(.send(error.json())) }
+            effects.append(.countRateLimited)
+            refuse(error.id, .rateLimited, effects: &effects)
         }
     }
 

@@ -1,7 +1,9 @@
 /// Counts what happened in a server's rooms since it started, and its present players.
 public struct RoomCounters: Equatable, Sendable {
-    /// People who hold a seat.
+    /// People who hold a seat, and are connected or have just lost their connection.
     public internal(set) var players = 0
+    /// People who hold a seat, however long they have been away.
+    public internal(set) var heldSeats = 0
     public internal(set) var roomsOpened = 0
     public internal(set) var roomsEnded = 0
     public internal(set) var commits: UInt64 = 0

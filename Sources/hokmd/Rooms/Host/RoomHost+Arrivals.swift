@@ -138,5 +138,7 @@ extension RoomHost {
         try rooms.change(code, orThrow: .noSuchRoom, in: &turn) { room throws(ErrorCode) in
             try room.join(arrival, name: name, seat: seat, sealing: tokens, now: now)
         }
+        // Only after a player got a seat, so that a refused request ends no room.
+        if counters.heldSeats > settings.capacity { rooms.endLongestAbandoned(in: &turn) }
     }
 }

@@ -73,6 +73,7 @@ struct RunningRooms {
             turn.send(.moved(session), to: gateway)
         }
         turn.counters.players -= running.room.metrics().players
+        turn.counters.heldSeats -= running.room.metrics().heldSeats
         turn.counters.roomsGivenAway += 1
         remove(code)
         return copy
@@ -93,6 +94,21 @@ struct RunningRooms {
         let others = Set(running.replication.holders.dropFirst())
             .union(running.replication.formerHolders)
         for other in others.sorted() { turn.send(.drop(code, epoch: epoch), to: other) }
+    }
+
+    /// Ends the room whose players have been away for the longest time, if a room has none present.
+    mutating func endLongestAbandoned(in turn: inout HostTurn) {
+        var longest: (since: Milliseconds, code: RoomCode)?
+        // A room that waits for its successor may run on another server by now.
+        for (code, running) in all where running.replication.pendingSince == nil {
+            guard let since = running.room.occupancy.abandonedSince else { continue }
+            if let longest, (longest.since, longest.code.number) < (since, code.number) { continue }
+            longest = (since, code)
+        }
+        guard let longest else { return }
+        change(longest.code, in: &turn) { room, _ in
+            room.end("this room has ended: its players are gone, and the server is full")
+        }
     }
 
     /// Remembers the end of a room, which may have run on another server.
@@ -140,6 +156,7 @@ struct RunningRooms {
         let after = running.room.metrics()
         turn.counters.commits += before.map { after.version - $0.version } ?? 0
         turn.counters.players += after.players - (before?.players ?? 0)
+        turn.counters.heldSeats += after.heldSeats - (before?.heldSeats ?? 0)
         if after.isInMatch != wasInMatch {
             running.matches.record(isStart: after.isInMatch, in: running.room.revision + 1)
         }

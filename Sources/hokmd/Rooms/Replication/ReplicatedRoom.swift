@@ -116,6 +116,7 @@ final class ReplicatedRoom {
 /// The metrics of a room that `RoomCounters` sums up.
 struct RoomMetrics {
     var players: Int
+    var heldSeats: Int
     var version: UInt64
     var isInMatch: Bool
 }
@@ -125,8 +126,8 @@ struct RoomMetrics {
 extension Room {
     mutating func metrics() -> RoomMetrics {
         RoomMetrics(
-            players: hasEnded ? 0 : playerCount, version: table.version,
-            isInMatch: table.position.isRunning)
+            players: hasEnded ? 0 : occupancy.present, heldSeats: hasEnded ? 0 : occupancy.seats,
+            version: table.version, isInMatch: table.position.isRunning)
     }
 
     fileprivate mutating func ownDeadline() -> Milliseconds? { nextDeadline }

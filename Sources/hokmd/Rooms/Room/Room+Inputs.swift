@@ -22,7 +22,13 @@ extension Room {
             answer = reply(to: input, id: id, of: member, now: now)
         } catch {
             isRefused = true
-            answer = ServerMessage.error(re: id, error)
+            if error == .badMessage, case .table(let request) = input,
+                let field = request.wrongField(ofWatcher: member.seat == nil)
+            {
+                answer = ServerMessage.badMessage(re: id, field)
+            } else {
+                answer = ServerMessage.error(re: id, error)
+            }
         }
         // At level 2, the input may have changed the member's seat.
         if let seat = attendance == nil ? member.seat : seat(of: member.session) {

@@ -131,10 +131,7 @@ extension Room {
                     level: level(of: arrival)),
                 message: nil), to: arrival.gateway)
         sendMissed(arrival, Viewer(seat), missed, now: now)
-        members.append(
-            RoomMember(
-                gateway: arrival.gateway, session: arrival.session, viewer: Viewer(seat),
-                level: level(of: arrival)))
+        addMember(arrival, Viewer(seat))
         if let seat { try? commit(.presence(online: true), by: seat, now: now) }
     }
 
@@ -265,6 +262,11 @@ extension Room {
             level: level(of: arrival))
         put(
             .attached(arrival.session, attached, message: answer.json()), to: arrival.gateway)
+        addMember(arrival, viewer)
+    }
+
+    private mutating func addMember(_ arrival: Arrival, _ viewer: Viewer) {
+        attendance?.late.informed.removeAll { $0 == arrival.session }
         members.append(
             RoomMember(
                 gateway: arrival.gateway, session: arrival.session, viewer: viewer,

@@ -12,6 +12,7 @@ extension Room {
         }
         consider(table.deadline)
         consider(botFill.deadline)
+        consider(occupancy.deadline)
         consider(absent.first?.until)
         consider(attendance?.nextTimeout(in: table.position)?.at)
         if let botTurn, !botTurn.isSearching { consider(botTurn.due) }
@@ -71,7 +72,10 @@ extension Room {
         if !botFill.quickSeats.isEmpty { botFill.removeQuickSeats(table.position.freeSeats) }
         updateCompany(now: now, effects: &effects)
         startIfFull(now: now)
+        announceLatecomers()
         updateExpiry(now: now)
+        // A successor must not count the person again after a failover.
+        if occupancy.update(table.position, now: now) { isDirty = true }
         planBotTurn(now: now, using: &generator, effects: &effects)
         announceVacancy(effects: &effects)
     }
@@ -87,11 +91,14 @@ extension Room {
             expiry.overSince = now
         }
         if !members.isEmpty || !absent.isEmpty {
-            expiry.desertedSince = nil
+            (expiry.desertedSince, expiry.wasBarelyPlayed) = (nil, false)
         } else if canEnd() {
             hasEnded = true
         } else if expiry.desertedSince == nil {
             expiry.desertedSince = now
+            // Decided now, because bots may play on for the absent players.
+            expiry.wasBarelyPlayed =
+                table.position.handNumber <= 1 && table.position.company?.match ?? 1 == 1
         }
     }
 

@@ -26,6 +26,8 @@ struct Room {
     var botTurn: BotTurn?
     var botFill: BotFillTimer
     var expiry: RoomExpiry
+    /// As of the end of the latest change.
+    var occupancy = Occupancy()
     var hasEnded = false
     /// The free seats that the lobby was told last; nil if this server has told it nothing yet.
     var announcedVacancy: Int?
@@ -80,6 +82,7 @@ struct Room {
         isDirty = true
         guard attendance != nil else { return broadcast(events, level: 1, startsIn: nil) }
         attendance?.observe(table.position, now: now)
+        for case .deal in events { attendance?.late.beginHand() }
         if case .change(let change) = action { announceSeats(after: change) }
         for level in 1...2 where members.contains(where: { $0.level == level }) {
             broadcast(events, level: level, startsIn: startsIn(at: now))

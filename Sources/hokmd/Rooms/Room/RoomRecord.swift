@@ -7,8 +7,9 @@ internal import Link
 ///
 /// Format 1: the format's number; the snapshot; four seats (issued tokens, session, its latest
 /// input and which earlier ones were refused); the remaining and elapsed times; if there are
-/// `quickSeats`, a byte with a bit for each of them. A room of level 2 always has that byte,
-/// and then its `Attendance`. Readers skip what a newer version adds at the end.
+/// `quickSeats` or the room `wasBarelyPlayed`, a byte with a bit for each of them. A room of level 2
+/// always has that byte, and then its `Attendance`. Readers skip the bits that they do not know,
+/// and what a newer version adds at the end.
 private struct RoomRecord {
     let table: [UInt8]
     var tokens = InlineArray<4, SeatTokensIssued>(repeating: SeatTokensIssued())
@@ -17,10 +18,12 @@ private struct RoomRecord {
     let overFor: Milliseconds?
     let desertedFor: Milliseconds?
     let quickSeats: Set<Seat>
+    let wasBarelyPlayed: Bool
     /// Empty at level 1.
     let attendance: [UInt8]
 
     private static let format: UInt8 = 1
+    private static let barelyPlayedBit: UInt8 = 0x10
 
     func encode() -> [UInt8] {
         var writer = WireWriter(reserving: 512)
@@ -38,8 +41,9 @@ private struct RoomRecord {
         writer.time(fillIn)
         writer.time(overFor)
         writer.time(desertedFor)
-        if !quickSeats.isEmpty || !attendance.isEmpty {
-            writer.byte(quickSeats.reduce(0) { $0 | 1 << UInt8($1.index) })
+        if !quickSeats.isEmpty || wasBarelyPlayed || !attendance.isEmpty {
+            let flags = wasBarelyPlayed ? Self.barelyPlayedBit : 0
+            writer.byte(quickSeats.reduce(flags) { $0 | 1 << UInt8($1.index) })
         }
         writer.raw(attendance)
         return writer.bytes
@@ -62,6 +66,7 @@ extension RoomRecord {
         desertedFor = try reader.time()
         let bits = reader.remaining > 0 ? try reader.byte() : 0
         quickSeats = Set(Seat.all.filter { bits >> UInt8($0.index) & 1 == 1 })
+        wasBarelyPlayed = bits & Self.barelyPlayedBit != 0
         attendance = try reader.take(reader.remaining)
     }
 }
@@ -91,7 +96,7 @@ extension Room {
             table: table.snapshot(at: now), tokens: tokens, seatSessions: seatSessions,
             fillIn: botFill.deadline.map { $0 - now }, overFor: expiry.overSince.map { now - $0 },
             desertedFor: expiry.desertedSince.map { now - $0 }, quickSeats: botFill.quickSeats,
-            attendance: persons.bytes
+            wasBarelyPlayed: expiry.wasBarelyPlayed, attendance: persons.bytes
         ).encode()
     }
 
@@ -124,6 +129,10 @@ extension Room {
         botFill.deadline = parts.fillIn.map { now + $0 }
         expiry.overSince = parts.overFor.map { now - $0 }
         expiry.desertedSince = parts.desertedFor.map { now - $0 }
+        expiry.wasBarelyPlayed = parts.wasBarelyPlayed
+        occupancy = Occupancy(now: now) { [expiry, attendance] seat in
+            [expiry.desertedSince, attendance?[seat]?.offlineSince].compactMap { $0 }.min()
+        }
         botFill.quickSeats = parts.quickSeats
         for seat in Seat.all {
             guard let seatSession = seatSessions[seat.index],

@@ -26,6 +26,7 @@ extension Attendance {
             writer.byte(seat.rawValue)
             writer.fixed(key)
         }
+        late.encode(into: &writer, with: watchers)
     }
 
     init(record: [UInt8], of position: Position, now: Milliseconds) throws(WireError) {
@@ -57,6 +58,7 @@ extension Attendance {
         for _ in 0..<(try reader.count(max: SeatBans.entriesMax)) {
             bans.addFormerSeat(try Seat(from: &reader), of: try reader.fixed())
         }
+        late = try LateSeats(from: &reader, with: &watchers)
         // A clock that contradicts the position would be due forever.
         observe(position, now: now)
     }

@@ -17,6 +17,7 @@ struct Attendance {
     var lapsed: [LapsedSeat] = []
     var watchers = Watchers()
     var bans = SeatBans()
+    var late = LateSeats()
     /// The number of the latest guest.
     var guestCount: Guest.Number = 0
     var creatorKey: UInt64 = 0

@@ -71,10 +71,13 @@ extension Room {
         botFill.cancel()
         attendance?.lapsed = []
         attendance?.bans.beginMatch()
+        attendance?.late.beginMatch()
         do throws(RuleViolation) {
             try fillWithBots(now: now)
             try commit(.start, by: Seat.all[0], now: now)
         } catch { preconditionFailure("a full table could not start: \(error)") }
+        // The line got its seats before this deal.
+        attendance?.late.isDealFresh = false
     }
 
     private mutating func startRematch(now: Milliseconds) {
@@ -84,15 +87,5 @@ extension Room {
         }
         startMatch(now: now)
         for seat in silent { beginStandIn(for: seat, now: now) }
-    }
-
-    private mutating func seatLine(now: Milliseconds) {
-        guard table.position.isWaiting else { return }
-        for watcher in attendance?.watchers.line(connected: members) ?? [] {
-            guard let seat = seatsWithoutPerson.first, let request = watcher.request else { return }
-            let profile = ClientProfile(level: 2, picture: request.picture, key: watcher.key)
-            // This fails if the host has removed the person meanwhile.
-            try? admit(watcher.session, name: request.name, profile, to: seat, now: now)
-        }
     }
 }

@@ -17,6 +17,7 @@ extension Room {
             try seatWatcher(member.session, on: wanted, name: name, picture: picture, now: now)
         case (_, nil): throw .notJoined
         case (.sit(let wanted, _, _), let own?): try changeSeat(from: own, to: wanted, now: now)
+        case (.admit(let ticket), let own?): try admitWatcher(ticket, by: own, now: now)
         case (.back, let own?): ensure(.absence(.present), for: own, now: now)
         case (.again(let isReady), let own?):
             guard table.position.isOver else {
@@ -75,34 +76,6 @@ extension Room {
         table.position.isWaiting && attendance?[seat]?.hasOldClient == true
     }
 
-    private mutating func seatWatcher(
-        _ session: SessionID, on wanted: Seat?, name: String, picture: UInt8, now: Milliseconds
-    ) throws(ErrorCode) {
-        guard let attendance, let key = attendance.watchers[session]?.key else { throw .notJoined }
-        guard !attendance.bans.removed.contains(key) else { throw .removed }
-        let open =
-            seatsWithoutPerson
-            + Seat.all.filter { table.position.seats[$0.index]?.guest?.absence == .open }
-        let allowed = open.filter {
-            !table.position.isRunning
-                || (table.identity.options.hasStandIn
-                    && !attendance.hasSeenOtherCards(key, than: $0))
-        }
-        if let wanted {
-            guard wanted.index < table.position.seatCount else { throw .badMessage }
-            guard open.contains(wanted) else { throw .seatTaken }
-            guard allowed.contains(wanted) else { throw .seatsLocked }
-        }
-        if let seat = wanted ?? allowed.first {
-            let profile = ClientProfile(level: 2, picture: picture, key: key)
-            return try admit(session, name: name, profile, to: seat, now: now)
-        }
-        let isInLine = self.attendance?.watchers.enqueue(
-            session, name: name, picture: picture, connected: members)
-        guard isInLine == true else { throw .roomFull }
-        isDirty = true
-    }
-
     private mutating func changeSeat(from own: Seat, to wanted: Seat?, now: Milliseconds)
         throws(ErrorCode)
     {
@@ -159,5 +132,19 @@ extension Room {
         attendance?[seat]?.isReported = true
         attendance?.reports.append(name)
         isDirty = true
+    }
+}
+
+extension TableRequest {
+    /// The field for which a room refuses this request with `bad_message`.
+    func wrongField(ofWatcher isWatcher: Bool) -> WrongField? {
+        switch self {
+        case .sit(_, nil, _) where isWatcher: WrongField("name", "is missing")
+        case .sit: WrongField("seat", "names no seat of this table")
+        case .arrange: WrongField("seats", "must have each seat of this table once")
+        case .remove: WrongField("seat", "must name the seat of a bot or of another person")
+        case .report: WrongField("seat", "must name the seat of a person")
+        case .options, .start, .again, .back, .replay, .admit, .silent: nil
+        }
     }
 }

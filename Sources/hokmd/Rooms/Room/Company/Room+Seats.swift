@@ -26,7 +26,7 @@ extension Room {
             throw profile.level > 1 ? .removed : .roomFull
         }
         var attendee = Attendee(number: count + 1, key: key, hasOldClient: profile.level == 1)
-        // Only `joined` has the cards of a hand in progress, and it may be lost.
+        // The events that a server of release 0.2.0 repeats lack the cards of a hand in progress.
         if table.position.isRunning { attendee.needsStateThrough = .max }
         attendance?.guestCount = attendee.number
         if count == 0 { attendance?.creatorKey = key }
@@ -61,6 +61,7 @@ extension Room {
     private mutating func forgetPerson(on seat: Seat) {
         if table.position.isRunning, let key = attendance?[seat]?.key {
             attendance?.bans.addFormerSeat(seat, of: key)
+            attendance?.late.addFormerSeat(seat, of: key)
         }
         attendance?[seat] = nil
         seatSessions[seat.index] = nil

@@ -1,5 +1,7 @@
+internal import Core
 internal import Game
 internal import Link
+internal import PlayerProtocol
 
 /// The watchers of level 2 in a room, and their line for a seat.
 ///
@@ -13,8 +15,16 @@ struct Watchers {
         var formerGuest: Guest.Number?
         /// Set while the watcher is in line.
         var request: (name: String, picture: UInt8)?
+        /// The seat that the watcher in line gets if it is still open.
+        var wantedSeat: Seat?
 
         var session: SessionID { inputs.session }
+
+        /// Names the watcher to the host. It follows from the session and does not reveal it.
+        var ticket: Int {
+            var hash = SplitMix64(seed: session.rawValue)
+            return Int(hash.next() % UInt64(Latecomers.ticketRange.count))
+        }
     }
 
     /// Those in line are in the order of the line.
@@ -41,6 +51,11 @@ struct Watchers {
     mutating func record(_ index: UInt64, isRefused: Bool, of session: SessionID) {
         guard let place = all.firstIndex(where: { $0.session == session }) else { return }
         all[place].inputs.record(index, isRefused: isRefused)
+    }
+
+    mutating func prefer(_ seat: Seat?, for session: SessionID) {
+        guard let place = all.firstIndex(where: { $0.session == session }) else { return }
+        all[place].wantedSeat = seat
     }
 
     /// The connected watchers in line, the first one first.

@@ -1,0 +1,77 @@
+public import Game
+internal import JSON
+
+/// The `latecomers` message: the watchers who wait for a seat, and those who got one during the
+/// match and so have seen its cards.
+public struct Latecomers: Equatable, Sendable {
+    public struct Waiting: Equatable, Sendable {
+        /// Names this watcher in `admit`.
+        public let ticket: Int
+        public let name: String
+        /// The seat that the watcher would get now; `nil` if none is open to this watcher.
+        public let seat: Seat?
+
+        public init(ticket: Int, name: String, seat: Seat?) {
+            self.ticket = ticket
+            self.name = name
+            self.seat = seat
+        }
+    }
+
+    public struct Seated: Equatable, Sendable {
+        public let seat: Seat
+        public let name: String
+        /// The first hand whose cards the person got.
+        public let hand: Int
+        /// Whether the host admitted the person during that hand.
+        public let isAdmitted: Bool
+
+        public init(seat: Seat, name: String, hand: Int, isAdmitted: Bool) {
+            self.seat = seat
+            self.name = name
+            self.hand = hand
+            self.isAdmitted = isAdmitted
+        }
+    }
+
+    public let waiting: [Waiting]
+    public let seated: [Seated]
+
+    public static let ticketRange = 0...(1 << 30) - 1
+
+    public init(waiting: [Waiting], seated: [Seated]) {
+        self.waiting = waiting
+        self.seated = seated
+    }
+
+    public func json() -> [UInt8] {
+        ServerMessage.message("latecomers", re: nil) { writer in
+            writer.key("waiting")
+            writer.beginArray()
+            for watcher in waiting {
+                writer.beginPerson(watcher.name, on: watcher.seat)
+                writer.number("ticket", watcher.ticket)
+                writer.endObject()
+            }
+            writer.endArray()
+            writer.key("seated")
+            writer.beginArray()
+            for person in seated {
+                writer.beginPerson(person.name, on: person.seat)
+                writer.number("hand", person.hand)
+                writer.flag("admitted", person.isAdmitted)
+                writer.endObject()
+            }
+            writer.endArray()
+        }
+    }
+}
+
+extension JSONWriter {
+    fileprivate mutating func beginPerson(_ name: String, on place: Seat?) {
+        beginObject()
+        key("name")
+        string(name)
+        seat("seat", place)
+    }
+}

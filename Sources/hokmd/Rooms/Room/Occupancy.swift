@@ -1,0 +1,52 @@
+internal import Game
+
+/// Counts the persons of a room: all who hold a seat, and those among them who are *present*, that
+/// is, connected or disconnected for less than `RoomSettings.presenceLasts`.
+///
+/// Only present persons are load. Most of the others have closed their page for good.
+struct Occupancy {
+    private(set) var seats = 0
+    private(set) var present = 0
+    /// When the next disconnected person stops being present.
+    private(set) var deadline: Milliseconds?
+    /// By seat: when its person lost the connection.
+    private var offlineSince = InlineArray<4, Milliseconds?>(repeating: nil)
+
+    init() {}
+
+    /// For a room that is restored from its record. The counts follow with the first `update`.
+    ///
+    /// - Parameter offlineSince: nil if the record does not show it.
+    init(now: Milliseconds, offlineSince: (Seat) -> Milliseconds?) {
+        for seat in Seat.all {
+            self.offlineSince[seat.index] = offlineSince(seat) ?? now - RoomSettings.presenceLasts
+        }
+    }
+
+    /// When the last person lost the connection, if the room has persons and none is present.
+    var abandonedSince: Milliseconds? {
+        present == 0 ? offlineSince.indices.compactMap { offlineSince[$0] }.max() : nil
+    }
+
+    /// - Returns: whether a disconnected person has stopped being present.
+    mutating func update(_ position: borrowing Position, now: Milliseconds) -> Bool {
+        let isDue = deadline ?? .max <= now
+        (seats, present, deadline) = (0, 0, nil)
+        for index in offlineSince.indices {
+            let isPerson = position.seats[index]?.isBot == false
+            if isPerson { seats += 1 }
+            guard isPerson, position.seats[index]?.isOnline == false else {
+                offlineSince[index] = nil
+                if isPerson { present += 1 }
+                continue
+            }
+            let since = offlineSince[index] ?? now
+            offlineSince[index] = since
+            let until = since + RoomSettings.presenceLasts
+            guard until > now else { continue }
+            present += 1
+            deadline = min(deadline ?? until, until)
+        }
+        return isDue
+    }
+}

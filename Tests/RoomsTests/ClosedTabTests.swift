@@ -1,0 +1,105 @@
+import Game
+import Link
+import PlayerProtocol
+import Testing
+
+@testable import Rooms
+
+extension Stage {
+    /// The four players of `seatFour` play until the second deal.
+    func playFirstHand() {
+        while table.position.handNumber == 1, let turn = table.turn {
+            let card = table.view(for: .seat(turn.seat)).legalPlays.lowest
+            input(turn.seat.index, card.map { .play($0, nil) } ?? .trump(.spades))
+        }
+    }
+
+    /// A person starts a match with bots in a room of its own.
+    fileprivate func playAlone(in code: String) -> Int {
+        let person = connect()
+        attach(person, .create(name: "Ana", options(turnSeconds: 0)), to: RoomCode(code))
+        input(person, .bots)
+        return person
+    }
+
+    fileprivate var codes: [String] { host.rooms.sortedCodes.map(\.description) }
+}
+
+@Suite struct ClosedTabTests {
+    @Test func `a disconnected person counts as a player for fifteen seconds`() {
+        let stage = Stage()
+        stage.seatFour(options(turnSeconds: 0))
+        stage.detach(0)
+        stage.wait(1_000)
+        stage.detach(1)
+        stage.wait(13_999)
+        #expect(stage.host.counters.players == 4)
+        stage.wait(1)
+        #expect(stage.host.counters.players == 3)
+        stage.wait(1_000)
+        #expect(stage.host.counters.players == 2 && stage.host.counters.heldSeats == 4)
+        _ = stage.resume(stage.people[0].token)
+        #expect(stage.host.counters.players == 3)
+    }
+
+    @Test func `the successor gets a copy in which a closed page no longer counts`() throws {
+        let stage = Stage()
+        stage.detach(stage.playAlone(in: "ABC234"))
+        let revision = stage.host.rooms[stage.code]?.room.revision
+        stage.wait(15_000)
+        let room = try #require(stage.host.rooms[stage.code]?.room)
+        #expect(room.revision != revision)
+        var copy = try Room(
+            record: room.record(at: stage.now), revision: 1, settings: room.settings, now: 0)
+        _ = copy.occupancy.update(copy.table.position, now: 0)
+        #expect(copy.occupancy.present == 0 && copy.nextDeadline == 600_000 - 15_000)
+    }
+
+    @Test func `a full server ends its longest-deserted room for each new player`() {
+        let stage = Stage(capacity: 3)
+        let people = ["AAAAAA", "BBBBBB", "CCCCCC"].map(stage.playAlone)
+        for person in [people[1], people[0]] {
+            stage.detach(person)
+            stage.wait(1_000)
+        }
+        let early = stage.connect()
+        stage.attach(early, .create(name: "Bo", options()))
+        #expect(stage.received(early) == ["refused overloaded"], "the pages may be reloading")
+        stage.wait(15_000)
+        stage.attach(early, .join(name: "Bo", nil), to: RoomCode("CCCCCC"))
+        #expect(stage.received(early) == ["refused room_full"] && stage.codes.count == 3)
+        _ = stage.playAlone(in: "DDDDDD")
+        #expect(stage.codes == ["AAAAAA", "CCCCCC", "DDDDDD"])
+        _ = stage.playAlone(in: "EEEEEE")
+        #expect(stage.codes == ["CCCCCC", "DDDDDD", "EEEEEE"] && stage.host.freeCapacity == 0)
+    }
+
+    @Test func `a watcher does not keep a deserted room on a full server`() {
+        let stage = Stage(capacity: 1)
+        stage.detach(stage.playAlone(in: "ABC234"))
+        let watcher = stage.watch()
+        stage.wait(15_000)
+        _ = stage.playAlone(in: "BBBBBB")
+        #expect(stage.received(watcher).suffix(2) == ["notice", "closed 1000"])
+    }
+
+    @Test func `closed pages at a table that still plays keep no player out`() {
+        let stage = Stage(capacity: 4)
+        stage.seatFour(options(turnSeconds: 0))
+        for person in 1..<4 { stage.detach(person) }
+        stage.wait(15_000)
+        _ = stage.playAlone(in: "BBBBBB")
+        #expect(stage.codes == ["ABC234", "BBBBBB"])
+    }
+
+    @Test(arguments: [0, 5])
+    func `a room that is left in its first hand ends after ten minutes`(turnSeconds: Int) {
+        let stage = Stage()
+        stage.seatFour(options(target: 25, turnSeconds: turnSeconds))
+        for person in 0..<4 { stage.detach(person) }
+        stage.wait(599_999)
+        #expect((stage.table.position.handNumber > 1) == (turnSeconds > 0))
+        stage.wait(1)
+        #expect(stage.host.roomCount == 0)
+    }
+}

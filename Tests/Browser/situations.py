@@ -14,6 +14,7 @@ HANDS = [{"hand": index + 1, "hakem": index % 2, "trump": trump, "winner": int(w
           "kot": "kot" if points == "2" else "none"}
          for index, (trump, winner, points) in enumerate("S01 H11 S02 D11 C11 C01 H11 D01 S02".split())]
 WAITING = {"phase": "waiting", "turn": None, "trump": None, "cards": [], "hand": 0, "hands": []}
+NO_LATECOMERS = {"type": "latecomers", "waiting": [], "seated": []}
 
 
 def situations(names: tuple[str, ...] = NAMES) -> dict[str, list[Frame]]:
@@ -23,15 +24,18 @@ def situations(names: tuple[str, ...] = NAMES) -> dict[str, list[Frame]]:
     away = {**people[1], "online": False}
     matches = iter(range(1, 100))
 
-    def table(*events: Frame, seat: int | None = 0, **changes: object) -> list[Frame]:
+    def table(*events: Frame, seat: int | None = 0, late: Frame = NO_LATECOMERS, **changes: object) -> list[Frame]:
         state = {"seats": people, "host": 0, "options": OPTIONS, "hands": HANDS[:4], "match": next(matches), **changes}
-        return [{**joined(1, **state), "level": 2, "seat": seat}, {"type": "events", "version": 2, "events": events}]
+        return [{**joined(1, **state), "level": 2, "seat": seat}, {"type": "events", "version": 2, "events": events},
+                late]
 
     last = [{"seat": seat, "card": card} for seat, card in enumerate(("QH", "AH", "TH", "4H"))]
     taken = {"type": "trick", "winner": 1, "tricks": [2, 1]}
     two = {"seats": people[:2], "counts": [5, 5], "options": HOUSE, "tricks": [0, 0], "turn": 0}
     three = {"seats": people[:3], "counts": [17] * 3, "options": HOUSE, "score": [3, 2, 7], "tricks": [2, 8, 1]}
     over = {"phase": "over", "turn": None, "hand": 9, "hands": HANDS}
+    late = {"type": "latecomers", "waiting": [{"name": names[2], "seat": 3, "ticket": 1}],
+            "seated": [{"name": names[0], "seat": 1, "hand": 4, "admitted": True}]}
     return {
         "waiting": table(**WAITING, seats=[*people[:3], None]),
         "waiting-guest": table(**WAITING, seats=[people[0], away, people[2]], host=2, options=HOUSE),
@@ -50,4 +54,5 @@ def situations(names: tuple[str, ...] = NAMES) -> dict[str, list[Frame]]:
         "hand": table(taken, {"type": "hand", "winner": 0, "points": 3, "kot": "hakem_kot", "score": [6, 2]}, trick=last),
         "end": table(**over, score=[7, 4], ready=[1, 2], starts_ms=24_000),
         "end-three": table(**over, **three),
+        "latecomers": table(trick=TRICK, turn=0, late=late),
     }

@@ -158,6 +158,9 @@ def take_bots_seat(late: Friend, host: Friend) -> Friend:
     expect(late.see("s.spectator && s.cards.length === 0"), "a late friend does not start as a watcher")
     count = late.see(f"s.counts[{seat}]")
     late.press("[data-action=take]")
+    host.to_front().until("s.latecomers.waiting.length === 1")
+    host.press("[data-action='late.admit']")
+    late.to_front()
     late.until(f"s.seat === {seat} && document.querySelectorAll('.held').length === {count}")
     host.to_front().until(f"s.seats[{seat}]?.name === '{late.name}'")
     return late

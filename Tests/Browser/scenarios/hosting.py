@@ -83,6 +83,41 @@ def unwanted(server: Server, driver: Chrome, draw: Random) -> None:
         page.close()
 
 
+def latecomer(server: Server, driver: Chrome, draw: Random) -> None:
+    """A late friend sees no card until the host admits her, and the table still shows that after she has left."""
+    host = Friend(server, driver, draw, "Mina", view=PHONE)
+    room = open_table(host, turn_seconds=0)
+    host.press("[data-action=start]")
+    host.play_while("s.trump === null")
+    host.until("s.trump !== null && s.turn?.seat === s.seat")
+    late = Friend(server, driver, draw, "سارا", "fa", PHONE, room).sit()
+    late.press("[data-action=take]")
+    late.until("s.queued === 1")
+    late.run("hokm.drop()")
+    late.until("m.toast !== null && s.queued === 1")
+    expect(late.see("s.spectator && s.cards.length === 0") and "دور بعد" in late.text(".watcher"), late.text(".watcher"))
+    late.audit("waiting for the next deal")
+    late.shot("latecomer-waits-fa-phone")
+    host.to_front().until("s.latecomers.waiting.length === 1")
+    host.audit("a latecomer asks", with_axe=True)
+    host.shot("latecomer-asks-en-phone")
+    host.press("[data-action='late.admit']")
+    late.to_front().until("s.seat === 1 && s.cards.length === s.counts[1] && s.latecomers.seated.length === 1")
+    expect("اجازه‌ی میزبان" in late.text(".latecomers"), late.text(".latecomers"))
+    late.audit("admitted")
+    late.shot("latecomer-admitted-fa-phone")
+    late.press("[data-tool=menu]")
+    late.press("[data-action=leave]")
+    late.press("[data-action=leave-now]")
+    late.until("m.screen === 'lobby'")
+    late.close()
+    host.to_front().until("s.seats[1].bot")
+    driver.refresh()
+    host.until("s.latecomers.seated.length === 1")
+    expect("سارا" in host.text(".latecomers"), "the line left with its person")
+    host.close()
+
+
 def missed_turn(server: Server, driver: Chrome, draw: Random) -> None:
     """A bot stands in after a missed turn, and the player takes over again by the button, or by reconnecting."""
     page = Friend(server, driver, draw, "Mina", view=PHONE)
@@ -109,4 +144,4 @@ def counted(server: Server, driver: Chrome, draw: Random) -> None:
     page.close()
 
 
-SCENARIOS = [seating, unwanted, missed_turn, counted]
+SCENARIOS = [seating, unwanted, latecomer, missed_turn, counted]

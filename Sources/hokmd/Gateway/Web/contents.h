@@ -201,6 +201,9 @@ static const unsigned char js_views_hint_js[] = {
 static const unsigned char js_views_invite_js[] = {
 #embed "client/js/views/invite.js"
 };
+static const unsigned char js_views_latecomers_js[] = {
+#embed "client/js/views/latecomers.js"
+};
 static const unsigned char js_views_lobby_js[] = {
 #embed "client/js/views/lobby.js"
 };

@@ -87,6 +87,7 @@ static const struct web_client_file files[] = {
     ENTRY("/js/views/hand.js", SCRIPT, js_views_hand_js),
     ENTRY("/js/views/hint.js", SCRIPT, js_views_hint_js),
     ENTRY("/js/views/invite.js", SCRIPT, js_views_invite_js),
+    ENTRY("/js/views/latecomers.js", SCRIPT, js_views_latecomers_js),
     ENTRY("/js/views/lobby.js", SCRIPT, js_views_lobby_js),
     ENTRY("/js/views/match.js", SCRIPT, js_views_match_js),
     ENTRY("/js/views/notices.js", SCRIPT, js_views_notices_js),

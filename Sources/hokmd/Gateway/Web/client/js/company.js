@@ -6,6 +6,8 @@ import { hasStandIn, isHosted, openSeats } from "./state.js";
 export class Company {
   #app;
   #isReturning = false;
+  /** @type {?{room: string, seat?: number}} The latest request for a seat as a watcher. */
+  #asked = null;
 
   constructor(app) { this.#app = app; }
 
@@ -27,8 +29,15 @@ export class Company {
     if (!this.#state.spectator) return app.ask({ type: "sit", seat });
     if (!app.model.name) return app.open("name", seat);
     app.set({ wantsSeat: true });
+    this.#asked = { room: this.#state.room, seat };
     return app.ask({ type: "sit", seat, ...app.person() });
   }
+
+  /**
+   * Lets a watcher in line take a seat before the next deal.
+   * @param {number} ticket
+   */
+  admit(ticket) { this.#app.ask({ type: "admit", ticket }); }
 
   swap(one, other) { this.#arrange((seat) => (seat === one ? other : seat === other ? one : seat)); }
 
@@ -59,7 +68,9 @@ export class Company {
     if (state.level < 2) return;
     // The news of a stand-in may still be among the missed events.
     if (!state.spectator && isResume && !document.hidden) this.#app.send({ type: "back" });
-    if (state.spectator && this.#app.model.wantsSeat && openSeats(state).length === 0) this.sit();
+    if (!state.spectator || !this.#app.model.wantsSeat) return;
+    const open = openSeats(state);
+    if (open.length === 0 || this.#asked?.room === state.room) this.sit(open.find((seat) => seat === this.#asked?.seat));
   }
 
   /// Hides or shows a player's messages, on this page only. The name stays valid when seats change.

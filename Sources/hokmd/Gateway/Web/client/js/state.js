@@ -23,6 +23,7 @@ export const initial = Object.freeze({
   room: null, seat: null, spectator: false, version: 0, level: 1, host: null, options: {}, matchNumber: 1,
   phase: null, seats: [null, null, null, null], target: 7, ...newMatch(4),
   chat: [], said: [null, null, null, null], muted: [], paused: null, notice: null, queued: null,
+  latecomers: { waiting: [], seated: [] },
 });
 
 /// Returns the parts of the state that the server does not send again after a reload.
@@ -43,6 +44,7 @@ export function reduce(state, frame, now) {
       return { ...state, seat: frame.seat, spectator: frame.seat === null, queued: null, cards };
     }
     case "queued": return { ...state, queued: frame.position };
+    case "latecomers": return { ...state, latecomers: { waiting: frame.waiting, seated: frame.seated } };
     case "waiting": return { ...state, paused: String(frame.reason ?? "") };
     case "running": return { ...state, paused: null };
     case "notice": return { ...state, notice: { text: String(frame.text ?? ""), at: now } };
@@ -62,10 +64,10 @@ function joined(state, frame, now) {
   const table = frame.state;
   const matchNumber = table.match ?? 1;
   // What the page knows of this room and of this match, and the new state does not contain.
-  const { chat, muted } = state.room === frame.room ? state : initial;
+  const { chat, muted, latecomers } = state.room === frame.room ? state : initial;
   const known = state.room === frame.room && state.matchNumber === matchNumber ? state : initial;
   const next = {
-    ...initial, ...here, version: frame.version, matchNumber, chat, muted,
+    ...initial, ...here, version: frame.version, matchNumber, chat, muted, latecomers,
     phase: table.phase, seats: table.seats, target: table.target, score: table.score,
     hand: table.hand, hakem: table.hakem, trump: table.trump ?? table.no_trump ?? null, cards: table.cards ?? [],
     counts: table.counts, trick: table.trick ?? [], tricks: table.tricks,
@@ -243,6 +245,7 @@ export const isMyTurn = (state) => state.turn !== null && state.turn.seat === st
 export const isBetweenMatches = ({ phase }) => phase === "waiting" || phase === "over";
 export const isHosted = (state) => Boolean(state.options.hosted);
 export const isHost = (state) => state.host !== null && state.host === state.seat;
+export const admitsLatecomers = (state) => isHosted(state) && !state.options.public;
 export const isOtherPerson = (state, seat) => seat !== state.seat && state.seats[seat]?.bot === false;
 export const isMuted = (state, seat) => isOtherPerson(state, seat) && state.muted.includes(state.seats[seat].name);
 export const hasStandIn = (state, seat = state.seat) => state.level >= 2 && Boolean(state.seats[seat]?.stand_in);

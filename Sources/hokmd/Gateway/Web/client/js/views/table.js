@@ -10,6 +10,7 @@ import { button, tool } from "./controls.js";
 import { Flights } from "./flights.js";
 import { Hand } from "./hand.js";
 import { HintView } from "./hint.js";
+import { LatecomerLine } from "./latecomers.js";
 import { Prompt } from "./prompt.js";
 import { Recap } from "./recap.js";
 import { Scoreboard } from "./scoreboard.js";
@@ -29,10 +30,11 @@ export class TableView {
     const flights = new Flights();
     const hand = new Hand(app);
     const watcher = new WatcherBar(app);
+    const latecomers = new LatecomerLine(app);
     const prompt = new Prompt(chat.prompt);
     this.center = new Center(app);
     this.hint = new HintView(app);
-    this.parts = [this.hint, scoreboard, recap, sound, own, ...others, prompt, trick, this.center, hand, watcher, chat, flights];
+    this.parts = [this.hint, scoreboard, recap, sound, own, ...others, prompt, trick, this.center, hand, watcher, latecomers, chat, flights];
     own.plate.append(prompt.element);
 
     this.back = button("im.back", () => app.company.back(), { look: "button gold" });
@@ -43,7 +45,7 @@ export class TableView {
       h("header", { class: "bar" }, tool(app, "menu"), scoreboard.element, chat.tool,
         h("div", { class: "more-tools" }, sound.element, tool(app, "sheet")), recap.element),
       h("main", { class: "felt", "aria-label": t("table") },
-        h("h1", { class: "sr", text: t("title") }), h("div", { class: "backdrop" }, this.light),
+        h("h1", { class: "sr", text: t("title") }), h("div", { class: "backdrop" }, this.light), latecomers.element,
         h("div", { class: "cloth", onclick: () => app.skip() },
           h("div", { class: "ornament" }, medallion()),
           others.map((seat) => seat.element), trick.slot, trick.element, this.center.element, flights.element),

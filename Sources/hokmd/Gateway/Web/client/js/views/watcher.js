@@ -4,8 +4,19 @@ import { nameOf } from "../announce.js";
 import { h, keyed } from "../dom.js";
 import { t } from "../i18n.js";
 import { partnerOf } from "../rules.js";
-import { hasPartners, openSeats } from "../state.js";
+import { admitsLatecomers, hasPartners, openSeats } from "../state.js";
 import { button } from "./controls.js";
+
+/**
+ * Tells a watcher in line when the seat comes.
+ * @param {object} state
+ * @param {number[]} open the seats that the line will get
+ * @returns {string}
+ */
+function lineText(state, open) {
+  if (state.queued > open.length) return t("line.position", { n: state.queued });
+  return t(admitsLatecomers(state) ? "line.next.host" : "line.next");
+}
 
 function offers(app, state) {
   const open = openSeats(state);
@@ -13,6 +24,7 @@ function offers(app, state) {
     return state.queued ? h("p", { text: t("line.position", { n: state.queued }) })
       : button("line.join", () => app.company.sit(), { look: "button gold" });
   }
+  if (state.queued) return h("p", { text: lineText(state, open) });
   return open.map((seat) => h("button", { class: "button gold", type: "button", data: { action: "take", seat }, onclick: () => app.company.sit(seat) },
     state.seats[seat] ? t("seat.take", { name: nameOf(state, seat) }) : t("sit"),
     hasPartners(state) && state.seats[partnerOf(seat)] && h("small", { text: t("seat.with", { name: nameOf(state, partnerOf(seat)) }) })));

@@ -1,0 +1,34 @@
+// The line at the top of the table about people who came during the match, and the host's buttons for
+// those who wait.
+
+import { h, keyed } from "../dom.js";
+import { isolate, t } from "../i18n.js";
+import { admitsLatecomers, isHost } from "../state.js";
+
+// More requests would push the table off a phone's screen. The others follow when these are seated.
+const REQUESTS_SHOWN = 2;
+
+export class LatecomerLine {
+  /** @param {import("../app.js").App} app */
+  constructor(app) {
+    this.app = app;
+    this.element = h("div", { class: "latecomers", role: "status" });
+  }
+
+  /** @param {{state: object}} model */
+  update({ state }) {
+    const { seated, waiting } = state.latecomers;
+    const requests = isHost(state) && admitsLatecomers(state)
+      ? waiting.filter(({ seat }) => seat !== null).slice(0, REQUESTS_SHOWN) : [];
+    const people = seated.map(({ name, hand, admitted }) => t(admitted ? "late.admitted" : "late.seated", { name: isolate(name), n: hand }));
+    keyed(this.element, [people, requests], () => [
+      people.length > 0 && h("p", { text: t("late.line", { people: people.join(t("comma")) }) }),
+      ...requests.map(({ name, ticket }) => {
+        const title = t("late.admit.about", { name: isolate(name) });
+        return h("button", {
+          class: "button gold small", type: "button", title, data: { action: "late.admit" }, onclick: () => this.app.company.admit(ticket),
+        }, t("late.admit"), h("bdi", { text: name }));
+      }),
+    ]);
+  }
+}

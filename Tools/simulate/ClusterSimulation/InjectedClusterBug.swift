@@ -58,6 +58,8 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
 
     /// The room does not recognise a person who returns, and gives that person another seat's cards.
     case personForgotten
+    /// A watcher gets the cards of the running hand although no host has admitted the watcher.
+    case admittedWithoutHost
     /// A player who moves is not sent the new seat.
     case seatNotSent
     /// A token becomes invalid when its person moves.

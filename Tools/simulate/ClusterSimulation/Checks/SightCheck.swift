@@ -5,7 +5,8 @@ internal import JSON
 ///
 /// It deals each hand itself from the real seed, as docs/house-rules.md describes. A message may
 /// contain only public cards and those that this deal shows to the viewer's seat. The referee checks
-/// that this is the viewer's own seat, and the only one in the match.
+/// that this is the viewer's own seat, and the only one in the match. A watcher who asks for a seat
+/// may see no card of the hand that was running then.
 struct SightCheck {
     private var players = 4
     private var hakem = 0
@@ -15,15 +16,27 @@ struct SightCheck {
     private var isCalled = false
     /// With two players: the cards that are left in the stock.
     private var stock = 0
+    /// The seed of the hand in which the viewer joined the line for a seat.
+    private var barredSeed: Seed?
+    private var isInLine = false
 
     /// The fields whose cards all viewers may see, by the type of their event.
     private static let publicFields = ["played": "card", "hakem": "draw", "redeal": "cards"]
+
+    /// The viewer, a watcher, sends `sit`.
+    mutating func askForSeat() {
+        if !isInLine { (barredSeed, isInLine) = (seed, true) }
+    }
+
+    /// The viewer has a right to the cards of the running hand.
+    mutating func admit() { barredSeed = nil }
 
     /// Describes a card or seed in the message that the viewer may not know.
     ///
     /// - Parameter seeds: the real seeds, by their commitments.
     mutating func leak(in message: JSONValue, seat: Int?, seeds: [String: Seed]) -> String? {
         var rest = message
+        if seat != nil || message["type"] == "joined" { isInLine = false }
         switch message["type"]?.string {
         case "events":
             for var event in message["events"]?.array ?? [] {
@@ -82,7 +95,9 @@ struct SightCheck {
     }
 
     private func visibleCards(of seat: Int?) -> CardSet {
-        guard let seat, let seed, isCalled || seat == hakem else { return CardSet() }
+        guard let seat, let seed, seed != barredSeed, isCalled || seat == hakem else {
+            return CardSet()
+        }
         let deck = Shuffle.deck(
             from: seed, variant: Variant(HouseRules(players: players)), isRedeal: isRedealt)
         let place = (seat - hakem + players) % players

@@ -21,6 +21,12 @@ struct Friend {
     static let pause = 200...2_000
 
     let hasLevelTwo: Bool
+    /// Whether this person comes to watch, asks for a seat, and soon leaves to come again.
+    let isVisitor: Bool
+    /// Without a key, the room takes each visit for that of another person.
+    let hasKey: Bool
+    /// The tickets of the watchers in line, by the latest `latecomers`.
+    var tickets: [JSONValue] = []
     /// Whether the next connection without a token asks to watch.
     var watchesFirst: Bool
     /// Whether the server has a reason to close this connection with 1000.
@@ -29,6 +35,7 @@ struct Friend {
     private let table: Int
     private let viewer: Int
     private var names = 0
+    private var lastSeat: Int?
 
     private var isCreator: Bool { viewer == 0 }
 
@@ -37,8 +44,13 @@ struct Friend {
         self.table = table
         self.viewer = viewer
         hasLevelTwo = viewer == 0 || !plan.hasOldClients || generator.chance(0.5)
-        watchesFirst = viewer > 0 && generator.chance(0.3)
+        isVisitor = viewer > 0 && hasLevelTwo && generator.chance(0.4)
+        hasKey = !isVisitor || generator.chance(0.5)
+        watchesFirst = isVisitor || viewer > 0 && generator.chance(0.3)
     }
+
+    /// Whether this person has used the name.
+    func isCalled(_ name: String?) -> Bool { name?.hasPrefix("t\(table)p\(viewer)n") == true }
 
     /// Adds the fields of level 2 to a request for a seat. Each request has a new name, since an
     /// earlier one may have got a seat whose answer was lost.
@@ -50,7 +62,7 @@ struct Friend {
         }
         guard hasLevelTwo else { return request }
         request["level"] = 2
-        request["key"] = .int(Int64(table * 100 + viewer))
+        if hasKey { request["key"] = .int(Int64(table * 100 + viewer)) }
         request["picture"] = .int(Int64(viewer % 7))
         return request
     }
@@ -58,13 +70,16 @@ struct Friend {
     mutating func nextStep(
         on seat: Int?, at chart: SeatingChart, using generator: inout Randomness
     ) -> Step? {
+        lastSeat = seat ?? lastSeat
         if plan.isLong, !isCreator, seat != nil, generator.chance(0.1) {
             return generator.chance(0.5) ? .doze(.seconds(200)) : .goAway(180_000...220_000)
         }
         if generator.chance(0.02) {
             return .goAway(isCreator || generator.chance(0.7) ? 0...20_000 : 60_000...220_000)
         }
-        if !isCreator, generator.chance(0.03) { return .send(["type": "leave"]) }
+        if !isCreator, generator.chance(isVisitor && seat != nil ? 0.5 : 0.03) {
+            return .send(["type": "leave"])
+        }
         if generator.chance(0.02) { return .doze(.seconds(generator.pick(2...8))) }
         guard hasLevelTwo else { return nil }
         let types = generator.chance(0.1) ? Self.errors.keys.sorted() : usualRequests(seat, chart)
@@ -80,7 +95,7 @@ struct Friend {
         case .waiting where chart.host == seat:
             return ["start", "start", "arrange", "options", "remove", "sit"]
         case .waiting: return chart.isHosted ? ["sit"] : ["sit", "bots"]
-        case .running: return []
+        case .running: return chart.host == seat && !tickets.isEmpty ? ["admit"] : []
         case .over:
             return ["again", "again", "again", "replay", chart.host == seat ? "arrange" : "sit"]
         }
@@ -94,11 +109,18 @@ struct Friend {
         switch type {
         case "sit":
             if seat != nil || generator.chance(0.5) { request["seat"] = seats[0] }
-            if seat == nil { return introduce(request) }
+            guard seat == nil else { break }
+            // A visitor wants to see the cards of another bot each time.
+            let bots = chart.seats.indices.filter { chart[$0]?.isBot == true && $0 != lastSeat }
+            if isVisitor, let other = bots.randomElement(using: &generator) {
+                request["seat"] = .int(Int64(other))
+            }
+            return introduce(request)
         case "remove", "report": request["seat"] = seats[0]
         case "arrange": request["seats"] = .array(seats)
         case "options": request["options"] = plan.options(using: &generator)
         case "again": request["ready"] = .bool(generator.chance(0.9))
+        case "admit": request["ticket"] = tickets.randomElement(using: &generator) ?? 0
         case "replay": request["hand"] = .int(Int64(generator.pick(1...2)))
         default: break
         }
@@ -114,6 +136,7 @@ struct Friend {
         "start": ["not_the_host", "seats_locked"],
         "bots": ["not_the_host"],
         "again": ["not_started"],
+        "admit": ["not_the_host", "stale", "seat_taken"],
         "back": [],
         "replay": ["no_replay"],
         "report": ["bad_message"],

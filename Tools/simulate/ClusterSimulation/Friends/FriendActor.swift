@@ -11,6 +11,8 @@ final class FriendActor {
     private let viewer: Int
     private unowned let table: PlayerTable
     private var sight = SightCheck()
+    /// The seats on which the table has shown this person.
+    private var ownSeats: Set<Int> = []
     private(set) var stall = StallCheck()
     private(set) var nextStepAt = Instant.never
     /// The player does nothing before this time.
@@ -27,7 +29,8 @@ final class FriendActor {
     /// Turns the first request of a connection into this friend's.
     func greeting(_ request: JSONValue) -> JSONValue {
         friend.expectsClose = false
-        guard friend.watchesFirst, request["type"] == "join" else {
+        if !friend.hasKey, request["type"] != "resume" { table.referee.becameStranger(viewer) }
+        guard friend.watchesFirst || friend.isVisitor, request["type"] == "join" else {
             return friend.introduce(request)
         }
         return friend.introduce(["type": "watch", "room": request["room"] ?? .null])
@@ -42,6 +45,10 @@ final class FriendActor {
         switch friend.nextStep(on: seat, at: chart, using: &clients.generator) {
         case .send(let request):
             friend.expectsClose = request["type"] == "leave"
+            if request["type"] == "sit", seat == nil { sight.askForSeat() }
+            if let ticket = request["ticket"]?.int, clients.bug != .admittedWithoutHost {
+                table.admittedTickets.insert(ticket)
+            }
             player.request(request)
         case .goAway(let time): player.drop(for: time, now: now)
         case .doze(let time): awakeAt = now.advanced(by: time)
@@ -57,13 +64,23 @@ final class FriendActor {
     /// Checks a message after the referee has applied it.
     func received(_ message: JSONValue, now: Instant) {
         let seat = table.referee.seat(of: viewer)
+        if let seat, maySitAtOnce(on: seat) { sight.admit() }
         if let leak = sight.leak(in: message, seat: seat, seeds: clients.oracle.seeds) {
             clients.expect(
                 false, .secrets, "table \(table.number) player \(viewer) gets \(leak) in \(message)"
             )
         }
+        let chart = table.referee.chart(of: viewer)
+        ownSeats.formUnion(chart.seats.indices.filter { friend.isCalled(chart[$0]?.name) })
         clients.count(message)
         switch message["type"]?.string {
+        case "latecomers":
+            let waiting = message["waiting"]?.array ?? []
+            friend.tickets = waiting.compactMap { $0["ticket"] }
+            for watcher in waiting {
+                guard let name = watcher["name"]?.string else { continue }
+                table.tickets[name] = watcher["ticket"]?.int
+            }
         case "joined":
             scheduleStep(now: now)
             stall = StallCheck()
@@ -73,6 +90,15 @@ final class FriendActor {
         default: break
         }
         if clients.faultsEndedAt != nil { updateStall(now: now) }
+    }
+
+    /// Whether docs/protocol-tables.md lets this person have the seat before the next deal.
+    private func maySitAtOnce(on seat: Int) -> Bool {
+        let chart = table.referee.chart(of: viewer)
+        let ticket = table.referee.name(of: viewer).flatMap { table.tickets[$0] }
+        return ticket.map(table.admittedTickets.contains) == true
+            || (friend.hasKey && ownSeats.contains(seat))
+            || chart.seats.indices.allSatisfy { $0 == seat || chart[$0]?.isBot != false }
     }
 
     func updateStall(now: Instant) {

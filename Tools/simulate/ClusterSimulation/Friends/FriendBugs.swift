@@ -41,7 +41,7 @@ extension InjectedClusterBug {
     var isOfFriends: Bool {
         switch self {
         case .personForgotten, .seatNotSent, .tokenLostWithMove, .foreignCardInState,
-            .standInStalls:
+            .standInStalls, .admittedWithoutHost:
             true
         default: false
         }

@@ -19,6 +19,9 @@ final class PlayerTable {
     /// The error code with which the server told the players that the room no longer exists.
     private(set) var ending: String?
     private(set) var isConcluded = false
+    /// The tickets of the watchers in line by their names, and those that a host has sent `admit`.
+    var tickets: [String: Int] = [:]
+    var admittedTickets: Set<Int> = []
     private var texts = 0
     let isQuick: Bool
     let hasSpectator: Bool

@@ -48,8 +48,17 @@ import Testing
         install([own, peer])
         server.linkUp(link(1, .dialled), now: 0)
         #expect(!popEffects().contains(.ready))
-        #expect(server.awaitedServers == [peer.id])
+        #expect(server.awaited?.servers == [peer.id])
         server.linkUp(link(2, .accepted), now: 0)
+        #expect(popEffects().contains(.ready))
+    }
+
+    @Test func `a joining server also waits for a link from each balancer`() {
+        let view = View(number: 1, lineage: 1, servers: [], voters: Voters([]))
+        server.updateCluster(
+            views: [view], draining: [], seesMajority: true, balancers: [peer.id], now: 0)
+        #expect(!popEffects().contains(.ready))
+        server.linkUp(link(1, .accepted, .gateway), now: 0)
         #expect(popEffects().contains(.ready))
     }
 

@@ -67,13 +67,14 @@ final class RoomsLoop {
     // MARK: Queries
 
     var totals: RoomsTotals {
+        let awaited = server.awaited ?? AwaitedLinks()
         let missingLinks =
-            server.awaitedServers.map { node in
+            awaited.servers.map { node in
                 MissingLink(
                     server: node, isDialled: hub.isUp(node),
                     reason: hub.lastFailure(of: node).map { "\($0)" })
             }
-            + server.awaitedBalancers.map { MissingLink(server: $0, isDialled: true, reason: nil) }
+            + awaited.balancers.map { MissingLink(server: $0, isDialled: true, reason: nil) }
         let host = server.host
         return RoomsTotals(
             counters: host.counters, rooms: host.roomCount,

@@ -23,7 +23,6 @@ public struct RoomServer {
     private var gateways = GatewayTable()
     private var peers = PeerTable()
     public private(set) var isJoining = true
-    /// The balancers that must have a link to this server before it takes rooms.
     private var balancers: Set<NodeID> = []
     private var effects: Deque<RoomServerEffect> = []
 
@@ -119,24 +118,14 @@ public struct RoomServer {
         finishTurn(now)
     }
 
-    /// The servers that may have rooms to offer and are not connected yet, while this one joins.
-    /// Voters add it to a view only when it is linked to them all.
-    var awaitedServers: [NodeID] {
-        guard isJoining, let view = host.map.view else { return [] }
-        return view.servers.filter {
-            $0.id != instance.id && $0.state != .warming && peers.connectedServer($0.id) == nil
-        }.map(\.id)
-    }
-
-    /// The balancers that have no link to this server yet, while it joins.
-    var awaitedBalancers: [NodeID] {
-        isJoining ? balancers.filter { !gateways.hasGateway(on: $0) }.sorted() : []
+    /// Nil unless this server is joining and has a view.
+    var awaited: AwaitedLinks? {
+        guard isJoining, let view = host.map.view else { return nil }
+        return AwaitedLinks(of: instance.id, in: view, balancers: balancers, peers, gateways)
     }
 
     private mutating func announceIfReady() {
-        guard isJoining, host.map.view != nil, awaitedServers.isEmpty, awaitedBalancers.isEmpty
-        else { return }
-        effects.append(.ready)
+        if isJoining, awaited?.isEmpty == true { effects.append(.ready) }
     }
 
     /// The announcement for a `ready` effect.

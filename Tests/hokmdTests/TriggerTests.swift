@@ -66,6 +66,21 @@ import Testing
         #expect(Set(plan.steps.map(\.rule)) == ["cpu-emergency", "memory-emergency"])
     }
 
+    @Test func `a test cluster gets the policy that has the named rules`() throws {
+        var file = try policy()
+        file.active = "predictive"
+        #expect(TriggerPlan.policy(in: file, having: ["errors"]).active == "thresholds")
+        for names in [[], ["cpu-emergency"], ["unknown"]] {
+            #expect(TriggerPlan.policy(in: file, having: names).active == "predictive")
+        }
+    }
+
+    @Test func `a burst of errors is spread over ten seconds, and none is added`() {
+        var trailing = TrailingTotal()
+        let totals = (1...12).map { _ in trailing.add(20) }
+        #expect(totals == [2, 4, 6, 8, 10, 12, 14, 16, 18, 20, 20, 20])
+    }
+
     private func report(_ decisions: JSONValue...) -> JSONValue { ["decisions": .array(decisions)] }
 
     private func decision(

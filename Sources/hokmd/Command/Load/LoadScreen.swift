@@ -21,7 +21,7 @@ struct LoadScreen {
         lines += latencies(statistics.latencies).lines(style) + [""]
         if !report.disruptions.isEmpty { lines += faults.lines(style) + [""] }
         lines += [
-            "lost      \(statistics.lostMoves.count) moves, \(statistics.endedRooms.count) rooms",
+            "lost      \(statistics.lostMoveCount) moves, \(statistics.endedRooms.count) rooms",
             "closed    \(statistics.closedSockets.count) sockets",
             "referee   \(statistics.faults.count) faults, \(statistics.unexpectedMessages.count) unexpected messages",
             "pauses    \(Quantities.counted(statistics.waitingNotices, "notice"))",

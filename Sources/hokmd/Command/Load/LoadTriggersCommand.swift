@@ -72,10 +72,12 @@ struct LoadTriggersCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let policy: ScalingPolicy
+        let written: ScalingPolicy
         do throws(Failure) {
-            policy = try PolicyFile.read(self.policy)
+            written = try PolicyFile.read(self.policy)
         } catch { throw Failure(.failed, error.reason) }
+        // The policy of a running cluster is not ours to switch.
+        let policy = own || plan ? TriggerPlan.policy(in: written, having: rule) : written
         try checkRules(of: policy)
         guard !plan else {
             let plan = steps(policy, servers: servers ?? policy.limits.min)
@@ -97,9 +99,9 @@ struct LoadTriggersCommand: AsyncParsableCommand {
         }
         let outcome: Result<Void, any Error>
         do {
-            try await drive(
-                policy, at: cluster.endpoint, AdminClient(address: cluster.admin, token: nil),
-                cluster)
+            let client = AdminClient(address: cluster.admin, token: nil)
+            if policy.active != written.active { try await Self.select(policy.active, at: client) }
+            try await drive(policy, at: cluster.endpoint, client, cluster)
             outcome = .success(())
         } catch { outcome = .failure(error) }
         try await cluster.end()
@@ -115,17 +117,29 @@ struct LoadTriggersCommand: AsyncParsableCommand {
                 + (known.isEmpty ? "no rules" : known.joined(separator: ", ")))
     }
 
-    private func drive(
-        _ policy: ScalingPolicy, at endpoint: Endpoint, _ client: AdminClient,
-        _ cluster: TriggerCluster?
-    ) async throws {
+    private static func waitForScaler(at client: AdminClient) async throws {
         do {
-            try await until("an active scaler", within: Self.scalerTimeMax) {
-                try await Self.ask(client)["active"] == true
+            try await until("an active scaler", within: scalerTimeMax) {
+                try await ask(client)["active"] == true
             }
         } catch is ConditionNotMet {
             throw Failure(.unavailable, "no active scaler at \(client.address.text)")
         }
+    }
+
+    /// Switches the scaler to another policy of its file.
+    private static func select(_ name: String, at client: AdminClient) async throws {
+        try await waitForScaler(at: client)
+        try await NIOThreadPool.singleton.runIfActive {
+            _ = try client.post("/v1/policy/switch", ["policy": .string(name)])
+        }
+    }
+
+    private func drive(
+        _ policy: ScalingPolicy, at endpoint: Endpoint, _ client: AdminClient,
+        _ cluster: TriggerCluster?
+    ) async throws {
+        try await Self.waitForScaler(at: client)
         let report = try await Self.ask(client)
         guard report["policy"] != .null else {
             throw Failure(
@@ -138,7 +152,9 @@ struct LoadTriggersCommand: AsyncParsableCommand {
             patience: patience.amount,
             ask: { try await Self.ask(client) },
             steps: { self.steps(policy, servers: $0) }, most: most,
-            disturb: cluster.map { cluster in { try await cluster.disturb() } })
+            disturb: cluster.map { cluster in
+                { clients in try await cluster.disturb { try await clients.moveOnce() } }
+            })
         let (stop, progress) = (await StopRequest.watch(), LoadProgress())
         let rows = try await run.run(isStopped: { stop.isMade }, progress)
         progress.end()

@@ -11,7 +11,7 @@ struct TriggerCluster {
 
     private static let flags = ["--bot-think", "50ms..150ms", "--drain-spread", "500ms"]
     /// Longer than the time after which a room tells its players to wait.
-    private static let hangTime = TimeAmount.milliseconds(2_500)
+    private static let hangTime = TimeAmount.milliseconds(1_300)
 
     /// - Parameters:
     ///   - policy: the path of a policy file.
@@ -31,11 +31,14 @@ struct TriggerCluster {
         return TriggerCluster(endpoint: endpoint, admin: admin, fleet: fleet)
     }
 
-    /// Suspends a random server for a while and resumes it, which causes errors for players.
-    /// Returns once the view is stable again.
-    func disturb() async throws {
-        guard let server = fleet.servers.randomElement() else { return }
+    /// Suspends a server for a while and resumes it. Returns once the view is stable again.
+    ///
+    /// - Parameter meanwhile: sends moves. Each one pauses its room if the copy is on that server.
+    func disturb(meanwhile: () async throws -> Void) async throws {
+        // The server that started last is no voter, unless all are.
+        guard let server = fleet.servers.last else { return }
         server.suspend()
+        try await meanwhile()
         try await pause(Self.hangTime)
         server.resume()
         try await fleet.waitForStableView()

@@ -72,6 +72,13 @@ struct TriggerPlan: Equatable {
         }
     }
 
+    /// The file with a policy in force that has all these rules, preferably its own choice.
+    static func policy(in file: ScalingPolicy, having names: [String]) -> ScalingPolicy {
+        file.choices.compactMap(file.choosing).first {
+            Set(names).isSubset(of: rules(of: $0).map(\.name))
+        } ?? file
+    }
+
     private static func rank(_ step: Step) -> Int {
         switch step.load {
         case .players(let count): step.change > 0 ? count : Int.max - 1
@@ -114,9 +121,10 @@ struct TriggerPlan: Equatable {
         guard metrics.contains(.errors) else {
             return .growing(metrics.sorted { $0.rawValue < $1.rawValue })
         }
-        return isOurs
-            ? .faults
-            : .other("errors need suspended servers, so they need a test cluster: --own")
+        guard isOurs else {
+            return .other("errors need suspended servers, so they need a test cluster: --own")
+        }
+        return servers > 1 ? .faults : .other("errors need a second server: --servers 2")
     }
 }
 

@@ -17,12 +17,12 @@ struct TriggerRun {
     /// The largest number of players.
     let most: Int
     /// Suspends a server for a while; nil if the cluster's servers must not be suspended.
-    let disturb: (() async throws -> Void)?
+    let disturb: ((SimulatedClients) async throws -> Void)?
 
     /// How often the scaler's report is requested.
     private static let interval = TimeAmount.milliseconds(500)
     /// The number of tables that play while servers are suspended.
-    private static let tablesDisturbed = 12
+    private static let tablesDisturbed = 16
     /// How many players start to wait at a time. The scaler's measurements are some seconds old, so
     /// larger steps would overshoot.
     private static let waitingAtOnce = 10
@@ -54,7 +54,13 @@ struct TriggerRun {
                 try await fresh.setEndpoints([endpoint])
                 clients = fresh
             }
+            // Errors are a share of the requests, so players move only while a server hangs.
+            if step.load == .faults {
+                try await clients?.grow(to: Self.tablesDisturbed)
+                try await clients?.hold(true)
+            }
             let outcome = try await drive(step, clients, isStopped)
+            try await clients?.hold(false)
             progress.printLine("\(rule): \(outcome.text)")
             rows.append((step, outcome))
         }
@@ -66,7 +72,8 @@ struct TriggerRun {
         _ step: TriggerPlan.Step, _ clients: SimulatedClients?, _ isStopped: () -> Bool
     ) async throws -> TriggerOutcome {
         let start = NIODeadline.now()
-        let time = TimeAmount(step.hold) + patience
+        // On a busy machine the errors can stop for a while, and the rule's time starts again.
+        let time = TimeAmount(step.hold * (step.load == .faults ? 3 : 1)) + patience
         let before = try await clients?.statistics.tables ?? 0
         var (tables, added, grown) = (before, 0, start)
         let waitingClients = try await QuickJoinClients(endpoint)
@@ -93,8 +100,7 @@ struct TriggerRun {
                     (added, grown) = (added + further, now)
                 }
             case .faults:
-                try await clients?.grow(to: max(before, Self.tablesDisturbed))
-                try await disturb?()
+                if let clients { try await disturb?(clients) }
             case .growing, .other: break
             }
             let report = try await ask()

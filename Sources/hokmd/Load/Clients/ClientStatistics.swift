@@ -17,6 +17,8 @@ package struct ClientStatistics: Sendable {
     /// Rooms that the server ended before their match was over, by table, with the reason that each
     /// player got.
     package internal(set) var endedRooms: [Int: [String]] = [:]
+    /// The acknowledged moves of the matches in rooms that ended too early.
+    package internal(set) var movesOfEndedRooms = 0
     /// Ended rooms that the caller expected; they are no problems.
     package private(set) var allowedEndedRooms: [Int: [String]] = [:]
     /// Matches that were played to their end.
@@ -52,6 +54,9 @@ package struct ClientStatistics: Sendable {
         package var time: TimeAmount { answered - sent }
     }
 
+    /// All acknowledged moves that are gone, singly or with their room.
+    package var lostMoveCount: Int { lostMoves.count + movesOfEndedRooms }
+
     var problemCount: Int {
         lostMoves.count + closedSockets.count + unexpectedMessages.count + faults.count
             + endedRooms.count
@@ -83,6 +88,6 @@ extension ClientStatistics {
     /// Call this if the test made rooms end on purpose, so that they are no problems.
     package mutating func allowEndedRooms() {
         allowedEndedRooms = endedRooms
-        endedRooms = [:]
+        (endedRooms, movesOfEndedRooms) = ([:], 0)
     }
 }

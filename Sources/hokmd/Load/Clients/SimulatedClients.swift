@@ -72,6 +72,21 @@ package final class SimulatedClients: Sendable {
         }
     }
 
+    /// Keeps the players from moving by themselves, or lets them play on.
+    package func hold(_ isHeld: Bool) async throws {
+        try await loop.submit { [pool] in
+            pool.value.isHeld = isHeld
+            for table in pool.value.tables { table.scheduleMoves() }
+        }.get()
+    }
+
+    /// Makes one move at each table of players who are held.
+    package func moveOnce() async throws {
+        try await loop.submit { [pool] in
+            for table in pool.value.tables { table.moveNow() }
+        }.get()
+    }
+
     package var statistics: ClientStatistics {
         get async throws {
             try await loop.submit { [pool] in pool.value.currentStatistics() }.get()
@@ -166,7 +181,9 @@ package final class SimulatedClients: Sendable {
             }
         } catch is ConditionNotMet {
             let busy = try await loop.submit { [pool] in
-                pool.value.tables.filter { !$0.isIdle }.map(\.description)
+                let busy = pool.value.tables.filter { !$0.isIdle }
+                for table in busy { table.endIfUnreachable() }
+                return busy.map(\.description)
             }.get()
             throw ConditionNotMet(what: "\(what): \(busy.prefix(5))")
         }

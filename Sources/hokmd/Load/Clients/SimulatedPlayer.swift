@@ -127,11 +127,14 @@ final class SimulatedPlayer: CustomStringConvertible {
     /// Makes a move after this time.
     func scheduleMove(in time: TimeAmount) {
         isThinking = true
-        table.pool.schedule(in: time) { [weak self] in self?.makeMove() }
+        table.pool.schedule(in: time) { [weak self] in
+            self?.isThinking = false
+            if self?.table.pool.isHeld == false { self?.makeMove() }
+        }
     }
 
-    private func makeMove() {
-        isThinking = false
+    /// Makes a move now, if it is the player's turn.
+    func makeMove() {
         guard isFree, let chosen = table.choose(for: self) else { return }
         let message = chosen.message(id: nextID)
         let turn =
@@ -245,6 +248,8 @@ final class SimulatedPlayer: CustomStringConvertible {
         case "not_your_turn" where isJoined, "stale" where isJoined:
             table.reportUnexpected("\(message)")
         case "no_such_room": table.ended(code)
+        // The token was valid, so the room no longer exists.
+        case "bad_token" where !table.referee.isOver: table.ended(code)
         case "unavailable" where !isJoined, "overloaded" where !isJoined:
             table.pool.statistics.refusals[code, default: 0] += 1
             retry()

@@ -21,6 +21,7 @@ final class SimulatedTable: CustomStringConvertible {
     private var movesSent: [SeatMove: NIODeadline] = [:]
     private var generator: SplitMix64
     private var isConcluded = false
+    private var acknowledgedMoves = 0
 
     private struct SeatMove: Hashable {
         let seat: Int?
@@ -168,6 +169,7 @@ final class SimulatedTable: CustomStringConvertible {
     /// The server acknowledged a move.
     func answered(sent: NIODeadline, version: Int) {
         pool.statistics.moves += 1
+        acknowledgedMoves += 1
         lastAnswered = .now()
         acknowledgedVersion = max(acknowledgedVersion, version)
         guard lastAnswered - sent > ClientStatistics.slow,
@@ -188,8 +190,20 @@ final class SimulatedTable: CustomStringConvertible {
     /// The server ended the room. This is a problem unless the match was over.
     func ended(_ how: String) {
         guard pool.isOver || !referee.isOver else { return }
+        if !isEnded { pool.statistics.movesOfEndedRooms += acknowledgedMoves }
         ending = (ending ?? []) + [how]
         pool.statistics.endedRooms[index, default: []].append(how)
+    }
+
+    /// Counts the room as lost if its match is not over and none of its players is in it.
+    func endIfUnreachable() {
+        guard code != nil, !isEnded, !isConcluded, !referee.isOver, seated == 0 else { return }
+        ended("no player could return to the room")
+    }
+
+    /// Lets the player whose turn it is move at once.
+    func moveNow() {
+        for player in players { player.makeMove() }
     }
 
     /// Schedules a move for each player who can make one. Called after each message, since the turn
@@ -202,7 +216,7 @@ final class SimulatedTable: CustomStringConvertible {
             return
         }
         if !pool.options.houseRules.isEmpty { startIfFull() }
-        for player in players where player.isFree {
+        for player in players where player.isFree && !pool.isHeld {
             guard referee.choose(for: player.viewer, using: &generator) != nil else { continue }
             let bounds = pool.options.think
             let time = Int64.random(

@@ -18,6 +18,8 @@ final class TablePool {
     private var movesBefore = 0
     /// Whether the run is ending, so that players make no more moves.
     var isOver = false
+    /// Whether players move only when they are told to.
+    var isHeld = false
 
     init(_ options: SimulatedClients.Options, loop: any EventLoop) {
         self.options = options

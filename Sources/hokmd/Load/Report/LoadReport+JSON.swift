@@ -18,7 +18,7 @@ extension LoadReport {
                 "join": Self.json(statistics.latencies.join),
                 "event": Self.json(statistics.latencies.event),
             ],
-            "lost_moves": Self.number(statistics.lostMoves.count),
+            "lost_moves": Self.number(statistics.lostMoveCount),
             "ended_rooms": Self.number(statistics.endedRooms.count),
             "closed_sockets": Self.number(statistics.closedSockets.count),
             "faults": Self.number(statistics.faults.count),

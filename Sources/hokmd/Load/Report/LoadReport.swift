@@ -40,7 +40,8 @@ package struct LoadReport: Sendable {
     package struct Bounds: Equatable, Sendable {
         /// For the 99th percentile of the time from a move to its event.
         package var p99Max: TimeAmount?
-        /// For lost moves plus rooms that ended before their match was over.
+        /// For lost moves plus rooms that ended before their match was over. Such a room counts
+        /// once, with all its moves.
         package var lostMax = 0
         /// For connections that ended unexpectedly.
         package var closedMax = 0
@@ -59,7 +60,7 @@ package struct LoadReport: Sendable {
         }
         if lost > bounds.lostMax {
             failures.append(
-                "\(statistics.lostMoves.count) acknowledged moves and \(statistics.endedRooms.count) rooms "
+                "\(statistics.lostMoveCount) acknowledged moves and \(statistics.endedRooms.count) rooms "
                     + "were lost, above --max-lost \(bounds.lostMax)")
         }
         if statistics.closedSockets.count > bounds.closedMax {

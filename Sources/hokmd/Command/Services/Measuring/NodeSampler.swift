@@ -20,6 +20,7 @@ final class NodeSampler {
     private let connectionsMax: Int
     private var window = FiguresWindow()
     private var latency: LatencyWindow
+    private var trailing = (requests: TrailingTotal(), errors: TrailingTotal())
     private var last: (at: ContinuousClock.Instant, cpu: Double, threads: [String: UInt64])?
 
     private static let interval = TimeAmount.seconds(1)
@@ -138,10 +139,11 @@ final class NodeSampler {
         values[.rooms] = Double(rooms.rooms)
         values[.roomsCreated] = Double(counters.roomsOpened)
         values[.queueLength] = Double(rooms.queueLength)
-        values[.requests] = Double(counters.inputs)
+        values[.requests] = trailing.requests.add(Double(counters.inputs))
         // Problems for players that the servers caused, and not the players.
-        values[.errors] = Double(
+        let errors =
             counters.pauses + counters.roomsWithStaleCopies + counters.recordsUnusable
-                + Int(clamping: counters.copiesUnreadable))
+            + Int(clamping: counters.copiesUnreadable)
+        values[.errors] = trailing.errors.add(Double(errors))
     }
 }

@@ -16,7 +16,9 @@ import Testing
     }
 
     @Test func `status fits on one screen`() throws {
-        let lines = StatusScreen(status: try value(Sample.status), style: plain).lines
+        var status = Sample.status
+        status.overview.seats = 600
+        let lines = StatusScreen(status: try value(status), style: plain).lines
         #expect(
             lines.joined(separator: "\n") == """
                 node     b1, mode balancer, version 0.4.0, up 3h 12m
@@ -25,7 +27,7 @@ import Testing
                 quorum   yes
                 view     12, serving s1 s2, voters b1 s1 s2
                 rooms    120, 118 with a copy, 2 without, 1 paused
-                players  431 of 10000 seats, 440 connections
+                players  431 of 600 seats (the servers take up to 10000 players), 440 connections
                 queue    3 waiting for a table
                 scaler   acts on b1, policy predictive, 2 instances, last: add 1 by busy-servers 12s ago (players 431 above 400)
                 listens  players 0.0.0.0:8080, gossip 0.0.0.0:7946, link 0.0.0.0:7947, admin 127.0.0.1:7801

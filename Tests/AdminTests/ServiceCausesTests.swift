@@ -26,6 +26,24 @@ import Testing
         #expect(ServiceCauses(now: 0).all == [])
     }
 
+    @Test func `server errors are critical above 5 percent, until a minute after the last`() {
+        func seconds(errors: Int, served: Int) -> [Int] {
+            var activity = RecentActivity()
+            return (0..<100).filter { second in
+                let counts = ActivityCounts([
+                    .serverErrors: errors, .answersMissed: errors, .answeredInTime: served,
+                ])
+                activity.add(
+                    second == 0 ? counts : ActivityCounts(), uptime: .seconds(second), at: second)
+                return ServiceCauses(lastMinute: activity.lastMinute, now: 0).all
+                    .contains { $0.alarm.name == "server_errors" && $0.alarm.severity == .critical }
+            }
+        }
+        #expect(seconds(errors: 60, served: 940) == Array(0..<60))
+        #expect(seconds(errors: 50, served: 950) == [])
+        #expect(seconds(errors: 9, served: 0) == [])
+    }
+
     @Test func `slow answers are an alarm after a minute, which names the server`() {
         #expect(ServiceCauses(slowest: ("s2", 0.2), now: 0).all == [])
         let causes = ServiceCauses(slowest: ("s2", 0.25), now: 0).all

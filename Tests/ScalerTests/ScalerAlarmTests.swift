@@ -1,3 +1,4 @@
+import Link
 import Policy
 import Testing
 
@@ -92,6 +93,63 @@ import Testing
             text(of: .playersCollapsed, fixture)
                 == "No server goes, since the players dropped from 100 to 20 at once.")
         fixture.run(240)
+        #expect(fixture.machine.report.alarms == [])
+    }
+
+    private static let collapse = ", collapse: {drop: 50%, within: 10m, freezeScaleIn: 45m}"
+
+    private func report(leaves: Int, to fixture: inout ScalerFixture) {
+        let figures = NodeFigures(
+            instance: 1, uptimeSeconds: 1_000, totals: ActivityCounts([.seatsLeft: leaves]))
+        let status = NodeReport.Status(
+            connections: 0, cpuPermille: nil, memoryBytes: 0, scaler: nil, alarms: [],
+            figures: figures, cluster: nil)
+        let now = fixture.now
+        fixture.machine.collapse.receive(
+            NodeReport(node: "b1", instance: 1, values: [:], status: status), at: now)
+    }
+
+    @Test func `players who give up their seats are no alarm, and hide no later outage`() throws {
+        var fixture = try fixture(guards: Self.collapse)
+        fixture.players = 100
+        report(leaves: 0, to: &fixture)
+        fixture.run(90)
+        fixture.players = 0
+        fixture.run(2)
+        report(leaves: 100, to: &fixture)
+        for _ in 0..<90 {
+            fixture.run(1)
+            #expect(fixture.machine.report.alarms == [])
+        }
+        fixture.players = 80
+        fixture.run(60)
+        fixture.players = 0
+        fixture.run(10)
+        #expect(fixture.machine.report.alarms == [.playersCollapsed])
+    }
+
+    @Test func `the alarm of a collapse ends when the players are back`() throws {
+        var fixture = try fixture(guards: Self.collapse)
+        fixture.players = 100
+        fixture.run(90)
+        fixture.players = 0
+        fixture.run(900)
+        #expect(fixture.machine.report.alarms == [.playersCollapsed])
+        fixture.players = 90
+        fixture.run(70)
+        #expect(fixture.machine.report.alarms == [])
+    }
+
+    @Test func `a collapse is no alarm in a dry run`() throws {
+        var fixture = try fixture(guards: Self.collapse)
+        fixture.players = 100
+        fixture.run(90)
+        var policy = fixture.machine.policy
+        policy.mode = .dryRun
+        fixture.machine.reload(policy)
+        fixture.players = 0
+        fixture.run(30)
+        #expect(fixture.machine.decisions.latest?.outcome.alerts.contains(.collapsed) == true)
         #expect(fixture.machine.report.alarms == [])
     }
 

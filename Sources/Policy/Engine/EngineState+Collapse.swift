@@ -10,6 +10,12 @@ extension EngineState {
     /// Whether the guard prevents scale-in now.
     func isCollapsed(at now: Moment) -> Bool { frozenUntil.map { now < $0 } ?? false }
 
+    package static func isCollapse(
+        from most: Double, to count: Double, by collapse: Guards.Collapse
+    ) -> Bool {
+        count <= most * (1 - collapse.drop) && most - count > scatter * most.squareRoot()
+    }
+
     /// Checks whether the number of players has dropped too far below its recent maximum.
     mutating func watch(players count: Double?, at now: Moment, by collapse: Guards.Collapse?) {
         guard let collapse else {
@@ -23,9 +29,7 @@ extension EngineState {
         guard let count else { return }
         players.add(count, at: now, keep: collapse.within) { $0 >= $1 }
         let most = players.first(within: collapse.within, of: now) ?? count
-        guard count <= most * (1 - collapse.drop),
-            most - count > Self.scatter * most.squareRoot()
-        else { return }
+        guard Self.isCollapse(from: most, to: count, by: collapse) else { return }
         collapses.removeAll { now - $0 > Self.usualPeriod || $0 > now }
         let isNew = collapses.last.map { now - $0 > collapse.within + collapse.freezeScaleIn }
         if isNew ?? true { collapses.append(now) }

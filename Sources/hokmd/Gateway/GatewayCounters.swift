@@ -44,12 +44,19 @@ public final class GatewayCounters: Sendable {
         case visitorsBackIn1Day
         /// Includes the visitors who came back after one day.
         case visitorsBackIn7Days
+        /// Moves and requests for a place, as `AnswerWatch` judges them.
+        case answeredInTime
+        case answersMissed
+        case serverErrors
+        /// Players who gave up their seat with `leave`.
+        case seatsLeft
 
         /// Whether the event measures how players use the service, and is no refusal.
         public var isUsage: Bool {
             switch self {
             case .namesReported, .resumesOk, .resumesBadToken, .resumesUnavailable, .visitors,
-                .visitorsNew, .visitorsBackIn1Day, .visitorsBackIn7Days, .errorsSent:
+                .visitorsNew, .visitorsBackIn1Day, .visitorsBackIn7Days, .errorsSent,
+                .answeredInTime, .answersMissed, .serverErrors, .seatsLeft:
                 true
             default: false
             }

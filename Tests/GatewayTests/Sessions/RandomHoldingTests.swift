@@ -233,7 +233,7 @@ private struct FailoverRun: FaultRun {
         case .close(let code):
             findings.append("player \(index) was closed with \(code)")
             players[index].isClosed = true
-        case .pauseReading, .resumeReading, .countAnswer: return
+        case .pauseReading, .resumeReading, .countAnswer, .measure: return
         default: findings.append("player \(index) got \(effect)")
         }
     }

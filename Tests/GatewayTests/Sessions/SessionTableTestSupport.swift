@@ -22,8 +22,14 @@ func view(
 }
 
 extension SessionEffect {
-    /// Transcripts leave these effects out. `SessionMonitorTests` checks them.
-    var countsAnswer: Bool { if case .countAnswer = self { true } else { false } }
+    /// Transcripts leave these effects out. `SessionMonitorTests` and `AnswerWatchTests` check
+    /// them.
+    var countsAnswer: Bool {
+        switch self {
+        case .countAnswer, .measure: true
+        default: false
+        }
+    }
 }
 
 /// The sessions of one event loop between two servers, on time that the test advances. Each call

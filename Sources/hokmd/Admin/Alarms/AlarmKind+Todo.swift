@@ -17,6 +17,7 @@ extension AlarmKind {
         case .roomsUnreplicated: "Start another server."
         case .roomsPaused: "Bring that server back. The rooms then continue by themselves."
         case .playersLockedOut: "Bring failed servers back, and check the balancers' links to them."
+        case .serverErrors: "Add servers if they are full, or bring failed ones back."
         case .answersSlow: "Check the CPU of the servers and the network between them."
         case .policyOverridden: "To keep this policy, select it in the policy file."
         case .auditNotWritable, .scalerAuditFails:

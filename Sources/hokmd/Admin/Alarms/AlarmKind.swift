@@ -17,6 +17,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case roomsUnreplicated = "rooms_unreplicated"
     case roomsPaused = "rooms_paused"
     case playersLockedOut = "players_locked_out"
+    case serverErrors = "server_errors"
     case answersSlow = "answers_slow"
     case serverReplaced = "server_replaced"
     case policyOverridden = "policy_overridden"
@@ -50,7 +51,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
         case .isolated, .nameTaken, .refused, .unlinked, .noCluster, .noQuorum, .noServers,
             .roomsPaused, .auditNotWritable,
             .keyFileNotWritten, .scalerLaunchesFail, .scalerProvisionerSilent, .scalerAuditFails,
-            .scalerPlayersCollapsed, .noScaler, .scalerAtMaximum, .playersLockedOut:
+            .scalerPlayersCollapsed, .noScaler, .scalerAtMaximum, .playersLockedOut, .serverErrors:
             .critical
         case .answersSlow, .nodeFailed, .votingDisabled, .foundedApart, .roomsUnreplicated,
             .policyRefused, .incompatibleVersion, .diskSlow,

@@ -1,6 +1,6 @@
 package import Link
 
-/// Sums up the cluster's activity as this node saw it: for today, and for the last half minute.
+/// Sums up the cluster's activity as this node saw it: for today, and for the last minute.
 package struct RecentActivity: Sendable {
     /// Since midnight UTC, or since the node's start if that was later.
     package private(set) var today = ActivityCounts()
@@ -8,7 +8,9 @@ package struct RecentActivity: Sendable {
     private var recent: [(uptime: Duration, activity: ActivityCounts)] = []
 
     /// Shorter than the delay of `players_locked_out`, so that one burst does not raise it.
-    private static let window = Duration.seconds(30)
+    private static let resumeWindow = Duration.seconds(30)
+    /// Longer than `hold`: without servers, the errors come in waves of that length.
+    private static let window = Duration.seconds(60)
 
     package init() {}
 
@@ -22,8 +24,15 @@ package struct RecentActivity: Sendable {
 
     /// The resumes of the last half minute.
     package var resumes: (done: Int, failed: Int) {
-        recent.reduce((0, 0)) {
-            ($0.0 + $1.activity[.resumesDone], $0.1 + $1.activity[.resumesFailed])
-        }
+        let counts = sum(within: Self.resumeWindow)
+        return (counts[.resumesDone], counts[.resumesFailed])
+    }
+
+    package var lastMinute: ActivityCounts { sum(within: Self.window) }
+
+    private func sum(within period: Duration) -> ActivityCounts {
+        let now = recent.last?.uptime ?? .zero
+        return recent.filter { now - $0.uptime < period }
+            .reduce(ActivityCounts()) { $0 + $1.activity }
     }
 }

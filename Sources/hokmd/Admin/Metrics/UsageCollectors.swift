@@ -24,6 +24,15 @@ package enum UsageCollectors {
                     bounds: StayHistogram.boundsSeconds.map { Double($0) }, counts: stays.counts,
                     sum: Double(stays.sumMilliseconds) / 1_000)),
             MetricFamily(
+                "hokmd_gateway_answers_total", .counter,
+                "Moves and requests for a seat, by whether they were served within a second.",
+                by: "outcome",
+                [("in_time", total(.answeredInTime)), ("missed", total(.answersMissed))]),
+            MetricFamily(
+                "hokmd_gateway_server_errors_total", .counter,
+                "Requests for a seat and connections that ended because servers were full or missing.",
+                total(.serverErrors)),
+            MetricFamily(
                 "hokmd_gateway_errors_total", .counter, "Error messages sent to players.",
                 total(.errorsSent)),
             MetricFamily(
@@ -90,6 +99,16 @@ package enum UsageCollectors {
             ("ready_servers", "Servers that take players.", status.overview.readyServers),
             ("rooms", "Rooms on all servers.", status.rooms.total),
         ]
-        return gauges.map { MetricFamily("hokmd_cluster_\($0.0)", .gauge, $0.1, Double($0.2)) }
+        let today = status.overview.today
+        return gauges.map { MetricFamily("hokmd_cluster_\($0.0)", .gauge, $0.1, Double($0.2)) } + [
+            MetricFamily(
+                "hokmd_cluster_availability_ratio", .gauge,
+                "The share of today's moves and requests for a seat that were served within a second.",
+                today.availability ?? 1),
+            MetricFamily(
+                "hokmd_cluster_rooms_lost_today", .gauge,
+                "Rooms that were lost with their servers since midnight UTC.",
+                Double(today[.roomsLost])),
+        ]
     }
 }

@@ -24,6 +24,7 @@ struct StatusScreen {
         table.append(("rooms", rooms))
         table.append(("players", plain(players)))
         table.append(("queue", plain("\(status["queue"]?.int ?? 0) waiting for a table")))
+        if let availability { table.append(("answers", plain(availability))) }
         table.append(("scaler", plain(scaler)))
         table.append(("listens", plain(addresses)))
         let width = table.map(\.0.count).max() ?? 0
@@ -66,13 +67,36 @@ struct StatusScreen {
     }
 
     private var players: String {
-        "\(status["players"]?.int ?? 0) of \(status["capacity"]?.int ?? 0) seats, "
+        let capacity = status["capacity"]?.int ?? 0
+        let seats = status["seats"]?.int ?? capacity
+        return "\(status["players"]?.int ?? 0) of \(seats) seats"
+            + (seats < capacity ? " (the servers take up to \(capacity) players), " : ", ")
             + Quantities.counted(status["connections"]?.int ?? 0, "connection")
+    }
+
+    /// Nil until a player has sent a request.
+    private var availability: String? {
+        guard let today = status["availability_today"], let good = today["requests_in_time"]?.int,
+            let missed = today["requests_missed"]?.int, good > 0 || missed > 0
+        else { return nil }
+        // Rounded down, so that 100 % means all.
+        let share = (Double(good) * 10_000 / (Double(good) + Double(missed))).rounded(.down) / 100
+        return "\(share) % within a second today, \(missed) missed"
+    }
+
+    /// What keeps the selected policy from deciding, or its decisions from being carried out.
+    private var steering: String {
+        let fallback = status["policy_fallback"]?.string.map {
+            "\($0) decides: \(status["policy_fallback_reason"]?.string ?? "?")"
+        }
+        let mode = status["scaler_mode"]?.string.flatMap { $0 == "act" ? nil : "mode \($0)" }
+        let notes = [fallback, mode].compactMap { $0 }
+        return notes.isEmpty ? "" : " (\(notes.joined(separator: "; ")))"
     }
 
     private var scaler: String {
         guard let scaler = status["scaler"], !scaler.isNull else { return "none" }
-        let policy = scaler["policy"]?["name"]?.string.map { ", policy \($0)" } ?? ""
+        let policy = scaler["policy"]?["name"]?.string.map { ", policy \($0)\(steering)" } ?? ""
         let acting =
             (scaler["acting"]?.string.map { "acts on \($0)" } ?? "does not act") + policy
         let instances = Quantities.counted(scaler["instances"]?.int ?? 0, "instance")

@@ -10,6 +10,8 @@ public final class PlayerSession: WebSocketSession {
     private let sessions: PlayerSessions
     private var connection: WebSocketConnection?
     private var presence: PresenceProbe?
+    /// Nil until the connection is open.
+    private var answers: AnswerWatch?
     var monitor: SessionMonitor
 
     init(id: SessionID, sessions: PlayerSessions, monitor: SessionMonitor) {
@@ -26,6 +28,7 @@ public final class PlayerSession: WebSocketSession {
 
     public func opened(_ connection: WebSocketConnection, now: Instant) {
         self.connection = connection
+        answers = AnswerWatch(counters: connection.loop.counters)
         sessions.open(self, now: now)
     }
 
@@ -39,6 +42,8 @@ public final class PlayerSession: WebSocketSession {
 
     public func tick(now: Instant) {
         sessions.tick(id, now: now)
+        answers?.tick(now: now)
+        wake(at: answers?.deadline ?? .never)
         guard let connection, let activity = connection.lastActivity else { return }
         switch presence?.tick(activity: activity, now: now) {
         case .ping: connection.ping()
@@ -50,6 +55,7 @@ public final class PlayerSession: WebSocketSession {
 
     public func closed(_ ending: WebSocketMachine.Ending, now: Instant) {
         connection = nil
+        answers?.closed(nil, now: now)
         monitor.closed(now: now)
         sessions.closed(id)
     }
@@ -71,8 +77,15 @@ extension PlayerSession: SessionSocket {
             }
             connection?.send(text: message.span.bytes)
         case .countAnswer(let refusal):
-            if let connection { monitor.answered(refusal, now: connection.loop.now) }
+            guard let now = connection?.loop.now else { return }
+            monitor.answered(refusal, now: now)
+            answers?.answered(refusal, now: now)
+        case .measure(let step):
+            guard let connection else { return }
+            answers?.record(step, now: connection.loop.now)
+            connection.wake(at: answers?.deadline ?? .never)
         case .close(let code):
+            if let connection { answers?.closed(code, now: connection.loop.now) }
             connection?.close(WebSocketCloseCode(rawValue: code.rawValue), reason: code.reason)
         case .watchPresence:
             guard let loop = connection?.loop else { return }

@@ -32,4 +32,18 @@ public enum SessionEffect: Equatable, Sendable {
     case countLossNotice
     /// Counts the answer to a request for a place in a room.
     case countAnswer(refusal: ErrorCode?)
+    /// Reports a step of a request to the `AnswerWatch`.
+    case measure(RequestStep)
+}
+
+/// A step of a player's request that counts in the figures.
+public enum RequestStep: Equatable, Sendable {
+    /// A request for a place in a room begins. `countAnswer` or `queued` ends it.
+    case placeAsked
+    case queued
+    /// - Parameter index: the number of the input in its session.
+    case moveSent(index: UInt64)
+    case moveAnswered(index: UInt64)
+    /// The player gives up the seat.
+    case seatLeft
 }

@@ -54,11 +54,14 @@ extension SessionMachine {
             }
             (room, attach) = (claim.room, .resume(claim, version: version))
         case .quick(let name):
+            effects.append(.measure(.placeAsked))
             return seek(
                 name, .owed(id: message.id), now: now, router: router, effects: &effects)
         case .ping, .visit, .input:
             preconditionFailure("this message is no request for a seat")
         }
+        // Not before the token is checked: any client can make up one that gets `unavailable`.
+        effects.append(.measure(.placeAsked))
         self.attach(
             to: room, attach, .owed(id: message.id), now: now, router: router, effects: &effects)
     }

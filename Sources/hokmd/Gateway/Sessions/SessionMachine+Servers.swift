@@ -171,6 +171,7 @@ extension SessionMachine {
             guard queued.reply != .given || queued.position != position else { return }
             effects.append(
                 .send(ServerMessage.queued(re: queued.reply.id, position: position)))
+            effects.append(.measure(.queued))
             queued.reply = .given
             queued.position = position
         case .refused(_, let code):

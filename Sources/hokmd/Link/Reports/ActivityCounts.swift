@@ -17,6 +17,12 @@ public struct ActivityCounts: Equatable, Sendable {
         case turnedAwayConnectionLimit, turnedAwayAddressLimit, turnedAwayOrigin
         /// Browsers on their first visit of a day, and those among them that came back.
         case visitors, returnedWithinDay, returnedWithinWeek
+        /// Moves and requests for a place that were served within a second, and the others.
+        case answeredInTime, answersMissed
+        /// Requests for a place and connections that ended because servers were full or missing.
+        case serverErrors
+        /// Players who gave up their seat with `leave`.
+        case seatsLeft
     }
 
     /// The upper bounds of the buckets of `stays`, in seconds. They are part of the format.
@@ -44,6 +50,14 @@ public struct ActivityCounts: Equatable, Sendable {
 
     public var matchesEnded: Int {
         self[.matchesCompleted] + self[.matchesAbandoned] + self[.matchesLost]
+    }
+
+    /// Moves and requests for a place.
+    public var requests: Int { self[.answeredInTime] + self[.answersMissed] }
+
+    /// The share of `requests` that were served within a second; nil if there was none.
+    public var availability: Double? {
+        requests > 0 ? Double(self[.answeredInTime]) / Double(requests) : nil
     }
 
     public var turnedAway: Int {

@@ -40,6 +40,29 @@ public struct ClusterFigures: Equatable, Sendable {
         }
     }
 
+    /// How the scaler uses the selected policy at present.
+    public struct Steering: Equatable, Sendable {
+        /// A policy that decides in place of a forecast, and why the forecast is not used.
+        public struct Fallback: Equatable, Sendable {
+            public var policy: String
+            public var reason: String
+
+            public init(policy: String, reason: String) {
+                self.policy = policy
+                self.reason = reason
+            }
+        }
+
+        /// `act`, `dry-run` or `off`.
+        public var mode: String
+        public var fallback: Fallback?
+
+        public init(mode: String, fallback: Fallback?) {
+            self.mode = mode
+            self.fallback = fallback
+        }
+    }
+
     /// The policy's `playersPerInstance`.
     public var seatsPerServer: Int
     /// Numbers of servers, including those that were started by hand.
@@ -54,6 +77,8 @@ public struct ClusterFigures: Equatable, Sendable {
     /// Nil if the policy has no price.
     public var cost: Cost?
     public var override: Override?
+    /// Nil if the scaler runs version 0.2.0.
+    public var steering: Steering?
 
     public init(seatsPerServer: Int) {
         self.seatsPerServer = seatsPerServer
@@ -78,6 +103,10 @@ public struct ClusterFigures: Equatable, Sendable {
             writer.time(override.since)
             writer.time(override.until ?? 0)
         }
+        guard let steering else { return }
+        for text in [steering.mode, steering.fallback?.policy, steering.fallback?.reason] {
+            writer.text(DigestText.cut(text ?? ""))
+        }
     }
 
     @_lifetime(reader: copy reader)
@@ -101,5 +130,11 @@ public struct ClusterFigures: Equatable, Sendable {
                 policy: policy, by: by.isEmpty ? nil : by, since: since,
                 until: until == 0 ? nil : until)
         }
+        guard reader.remaining > 0 else { return }
+        let mode = try reader.text(maxBytes: DigestText.bytesMax)
+        let policy = try reader.text(maxBytes: DigestText.bytesMax)
+        let reason = try reader.text(maxBytes: DigestText.bytesMax)
+        steering = Steering(
+            mode: mode, fallback: policy.isEmpty ? nil : .init(policy: policy, reason: reason))
     }
 }

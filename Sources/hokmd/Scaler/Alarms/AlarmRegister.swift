@@ -51,9 +51,7 @@ struct AlarmRegister: Equatable, Sendable {
 
     private mutating func record(_ text: String, of alarm: ScalerAlarm, at now: Moment) {
         var entry = entries[alarm] ?? Entry(since: now, seenAt: now, text: text)
-        entry.seenAt = now
-        // The number of players before a collapse is known only when it happens.
-        if alarm != .playersCollapsed { entry.text = text }
+        (entry.seenAt, entry.text) = (now, text)
         entries[alarm] = entry
     }
 

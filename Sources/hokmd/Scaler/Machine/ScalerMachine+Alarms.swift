@@ -20,7 +20,7 @@ extension ScalerMachine {
         }
     }
 
-    private func addCausesOfDecision(to causes: inout [ScalerAlarm: String]) {
+    private mutating func addCausesOfDecision(to causes: inout [ScalerAlarm: String]) {
         guard policy.mode != .off, let decision = decisions.latest else { return }
         causes[.budgetSpent] = decision.shortageOfBudget
         for alarm in ScalerAlarm.allCases {
@@ -31,6 +31,9 @@ extension ScalerMachine {
             guard alarm != .metricsMissing || decision.input.metrics.serving > 0 else { continue }
             causes[alarm] = decision.text(of: alert)
         }
+        // In a dry run, the guard keeps no server.
+        let outage = collapse.update(decision, by: policy.guards.collapse)
+        causes[.playersCollapsed] = policy.mode == .act ? outage : nil
     }
 
     private func addCausesOfInstances(to causes: inout [ScalerAlarm: String]) {

@@ -42,6 +42,7 @@ package struct ScalerMachine: Sendable {
     var actions = ActionTracker()
     var decisions = DecisionLog()
     var alarms = AlarmRegister()
+    var collapse = CollapseWatch()
     var failedServers = FailedServers()
     var monitor = RolloutMonitor()
 

@@ -162,6 +162,7 @@ package struct ScalerNode {
             if let metric = Metric(rawValue: number) { values[metric] = value }
         }
         machine.receive(values, from: report.node, instance: report.instance, at: now)
+        machine.collapse.receive(report, at: now)
     }
 
     private mutating func apply(_ change: PolicyChange, now: Moment, in cluster: ClusterState) {

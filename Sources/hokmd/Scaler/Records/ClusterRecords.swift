@@ -14,6 +14,7 @@ struct ClusterRecords: Sendable {
         /// Replaces the files of days and events, which removes their expired lines.
         case daily(days: [JSONValue], Timeline)
         case versions(JSONValue)
+        case rooms([JSONValue])
     }
 
     var history = FigureHistory()
@@ -21,6 +22,7 @@ struct ClusterRecords: Sendable {
     var meter = FigureMeter()
     var deploys = DeployWatch()
     private var scalings = ScalingWatch()
+    private var holdings = RoomHoldings()
     private var open: (minute: Int64, figures: PeriodFigures)?
     /// What the policy has counted against the budget, as of the last measurement.
     private var budgetUse: (day: Int64, spent: Double) = (0, 0)
@@ -36,8 +38,22 @@ struct ClusterRecords: Sendable {
             if open?.minute != now.minute { writes = beginMinute(at: now) }
             open?.figures.fold(second)
             budgetUse = (machine.engine.state.day, machine.engine.state.spent)
+            recordLostRooms(machine)
+            writes += holdings.takeChange(of: meter.losses, at: now).map { [.rooms($0)] } ?? []
         }
         return writes + takeChanges(at: now)
+    }
+
+    private mutating func recordLostRooms(_ machine: ScalerMachine) {
+        // Every scaler finds the loss. The others receive the event from this one.
+        let lost = meter.roomsFoundLost
+        guard lost > 0, let cluster = machine.cluster, cluster.lowestScaler == cluster.own else {
+            return
+        }
+        let text =
+            lost == 1
+            ? "1 room was lost with its servers" : "\(lost) rooms were lost with their servers"
+        timeline.add(TimelineEvent(.failure, text, at: machine.now))
     }
 
     /// - Parameter rooms: the number of rooms in the last report of the event's node.
@@ -50,7 +66,10 @@ struct ClusterRecords: Sendable {
     }
 
     /// Ends the present minute early, for a query on a copy or because the scaler stops.
-    mutating func finish(at now: Moment) -> [Write] { endMinute(at: now) + takeChanges(at: now) }
+    mutating func finish(at now: Moment) -> [Write] {
+        let rooms = holdings.takeChange(of: meter.losses, at: now, isLast: true)
+        return endMinute(at: now) + takeChanges(at: now) + (rooms.map { [.rooms($0)] } ?? [])
+    }
 
     private mutating func takeChanges(at now: Moment) -> [Write] {
         let events = timeline.takeChanges(at: now)
@@ -105,6 +124,11 @@ struct ClusterRecords: Sendable {
                 policy: $0.policy, by: $0.by, since: $0.since.milliseconds,
                 until: $0.until?.milliseconds)
         }
+        figures.steering = ClusterFigures.Steering(
+            mode: policy.mode.rawValue,
+            fallback: machine.decisions.latest?.fallback(in: policy).map {
+                .init(policy: $0.name, reason: $0.reason)
+            })
         guard let cost = policy.cost else { return figures }
         let spent = max(today[.cost] ?? 0, budgetUse.day == now.day ? budgetUse.spent : 0)
         let price = cost.blendedPrice / 60

@@ -16,6 +16,8 @@ struct FigureHistory: Sendable {
         ("matches_started", .matchesStarted), ("matches_completed", .matchesCompleted),
         ("matches_abandoned", .matchesAbandoned), ("visitors", .visitors),
         ("returned_1d", .returnedWithinDay), ("returned_7d", .returnedWithinWeek),
+        ("matches_lost", .matchesLost), ("requests_in_time", .answeredInTime),
+        ("requests_missed", .answersMissed),
     ]
 
     func rollup(of range: String) -> Rollup? { ["24h": day, "7d": week, "35d": fiveWeeks][range] }

@@ -1,4 +1,5 @@
 internal import Core
+internal import JSON
 internal import Link
 internal import Policy
 
@@ -7,6 +8,10 @@ struct FigureMeter: Sendable {
     /// For how long seats were short since this scaler started.
     private(set) var shortSeconds = 0.0
     private var activity = ActivityMeter()
+    private(set) var losses = RoomLossMeter()
+    /// The rooms that the last measurement found to be lost with their servers.
+    private(set) var roomsFoundLost = 0
+    private var capacities: [NodeID: Int] = [:]
     private var reported = PeriodFigures()
     private var connections: [NodeID: (count: Int, at: Moment)] = [:]
     private var measuredAt: Moment?
@@ -15,12 +20,22 @@ struct FigureMeter: Sendable {
     /// Nodes report once a second. After this time, the connections of a silent one do not count.
     private static let reportAgeMax = Duration.seconds(5)
 
-    mutating func receive(_ report: NodeReport, at now: Moment) {
+    /// - Parameter capacity: the most players that the node takes; nil if it is no server.
+    mutating func receive(_ report: NodeReport, capacity: Int? = nil, at now: Moment) {
         let node = report.id
+        capacities[node] = capacity
         connections[node] = (report.status.connections, now)
         guard let figures = report.status.figures else { return }
         reported.counts += activity.increase(figures, of: node, at: .milliseconds(now.milliseconds))
         reported[.pauseMax] = max(reported[.pauseMax] ?? 0, figures.longestPauseSeconds)
+        guard let rooms = report.values[Metric.rooms.rawValue].flatMap({ UInt32(exactly: $0) })
+        else { return }
+        losses.receive(figures, rooms: Int(rooms), of: node, at: .milliseconds(now.milliseconds))
+    }
+
+    /// Continues with a line of `rooms.jsonl`. An invalid line is ignored.
+    mutating func restore(holding line: JSONValue) {
+        if let holding = RoomLossMeter.Holding(json: line) { losses.restore(holding) }
     }
 
     /// Returns the figures since the last call; nil if the machine has not measured since then.
@@ -29,9 +44,19 @@ struct FigureMeter: Sendable {
         let elapsed = min(max(second.at - (measuredAt ?? second.at), .zero), ScalerLimits.gapMax)
         measuredAt = second.at
         connections = connections.filter { second.at - $0.value.at <= Self.reportAgeMax }
+        let servers = machine.members.values
+        let present = Set(servers.filter(\.state.isPresent).map { NodeID(name: $0.name) })
+        capacities = capacities.filter { present.contains($0.key) }
+        let planned = machine.policy.capacity.playersPerInstance
+        let seats = servers.filter { $0.state == .ready }.map {
+            min(planned, capacities[NodeID(name: $0.name)].map { Double($0) } ?? planned)
+        }
         var figures = PeriodFigures(
-            second.metrics, servers: machine.members.values.count { $0.state == .ready },
+            second.metrics, servers: seats.count, seats: seats.reduce(0, +),
             seconds: elapsed.inSeconds, policy: machine.policy)
+        roomsFoundLost = losses.settle(
+            &reported.counts, present: machine.cluster?.seesMajority == true ? present : nil,
+            at: .milliseconds(second.at.milliseconds))
         // A scaler that has just started does not know the cluster yet. That is no lack of seats.
         hasSeenServers = hasSeenServers || figures[.players] != nil
         if hasSeenServers {

@@ -19,10 +19,14 @@ struct PeriodFigures: Equatable, Sendable {
 
     /// - Parameters:
     ///   - servers: the number of ready servers, launched or started by hand.
+    ///   - seats: those of these servers; nil if each has the policy's `playersPerInstance`.
     ///   - seconds: for how long the metrics were valid.
-    init(_ metrics: ClusterMetrics, servers: Int, seconds: Double, policy: ScalingPolicy) {
+    init(
+        _ metrics: ClusterMetrics, servers: Int, seats: Double? = nil, seconds: Double,
+        policy: ScalingPolicy
+    ) {
         let (players, waiting) = (metrics[.players].value(.sum), metrics[.queueLength].value(.sum))
-        let seats = Double(servers) * policy.capacity.playersPerInstance
+        let seats = seats ?? Double(servers) * policy.capacity.playersPerInstance
         (self[.players], self[.playersMax]) = (players, players)
         (self[.waiting], self[.waitingMax]) = (waiting, waiting)
         (self[.servers], self[.seats]) = (Double(servers), seats)

@@ -33,7 +33,8 @@ final class RecordKeeper {
     /// Called with each event of the scaler before the machine handles it.
     func willHandle(_ event: ScalerNode.Event, at now: Moment) {
         switch event {
-        case .report(let report), .ownReport(let report): records.meter.receive(report, at: now)
+        case .report(let report), .ownReport(let report):
+            records.meter.receive(report, capacity: reports.load(of: report.id)?.capacity, at: now)
         case .sharedState(let message):
             for event in ScalerState.events(in: message.bytes) { records.timeline.add(event) }
         default: break

@@ -12,6 +12,7 @@ package struct RecordStore: Sendable {
     /// The 400 days that reports show, and room for days that a wrong clock has added.
     private static let costLinesMax = 450
     private static let (events, costs, versions) = ("events.jsonl", "costs.jsonl", "versions.json")
+    private static let rooms = "rooms.jsonl"
 
     private var figures: DayFiles {
         DayFiles(directory: files.folder, layout: FigureSegment.layout)
@@ -67,6 +68,7 @@ package struct RecordStore: Sendable {
             records.history.restore(line: line, now: now)
         }
         faults += readLines(of: Self.versions) { records.deploys.restore($0) }
+        faults += readLines(of: Self.rooms) { records.meter.restore(holding: $0) }
         faults += readLines(of: Self.events) { line in
             if let event = TimelineEvent(json: line) { records.timeline.restore(event) }
         }
@@ -106,6 +108,7 @@ package struct RecordStore: Sendable {
             if !days.isEmpty { try mergeCosts(days) }
             if size(of: Self.events) > 0 { try rewrite(timeline) }
         case .versions(let json): try files.replace(Self.versions, with: Self.lines([json]))
+        case .rooms(let lines): try files.replace(Self.rooms, with: Self.lines(lines))
         }
     }
 

@@ -66,8 +66,9 @@ final class AlarmWatch: Sendable {
             scaler: ScalerPresence(snapshot: snapshot, acting: acting(among: members)),
             founders: founders, replaced: replacedServers(snapshot, reading)
         ).all
+        let activity = node.history.withLock { $0.activity }
         let service = ServiceCauses(
-            resumes: node.history.withLock { $0.activity.resumes }, slowest: reading.slowest,
+            resumes: activity.resumes, lastMinute: activity.lastMinute, slowest: reading.slowest,
             override: reading.scaling?.override, now: now / 1_000_000
         ).all
         var own = node.causes

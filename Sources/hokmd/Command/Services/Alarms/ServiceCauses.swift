@@ -8,14 +8,28 @@ import Link
 struct ServiceCauses {
     /// The resumes of the last half minute.
     var resumes = (done: 0, failed: 0)
+    var lastMinute = ActivityCounts()
     var slowest: (node: String, seconds: Double)?
     var override: ClusterFigures.Override?
     /// In milliseconds since 1970.
     var now: Int64
 
     private static let failedShareMax = 0.05
+    /// Fewer errors in a minute are no rate, even if a quiet cluster had no other requests.
+    private static let serverErrorsMin = 10
 
-    var all: [AlarmTracker.Cause] { [lockedOut, slow, overridden].compactMap { $0 } }
+    var all: [AlarmTracker.Cause] { [lockedOut, serverErrors, slow, overridden].compactMap { $0 } }
+
+    private var serverErrors: AlarmTracker.Cause? {
+        let errors = lastMinute[.serverErrors]
+        guard errors >= Self.serverErrorsMin,
+            Double(errors) > Double(lastMinute.requests) * Self.failedShareMax
+        else { return nil }
+        return .advising(
+            .serverErrors,
+            "Servers are full or rooms are out of reach: \(errors) errors for "
+                + "\(lastMinute.requests) requests in the last minute.")
+    }
 
     private var lockedOut: AlarmTracker.Cause? {
         let total = resumes.done + resumes.failed

@@ -9,7 +9,8 @@ extension ActivityCounts {
         (.turnedAwayConnectionLimit, .refusedConnectionLimit),
         (.turnedAwayAddressLimit, .refusedAddressLimit), (.turnedAwayOrigin, .refusedOrigin),
         (.visitors, .visitors), (.returnedWithinDay, .visitorsBackIn1Day),
-        (.returnedWithinWeek, .visitorsBackIn7Days),
+        (.returnedWithinWeek, .visitorsBackIn7Days), (.answeredInTime, .answeredInTime),
+        (.answersMissed, .answersMissed), (.serverErrors, .serverErrors), (.seatsLeft, .seatsLeft),
     ]
 
     /// The totals of this node.

@@ -7,8 +7,9 @@ struct ClusterReading {
     let load: ClusterLoad
     let statuses: [(member: ClusterMember, status: NodeReport.Status)]
     /// Servers that take players.
-    let readyServers: Int
-    let readyCapacity: Int
+    var readyServers: Int { capacities.count }
+    /// The `capacity` of each of them; nil until it has reported.
+    private let capacities: [Int?]
 
     init(_ snapshot: ClusterSnapshot, _ reports: ReportStore) {
         let members = snapshot.present.filter { !snapshot.isOfOtherCluster($0) }
@@ -20,8 +21,7 @@ struct ClusterReading {
             }
         }
         let ready = members.filter { snapshot.view?.server($0.id)?.state == .serving }
-        readyServers = ready.count
-        readyCapacity = ClusterLoad(of: ready, on: reports).capacity
+        capacities = ready.map { reports.load(of: $0.id)?.capacity }
     }
 
     var figures: [NodeFigures] { statuses.compactMap(\.status.figures) }
@@ -35,9 +35,12 @@ struct ClusterReading {
         }.max { $0.seconds < $1.seconds }
     }
 
+    /// The seats that the policy plans with, as far as the servers' `capacity` allows them.
+    ///
     /// - Parameter perServer: the policy's `playersPerInstance`, if it is known.
     func seats(perServer: Int?) -> Int {
-        (scaling?.seatsPerServer ?? perServer).map { $0 * readyServers } ?? readyCapacity
+        let planned = scaling?.seatsPerServer ?? perServer
+        return capacities.reduce(0) { $0 + ([$1, planned].compactMap { $0 }.min() ?? 0) }
     }
 
     func sample(seatsPerServer: Int?) -> LiveHistory.Sample {

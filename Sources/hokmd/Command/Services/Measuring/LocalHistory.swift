@@ -8,6 +8,7 @@ struct LocalHistory {
     private(set) var own = NodeHistory()
     private(set) var activity = RecentActivity()
     private var meter = ActivityMeter()
+    private var losses = RoomLossMeter()
     /// From the last active scaler, so that the seats do not jump while no scaler acts.
     private var seatsPerServer: Int?
     private var lastUptime = Duration.zero
@@ -30,8 +31,14 @@ struct LocalHistory {
         for member in snapshot.members {
             let isOwn = member.id == snapshot.own.id
             let figures = isOwn ? summary.figures : reports.status(of: member.id)?.figures
-            if let figures { sample.activity += meter.increase(figures, of: member.id, at: uptime) }
+            guard let figures else { continue }
+            sample.activity += meter.increase(figures, of: member.id, at: uptime)
+            // The report of a member that is gone would be accounted for again and again.
+            guard member.status.isPresent, let load = reports.load(of: member.id) else { continue }
+            losses.receive(figures, rooms: load.rooms, of: member.id, at: uptime)
         }
+        let present = snapshot.seesMajority ? Set(snapshot.present.map(\.id)) : nil
+        losses.settle(&sample.activity, present: present, at: uptime)
         activity.add(sample.activity, uptime: uptime, at: seconds)
         // A node that receives no reports leaves a gap, because zero would be wrong.
         guard snapshot.view != nil, reading.load.capacity > 0 else { return }

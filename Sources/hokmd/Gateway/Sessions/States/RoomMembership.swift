@@ -41,6 +41,10 @@ struct RoomMembership {
         effects: inout [SessionEffect]
     ) {
         let numbered = pending.add(input, id: id)
+        if input.isMove { effects.append(.measure(.moveSent(index: numbered.index))) }
+        if case .leave = input, case .seat = viewer, pending.leave?.index == numbered.index {
+            effects.append(.measure(.seatLeft))
+        }
         if let node { send(numbered, to: node, effects: &effects) }
         if pending.isFull { reading.pause(effects: &effects) }
     }
@@ -70,6 +74,7 @@ struct RoomMembership {
     ) {
         guard serverReadsLevel2 || input.input.isOfLevel1 else {
             _ = pending.acknowledge(input.index)
+            if input.input.isMove { effects.append(.measure(.moveAnswered(index: input.index))) }
             return effects.append(.send(ServerMessage.error(re: input.id, .needsLevel2)))
         }
         effects.append(
@@ -93,6 +98,7 @@ struct RoomMembership {
         case .acknowledged(_, let index, let message):
             guard let input = pending.acknowledge(index) else { return true }
             if input == .leave { hasLeft = true }
+            if input.isMove { effects.append(.measure(.moveAnswered(index: index))) }
             if let message { effects.append(.send(message)) }
             if pending.mayResumeReading { reading.resume(effects: &effects) }
         case .paused(_, let isPaused):
@@ -106,5 +112,13 @@ struct RoomMembership {
         }
         return true
     }
+}
 
+extension PlayerInput {
+    fileprivate var isMove: Bool {
+        switch self {
+        case .trump, .play, .house: true
+        case .say, .emote, .bots, .leave, .table: false
+        }
+    }
 }

@@ -1,0 +1,144 @@
+public import Core
+
+/// Counts the rooms that ended with their servers and that no other server has counted.
+///
+/// A server counts a lost room only if a copy or a connected player tells it of the room. After a
+/// restart of all nodes, neither exists. So this meter compares the rooms in the last report of a
+/// server that is gone with the rooms that other servers have taken over or given up since then.
+public struct RoomLossMeter: Equatable, Sendable {
+    /// The rooms of one instance of a server, by its latest report.
+    public struct Holding: Equatable, Sendable {
+        public var node: NodeID
+        public var instance: UInt64
+        public var rooms: Int
+        /// The rooms of other servers that this instance has taken over or counted as lost.
+        public var inherited: Int
+        public var reportedAt: Duration
+        /// Negative in a restored holding.
+        fileprivate var uptimeSeconds = -1
+        fileprivate var goneSince: Duration?
+
+        public init(
+            node: NodeID, instance: UInt64, rooms: Int, inherited: Int, reportedAt: Duration
+        ) {
+            self.node = node
+            self.instance = instance
+            self.rooms = rooms
+            self.inherited = inherited
+            self.reportedAt = reportedAt
+        }
+    }
+
+    private struct Amount: Equatable {
+        var rooms: Int
+        let at: Duration
+    }
+
+    private var current: [NodeID: Holding] = [:]
+    /// Instances whose node has restarted.
+    private var ended: [Holding] = []
+    /// Inherited rooms that are not yet assigned to a server that is gone, oldest first.
+    private var inherited: [Amount] = []
+    /// Rooms that this meter has counted, and that a server may still count too.
+    private var counted = Amount(rooms: 0, at: .zero)
+
+    /// How long other servers have to take the rooms over and to report that.
+    private static let settleTime = Duration.seconds(10)
+    /// How much the times of two reports can be off: they are sent once a second, and forwarded.
+    private static let reportLag = Duration.seconds(3)
+    /// Longer than a server waits for the newest copy of a room.
+    private static let keptFor = Duration.seconds(660)
+
+    public init() {}
+
+    /// All instances that still have to be accounted for, for a store that outlasts a restart.
+    public var holdings: [Holding] { ended + current.values.sorted { $0.node < $1.node } }
+
+    /// Continues with one of the `holdings` of an earlier process. They must come in their order.
+    public mutating func restore(_ holding: Holding) {
+        if let earlier = current.updateValue(holding, forKey: holding.node) {
+            ended.append(earlier)
+        }
+    }
+
+    /// Handles the report of a server. Repeated and late reports are ignored.
+    ///
+    /// - Parameter now: the time since any fixed moment.
+    public mutating func receive(
+        _ figures: NodeFigures, rooms: Int, of node: NodeID, at now: Duration
+    ) {
+        let total = figures.totals[.roomsMoved] + figures.totals[.roomsLost]
+        var before = 0
+        if let last = current[node] {
+            let isSame = figures.instance == last.instance
+            if isSame, figures.uptimeSeconds <= last.uptimeSeconds { return }
+            if figures.instance < last.instance, last.uptimeSeconds >= 0 { return }
+            // A node can adopt another instance number without a restart.
+            let isYounger =
+                figures.uptimeSeconds < last.uptimeSeconds
+                || .seconds(figures.uptimeSeconds) <= now - last.reportedAt
+            if !isSame, isYounger { ended.append(last) } else { before = last.inherited }
+        }
+        if total > before { inherited.append(Amount(rooms: total - before, at: now)) }
+        var holding = Holding(
+            node: node, instance: figures.instance, rooms: rooms, inherited: total, reportedAt: now)
+        holding.uptimeSeconds = figures.uptimeSeconds
+        current[node] = holding
+    }
+
+    /// Adds the rooms that are now known to be lost to `increase`, and removes those that were
+    /// counted before. Called once a second.
+    ///
+    /// - Parameters:
+    ///   - increase: what the nodes have counted since the previous call.
+    ///   - present: the members that are alive or suspect; nil without a majority, because a node
+    ///     that is cut off can't tell what became of the others.
+    /// - Returns: the number of rooms that were added.
+    @discardableResult
+    public mutating func settle(
+        _ increase: inout ActivityCounts, present: Set<NodeID>?, at now: Duration
+    ) -> Int {
+        if now - counted.at > Self.keptFor { counted.rooms = 0 }
+        let twice = min(counted.rooms, increase[.roomsLost])
+        counted.rooms -= twice
+        let lost = takeDue(present: present, at: now).reduce(0) { $0 + missingRooms(of: $1) }
+        if lost > 0 { counted = Amount(rooms: counted.rooms + lost, at: now) }
+        // The state of these rooms is unknown, so each counts as a match.
+        increase[.roomsLost] += lost - twice
+        increase[.matchesLost] += lost - twice
+        let oldest = (holdings.map(\.reportedAt).min() ?? now) - Self.reportLag
+        inherited.removeAll { $0.rooms == 0 || $0.at < oldest }
+        return lost
+    }
+
+    /// Removes and returns the instances that have been gone for long enough.
+    private mutating func takeDue(present: Set<NodeID>?, at now: Duration) -> [Holding] {
+        func update(_ holding: inout Holding, isGone: Bool) {
+            holding.goneSince = isGone ? min(holding.goneSince ?? now, now) : nil
+        }
+        func isDue(_ holding: Holding) -> Bool {
+            holding.goneSince.map { now - $0 >= Self.settleTime } ?? false
+        }
+        for index in ended.indices { update(&ended[index], isGone: present != nil) }
+        for (node, var holding) in current {
+            update(&holding, isGone: present?.contains(node) == false)
+            current[node] = holding
+        }
+        let due = holdings.filter(isDue)
+        ended.removeAll(where: isDue)
+        current = current.filter { !isDue($0.value) }
+        return due
+    }
+
+    private mutating func missingRooms(of holding: Holding) -> Int {
+        var missing = holding.rooms
+        for index in inherited.indices
+        where inherited[index].at >= holding.reportedAt - Self.reportLag {
+            let found = min(missing, inherited[index].rooms)
+            inherited[index].rooms -= found
+            missing -= found
+        }
+        // A few rooms may have ended normally in the second after the last report.
+        return missing == holding.rooms || missing > 1 + holding.rooms / 50 ? missing : 0
+    }
+}

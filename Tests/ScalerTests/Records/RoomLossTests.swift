@@ -1,0 +1,98 @@
+import Core
+import JSON
+import Link
+import Policy
+import Testing
+
+@testable import Scaler
+
+/// Tests of the count of rooms that ended with their servers.
+@Suite struct RoomLossTests {
+    private struct Server {
+        var rooms: Int
+        var instance: UInt64 = 1
+        var startedAt = -100
+        var totals = ActivityCounts()
+    }
+
+    private var meter = RoomLossMeter()
+    private var servers = ["s1": Server(rooms: 10), "s2": Server(rooms: 20)]
+    private var second = 0
+    private var hasMajority = true
+    private var sum = ActivityCounts()
+
+    private mutating func run(_ seconds: Int) {
+        for _ in 0..<seconds {
+            second += 1
+            for (name, server) in servers {
+                let figures = NodeFigures(
+                    instance: server.instance, uptimeSeconds: second - server.startedAt,
+                    totals: server.totals)
+                meter.receive(
+                    figures, rooms: server.rooms, of: NodeID(name: name), at: .seconds(second))
+            }
+            let present = Set(servers.keys.map { NodeID(name: $0) })
+            var increase = ActivityCounts()
+            meter.settle(&increase, present: hasMajority ? present : nil, at: .seconds(second))
+            sum += increase
+        }
+    }
+
+    @Test mutating func `the rooms of servers that all end are lost, once`() {
+        run(3)
+        servers = ["s1": Server(rooms: 0, instance: 2, startedAt: second)]
+        run(60)
+        #expect(sum == ActivityCounts([.roomsLost: 30, .matchesLost: 30]))
+        // Players who return make a server count some of the same rooms.
+        var late = ActivityCounts([.roomsLost: 32, .matchesLost: 32])
+        meter.settle(&late, present: [NodeID(name: "s1")], at: .seconds(second))
+        #expect(late == ActivityCounts([.roomsLost: 2, .matchesLost: 2]))
+    }
+
+    @Test(arguments: [(10, 0), (9, 0), (4, 6)])
+    mutating func `rooms that another server takes over are not lost`(taken: Int, lost: Int) {
+        run(3)
+        servers["s1"] = nil
+        run(2)
+        servers["s2"]?.totals[.roomsMoved] = taken
+        run(60)
+        #expect(sum[.roomsLost] == lost)
+    }
+
+    @Test mutating func `earlier takeovers hide no loss`() {
+        servers["s2"]?.totals[.roomsMoved] = 50
+        run(30)
+        servers["s1"] = nil
+        run(60)
+        #expect(sum[.roomsLost] == 10)
+    }
+
+    @Test mutating func `neither a node that is cut off nor a new instance number loses rooms`() {
+        run(3)
+        let all = servers
+        (servers, hasMajority) = ([:], false)
+        run(60)
+        (servers, hasMajority) = (all, true)
+        servers["s1"]?.instance = 2
+        run(60)
+        #expect(sum == ActivityCounts())
+    }
+
+    @Test mutating func `a restarted scaler counts what no server has continued`() throws {
+        run(3)
+        var holdings = RoomHoldings()
+        let change = holdings.takeChange(of: meter, at: Moment(seconds: 3))
+        let lines = try #require(change)
+        let unchanged = holdings.takeChange(of: meter, at: Moment(seconds: 30))
+        #expect(unchanged == nil)
+        var restarted = FigureMeter()
+        let stored = #"{"node":"7","instance":"1","rooms":5,"inherited":0,"at":3000}"#
+        for line in lines + [try JSONValue.parse(Array(stored.utf8)), ["rooms": -1]] {
+            restarted.restore(holding: line)
+        }
+        (meter, second, servers["s1"]) = (restarted.losses, 100, nil)
+        servers["s2"]?.totals[.roomsMoved] = 10
+        run(60)
+        #expect(sum[.roomsLost] == 5)
+    }
+}

@@ -39,7 +39,8 @@ def record(minute: int, players: float, servers: int, moved: int, options: argpa
     figures += [60, 60 if players > seats else 0, players / 60, servers * options.price / 60]
     matches, joins = players / 96, players / 34
     rates = [matches, matches * 0.96, matches * 0.04, 0, moved, 0, joins, joins / 9, joins / 3000]
-    rates += [players * 9, players / 1000, 0, 0.002, 0, joins / 3, joins / 8, joins / 5] + [0] * 7
+    rates += [players * 9, players / 1000, 0, 0.002, 0, joins / 3, joins / 8, joins / 5]
+    rates += [players * 8, players * (0.03 if minute // DAY % 9 == 4 else 0.001)] + [0] * 5
     rates += [joins * share for share in STAY_SHARES]
     body = RECORD.pack(minute, *figures, *(int(rate + random.random()) for rate in rates))
     return body + struct.pack("<I", zlib.crc32(body))

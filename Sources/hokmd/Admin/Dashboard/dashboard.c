@@ -39,6 +39,7 @@ static const unsigned char modules[] = {
 #embed "page/js/panels/nodes.js" suffix(,)
 #embed "page/js/panels/costs.js" suffix(,)
 #embed "page/js/panels/totals.js" suffix(,)
+#embed "page/js/panels/availability.js" suffix(,)
 #embed "page/js/panels/policies.js" suffix(,)
 #embed "page/js/panels/decisions.js" suffix(,)
 #embed "page/js/panels/rollout.js" suffix(,)

@@ -25,7 +25,7 @@ export const count = orDash((value, digits = 0) => formatted(value, { maximumFra
 export const plural = (value, one, many = one + "s") => `${count(value)} ${value === 1 ? one : many}`;
 export const percent = orDash((share, digits) => withUnit(share * 100, "%", digits));
 /// A share of successes. It is rounded down, so that 100 % means all.
-export const successRate = (good, all) => percent(Math.floor(ratio(good, all) * 1000) / 1000, 1);
+export const successRate = (good, all, digits = 1) => percent(Math.floor(ratio(good * 10 ** (digits + 2), all)) / 10 ** (digits + 2), digits);
 export const mebibytes = orDash((bytes) => withUnit(bytes / 2 ** 20, "MiB"));
 export const kilobytes = orDash((bytes) => count(bytes / 1000, bytes < 10000 ? 1 : 0));
 export const byteRate = orDash((bytes) => `${kilobytes(bytes)}\u00a0KB/s`);

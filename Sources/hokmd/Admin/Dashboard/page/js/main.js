@@ -4,6 +4,7 @@ import { poll, releaseResources } from "./api.js";
 import { isOld } from "./cluster.js";
 import { drawDialog } from "./dialog.js";
 import { cut, h, patch } from "./dom.js";
+import { availabilityPanel } from "./panels/availability.js";
 import { topBar } from "./panels/bar.js";
 import { chartPanel } from "./panels/chart.js";
 import { dailyCostPanel, suggestionBox, weeklyCostPanel } from "./panels/costs.js";
@@ -35,7 +36,7 @@ const overviewTab = () => [
   drawPanels(headline, alarmList, overviewNumbers, emptyNotice, scalerNotice, rolloutPanel),
   h("div.columns",
     h("div", drawPanels(chartPanel, trendsPanel, nodesPanel)),
-    h("div", drawPanels(eventsPanel), h("div", { id: "totals" }, drawPanels(totalsPanels, weeklyCostPanel, suggestionBox)))),
+    h("div", drawPanels(eventsPanel), h("div", { id: "totals" }, drawPanels(availabilityPanel, totalsPanels, weeklyCostPanel, suggestionBox)))),
 ];
 
 const scalingTab = () => [

@@ -37,8 +37,9 @@ export const doneNotice = () => state.done && h("div.box.done.row", { id: "done"
 export function emptyNotice() {
   const { status } = state;
   if (!status?.quorum || status.players || status.rooms.total || status.connections) return null;
-  const doors = addresses().filter((member) => member.players && member.status === "alive")
-    .map((member) => [h("code", text(reachable(member.players, member))), " (", text(member.node), ")"]);
+  const doors = addresses().filter((member) => member.players && member.status === "alive" && hasMode(member, "balancer") && member.state !== "draining")
+    // Gossip has only the port. The node itself also has the interface.
+    .map((member) => [h("code", text(reachable(member.node === status.self && status.addresses.players || member.players, member))), " (", text(member.node), ")"]);
   return h("p.box", { id: "empty" }, h("b", "No player is connected."),
     ` ${plural(status.servers?.ready, "server is", "servers are")} ready. `,
     doors.length > 0 && ["Players connect to ", joined(doors, ", "), "."],

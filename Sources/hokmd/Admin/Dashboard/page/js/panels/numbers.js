@@ -17,13 +17,16 @@ function stranded(name) {
     .reduce((sum, node) => sum + (node.before?.[name] ?? 0), 0);
 }
 
-function playersNumber({ seats, ...status }) {
+function playersNumber({ seats, capacity, ...status }) {
   const [players, paused] = [status.players, status.players_paused].map((value) => value + stranded("players"));
   const shared = { value: count(players), unit: known(seats) && `of ${plural(seats, "seat")}` };
   if (paused > 0) {
     return { ...shared, tone: "crit", bar: meter(1 - paused / players, { kind: "split" }), note: `${count(paused)} of them cannot play on` };
   }
   const full = ratio(players, seats);
+  if (full > 1 && capacity > seats) {
+    return { ...shared, bar: meter(full), tone: "warn", note: `above the policy's plan; the servers take ${count(capacity)}` };
+  }
   const growth = ratio(players, historyOf("24h").data?.week_ago?.at(-1));
   return {
     ...shared, bar: meter(full), tone: full > 1 && "warn",
@@ -31,8 +34,8 @@ function playersNumber({ seats, ...status }) {
   };
 }
 
-function waitingNumber({ queue, players, seats }) {
-  if (queue > 0 && players >= seats) return { value: count(queue), tone: "crit", note: "no seat is free" };
+function waitingNumber({ queue, players, capacity }) {
+  if (queue > 0 && players >= capacity) return { value: count(queue), tone: "crit", note: "no seat is free" };
   if (queue > 0) return { value: count(queue), note: "seats are free" };
   const day = historyOf("24h").data;
   const [time, most] = peak(series(day, day?.waiting).filter(([start]) => start >= midnight(statusTime())));
@@ -68,7 +71,11 @@ function matchesNumber({ matches_today: matches, scaler, uptime_seconds: uptime 
   const period = !scaler?.acting && start > midnight(statusTime()) ? `since ${clock(start)}` : "today";
   return {
     value: successRate(matches?.completed, matches?.ended),
-    note: matches?.ended > 0 ? `${count(matches.completed)} of ${count(matches.ended)} ${period}` : `none ended ${period}`,
+    tone: matches?.lost > 0 && "warn",
+    note: joined([
+      matches?.ended > 0 ? `${count(matches.completed)} of ${count(matches.ended)} ${period}` : `none ended ${period}`,
+      matches?.lost > 0 && `${count(matches.lost)} lost`,
+    ], "; "),
   };
 }
 

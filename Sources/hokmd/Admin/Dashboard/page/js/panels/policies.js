@@ -14,17 +14,21 @@ import { headlineRow, loadingHeadline } from "./headline.js";
 export function policyHeadline() {
   if (!state.status) return loadingHeadline();
   const { acting, policy } = state.status.scaler ?? {};
+  const { policy_fallback: fallback, policy_fallback_reason: reason, scaler_mode: mode } = state.status;
   const override = scaling().data?.override;
   const standbys = answering("scaler").map(({ node }) => node).filter((name) => name !== acting);
   const obstacle = switchObstacle();
   const facts = [
+    fallback && ["in place of ", text(policy?.name), ", since ", text(reason)],
+    mode === "dry-run" && "dry run: nothing is carried out",
+    mode === "off" && "the scaler's mode is off",
     override && ["switched", override.by && [" by ", text(override.by)],
       ` until ${override.until ? moment(parseTime(override.until)) : "the file changes"}`],
     policy && [text(policy.file.split("/").at(-1)), `, loaded ${moment(parseTime(policy.loaded_at))}`],
     acting && ["acts on ", text(acting)],
     standbys.length > 0 && [nameList(standbys), standbys.length > 1 ? " stand by" : " stands by"],
   ];
-  return headlineRow(acting ? ["Policy ", h("i", text(policy?.name)), " decides"] : "No policy decides", facts,
+  return headlineRow(acting && mode !== "off" ? ["Policy ", h("i", text(fallback ?? policy?.name)), " decides"] : "No policy decides", facts,
     h("div.row",
       actionButton("switch", "Switch policy…", obstacle, () => askSwitch(drawnPolicy()?.name)),
       override && actionButton("switch-back", "Back to the file…", obstacle, () => askSwitchBack(override)),

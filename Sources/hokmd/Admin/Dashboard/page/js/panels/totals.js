@@ -1,12 +1,12 @@
 // Sums over the shown range: players, matches, and rooms that moved.
 
 import { moment } from "../cluster.js";
-import { text } from "../dom.js";
+import { h, text } from "../dom.js";
 import { DASH, count, duration, latency, minutes, percent, ratio, successRate } from "../format.js";
 import { shownHistory, shownRange, shownSeries } from "../history.js";
 import { peak } from "../plot.js";
 import { RANGES } from "../store.js";
-import { pairs, panel } from "../widgets.js";
+import { icon, pairs, panel } from "../widgets.js";
 
 function playerTotals(totals) {
   const [time, most] = peak(shownSeries("players_max"));
@@ -31,6 +31,7 @@ const matchTotals = (totals) => [
 
 const moveTotals = (totals) => [
   ["Rooms moved to another server", count(totals.rooms_moved)],
+  totals.rooms_move_failed > 0 && ["Rooms lost", h("span.crit", icon("crit"), count(totals.rooms_move_failed))],
   ["Moved without a loss", successRate(totals.rooms_moved, totals.rooms_moved + totals.rooms_move_failed)],
   ["Longest pause of a room", latency(totals.pause_max_seconds)],
   ["Short of seats", minutes(totals.short_minutes)],

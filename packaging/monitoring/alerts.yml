@@ -68,10 +68,11 @@ groups:
           description: Their partner is out of reach, and no majority of voters has replaced it.
 
       - alert: HokmdRoomsLost
-        # Where both servers are gone, only the gateways of the players are left to tell.
+        # Where both servers are gone, the gateways of the players tell. After a restart of all, the scaler does.
         expr: >-
           sum(increase(hokmd_gateway_loss_notices_total[10m])) > 0
           or sum(increase(hokmd_rooms_lost_total[10m])) > 0
+          or max(hokmd_cluster_rooms_lost_today) - max(hokmd_cluster_rooms_lost_today offset 10m) > 0
         labels: {severity: critical}
         annotations:
           summary: Rooms ended because owner and successor were both gone
@@ -129,6 +130,37 @@ groups:
         annotations:
           summary: Players cannot return to their seats
           description: More than 5 % of resumes fail. Bring failed servers back, and check the balancers' links to them.
+
+      - alert: HokmdServerErrors
+        # The alarm already covers a minute.
+        expr: max(hokmd_alarm_active{alarm="server_errors"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: Players get errors because servers are full or out of reach
+          description: More than 5 % of the requests end so. Add servers, or bring failed ones back.
+
+      - alert: HokmdAvailability
+        expr: >-
+          sum(rate(hokmd_gateway_answers_total{outcome="missed"}[1h]))
+          / sum(rate(hokmd_gateway_answers_total[1h])) > 0.001
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The availability of the last hour is below 99.9 %
+          description: "{{ $value | humanizePercentage }} of moves and seat requests were not served within a second. The dashboard's events show failures."
+
+      - alert: HokmdAvailabilityFalls
+        # At 1.44 %, an hour uses a fiftieth of what 99.9 % allows in 30 days. The short window ends the alert soon.
+        expr: >-
+          sum(rate(hokmd_gateway_answers_total{outcome="missed"}[5m]))
+          / sum(rate(hokmd_gateway_answers_total[5m])) > 0.0144
+          and sum(rate(hokmd_gateway_answers_total{outcome="missed"}[1h]))
+          / sum(rate(hokmd_gateway_answers_total[1h])) > 0.0144
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of moves and seat requests are not served within a second"
+          description: "`hokmd status` shows failed, full and slow servers."
 
       - alert: HokmdShortOfSeats
         expr: max(hokmd_cluster_players + hokmd_cluster_waiting_players - hokmd_cluster_seats) > 0
@@ -205,7 +237,7 @@ groups:
       - alert: HokmdAlarm
         # Those without a rule of their own.
         expr: >-
-          max by (alarm, severity) (hokmd_alarm_active{alarm=~"isolated|name_taken|refused|unlinked|answers_slow|no_cluster|no_servers|mute_voter|founded_apart|incompatible_version|key_file_not_written|scaler_not_saved|scaler_budget_below_minimum|scaler_flapping|scaler_metrics_missing"})
+          max by (alarm, severity) (hokmd_alarm_active{alarm=~"isolated|name_taken|refused|unlinked|disk_slow|answers_slow|no_cluster|no_servers|mute_voter|founded_apart|incompatible_version|key_file_not_written|scaler_not_saved|scaler_budget_below_minimum|scaler_flapping|scaler_metrics_missing"})
           > 0
         for: 2m
         annotations:

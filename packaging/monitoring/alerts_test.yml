@@ -222,3 +222,25 @@ tests:
           - {labels: '{alertname="HokmdPolicyOverridden",severity="info"}', value: 1}
           - {labels: '{alertname="HokmdServerReplaced",severity="info"}', value: 1}
           - {labels: '{alertname="HokmdBudgetForecast",severity="info"}', value: 1}
+
+  - name: an availability of 99.95 % is no alert, 99.8 % is a warning, and 80 % is critical
+    interval: 1m
+    input_series:
+      - {series: 'up{job="hokmd",instance="a"}', values: '1x160'}
+      - {series: 'hokmd_gateway_answers_total{instance="a",outcome="in_time"}', values: '0+10000x160'}
+      - {series: 'hokmd_gateway_answers_total{instance="a",outcome="missed"}', values: '0+5x70 370+20x69 4250+2500x19'}
+      - {series: 'hokmd_alarm_active{instance="a",alarm="server_errors",severity="critical"}', values: '0x150 1x10'}
+      - {series: 'hokmd_cluster_rooms_lost_today{instance="a"}', values: '0x150 3x10'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS) or vector(0)', eval_time: 70m, exp_samples: [{labels: '{}', value: 0}]}
+      - expr: 'count by (alertname, severity) (ALERTS{alertstate="firing"})'
+        eval_time: 140m
+        exp_samples:
+          - {labels: '{alertname="HokmdAvailability",severity="warning"}', value: 1}
+      - expr: 'count by (alertname, severity) (ALERTS{alertstate="firing"})'
+        eval_time: 155m
+        exp_samples:
+          - {labels: '{alertname="HokmdAvailability",severity="warning"}', value: 1}
+          - {labels: '{alertname="HokmdAvailabilityFalls",severity="critical"}', value: 1}
+          - {labels: '{alertname="HokmdServerErrors",severity="critical"}', value: 1}
+          - {labels: '{alertname="HokmdRoomsLost",severity="critical"}', value: 1}

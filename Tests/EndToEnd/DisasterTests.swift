@@ -53,7 +53,10 @@ extension EndToEnd {
             try await repeatRecovery(at: first, lost: nil, until: "recover --lost s2,s3,s4")
             #expect(try await recover(at: first, lost: "s1,s2,s3,s4").contains("not lost: s1"))
             #expect(try await recover(at: first, lost: "s9").contains("no member"))
-            try await repeatRecovery(at: first, lost: "s2,s3,s4", until: "servers: a1,s1")
+            let answer = try await repeatRecovery(
+                at: first, lost: "s2, s3, s4", until: "servers: a1,s1")
+            // Each room has a copy in the other zone.
+            #expect(answer.contains("; 0 rooms are gone"), "\(answer)")
             try await clients.waitForMoves()
 
             lost[2].resume()
@@ -65,12 +68,56 @@ extension EndToEnd {
             #expect(try await clients.finish().problems == [])
         }
 
-        /// Runs the command until its answer has this text.
-        private func repeatRecovery(at node: Node, lost: String?, until text: String) async throws {
+        @Test func `a recovery counts the rooms that had no copy on a survivor`() async throws {
+            let fleet = try await Fleet(
+                binary: ServerProcess.binary, flags: ["--hold", "5m"], timeScale: 0.5)
+            do {
+                try await loseRooms(of: fleet)
+            } catch {
+                Issue.record("SEED=\(seed) \(error)\n\(fleet.tail(30))")
+            }
+            try await fleet.end()
+        }
+
+        private func loseRooms(of fleet: Fleet) async throws {
+            let first = try await fleet.start(.all)
+            let lost = [try await fleet.start(.server), try await fleet.start(.server)]
+            try await fleet.waitForStableView(within: patience)
+            let admin = try #require(first.address(of: "admin"))
+            func rooms() async throws -> Int? {
+                let status = try await hokmd(["status", "--json", "--admin", admin]).output
+                return try JSONValue.parse(Array(status.utf8))["rooms"]?["total"]?.int
+            }
+            var options = SimulatedClients.Options()
+            // A third of the rooms have both copies on the lost servers.
+            (options.tables, options.seed) = (24, seed)
+            (options.players, options.playsAgain) = (1, false)
+            options.think = .seconds(600)...(.seconds(600))
+            let clients = try await SimulatedClients(options)
+            try await clients.setEndpoints(of: [first])
+            try await clients.grow(to: 24)
+            try await poll(until: "all rooms are reported") { try await rooms() == 24 }
+
+            for node in lost { node.suspend() }
+            for node in lost { node.kill() }
+            let answer = try await repeatRecovery(at: first, lost: "s1 s2", until: "servers: a1")
+            let left = try #require(try await rooms())
+            #expect(left < 24 && answer.contains("; \(24 - left) room"), "\(left): \(answer)")
+
+            let forgotten = try await hokmd(["forget", "s1,", "s2", "--admin", admin]).output
+            #expect(forgotten.contains("s1 is forgotten; s2 is forgotten"))
+            _ = try await clients.abort()
+        }
+
+        /// Runs the command until its answer has this text, and returns that answer.
+        @discardableResult
+        private func repeatRecovery(at node: Node, lost: String?, until text: String) async throws
+            -> String
+        {
             let end = NIODeadline.now() + .seconds(90)
             while true {
                 let answer = try await recover(at: node, lost: lost)
-                if answer.contains(text) { return }
+                if answer.contains(text) { return answer }
                 try #require(.now() < end, "\(answer)")
                 try await pause(.milliseconds(500))
             }

@@ -24,7 +24,9 @@ extension ViewMachine {
         recovery.stalledSince = now
         schedule.restart(now: now)
         expectServers(now: now)
-        writes.installDeadline = min(writes.installDeadline, now.advanced(by: timing.diskWaitMax))
+        // It is useless to wait for a disk that takes longer than the limit.
+        let wait = writes.writeTime > timing.diskWaitMax ? .zero : timing.diskWaitMax
+        writes.installDeadline = min(writes.installDeadline, now.advanced(by: wait))
         write(then: .install(newer))
     }
 

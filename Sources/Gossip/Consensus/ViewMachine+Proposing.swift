@@ -49,6 +49,8 @@ extension ViewMachine {
             return
         }
         let due = schedule.dueTime(delay: delay(of: planned), now: now)
+        // Another proposer waits for this node's disk. The end of the write is the next event.
+        guard !writes.holdsAnswer(about: planned.number) else { return }
         guard now >= due, !writes.isFull else {
             schedule.deadline = max(due, now.advanced(by: .milliseconds(1)))
             return
@@ -63,7 +65,7 @@ extension ViewMachine {
         proposer = Proposer(
             ballot: Ballot(round: round, proposer: configuration.id),
             electorate: electorate, view: proposed)
-        sendRequest(to: [configuration.id], now: now, using: &generator)
+        sendRequestToAll(now: now, using: &generator)
     }
 
     /// The part of the plan that can be proposed now. A new voter that has not confirmed the
@@ -121,11 +123,20 @@ extension ViewMachine {
         }
     }
 
+    /// The other voters receive the request first. The fastest quorum may then not have to wait for
+    /// this node's own disk.
+    private mutating func sendRequestToAll(
+        now: Instant, using generator: inout some RandomNumberGenerator
+    ) {
+        let others = electors.filter { $0 != configuration.id }
+        sendRequest(to: others + [configuration.id], now: now, using: &generator)
+    }
+
     /// Repeats the current request to a voter that had an older view and so could not answer it.
     mutating func resendRequest(_ voter: NodeID) {
-        guard let proposer, proposer.isOwnPromiseStored, electors.contains(voter),
-            !proposer.answered.contains(voter)
-        else { return }
+        guard let proposer, electors.contains(voter), !proposer.answered.contains(voter) else {
+            return
+        }
         send(proposer.request, to: voter)
     }
 
@@ -137,13 +148,8 @@ extension ViewMachine {
         switch outcome {
         case nil, .waiting:
             break
-        case .ownPromiseStored:
-            sendRequest(to: electors.filter { $0 != configuration.id }, now: now, using: &generator)
         case .promised:
-            // The other voters receive the request first. The fastest quorum may then not have to
-            // wait for this node's own disk.
-            let others = electors.filter { $0 != configuration.id }
-            sendRequest(to: others + [configuration.id], now: now, using: &generator)
+            sendRequestToAll(now: now, using: &generator)
         case .chosen(let chosen):
             learn(chosen, now: now)
             for id in evidence.presentIDs where id != configuration.id {

@@ -108,11 +108,12 @@ extension ViewMachine {
         }
     }
 
-    /// Delays this node's own proposals, so that another proposer has time to finish.
-    private mutating func yield(to source: NodeID, now: Instant) {
+    /// Delays this node's own proposals, so that another proposer has time to finish. The other
+    /// voters' disks may be as slow as this one.
+    mutating func yield(to source: NodeID, now: Instant) {
         schedule.observe(voter.promised)
         if source != configuration.id {
-            schedule.postpone(until: now.advanced(by: timing.stagger))
+            schedule.postpone(until: now.advanced(by: timing.stagger + writes.writeTime))
         }
     }
 

@@ -97,6 +97,20 @@ public struct ViewMachine: Sendable {
     /// before this is false.
     public var isNeeded: Bool { isVoter || handover.isPending }
 
+    /// While all nodes that could carry the cluster are stopping: whether the votes are still moving
+    /// to the nodes with a state directory, and need this node for that. Otherwise nil.
+    func isNeededForStop(now: Instant) -> Bool? {
+        guard let view else { return nil }
+        let (selection, present) = (VoterSelection(evidence: evidence, now: now), evidence.present)
+        let desired = selection.desired(after: view, of: present)
+        guard desired.contains(where: PlannedStop(evidence: evidence).isStopping) else {
+            return nil
+        }
+        let takesPart = isVoter || desired.contains(voterID)
+        return seesMajority
+            && (handover.isPending || takesPart && selection.step(after: view, of: present) != nil)
+    }
+
     /// The disk id that the node's metadata must contain; 0 while the node does not offer its vote.
     public var offeredDisk: UInt64 { isOffering && !isVotingDisabled ? disk : 0 }
 
@@ -115,6 +129,7 @@ public struct ViewMachine: Sendable {
         defer { effects = [] }
         if nextDeadline < now, nextDeadline.duration(to: now) > timing.lateness {
             evidence.discount(since: nextDeadline, now: now)
+            writes.resetClock()
             nextDeadline = now
         }
         switch event {
@@ -164,7 +179,7 @@ public struct ViewMachine: Sendable {
                 send(.have(writes.storedNumber), to: source)
             }
         case .persisted(let token):
-            for write in writes.complete(through: token) {
+            for write in writes.complete(through: token, now: now) {
                 writes.lastStored = write.record
                 carryOut(write.action, now: now, using: &generator)
             }
@@ -178,6 +193,7 @@ public struct ViewMachine: Sendable {
         if now >= search.deadline { resumeSingleNodeCluster(now: now) }
         if now >= writes.installDeadline, let view { install(view) }
         runDueActions(now: now, using: &generator)
+        writes.startClock(now: now)
         nextDeadline = min(
             plan.deadline, schedule.deadline, proposer?.resendDeadline ?? .never,
             viewGossip.deadline, handover.deadline,
@@ -197,9 +213,8 @@ public struct ViewMachine: Sendable {
         handOver(now: now)
         if let proposer, now >= proposer.resendDeadline {
             self.proposer?.repeats += 1
-            // Until this node's own promise is on disk, no other node may receive this ballot.
             let missing = electors.filter { !proposer.answered.contains($0) }
-            sendRequest(to: proposer.isOwnPromiseStored ? missing : [], now: now, using: &generator)
+            sendRequest(to: missing, now: now, using: &generator)
         }
         if now >= viewGossip.deadline { gossip(now: now, using: &generator) }
     }
@@ -256,6 +271,7 @@ public struct ViewMachine: Sendable {
             return
         }
         let record = Promises(disk: disk, view: view, voter: voter)
+        guard !writes.attach(action, to: record) else { return }
         let token = writes.add(record, then: action)
         effects.append(.persist(record, token: token))
     }
@@ -280,6 +296,7 @@ public struct ViewMachine: Sendable {
     ) {
         switch action {
         case .send(let body, let target):
+            yield(to: target, now: now)
             reply(body, target, now, &generator)
         case .install(let view):
             writes.storedNumber = view.number

@@ -14,6 +14,21 @@ public struct VoterID: Hashable, Comparable, Sendable {
         self.disk = disk
     }
 
+    /// Disk ids from this value on belong to nodes that lose their promises when they stop. The id
+    /// carries this fact because views store it, and because nodes of all versions pass it on.
+    private static let volatileMin: UInt64 = 0xFF_FFFF << 40
+
+    /// Draws the id of a new disk.
+    package static func newDisk(
+        isVolatile: Bool, using generator: inout some RandomNumberGenerator
+    ) -> UInt64 {
+        .random(in: isVolatile ? volatileMin...(.max) : 1...(volatileMin - 1), using: &generator)
+    }
+
+    /// Whether the node has no state directory, or was launched by a scaler. Version 0.2.0 does not
+    /// mark such nodes.
+    public var isVolatile: Bool { disk >= Self.volatileMin }
+
     public static func < (one: VoterID, other: VoterID) -> Bool {
         (one.node, one.disk) < (other.node, other.disk)
     }

@@ -9,11 +9,14 @@ extension Voters {
     /// never two voters without a casting vote, because then the loss of either would prevent every
     /// further change. If there is no such path, it takes the shortest one.
     ///
-    /// - Parameter avoiding: whether a node should not get the casting vote. It decides only
-    ///   between paths of equal length.
+    /// - Parameters:
+    ///   - avoiding: whether a node should not get the casting vote. It decides only between paths
+    ///     of equal length.
+    ///   - isAllowed: whether the path may lead over a set. The result is nil if no path is left.
     public func step(
         adding added: VoterID?, removing removed: VoterID?,
-        avoiding: (NodeID) -> Bool = { _ in false }
+        avoiding: (NodeID) -> Bool = { _ in false },
+        over isAllowed: (Voters) -> Bool = { _ in true }
     ) -> Voters? {
         // The common case: nothing changes.
         if added == nil, removed == nil, isFinal(members) { return nil }
@@ -25,6 +28,7 @@ extension Voters {
         // died unnoticed, so a replacement in an odd set adds first.
         let addsFirst = members.count % 2 == 1
         let options = Voters.options(among: [members, grown, goal] + (addsFirst ? [] : [shrunk]))
+            .filter { $0 == self || isAllowed($0) }
         // Dijkstra's algorithm. A pair without a casting vote costs more than any detour around it.
         let costs = options.map { option in
             option.isPairWithoutCastingVote

@@ -229,6 +229,57 @@ import Testing
         #expect(observer.names.isSubset(of: ids("s2", "s3")))
     }
 
+    /// Each of the nodes with a disk stays, drains or has left.
+    @Test(arguments: [(2, 1), (3, 2), (4, 1)])
+    func `launched servers are never needed for a quorum while other nodes stop`(
+        others: Int, launched: Int
+    ) {
+        let names = (0..<others).map { "b\($0)" }
+        let durable = Set(names.map { NodeID(name: $0) })
+        for var states in 0..<names.reduce(1, { count, _ in count * 3 }) {
+            var observer = Observer(names + (1...launched).map { "auto-\($0)" })
+            var staying = durable
+            for name in names {
+                defer { states /= 3 }
+                guard states % 3 > 0 else { continue }
+                observer.record(name, states % 3 == 1 ? .alive : .left, state: .draining)
+                staying.remove(NodeID(name: name))
+            }
+            let evidence = observer.evidence
+            guard observer.view.voters.isQuorum({ evidence.isPresent($0.node) }) else { continue }
+            for voters in observer.applyPlans() + observer.pass(.seconds(2)) {
+                #expect(voters.isQuorum { durable.contains($0.node) }, "\(voters)")
+                #expect(voters.isQuorum { evidence.isPresent($0.node) }, "\(voters)")
+            }
+            #expect(
+                staying.isEmpty
+                    ? observer.names.isSuperset(of: durable)
+                    : observer.names.intersection(durable).isSubset(of: staying))
+        }
+    }
+
+    @Test(arguments: ["b2", "s1"])
+    func
+        `the last node with a disk gives its vote to a balancer without one, but to no such server`(
+            name: String
+        )
+    {
+        var observer = Observer(["b1"])
+        observer.record(name, disk: .max)
+        observer.pass(.seconds(5))
+        observer.record("b1", state: .draining)
+        observer.applyPlans()
+        #expect(observer.names == ids(name == "b2" ? "b2" : "b1"))
+    }
+
+    @Test func `a new node gets the last vote rather than a launched server`() {
+        var observer = Observer(["b1", "b2", "auto-1"])
+        observer.record("b3")
+        for name in ["b1", "b2"] { observer.record(name, state: .draining) }
+        observer.applyPlans()
+        #expect(observer.names == ids("b3"))
+    }
+
     @Test func `a launched voter keeps its vote until a new node is stable`() {
         var observer = Observer(["auto-1"])
         observer.record("s1")

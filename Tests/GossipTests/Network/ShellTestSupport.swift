@@ -166,7 +166,7 @@ final class TemporaryFolder: Sendable {
     }
 
     deinit {
-        for name in ["lock", "format", "owner", "promises", "instance", "peers", "keys"] {
+        for name in ["lock", "format", "owner", "promises", "instance", "peers", "probe", "keys"] {
             for end in ["", ".spare", ".former", ".old"] { unlink("\(path)/\(name)\(end)") }
         }
         rmdir(path)

@@ -33,6 +33,25 @@ import Testing
         }
     }
 
+    @Test func `a voter that is away is known by name after a restart, and to a new node`()
+        async throws
+    {
+        let (folder, voter) = (try TemporaryFolder(), NodeID(name: "n0"))
+        try await TestCluster.run { cluster in
+            let first = try await cluster.start("n0")
+            let second = try await cluster.start("n1", join: [first.seed]) {
+                $0.stateDirectory = folder.path
+            }
+            try await second.wait(for: "a view with both") { $0.view?.servers.count == 2 }
+            for name in ["n0", "n1"] { await cluster.kill(name) }
+            let again = try await cluster.start("n1") { $0.stateDirectory = folder.path }
+            let alone = try await again.wait(for: "its view") { $0.view != nil }
+            #expect(alone[voter] == nil && alone.name(of: voter) == "n0")
+            let new = try await cluster.start("n2", join: [again.seed])
+            try await new.wait(for: "the name") { $0.name(of: voter) == "n0" }
+        }
+    }
+
     @Test(arguments: ["another name", "another cluster", "a key file"])
     func `the state of another member is put aside, and a cluster founded anew`(
         change: String

@@ -97,6 +97,10 @@ package final class SimulatedNode {
 
     /// Whether a scaler launched the node.
     package var isLaunched = false
+    /// Without a state directory, the node has a new disk at each start.
+    package var hasStateDirectory = true
+    /// Set while the node stops as after SIGTERM.
+    var departure: Departure?
 
     package var isUp: Bool { state == .up }
     /// Whether the node runs or is only paused.

@@ -83,6 +83,11 @@ extension World {
         nodes[index].lifecycle = .staying
         nodes[index].isolated = false
         nodes[index].spins = 0
+        nodes[index].departure = nil
+        if !nodes[index].hasStateDirectory {
+            nodes[index].disk.replace(id: VoterID.newDisk(isVolatile: true, using: &random))
+            viewCheck.lostDisk(index)
+        }
         let node = nodes[index]
         listening[index] = node.address
         trafficCheck.knows(node.address)
@@ -212,6 +217,29 @@ extension World {
         nodes[index].lifecycle = .draining
         setState(.draining, at: index)
         departSoon(index)
+    }
+
+    /// Stops a node as SIGTERM does. Unlike `drain`, this leaves it to the product when the node
+    /// leaves, whether or not the cluster can do without it.
+    package mutating func terminate(_ index: Int) {
+        guard nodes[index].isUp, nodes[index].lifecycle == .staying else { return }
+        trace.log(now, "n\(index) is told to stop")
+        nodes[index].lifecycle = .draining
+        nodes[index].departure = Departure(
+            drainTime: .seconds(1), views: nodes[index].views, now: local(index))
+        setState(.draining, at: index)
+        departIfDue(index)
+    }
+
+    mutating func departIfDue(_ index: Int) {
+        let node = nodes[index]
+        if node.isUp,
+            node.departure?.isDue(swim: node.swim, views: node.views, now: local(index)) == true
+        {
+            return beginLeave(index)
+        }
+        eventQueue.add(
+            .depart(index, startNumber: node.startNumber), at: now.advanced(by: .milliseconds(5)))
     }
 
     /// Schedules the next check whether the node can leave.

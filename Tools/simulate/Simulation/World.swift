@@ -179,6 +179,7 @@ package struct World {
             setState(.ready, at: index)
         case .depart(let index, let startNumber):
             guard !isPast(index, startNumber), nodes[index].lifecycle == .draining else { return }
+            guard nodes[index].departure == nil else { return departIfDue(index) }
             if nodes[index].isUp, !nodes[index].views.isNeeded,
                 nodes[index].actors.allSatisfy(\.isEmpty),
                 canLose([index], isForGood: true, isOrderly: true)

@@ -4,8 +4,8 @@ public import Core
 /// Simple", 2001).
 ///
 /// No two proposals have the same ballot. A proposer stores its own promise to a ballot on disk
-/// before it sends the ballot to other nodes, so it never uses the same one again, even after a
-/// restart.
+/// before it asks any voter to accept a view, so it never proposes with that ballot again, even
+/// after a restart.
 public struct Ballot: Hashable, Comparable, Sendable {
     public let round: UInt64
     public let proposer: NodeID

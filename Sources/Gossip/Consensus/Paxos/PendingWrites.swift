@@ -4,7 +4,7 @@ internal import Core
 /// that binds this node is sent only after the matching record is on disk.
 struct PendingWrites: Sendable {
     /// An action that must wait until a record is on disk.
-    enum Action: Sendable {
+    enum Action: Equatable, Sendable {
         case send(ViewMessage.Body, to: NodeID)
         case install(View)
     }
@@ -23,11 +23,40 @@ struct PendingWrites: Sendable {
     var storedNumber: UInt64 = 0
     /// When a newer view comes into force although it is not on disk yet.
     var installDeadline = Instant.never
+    /// How long the latest write took.
+    private(set) var writeTime = Duration.zero
+    /// When the write in progress began.
+    private var busySince: Instant?
 
     var isFull: Bool { pending.count >= GossipLimits.unwrittenMax }
 
     /// Whether this record is on disk, and no other one is about to replace it.
     func isStored(_ record: Promises) -> Bool { pending.isEmpty && lastStored == record }
+
+    /// Whether an answer about the view of this number waits for the disk.
+    func holdsAnswer(about number: UInt64) -> Bool {
+        pending.contains {
+            if case .send = $0.action { $0.record.voter.number == number } else { false }
+        }
+    }
+
+    /// Lets the action wait for the latest write, if that has the same record. So a repeated request
+    /// costs no further write.
+    mutating func attach(_ action: Action, to record: Promises) -> Bool {
+        guard let last = pending.last, last.record == record else { return false }
+        if !pending.contains(where: { $0.action == action }) {
+            pending.append(Write(token: last.token, record: record, action: action))
+        }
+        return true
+    }
+
+    /// Starts to measure a write that has just begun.
+    mutating func startClock(now: Instant) {
+        if !pending.isEmpty, busySince == nil { busySince = now }
+    }
+
+    /// Discards the current measurement, because this node did not run for a while.
+    mutating func resetClock() { busySince = nil }
 
     /// Returns the token with which the shell reports the write.
     mutating func add(_ record: Promises, then action: Action) -> UInt64 {
@@ -37,7 +66,9 @@ struct PendingWrites: Sendable {
     }
 
     /// Removes and returns the write with this token and all writes before it.
-    mutating func complete(through token: UInt64) -> [Write] {
+    mutating func complete(through token: UInt64, now: Instant) -> [Write] {
+        if let busySince { writeTime = busySince.duration(to: now) }
+        busySince = nil
         let completed = Array(pending.prefix { $0.token <= token })
         pending.removeFirst(completed.count)
         return completed

@@ -35,7 +35,7 @@ struct ProposalSchedule: Sendable {
         timing: ViewTiming, now: Instant, using generator: inout some RandomNumberGenerator
     ) {
         let factor = Int64.random(in: 1_000...4_000, using: &generator)
-        notBefore = now.advanced(by: timing.backoff * factor / 1_000)
+        postpone(until: now.advanced(by: timing.backoff * factor / 1_000))
     }
 
     mutating func recordRejection(timing: ViewTiming, now: Instant) {

@@ -2,8 +2,8 @@ internal import Core
 
 /// The proposer of Paxos: one node's attempt to have a view of one number chosen.
 ///
-/// The proposer first requests its own node's promise. It sends requests to other nodes only after
-/// that promise is on disk, so that the node can't use the same ballot again after a restart.
+/// All voters write their promises at the same time. The second phase begins only after this node's
+/// own promise is on disk, so that a restarted node can't propose another view with the same ballot.
 struct Proposer: Equatable, Sendable {
     /// The two phases of Paxos.
     enum Phase: Equatable, Sendable {
@@ -17,8 +17,6 @@ struct Proposer: Equatable, Sendable {
     /// What follows from a voter's answer.
     enum Outcome: Equatable, Sendable {
         case waiting
-        /// This node's own promise is on disk, so requests to the other voters may be sent.
-        case ownPromiseStored
         /// A quorum promised. This view must now be accepted.
         case promised(View)
         case chosen(View)
@@ -51,12 +49,6 @@ struct Proposer: Equatable, Sendable {
         }
     }
 
-    /// Whether this node's own promise is on disk, so that this ballot may be sent to other nodes.
-    var isOwnPromiseStored: Bool {
-        guard case .preparing(_, let promises, _) = phase else { return true }
-        return promises[ballot.proposer] != nil
-    }
-
     /// The voters that need no further request in this phase. Voters that disagreed are not among
     /// them, since they may agree by now.
     var answered: Set<NodeID> {
@@ -72,9 +64,9 @@ struct Proposer: Equatable, Sendable {
         }
         promises[voter] = .some(accepted)
         opponents.remove(voter)
-        guard electorate.isQuorum(promises.keys) else {
+        guard promises.keys.contains(ballot.proposer), electorate.isQuorum(promises.keys) else {
             phase = .preparing(view: view, promises: promises, opponents: opponents)
-            return voter == ballot.proposer ? .ownPromiseStored : .waiting
+            return .waiting
         }
         let latest = promises.values.compactMap { $0 }.max { $0.ballot < $1.ballot }
         let proposal = latest?.view ?? view
@@ -91,6 +83,8 @@ struct Proposer: Equatable, Sendable {
         }
         opponents.insert(voter)
         phase = .preparing(view: view, promises: promises, opponents: opponents)
+        // A new attempt would need another write, which would have to wait for the current one.
+        guard promises.keys.contains(ballot.proposer) else { return .waiting }
         return electorate.isQuorum(voters.filter { !opponents.contains($0) }) ? .waiting : .rejected
     }
 

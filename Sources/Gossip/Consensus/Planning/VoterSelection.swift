@@ -24,9 +24,13 @@ struct VoterSelection {
         let added =
             lacksVoter
             ? nil : target.first { !view.voters.contains($0) && !view.voters.contains($0.node) }
+        let stop = PlannedStop(evidence: evidence)
+        if let next = stop.step(from: view.voters, towards: target, adding: added, isGone: isGone) {
+            return next
+        }
         return view.voters.step(
             adding: added, removing: removed.first(where: isGone) ?? removed.first,
-            avoiding: { evidence.isLaunched($0) })
+            avoiding: { stop.avoids($0, of: view.voters, towards: target) })
     }
 
     /// The voters that the view should have: present members, and current voters that are not yet
@@ -46,18 +50,32 @@ struct VoterSelection {
                 unstable.append(voter)
             }
         }
+        if let keepers = PlannedStop(evidence: evidence).keepers(
+            after: view, of: present, candidates: staying + stable + unstable)
+        {
+            return keepers
+        }
         let others = (staying + stable).count { !evidence.isLaunched($0.node) }
         guard others > 0 else {
+            // A stop can't wait until a new node is stable.
+            let heirs = unstable.filter { !evidence.isLaunched($0.node) }
+            if !heirs.isEmpty,
+                view.voters.members.contains(where: {
+                    isLeaving($0) && !evidence.isLaunched($0.node)
+                })
+            {
+                return best(1, of: heirs, after: view)
+            }
             // Only servers that a scaler launched would remain. A member that is not stable yet is
             // a better voter than none, but a voter that stays can wait until it is stable.
             let all = staying + stable + (staying.isEmpty ? unstable : [])
             return best(Voters.count(among: all.count), of: all, after: view)
         }
-        // An offer of a launched server may count on members that have crashed since. Accept only
-        // as many offers as leave the other voters a majority.
-        var candidates = staying
-        var launched = staying.count { evidence.isLaunched($0.node) }
-        for voter in stable {
+        // An offer of a launched server may count on members that have crashed or begun to stop
+        // since. Accept only as many offers as leave the other voters a majority.
+        var candidates: [VoterID] = []
+        var launched = 0
+        for voter in staying + stable {
             if evidence.isLaunched(voter.node) { launched += 1 }
             if !evidence.isLaunched(voter.node) || launched < others { candidates.append(voter) }
         }

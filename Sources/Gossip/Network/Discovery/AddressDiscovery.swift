@@ -31,7 +31,8 @@ final class AddressDiscovery {
     /// Contacts the seeds. Those with a known address are contacted at once, the others as soon as
     /// their names are resolved.
     func contactSeeds(_ now: Instant, driver: GossipDriver) {
-        let known = driver.swim.hasJoined ? [] : knownPeers
+        // After a stop of the whole cluster, the first member that answers may not know the others.
+        let known = driver.swim.hasJoined && driver.views.seesMajority ? [] : knownPeers
         driver.swim.meet(driver.options.seeds.compactMap(\.numeric) + known, now: now)
         reportSeeds(driver: driver)
         guard let names, pendingLookups == 0 else { return }
@@ -103,13 +104,16 @@ final class AddressDiscovery {
     }
 
     /// Stores the addresses of the present members, so that this node finds them again after a
-    /// restart.
-    func savePeers(driver: GossipDriver) {
+    /// restart. Without a majority the former addresses stay, since voters may return there.
+    func savePeers(hasNewNames: Bool, driver: GossipDriver) {
         guard driver.store.directory != nil else { return }
-        let peers = driver.swim.table.entries.dropFirst().filter { $0.member.status.isPresent }
+        var peers = driver.swim.table.entries.dropFirst().filter { $0.member.status.isPresent }
             .map(\.member.address)
-        guard !peers.isEmpty, peers != knownPeers else { return }
+        if peers.isEmpty || !driver.views.seesMajority {
+            peers += knownPeers.filter { !peers.contains($0) }.prefix(GossipLimits.seedsMax)
+        }
+        guard hasNewNames || peers != knownPeers else { return }
         knownPeers = peers
-        driver.store.save(peers: peers)
+        driver.store.save(peers: peers, names: Array(driver.names.byID.values))
     }
 }

@@ -1,22 +1,31 @@
-internal import Core
-internal import NIOCore
+package import Core
 
 /// A planned departure. The node first waits until the view no longer needs it, then announces that
 /// it leaves.
-struct Departure {
+package struct Departure: Sendable {
     /// When the node leaves even if the view still needs it.
-    let deadline: Instant
-    /// Completes with the names of the members that have not acknowledged the departure.
-    let promise: EventLoopPromise<[String]>
+    package let deadline: Instant
 
     /// A member that failed more recently than this may return soon, because only a link or a
     /// packet was lost.
     private static let returnTime = Duration.seconds(3)
+    /// A vote moves in up to five views, and each takes three writes.
+    private static let writesMax = 15
+    /// The most that a slow disk adds to the wait.
+    private static let diskTimeMax = Duration.seconds(30)
+
+    package init(drainTime: Duration, views: ViewMachine, now: Instant) {
+        let diskTime = min(views.writes.writeTime * Self.writesMax, Self.diskTimeMax)
+        deadline = now.advanced(by: drainTime + diskTime)
+    }
 
     /// The node may leave once one of these is true: the view has other voters and they have it on
-    /// disk, no other node could become a voter, or the deadline is reached.
-    func isDue(table: MemberTable, views: ViewMachine, now: Instant) -> Bool {
-        let candidates = table.entries.dropFirst().filter {
+    /// disk, no other node could become a voter, the whole cluster stops and its votes are on
+    /// disks, or the deadline is reached.
+    package func isDue(swim: SWIM, views: ViewMachine, now: Instant) -> Bool {
+        guard now < deadline else { return true }
+        if let isNeeded = views.isNeededForStop(now: now) { return !isNeeded }
+        let candidates = swim.table.entries.dropFirst().filter {
             $0.member.metadata.disk != 0 && $0.member.metadata.state != .draining
         }
         let mayAgree = views.seesMajority && candidates.contains { $0.member.status == .alive }
@@ -24,7 +33,6 @@ struct Departure {
             $0.member.status == .suspect
                 || $0.member.status == .failed && $0.since.duration(to: now) < Self.returnTime
         }
-        let isNeeded = views.isNeeded && (mayAgree || mayReturn)
-        return !isNeeded || now >= deadline
+        return !(views.isNeeded && (mayAgree || mayReturn))
     }
 }

@@ -12,6 +12,8 @@ enum Envelope {
     case drain(NodeID, instance: UInt64)
     /// Direct message: the removed keys that the sender stores, for seat tokens.
     case retiredKeys([RetiredKey])
+    /// Direct message: the names of nodes that the sender's view lists and that are absent.
+    case names([String])
 
     private enum Kind: UInt8 {
         case announcement = 0
@@ -19,6 +21,7 @@ enum Envelope {
         case dismissal = 2
         case drain = 3
         case retiredKeys = 4
+        case names = 5
     }
 
     /// Returns nil for a kind that this version does not know. A newer node may have sent it.
@@ -39,6 +42,9 @@ enum Envelope {
                 return nil
             }
             self = .retiredKeys(keys)
+        case .names:
+            let lines = bytes.dropFirst().split(separator: UInt8(ascii: "\n"))
+            self = .names(lines.map { String(decoding: $0, as: UTF8.self) })
         }
     }
 
@@ -52,6 +58,7 @@ enum Envelope {
             [Kind.drain.rawValue] + Envelope.bytes(id.rawValue) + Envelope.bytes(instance)
         case .retiredKeys(let keys):
             [Kind.retiredKeys.rawValue] + keys.encode()
+        case .names(let names): [Kind.names.rawValue] + names.joined(separator: "\n").utf8
         }
     }
 

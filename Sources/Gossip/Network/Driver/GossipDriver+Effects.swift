@@ -17,9 +17,13 @@ extension GossipDriver {
             viewInputs.append(.member(member, receivedAt: swim.lastReceived(member.id)))
             publisher.events.append(.member(ClusterMember(member), was: was))
             statusLog.logStatus(of: member, was: was, driver: self)
-            if member.status == .alive, was != .alive { discovery.savePeers(driver: self) }
+            let isNameNew = was == nil && remember([member.name])
+            if isNameNew || member.status == .alive && was != .alive {
+                discovery.savePeers(hasNewNames: isNameNew, driver: self)
+            }
             if member.status.isPresent, was?.isPresent != true {
                 keys.sendRetiredKeys(to: member.id, now: now, driver: self)
+                sendMissingNames(to: [member.id], now: now)
             }
         case .refused(let id):
             viewInputs.append(.refused(id))
@@ -78,6 +82,8 @@ extension GossipDriver {
             viewInputs.append(.message(message, from: source))
         case .retiredKeys(let keys):
             swim.merge(keys)
+        case .names(let names):
+            if remember(names) { discovery.savePeers(hasNewNames: true, driver: self) }
         case .announcement, .dismissal, .drain, nil:
             break
         }
@@ -91,7 +97,7 @@ extension GossipDriver {
             dismiss(id, instance: instance, now: now)
         case .drain(let id, let instance):
             drain(id, instance: instance, now: now)
-        case .view, .retiredKeys, nil:
+        case .view, .retiredKeys, .names, nil:
             break
         }
     }
@@ -117,8 +123,6 @@ extension GossipDriver {
         metadata.state = .draining
         swim.update(metadata, now: now)
     }
-
-    func name(of id: NodeID) -> String { swim.table[id]?.member.name ?? "\(id)" }
 
     private func handleNameTaken(by address: Address, now: Instant) {
         let since = nameTaken?.since ?? now

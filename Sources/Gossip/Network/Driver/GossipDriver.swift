@@ -34,6 +34,9 @@ final class GossipDriver {
     let store: StateWriter
     let publisher: SnapshotPublisher
     let statusLog: StatusLog
+    /// Nil if the node keeps no state.
+    let diskWatch: DiskWatch?
+    var names: NodeNames
     var messages = DirectMessageQueue()
 
     /// This node's record as the view machine and the subscribers last received it.
@@ -43,6 +46,8 @@ final class GossipDriver {
     var departure: Departure?
     /// The broken links of each event loop that has some.
     var brokenLinks: [ObjectIdentifier: [BrokenLink]] = [:]
+    /// Completes with the names of the members that have not acknowledged the departure.
+    private var departed: EventLoopPromise<[String]>?
     /// Receives the result of the recovery that is under way.
     var recovery: EventLoopPromise<View>?
     var firstView: EventLoopPromise<Void>?
@@ -68,6 +73,8 @@ final class GossipDriver {
             start, queue: DiskQueue(eventLoop: eventLoop, pool: pool, log: start.log))
         publisher = SnapshotPublisher(cell: cell)
         statusLog = StatusLog(now: now)
+        diskWatch = start.options.stateDirectory.map(DiskWatch.init)
+        names = NodeNames(start.names)
         var configuration = start.configuration
         configuration.timing = start.options.timing
         var viewConfiguration = ViewMachine.Configuration(
@@ -131,13 +138,17 @@ final class GossipDriver {
         let now = self.now
         while true {
             var isQuiet = true
-            stepDeparture(now)
             while let event = swim.pollEvent() {
                 isQuiet = false
                 handle(event, now: now)
             }
             reportOwnRecord(now)
             runViews(now)
+            // The view machine must have this node's own record before it can decide.
+            if !swim.isLeaving, departure?.isDue(swim: swim, views: views, now: now) == true {
+                isQuiet = false
+                swim.leave(now: now)
+            }
             messages.sendWaiting(by: &swim, now: now)
             while let outbound = swim.pollSend(into: &packet) {
                 isQuiet = false
@@ -190,6 +201,7 @@ final class GossipDriver {
             discovery.warnOfLoopback(now, driver: self)
             versions.expire(now: now, driver: self)
             inquiry.inquire(now: now, driver: self)
+            watchDisk()
         }
         flush()
         publisher.cell.set(swim.counters)
@@ -197,7 +209,15 @@ final class GossipDriver {
         guard now >= nextReport else { return }
         nextReport = now.advanced(by: Self.reportInterval)
         input { keys.sendRetiredKeysToRandomMember(now: $0, driver: self) }
+        if !views.seesMajority {
+            input { sendMissingNames(to: views.evidence.presentIDs, now: $0) }
+        }
         statusLog.logTraffic(driver: self)
+    }
+
+    private func watchDisk() {
+        guard let diskWatch, diskWatch.update(writeTime: views.writes.writeTime) else { return }
+        publisher.isChanged = true
     }
 
     // MARK: Leaving and closing
@@ -208,7 +228,8 @@ final class GossipDriver {
             return
         }
         input { now in
-            departure = Departure(deadline: now.advanced(by: drainTime), promise: promise)
+            departure = Departure(drainTime: drainTime, views: views, now: now)
+            departed = promise
             publisher.isChanged = true
             var metadata = swim.own.metadata
             metadata.state = .draining
@@ -216,16 +237,9 @@ final class GossipDriver {
         }
     }
 
-    /// Announces a planned departure once it is due.
-    private func stepDeparture(_ now: Instant) {
-        guard let departure, !swim.isLeaving else { return }
-        guard departure.isDue(table: swim.table, views: views, now: now) else { return }
-        swim.leave(now: now)
-    }
-
     func finishDeparture(missing: [NodeID]) {
-        departure?.promise.succeed(missing.map(name(of:)))
-        departure = nil
+        departed?.succeed(missing.map(name(of:)))
+        (departure, departed) = (nil, nil)
     }
 
     /// Closes all connections without informing other nodes.
@@ -241,7 +255,6 @@ final class GossipDriver {
         finishRecovery(.failure(GossipClosed()))
         firstView?.fail(GossipClosed())
         firstView = nil
-        departure?.promise.succeed([])
-        departure = nil
+        finishDeparture(missing: [])
     }
 }

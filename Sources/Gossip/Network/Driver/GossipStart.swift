@@ -14,6 +14,7 @@ struct GossipStart: Sendable {
     let configuration: SWIMConfiguration
     let promises: Promises
     let peers: [Address]
+    let names: [String]
     let state: StateDirectory?
     let sockets: Sockets
     /// Whether the key file is read-only, like a mounted secret in Kubernetes.
@@ -43,8 +44,9 @@ struct GossipStart: Sendable {
             log.error("promises damaged", metadata: ["consequence": "this node is a new voter"])
         }
         var generator = Randomness.system()
-        let promises =
-            contents.promises ?? Promises(disk: UInt64.random(in: 1...(.max), using: &generator))
+        let disk = VoterID.newDisk(
+            isVolatile: state == nil || options.isLaunched, using: &generator)
+        let promises = contents.promises ?? Promises(disk: disk)
         let instance = max(GossipStart.wallMicroseconds, contents.instance + 1)
         do throws(FileFailure) {
             try state?.save(instance: instance)
@@ -66,6 +68,7 @@ struct GossipStart: Sendable {
         self.state = state
         self.promises = promises
         peers = contents.peers
+        names = contents.names
         isKeyFileReadOnly = options.keyFile.map { !AtomicFile.mayWrite($0) } ?? false
     }
 

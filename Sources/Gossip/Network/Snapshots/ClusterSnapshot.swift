@@ -29,8 +29,15 @@ public struct ClusterSnapshot: Sendable, Equatable {
     /// Whether this node knows present members of a cluster, but the packets that they send to it
     /// do not arrive.
     public var isUnreached = false
+    /// Nil if this node's disk is fast enough.
+    public var slowDisk: SlowDisk?
+    /// The names of present and former members, also from before a restart.
+    var names: [NodeID: String] = [:]
 
     public subscript(id: NodeID) -> ClusterMember? { members.first { $0.id == id } }
+
+    /// The name of a node for operators. It is the id only if no running node ever knew the name.
+    public func name(of id: NodeID) -> String { self[id]?.name ?? names[id] ?? "\(id)" }
 
     public func member(named name: String) -> ClusterMember? {
         members.first { $0.name == name }
@@ -87,9 +94,14 @@ public struct ClusterSnapshot: Sendable, Equatable {
             ? nil : "not given any rooms yet"
     }
 
-    /// Whether another server is present that has rooms or will get some.
+    /// Whether another server is present that has rooms or will get some. No server gets
+    /// rooms after the last voters have stopped in order.
     public var hasOtherServer: Bool {
-        present.contains {
+        let voters = view?.voters.members ?? []
+        if !seesMajority, voters.contains(where: { self[$0.node]?.status == .left }) {
+            return false
+        }
+        return present.contains {
             $0.id != own.id && $0.modes.contains(.server) && $0.state != .draining
                 && !isOfOtherCluster($0)
         }

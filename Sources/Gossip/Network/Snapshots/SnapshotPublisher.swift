@@ -47,6 +47,7 @@ final class SnapshotPublisher {
             isLeaving: driver.departure != nil || driver.swim.isLeaving,
             isKeyFileStale: driver.swim.isKeyFileStale, nameTakenBy: driver.nameTaken?.by,
             versionConflicts: driver.versions.conflicts,
-            seedFindings: driver.inquiry.findings, isUnreached: driver.inquiry.isUnreached)
+            seedFindings: driver.inquiry.findings, isUnreached: driver.inquiry.isUnreached,
+            slowDisk: driver.diskWatch?.finding, names: driver.names.byID)
     }
 }

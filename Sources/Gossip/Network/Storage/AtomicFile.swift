@@ -33,7 +33,7 @@ enum AtomicFile {
     }
 
     /// Writes and syncs a file. Removes it if that fails, so that no incomplete file remains.
-    private static func put(
+    static func put(
         _ bytes: [UInt8], in path: String, mode: mode_t
     ) throws(FileFailure) {
         let descriptor = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, mode)

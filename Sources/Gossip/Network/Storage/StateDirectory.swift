@@ -17,6 +17,8 @@ final class StateDirectory: Sendable {
         var instance: UInt64 = 0
         /// The addresses at which other members were last present.
         var peers: [Address] = []
+        /// The names of the members that the node has known.
+        var names: [String] = []
     }
 
     /// The node that the state belongs to. A promise binds one member of one cluster, so another
@@ -37,6 +39,8 @@ final class StateDirectory: Sendable {
     private static let format = 1
     private static let promisesBytesMax = 64 * 1_024
     private static let peersMax = 64
+    /// Enough for the addresses and the names of the largest cluster.
+    private static let textBytesMax = 128 * 1_024
 
     /// Creates the directory if necessary, and locks it.
     ///
@@ -128,7 +132,9 @@ final class StateDirectory: Sendable {
         contents.promises = promises.flatMap { try? Promises(decoding: $0) }
         contents.isDamaged = promises != nil && contents.promises == nil
         contents.instance = try lines("instance").first.flatMap { UInt64($0) } ?? 0
-        contents.peers = try lines("peers").compactMap { line in
+        let peers = try lines("peers")
+        contents.names = peers.filter { !$0.contains(":") }.map(String.init)
+        contents.peers = peers.compactMap { line in
             guard let colon = line.lastIndex(of: ":"),
                 let port = UInt16(line[line.index(after: colon)...])
             else { return nil }
@@ -146,13 +152,15 @@ final class StateDirectory: Sendable {
         try AtomicFile.rewrite(Array("\(instance)\n".utf8), to: path + "/instance", mode: 0o600)
     }
 
-    func save(peers: [Address]) throws(FileFailure) {
-        let text = peers.prefix(StateDirectory.peersMax).map { "\($0)\n" }.joined()
+    /// The names follow the addresses in the same file. Earlier releases skip lines without a colon.
+    func save(peers: [Address], names: [String]) throws(FileFailure) {
+        let lines = peers.prefix(StateDirectory.peersMax).map { "\($0)" } + names.sorted()
+        let text = lines.map { "\($0)\n" }.joined()
         try AtomicFile.rewrite(Array(text.utf8), to: path + "/peers", mode: 0o600)
     }
 
     private func lines(_ name: String) throws(GossipError) -> [Substring] {
-        let bytes = try read(name, bytesMax: 8_192) ?? []
+        let bytes = try read(name, bytesMax: Self.textBytesMax) ?? []
         return String(decoding: bytes, as: UTF8.self).split(separator: "\n")
     }
 

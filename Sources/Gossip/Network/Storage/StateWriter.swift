@@ -26,9 +26,9 @@ final class StateWriter {
         queue.write(.instance, { try directory.save(instance: instance) }, report: logFailure)
     }
 
-    func save(peers: [Address]) {
+    func save(peers: [Address], names: [String]) {
         guard let directory else { return }
-        queue.write(.peers, { try directory.save(peers: peers) }, report: logFailure)
+        queue.write(.peers, { try directory.save(peers: peers, names: names) }, report: logFailure)
     }
 
     private func logFailure(_ error: (any Error)?) {

@@ -23,11 +23,14 @@ struct DrainCommand: ParsableCommand {
         abstract: "Moves a node's rooms and players away, so that it can be stopped.",
         discussion: "Returns once the drain has begun; `hokmd status` shows its progress.")
 
-    @Argument(help: "The node to drain; by default the one at --admin.")
-    var node: String?
+    @Argument(help: "The nodes to drain; by default the one at --admin.")
+    var node: [String] = []
     @OptionGroup var options: OperatorOptions
 
-    func run() throws { try options.perform("/v1/drain", [("node", node)]) }
+    func run() throws {
+        // An empty argument, as from an unset variable, must not select the default.
+        try options.perform("/v1/drain", [("node", NameList(node).field ?? node.first)])
+    }
 }
 
 /// `hokmd forget`: removes a failed member that will not return.
@@ -35,11 +38,11 @@ struct ForgetCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "forget", abstract: "Removes a failed member that will not come back.")
 
-    @Argument(help: "The member's name.")
-    var node: String
+    @Argument(help: "The names of one or more members.")
+    var node: [String]
     @OptionGroup var options: OperatorOptions
 
-    func run() throws { try options.perform("/v1/forget", [("node", node)]) }
+    func run() throws { try options.perform("/v1/forget", [("node", NameList(node).field)]) }
 }
 
 /// `hokmd announce`: shows a line of text to every player in a room.

@@ -12,12 +12,13 @@ struct RecoverCommand: ParsableCommand {
             """)
 
     @Option(
-        help: ArgumentHelp("Every missing voter, separated by commas.", valueName: "names"))
+        parsing: .upToNextOption,
+        help: ArgumentHelp(
+            "Every missing voter, separated by commas or spaces.", valueName: "names"))
     var lost: [String] = []
     @OptionGroup var options: OperatorOptions
 
     func run() throws {
-        try options.perform(
-            "/v1/recover", [("lost", lost.isEmpty ? nil : lost.joined(separator: ","))])
+        try options.perform("/v1/recover", [("lost", NameList(lost).field)])
     }
 }

@@ -124,7 +124,7 @@ struct NodeAdminSource: AdminSource {
     }
 
     func name(of id: NodeID, in snapshot: ClusterSnapshot) -> String {
-        snapshot[id]?.name ?? "\(id)"
+        snapshot.name(of: id)
     }
 
     /// The latest load report of a member; nil if the member is gone, because other servers have

@@ -19,10 +19,16 @@ package enum FaultKind: String, CaseIterable, Sendable {
     case powerCut
     /// A node restarts with a state directory from a backup.
     case restoredState
+    /// The disks of all nodes take seconds for a write.
+    case slowDisks
+    /// All nodes are told to stop within a moment. Those that no scaler launched start again.
+    case plannedStop
 
     /// These kinds were added later. They are drawn from a separate random stream, so that older
     /// seeds still produce the same plan otherwise.
-    static let drawnAside: [FaultKind] = [.quickCrash, .powerCut, .restoredState]
+    static let drawnAside: [FaultKind] = [
+        .quickCrash, .powerCut, .restoredState, .slowDisks, .plannedStop,
+    ]
 
     /// Whether this is a lasting condition of the network, not an action at a single moment.
     package var isCondition: Bool {

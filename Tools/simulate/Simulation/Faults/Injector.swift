@@ -12,6 +12,8 @@ package struct Injector {
         case repairDisk(Int)
         case abandon([Int])
         case launch
+        case terminate(Int)
+        case startAfterStop(Int)
     }
 
     private let plan: FaultPlan
@@ -24,6 +26,8 @@ package struct Injector {
     private var backups: Set<Int> = []
     /// The nodes that crash for good right after their start.
     private var shortLived: Set<Int> = []
+    /// The nodes that were told to stop and have not been started again.
+    private var stopped: [Int] = []
     /// How often each fault was injected.
     package private(set) var done: [FaultKind: Int] = [:]
 
@@ -32,6 +36,11 @@ package struct Injector {
         mix = FaultMix(plan.kinds.filter { !$0.isCondition })
         self.random = Randomness(seed: random.next())
         next = now.advanced(by: self.random.duration(in: plan.interval))
+    }
+
+    /// Whether a planned stop of all nodes is under way.
+    private var isStopping: Bool {
+        !stopped.isEmpty || undos.contains { if case .terminate = $0.undo { true } else { false } }
     }
 
     /// When `act` must be called next.
@@ -61,6 +70,7 @@ package struct Injector {
         world.network.conditions = Conditions()
         world.network.healAll()
         undos = []
+        for index in stopped { startAfterStop(index, in: &world) }
         for index in world.nodes.indices {
             world.nodes[index].cannotSend = false
             world.nodes[index].clock.drift(partsPerMillion: 0, at: world.now)
@@ -101,6 +111,12 @@ package struct Injector {
         case .abandon(let indices):
             for index in indices { world.abandon(index) }
         case .launch: world.start(world.addLaunched())
+        case .terminate(let index):
+            guard world.nodes[index].isUp, world.nodes[index].lifecycle == .staying else { return }
+            world.terminate(index)
+            stopped.append(index)
+            after(2_000...10_000, .startAfterStop(index), in: world)
+        case .startAfterStop(let index): startAfterStop(index, in: &world)
         case .repairDisk(let index):
             world.nodes[index].disk.isBroken = false
             world.nodes[index].disk.delay = .microseconds(200)...(.milliseconds(3))
@@ -169,6 +185,11 @@ package struct Injector {
             after(500...8_000, .repairDisk(index), in: world)
         case .slowDisk:
             world.nodes[index].disk.delay = .milliseconds(50)...(.milliseconds(1_500))
+        case .slowDisks:
+            guard world.externalClients == nil else { return false }
+            let time = Duration.milliseconds(random.pick(200...4_000))
+            for node in world.nodes { node.disk.delay = time * 0.9...time * 1.1 }
+        case .plannedStop: return stopAll(in: &world)
         case .quickCrash: return crashNewcomers(in: &world)
         case .powerCut: cutPower(in: &world)
         case .restoredState:
@@ -188,7 +209,7 @@ package struct Injector {
     }
 
     private mutating func crashNewcomers(in world: inout World) -> Bool {
-        guard world.nodes.count < 60, world.hasStayingVoter() else { return false }
+        guard world.nodes.count < 60, world.hasStayingVoter(), !isStopping else { return false }
         var newcomers: [Int] = []
         for _ in 0..<random.pick(1...4) {
             let newcomer = world.addNode(founders: 0, modes: .server)
@@ -198,6 +219,27 @@ package struct Injector {
         shortLived.formUnion(newcomers)
         after(50...1_500, .abandon(newcomers), in: world)
         return true
+    }
+
+    private mutating func stopAll(in world: inout World) -> Bool {
+        // The last voter may give its vote to a newcomer, so none may be about to crash for good.
+        guard world.externalClients == nil, world.viewCheck.latest != nil, !isStopping,
+            !shortLived.contains(where: { world.nodes[$0].isAlive })
+        else { return false }
+        let spread = random.pick(0...1) * random.pick(1...3_000)
+        for index in world.nodes.indices { after(0...spread, .terminate(index), in: world) }
+        return true
+    }
+
+    /// Kills the node first if it has not ended yet, as a service manager does.
+    private mutating func startAfterStop(_ index: Int, in world: inout World) {
+        stopped.removeAll { $0 == index }
+        guard !world.nodes[index].isLaunched else {
+            world.abandon(index)
+            return world.start(world.addLaunched())
+        }
+        world.crash(index)
+        world.start(index)
     }
 
     private mutating func cutPower(in world: inout World) {
@@ -222,7 +264,8 @@ package struct Injector {
             world.start(world.addNode(founders: 0))
             return true
         case .drain, .leave:
-            guard let index = randomNode(in: world), world.nodes[index].lifecycle == .staying,
+            guard !isStopping, let index = randomNode(in: world),
+                world.nodes[index].lifecycle == .staying,
                 world.nodes.count(where: { $0.lifecycle == .staying }) > 3,
                 // The last node that no scaler launched can't hand its vote to another node. A
                 // newcomer without a view does not count: no seed would lead it to the cluster.

@@ -135,7 +135,7 @@ struct KeyActions {
 
     private func names(_ ids: some Sequence<NodeID>) -> String {
         let snapshot = gossip.snapshot
-        return ids.map { snapshot[$0]?.name ?? "\($0)" }.sorted().joined(separator: ", ")
+        return ids.map(snapshot.name(of:)).sorted().joined(separator: ", ")
     }
 }
 

@@ -1,4 +1,5 @@
 import Admin
+import Core
 import Gossip
 import JSON
 import Link
@@ -19,9 +20,11 @@ struct OperatorActions {
 
     func perform(_ action: AdminAction) async throws(AdminRefusal) -> String {
         switch action {
-        case .drain(let name): return try drain(try member(name ?? node.name))
-        case .forget(let name): return try forget(try member(name))
-        case .recover(let lost): return try await RecoverAction(gossip: gossip).perform(lost: lost)
+        case .drain(let name): return try drain(name ?? node.name)
+        case .forget(let name): return try forget(name)
+        case .recover(let lost):
+            return try await RecoverAction(gossip: gossip, reports: node.reports).perform(
+                lost: lost)
         case .announce(let text): return announce(text)
         case .addKey(let text): return try await keys.addKey(text)
         case .useKey(let id): return try await keys.useKey(id)
@@ -41,46 +44,67 @@ struct OperatorActions {
         }
     }
 
-    private func member(_ name: String) throws(AdminRefusal) -> ClusterMember {
-        guard let member = gossip.snapshot.member(named: name) else {
-            throw AdminRefusal(.notFound, "there is no member \(quoted(name))")
+    private func ids(_ list: String, in snapshot: ClusterSnapshot) throws(AdminRefusal) -> [NodeID]
+    {
+        let ids = try NameList([list]).ids(in: snapshot)
+        guard !ids.isEmpty else {
+            throw AdminRefusal(.notFound, "there is no member \(quoted(list))")
         }
-        return member
+        return ids
     }
 
-    private func drain(_ member: ClusterMember) throws(AdminRefusal) -> String {
-        guard member.status.isPresent else {
-            throw AdminRefusal(.conflict, "\(member.name) is \(member.status)")
-        }
-        guard member.modes.contains(.server) else {
-            throw AdminRefusal(.unsupported, "\(member.name) hosts no rooms: stop it with SIGTERM")
-        }
+    /// Drains all of the servers, or none if one of them is refused.
+    private func drain(_ list: String) throws(AdminRefusal) -> String {
         let snapshot = gossip.snapshot
-        switch node.drains.withLock({ $0.order(member, in: snapshot, now: .now) }) {
-        case .ordered:
-            gossip.drain(member.id)
-            return "\(member.name) drains; its rooms go to other servers"
+        let servers = try ids(list, in: snapshot).map { id throws(AdminRefusal) in
+            let name = snapshot.name(of: id)
+            guard let member = snapshot[id], member.status.isPresent else {
+                throw AdminRefusal(.conflict, "\(name) is \(snapshot[id]?.status ?? .failed)")
+            }
+            guard member.modes.contains(.server) else {
+                throw AdminRefusal(.unsupported, "\(name) hosts no rooms: stop it with SIGTERM")
+            }
+            return member
+        }
+        try node.drains.withLock { drains throws(AdminRefusal) in
+            var orders = drains
+            for server in servers { try order(server, in: snapshot, to: &orders) }
+            drains = orders
+        }
+        for server in servers { gossip.drain(server.id) }
+        return servers.map { "\($0.name) drains; its rooms go to other servers" }
+            .joined(separator: "; ")
+    }
+
+    private func order(
+        _ server: ClusterMember, in snapshot: ClusterSnapshot, to orders: inout DrainOrders
+    ) throws(AdminRefusal) {
+        switch orders.order(server, in: snapshot, now: .now) {
+        case .ordered: break
         case .noMajority:
             throw AdminRefusal(
                 .unavailable, "too few voters are reachable: no room can move before they are back")
         case .noOtherServer:
             throw AdminRefusal(
                 .conflict,
-                "\(member.name) is the only server that stays, so its rooms have nowhere to go; "
+                "\(server.name) is the only server that stays, so its rooms have nowhere to go; "
                     + "SIGTERM stops it")
         }
     }
 
-    private func forget(_ member: ClusterMember) throws(AdminRefusal) -> String {
-        guard member.name != node.name else {
-            throw AdminRefusal(.conflict, "\(member.name) is this node, and alive")
-        }
-        guard !member.status.isPresent else {
+    /// Forgets all of the nodes, or none if one of them is present.
+    private func forget(_ list: String) throws(AdminRefusal) -> String {
+        let snapshot = gossip.snapshot
+        let ids = try ids(list, in: snapshot)
+        for member in snapshot.present where ids.contains(member.id) {
             throw AdminRefusal(
-                .conflict, "\(member.name) is \(member.status): drain it, or stop it")
+                .conflict,
+                member.name == node.name
+                    ? "\(member.name) is this node, and alive"
+                    : "\(member.name) is \(member.status): drain it, or stop it")
         }
-        gossip.forget(member.id)
-        return "\(member.name) is forgotten"
+        for id in ids { gossip.forget(id) }
+        return ids.map { "\(snapshot.name(of: $0)) is forgotten" }.joined(separator: "; ")
     }
 
     private func switchPolicy(

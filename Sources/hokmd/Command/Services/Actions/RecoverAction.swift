@@ -1,18 +1,22 @@
 import Admin
 import Core
 import Gossip
-import YAML
+import Link
 
 /// Carries out `hokmd recover`, and explains a refusal to the operator.
 struct RecoverAction {
     let gossip: GossipService
+    let reports: ReportStore
 
     func perform(lost: [String]) async throws(AdminRefusal) -> String {
-        let ids = try lost.map(id(of:))
+        let ids = try NameList(lost).ids(in: gossip.snapshot)
+        let loss = RoomLoss(gossip.snapshot, reports)
         do {
             let view = try await gossip.recover(without: Set(ids))
             let servers = view.servers.isEmpty ? "none" : names(view.servers.map(\.id))
-            return "the cluster is recovered with view \(view.number); servers: \(servers)"
+            let rooms = await loss.summary(after: view)
+            return
+                "the cluster is recovered with view \(view.number); servers: \(servers); \(rooms)"
         } catch let refusal as RecoveryRefusal {
             throw AdminRefusal(.conflict, reason(refusal))
         } catch {
@@ -20,21 +24,8 @@ struct RecoverAction {
         }
     }
 
-    /// A node that started after the loss has only the ids of the lost voters, so these count as
-    /// names too.
-    private func id(of name: String) throws(AdminRefusal) -> NodeID {
-        let snapshot = gossip.snapshot
-        let known = snapshot.missing.union(snapshot.members.map(\.id))
-        let named = NodeID(name: name)
-        guard let id = known.first(where: { $0 == named || $0.description == name }) else {
-            throw AdminRefusal(.notFound, "there is no member \(quoted(name))")
-        }
-        return id
-    }
-
     private func names(_ ids: [NodeID]) -> String {
-        let snapshot = gossip.snapshot
-        return ids.map { snapshot[$0]?.name ?? "\($0)" }.sorted().joined(separator: ",")
+        ids.map(gossip.snapshot.name(of:)).sorted().joined(separator: ",")
     }
 
     private func reason(_ refusal: RecoveryRefusal) -> String {

@@ -49,22 +49,31 @@ struct ClusterCauses {
     }
 
     private var noQuorum: AlarmTracker.Cause {
-        let voters = snapshot.view?.voters.members.map(\.node) ?? []
-        let missing = voters.filter { !(snapshot[$0]?.status.isPresent ?? false) }
-        let names = missing.map { snapshot[$0]?.name ?? "\($0)" }.sorted().joined(separator: ", ")
+        let voters = snapshot.view?.voters.members ?? []
+        // A node that is back with another disk is another voter.
+        let missing = voters.filter { voter in
+            guard let member = snapshot[voter.node], member.status.isPresent else { return true }
+            return member.metadata.disk != voter.disk
+        }
         var cause = AlarmTracker.Cause(
             .noQuorum,
             "Too few voters are reachable"
                 + (missing.isEmpty
-                    ? "" : " (\(missing.count) of \(voters.count) are missing: \(names))")
+                    ? "" : " (\(missing.count) of \(voters.count) are missing: \(names(missing)))")
                 + ", so no server is added or replaced.")
-        if !missing.isEmpty {
-            // This many are enough whichever voter counts twice.
-            let needed = max(1, voters.count / 2 + 1 - (voters.count - missing.count))
-            cause.alarm.todo =
-                "Bring back \(needed < missing.count ? "\(needed) of " : "")\(names)."
-        }
+        guard !missing.isEmpty else { return cause }
+        // This many are enough whichever voter counts twice.
+        let needed = max(1, voters.count / 2 + 1 - (voters.count - missing.count))
+        // A restart does not bring back a voter without a state directory.
+        let durable = missing.filter { !$0.isVolatile }
+        let wanted = durable.count >= needed ? durable : missing
+        cause.alarm.todo =
+            "Bring back \(needed < wanted.count ? "\(needed) of " : "")\(names(wanted))."
         return cause
+    }
+
+    private func names(_ voters: [VoterID]) -> String {
+        voters.map { snapshot.name(of: $0.node) }.sorted().joined(separator: ", ")
     }
 
     private var disks: [AlarmTracker.Cause] {

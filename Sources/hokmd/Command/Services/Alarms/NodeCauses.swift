@@ -1,6 +1,8 @@
 import Admin
+import Gossip
 import Policy
 import Scaler
+import Synchronization
 
 extension LocalNode {
     /// The problems of this node. If its scaler is the active one, the problems of scaling too.
@@ -19,6 +21,14 @@ extension LocalNode {
                     .keyFileNotWritten,
                     "The key-file cannot be written and lacks the key in use: write the key there by "
                         + "hand and reload, or this node may be locked out after a restart."))
+        }
+        if let disk = slowDisk.withLock({ $0 }) {
+            causes.append(
+                .advising(
+                    .diskSlow,
+                    "The disk of \(disk.folder) on \(name) takes "
+                        + "\(Int((disk.syncTime / .milliseconds(1)).rounded())) ms for an fsync, and a "
+                        + "failover waits for four.", about: [name]))
         }
         return causes
     }

@@ -1,0 +1,32 @@
+import Admin
+import Core
+import Gossip
+import YAML
+
+/// The nodes that an operator names. Commas and spaces separate the names, so that a list can be
+/// copied from `hokmd status`.
+struct NameList {
+    let names: [String]
+
+    init(_ texts: [String]) {
+        var seen: Set<Substring> = []
+        names = texts.flatMap { $0.split { $0 == "," || $0.isWhitespace } }
+            .filter { seen.insert($0).inserted }.map(String.init)
+    }
+
+    /// The list as a field of a request to the admin port; nil if it is empty.
+    var field: String? { names.isEmpty ? nil : names.joined(separator: ",") }
+
+    /// The ids of members, and of nodes that only the view still lists. An id in place of a name is
+    /// accepted, because messages show it if the name is unknown.
+    func ids(in snapshot: ClusterSnapshot) throws(AdminRefusal) -> [NodeID] {
+        let known = snapshot.missing.union(snapshot.members.map(\.id))
+        return try names.map { name throws(AdminRefusal) in
+            let named = NodeID(name: name)
+            guard let id = known.first(where: { $0 == named || $0.description == name }) else {
+                throw AdminRefusal(.notFound, "there is no member \(quoted(name))")
+            }
+            return id
+        }
+    }
+}

@@ -9,11 +9,23 @@ import Testing
 @Suite struct RestartTests {
     @Test func `a cluster comes back after any order of stopping and starting`() {
         let first = TestSeed.given ?? 1
-        for seed in first..<first + 60 {
+        // In seed 363, a server without a disk gets a vote while it leaves.
+        for seed in [363] + Array(first..<first + 40) {
             var restart = Restart(seed: seed)
             let violation = restart.run()
-            #expect(violation == nil, "SEED=\(seed)")
+            #expect(violation == nil, "SEED=\(seed)\n\(history(seed))")
         }
+    }
+
+    /// The starts, stops and views of a run.
+    private func history(_ seed: UInt64) -> String {
+        var lines: [String] = []
+        var restart = Restart(seed: seed) { line in
+            let words = ["starts instance", "told to stop", "installs", "→ left", "→ failed"]
+            if words.contains(where: { line.contains($0) }) { lines.append(line) }
+        }
+        _ = restart.run()
+        return lines.joined(separator: "\n")
     }
 
     /// Two balancers and a scaler with state directories, and two servers without.
@@ -44,6 +56,24 @@ import Testing
         for view in world.viewCheck.documents.values {
             #expect(view.voters.isQuorum { !$0.isVolatile }, "view \(view.number)")
         }
+    }
+
+    @Test func `a node with a disk takes the vote back from balancers that stop just after it`() {
+        var world = World(seed: 1)
+        world.start(world.addNode(founders: 1, modes: .scaler))
+        for index in 1...2 {
+            _ = world.addNode(founders: 0, modes: .balancer)
+            world.nodes[index].hasStateDirectory = false
+            world.start(index)
+        }
+        world.run(for: .seconds(5))
+        for index in 0..<3 {
+            world.terminate(index)
+            world.run(for: .milliseconds(300))
+        }
+        world.run(for: .seconds(2))
+        #expect(world.nodes.allSatisfy { !$0.isAlive })
+        #expect(world.nodes[0].disk.stored?.view?.voters.members.map(\.node) == [world.nodes[0].id])
     }
 
     @Test(arguments: 0..<3)

@@ -78,6 +78,14 @@ import Testing
         #expect(causes.all.first?.alarm.todo == "Bring back 1 of s3, s4, s5.")
     }
 
+    @Test func `a voter that is back with another disk is missing`() {
+        var snapshot = snapshot([member("s1", .server), member("s2", .server)], quorum: false)
+        let voters = Voters([VoterID(node: NodeID(name: "s2"), disk: 2)])
+        snapshot.view = View(
+            number: 2, lineage: GossipLimits.lineageMin, servers: [], voters: voters)
+        #expect(causes(snapshot)["no_quorum"]?.contains("(1 of 1 are missing: s2)") == true)
+    }
+
     @Test func `missing voters are named`() {
         let members = [
             member("s1", .server), member("s2", .server, .failed), member("s3", .server, .failed),

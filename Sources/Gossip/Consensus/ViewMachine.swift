@@ -97,18 +97,23 @@ public struct ViewMachine: Sendable {
     /// before this is false.
     public var isNeeded: Bool { isVoter || handover.isPending }
 
-    /// While all nodes that could carry the cluster are stopping: whether the votes are still moving
-    /// to the nodes with a state directory, and need this node for that. Otherwise nil.
+    /// While the last nodes with a state directory are stopping: whether votes may still move to
+    /// them, and need this node for that. Otherwise nil.
     func isNeededForStop(now: Instant) -> Bool? {
         guard let view else { return nil }
         let (selection, present) = (VoterSelection(evidence: evidence, now: now), evidence.present)
         let desired = selection.desired(after: view, of: present)
-        guard desired.contains(where: PlannedStop(evidence: evidence).isStopping) else {
-            return nil
+        let stop = PlannedStop(evidence: evidence)
+        guard desired.contains(where: stop.isStopping) else {
+            // The nodes without a state directory may be told to stop a moment after this one.
+            let isLast =
+                !desired.isEmpty && !isVotingDisabled && stop.isLastDurable(voterID, of: present)
+            return isLast && seesMajority ? true : nil
         }
-        let takesPart = isVoter || desired.contains(voterID)
-        return seesMajority
-            && (handover.isPending || takesPart && selection.step(after: view, of: present) != nil)
+        guard seesMajority else { return false }
+        guard isVoter || desired.contains(voterID) else { return handover.isPending }
+        return !view.voters.isQuorum(stop.isDurable)
+            || selection.step(after: view, of: present) != nil
     }
 
     /// The disk id that the node's metadata must contain; 0 while the node does not offer its vote.

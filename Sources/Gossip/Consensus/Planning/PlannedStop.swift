@@ -19,6 +19,15 @@ struct PlannedStop {
         evidence.member(voter.node)?.metadata.state == .draining
     }
 
+    /// Whether this is a durable node, and no other one stays.
+    func isLastDurable(_ voter: VoterID, of present: [Member]) -> Bool {
+        isDurable(voter)
+            && !present.contains { member in
+                let other = VoterID(node: member.id, disk: member.metadata.disk)
+                return other.disk != 0 && isDurable(other) && !isStopping(other)
+            }
+    }
+
     /// The stopping nodes that must have the votes, because none of the candidates can carry the
     /// cluster. Nil if one can, or if no stopping node has a state directory.
     func keepers(after view: View, of present: [Member], candidates: [VoterID]) -> [VoterID]? {
@@ -30,12 +39,12 @@ struct PlannedStop {
             .first { isDurable($0) && isStopping($0) }.map { [$0] }
     }
 
-    /// Servers without a state directory come and go. A node with a player port may still have
+    /// A node without a state directory counts only if it has a player port: it may still have
     /// players, whose games need failovers.
     private func carriesCluster(_ voter: VoterID) -> Bool {
         if isDurable(voter) { return true }
         guard let member = evidence.member(voter.node), !member.isLaunched else { return false }
-        return member.metadata.modes != .server || member.metadata.playerPort != 0
+        return member.metadata.modes.contains(.balancer) || member.metadata.playerPort != 0
     }
 
     /// Whether a node should not get the casting vote on the way to `target`.

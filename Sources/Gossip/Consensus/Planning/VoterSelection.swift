@@ -127,7 +127,9 @@ struct VoterSelection {
     }
 
     func isGone(_ voter: VoterID) -> Bool {
-        evidence.gone(voter).map { $0 <= now } ?? false
+        // A voter that has left without a disk can't return, so there is nothing to wait for.
+        if voter.isVolatile, evidence.member(voter.node)?.status == .left { return true }
+        return evidence.gone(voter).map { $0 <= now } ?? false
     }
 
     /// Whether a voter is gone, or not present and so possibly gone.

@@ -18,7 +18,9 @@ package struct Restart {
         let areLaunched = random.chance(0.7)
         for _ in 0..<random.pick(0...3) {
             let index =
-                areLaunched ? world.addLaunched() : world.addNode(founders: 0, modes: .server)
+                areLaunched
+                ? world.addLaunched()
+                : world.addNode(founders: 0, modes: random.chance(0.3) ? .scaler : .server)
             world.nodes[index].hasStateDirectory = false
         }
         if random.chance(0.3) {

@@ -10,7 +10,7 @@ struct RecoverAction {
 
     func perform(lost: [String]) async throws(AdminRefusal) -> String {
         let ids = try NameList(lost).ids(in: gossip.snapshot)
-        let loss = RoomLoss(gossip.snapshot, reports)
+        let loss = RoomLoss(gossip, reports)
         do {
             let view = try await gossip.recover(without: Set(ids))
             let servers = view.servers.isEmpty ? "none" : names(view.servers.map(\.id))

@@ -1,11 +1,13 @@
 import Core
 import Gossip
 import Link
+import NIOCore
 
 /// Counts the rooms that a recovery loses: those in the last reports of the lost servers, less those
 /// that the surviving servers take over.
 struct RoomLoss {
     private let reports: ReportStore
+    private let loop: any EventLoop
     private let before: ClusterSnapshot
     /// How many rooms each server had taken over before the recovery.
     private var takenOver: [NodeID: Int] = [:]
@@ -15,9 +17,9 @@ struct RoomLoss {
     private static let waitMax = Duration.seconds(5)
 
     /// Must be created before the recovery.
-    init(_ snapshot: ClusterSnapshot, _ reports: ReportStore) {
-        (before, self.reports) = (snapshot, reports)
-        for member in snapshot.present { takenOver[member.id] = takenOver(by: member.id) }
+    init(_ gossip: GossipService, _ reports: ReportStore) {
+        (before, loop, self.reports) = (gossip.snapshot, gossip.eventLoop, reports)
+        for member in before.present { takenOver[member.id] = takenOver(by: member.id) }
     }
 
     /// Waits for the reports of the surviving servers, and returns the result for the operator.
@@ -52,7 +54,7 @@ struct RoomLoss {
             if saved >= rooms || areFresh || waited >= Self.waitMax || Task.isCancelled {
                 return min(saved, rooms)
             }
-            try? await Task.sleep(for: .milliseconds(100))
+            try? await loop.scheduleTask(in: .milliseconds(100)) {}.futureResult.get()
         }
     }
 

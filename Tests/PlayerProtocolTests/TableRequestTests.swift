@@ -36,13 +36,14 @@ import Testing
         (#"{"type":"again","ready":false}"#, .again(isReady: false)),
         (#"{"type":"back"}"#, .back),
         (#"{"type":"replay","hand":12}"#, .replay(hand: 12)),
+        (#"{"type":"replay","hand":2147483647}"#, .replay(hand: (1 << 30) - 1)),
         (#"{"type":"report","seat":0}"#, .report(Seat(0)!)),
         (#"{"type":"admit","ticket":1073741823}"#, .admit(ticket: 1_073_741_823)),
     ]
 
     @Test func `admit has a form that release 0_2 reads, and no replay becomes an admit`() throws {
         #expect(encode(.admit(ticket: 5)).first == encode(.replay(hand: 1)).first)
-        #expect(try decode(encode(.replay(hand: Int(Int32.max)))) == .replay(hand: (1 << 30) - 1))
+        #expect(try decode(encode(.admit(ticket: 5))).admittedTicket == 5)
     }
 
     @Test(arguments: requests)

@@ -13,8 +13,6 @@ public enum TableRequest: Equatable, Sendable {
     case back
     case replay(hand: Int)
     case report(Seat)
-    /// The host lets a watcher in line take a seat before the next deal.
-    case admit(ticket: Int)
     /// From the gateway: the socket is open, but the client answers no ping.
     case silent
 }
@@ -24,9 +22,19 @@ extension TableRequest {
         case sit, arrange, remove, options, start, again, back, replay, report, silent
     }
 
-    /// `admit` crosses a link as the `replay` of this hand plus the ticket, which no match has. A
-    /// server of release 0.2.0 answers that with `no_replay`, but closes the link on a new kind.
-    private static let firstTicket = Latecomers.ticketRange.count
+    /// `admit` is the `replay` of this hand plus the ticket, which no match has. A new case would
+    /// break the exhaustive switches of this library's users, and a server of release 0.2.0 would
+    /// close the link on it.
+    static let firstTicket = Latecomers.ticketRange.count
+
+    /// The host lets a watcher in line take a seat before the next deal.
+    public static func admit(ticket: Int) -> Self { .replay(hand: firstTicket + ticket) }
+
+    /// The ticket of `admit`; nil for every other request.
+    public var admittedTicket: Int? {
+        guard case .replay(let hand) = self, hand >= Self.firstTicket else { return nil }
+        return hand - Self.firstTicket
+    }
 
     public func encode(into writer: inout WireWriter) {
         switch self {
@@ -51,10 +59,7 @@ extension TableRequest {
         case .back: writer.byte(Kind.back.rawValue)
         case .replay(let hand):
             writer.byte(Kind.replay.rawValue)
-            writer.count(min(hand, Self.firstTicket - 1))
-        case .admit(let ticket):
-            writer.byte(Kind.replay.rawValue)
-            writer.count(Self.firstTicket + ticket)
+            writer.count(hand)
         case .report(let seat): writer.raw([Kind.report.rawValue, seat.rawValue])
         }
     }
@@ -75,11 +80,7 @@ extension TableRequest {
         case .again: self = .again(isReady: try reader.flags(count: 1)[0])
         case .silent: self = .silent
         case .back: self = .back
-        case .replay:
-            let number = try reader.count(max: Int(Int32.max))
-            self =
-                number < Self.firstTicket
-                ? .replay(hand: number) : .admit(ticket: number - Self.firstTicket)
+        case .replay: self = .replay(hand: try reader.count(max: Int(Int32.max)))
         case .report: self = .report(try Seat(from: &reader))
         }
     }

@@ -18,7 +18,7 @@ struct TableRequestFields {
         } else if kind == .again, scanner.key(is: "ready") {
             isReady = try scanner.bool()
         } else if kind == .replay, scanner.key(is: "hand") {
-            hand = try scanner.int(in: 0...Int(Int32.max))
+            hand = min(try scanner.int(in: 0...Int(Int32.max)), TableRequest.firstTicket - 1)
         } else if kind == .admit, scanner.key(is: "ticket") {
             ticket = try scanner.int(in: Latecomers.ticketRange)
         } else if kind == .arrange, scanner.key(is: "seats") {

@@ -8,6 +8,10 @@ extension Room {
         _ request: TableRequest, of member: RoomMember, now: Milliseconds
     ) throws(ErrorCode) {
         guard member.level > 1 || request == .silent else { throw .needsLevel2 }
+        if let ticket = request.admittedTicket {
+            guard let own = member.seat else { throw .notJoined }
+            return try admitWatcher(ticket, by: own, now: now)
+        }
         switch (request, member.seat) {
         case (.replay, _): break  // It only has a reply.
         case (.silent, let own): if let own { beginStandIn(for: own, now: now) }
@@ -17,7 +21,6 @@ extension Room {
             try seatWatcher(member.session, on: wanted, name: name, picture: picture, now: now)
         case (_, nil): throw .notJoined
         case (.sit(let wanted, _, _), let own?): try changeSeat(from: own, to: wanted, now: now)
-        case (.admit(let ticket), let own?): try admitWatcher(ticket, by: own, now: now)
         case (.back, let own?): ensure(.absence(.present), for: own, now: now)
         case (.again(let isReady), let own?):
             guard table.position.isOver else {
@@ -50,7 +53,7 @@ extension Room {
         to request: TableRequest, id: Int64?, of session: SessionID, now: Milliseconds
     ) -> [UInt8]? {
         switch request {
-        case .replay(let hand):
+        case .replay(let hand) where request.admittedTicket == nil:
             return ServerMessage.replay(re: id, hand: hand, of: table.log)
                 ?? ServerMessage.error(re: id, .noReplay)
         case .sit(_, .some, _):
@@ -144,7 +147,7 @@ extension TableRequest {
         case .arrange: WrongField("seats", "must have each seat of this table once")
         case .remove: WrongField("seat", "must name the seat of a bot or of another person")
         case .report: WrongField("seat", "must name the seat of a person")
-        case .options, .start, .again, .back, .replay, .admit, .silent: nil
+        case .options, .start, .again, .back, .replay, .silent: nil
         }
     }
 }

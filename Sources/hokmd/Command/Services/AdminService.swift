@@ -134,7 +134,7 @@ actor AdminService: Service {
         audit?.note(AuditEvent("started", [("version", Hokmd.version)]))
         let delivering = Task { await cluster.courier.run() }
         let auditor = audit.map(ClusterAuditor.init)
-        let subscription = gossip.subscribe { auditor?.record($0.events) }
+        let subscription = gossip.subscribe { auditor?.record($0) }
         let measuring = try await NodeSampler.start(
             node, gossip: gossip, alarms: source.alarms,
             connectionsMax: source.settings.connectionsMax, on: group.next())
@@ -160,13 +160,14 @@ private struct ClusterAuditor: Sendable {
         self.audit = audit
     }
 
-    func record(_ events: [ClusterEvent]) {
-        for event in events {
+    func record(_ update: ClusterUpdate) {
+        for event in update.events {
             switch event {
             case .member(let member, let was) where was != member.status:
                 note("member \(member.status)", [("member", member.name)])
             case .member, .announcement: break
-            case .forgotten(let id): note("member forgotten", [("member", "\(id)")])
+            case .forgotten(let id):
+                note("member forgotten", [("member", update.snapshot.name(of: id))])
             case .installed(let view):
                 note("view", [("number", "\(view.number)"), ("servers", "\(view.servers.count)")])
             case .majority(let isThere): note(isThere ? "quorum" : "quorum lost", [])

@@ -122,6 +122,7 @@ extension LinkHub {
     public func keepLinks(to snapshot: ClusterSnapshot, except excluded: NodeID?) {
         eventLoop.preconditionInEventLoop()
         if !keepsInstance { adoptNewerInstance(snapshot.own.instance) }
+        log.names = snapshot.members.reduce(into: [:]) { $0[$1.id] = $1.name }
         for member in snapshot.members where member.id != excluded {
             perform(
                 registry.updateMember(

@@ -4,6 +4,8 @@ internal import Logging
 /// Writes the log lines about a hub's links.
 struct LinkLog {
     let logger: Logger
+    /// The names of the members. A link that fails has no hello with its name.
+    var names: [NodeID: String] = [:]
     private var throttle = LogThrottle()
 
     init(logger: Logger) { self.logger = logger }
@@ -34,7 +36,7 @@ struct LinkLog {
         let (event, peer) =
             switch connection.role {
             case .accepted: ("link refused", connection.peerAddress)
-            case .dialled(let node): ("link failed", node.description)
+            case .dialled(let node): ("link failed", names[node] ?? node.description)
             }
         guard let suppressed = throttle.admit("\(peer) \(ending)", now: now) else { return }
         logger.info(

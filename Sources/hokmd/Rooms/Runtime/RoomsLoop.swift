@@ -223,7 +223,9 @@ final class RoomsLoop {
                     "reason": "other nodes know a newer instance of this node",
                 ])
         case .peerOverflowed(let node):
-            logger.error("peer sent too many frames at once", metadata: ["peer": "\(node)"])
+            logger.error(
+                "peer sent too many frames at once",
+                metadata: ["peer": "\(gossip.snapshot.name(of: node))"])
         case .nameReported(let name, let room): logReport(of: name, in: room, now: now)
         case .committed(let time, let endsPause):
             observer.commit(.milliseconds(time))

@@ -20,7 +20,7 @@ struct UnlinkedServer {
         // A node that hangs or runs release 0.2.0 announces no broken link.
         guard let missing = totals?.missingLinks.first else { return nil }
         let server = snapshot[missing.server]
-        let name = server?.name ?? "\(missing.server)"
+        let name = snapshot.name(of: missing.server)
         guard !missing.isDialled else {
             let own = snapshot.own.linkAddress.map { " at \($0)" } ?? ""
             reason = "not given any rooms yet: \(name) can't reach this node's link port\(own)"

@@ -91,7 +91,11 @@ extension EndToEnd {
                 try await clients.startPlaying()
                 #expect(try await players(at: server) == 8)
                 _ = try await clients.abort()
-                try await poll(until: "nobody has a seat") { try await players(at: server) == 0 }
+                // A player who only closed the socket would keep the room.
+                try await poll(until: "no room is left") {
+                    let status = try await RawConnection.get("/v1/status", port: server.adminPort)
+                    return try JSONValue.parse(Array(status.body.utf8))["rooms"]?["total"] == 0
+                }
             }
         }
 

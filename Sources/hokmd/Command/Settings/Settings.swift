@@ -181,7 +181,7 @@ struct Settings: Sendable, Equatable {
         ),
         Setting(
             "capacity", \.capacity, in: 1...1_000_000, inherited: .always,
-            "The maximum number of seated players on this server. Further players get no seat on it."
+            "The maximum number of players on this server who are connected or have just lost their connection. Further players get no seat on it. While this many seats are held, each new player ends the longest-deserted room."
         ),
         Setting(
             "replicas", \.replicas, in: 2...3, inherited: .always,

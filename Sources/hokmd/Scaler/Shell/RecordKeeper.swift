@@ -65,7 +65,7 @@ final class RecordKeeper {
     func policyChanged(in machine: ScalerMachine) {
         comparisons.policyChanged()
         guard machine.isActing else { return }
-        let text = "The policy file changed: \(machine.policy.active) decides"
+        let text = "The policy file changed: it selects \(machine.policy.active)"
         records.timeline.add(TimelineEvent(.operator, text, at: machine.now))
     }
 

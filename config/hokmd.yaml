@@ -33,6 +33,15 @@ link: 0.0.0.0:7947
 # --advertise HOST, HOKMD_ADVERTISE
 # advertise: HOST
 
+# The UDP and TCP port at which other nodes reach `gossip`, if a container or a router maps it to
+# another number.
+# --advertise-gossip-port PORT, HOKMD_ADVERTISE_GOSSIP_PORT
+# advertise-gossip-port: PORT
+
+# The TCP port at which other nodes reach `link`, if it is mapped to another number.
+# --advertise-link-port PORT, HOKMD_ADVERTISE_LINK_PORT
+# advertise-link-port: PORT
+
 # The failure domain, such as a rack or a data centre: a room's copy is kept in another zone if
 # there is one.
 # --zone ZONE, HOKMD_ZONE
@@ -125,8 +134,9 @@ tls-own-records: true
 # --loops N, HOKMD_LOOPS
 loops: 0
 
-# The maximum number of seated players on this server. Further players get no seat on it. From 1 to
-# 1000000.
+# The maximum number of players on this server who are connected or have just lost their connection.
+# Further players get no seat on it. While this many seats are held, each new player ends the
+# longest-deserted room. From 1 to 1000000.
 # --capacity N, HOKMD_CAPACITY
 capacity: 5000
 
@@ -151,9 +161,9 @@ standby: false
 # --connections-max N, HOKMD_CONNECTIONS_MAX
 connections-max: 20000
 
-# The maximum number of player connections from one IPv4 address or one IPv6 /64; loopback is not
-# counted. Behind a proxy that `proxy-protocol-from` does not name, all players have the proxy's
-# address. From 1 to 1000000.
+# The maximum number of player connections from one IPv4 address or one IPv6 /64; an IPv6 /48 may
+# have four times as many. Loopback is not counted. Behind a proxy that `proxy-protocol-from` does
+# not name, all players have the proxy's address. From 1 to 1000000.
 # --connections-per-address-max N, HOKMD_CONNECTIONS_PER_ADDRESS_MAX
 connections-per-address-max: 256
 
@@ -186,7 +196,8 @@ wrong-codes-per-address-max: auto
 
 # Whether connections from `proxy-protocol-from` begin with a PROXY protocol header. `required`:
 # those without one are refused. `never`: those with one are refused, and `X-Forwarded-For` names
-# the player. `optional`: the first bytes decide.
+# the player. `optional`: the first bytes decide, so a client behind a proxy that only forwards TCP
+# can name any address.
 # --proxy-protocol optional|required|never, HOKMD_PROXY_PROTOCOL
 proxy-protocol: optional
 

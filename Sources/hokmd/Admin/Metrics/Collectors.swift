@@ -49,7 +49,7 @@ package enum Collectors {
     package static func rooms(_ rooms: RoomsTotals) -> [MetricFamily] {
         let counters = rooms.counters
         let gauges: [(String, String, Int)] = [
-            ("hokmd_players", "Players with a seat who are connected or just were.", counters.players),
+            ("hokmd_players", "Seated players who are or just were connected.", counters.players),
             ("hokmd_spectators", "People who watch a room.", rooms.spectators),
             ("hokmd_players_max", "The player capacity of this server.", rooms.capacity),
             ("hokmd_queue_players", "Players who wait for a table.", rooms.queueLength),

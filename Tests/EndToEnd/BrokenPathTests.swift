@@ -99,7 +99,8 @@ extension EndToEnd {
                     add rule ip mapping in tcp dport 17947 redirect to :7947'
                     """, at: "s2")
                 try await network.drop(
-                    "ct state new ct original proto-dst { 7946, 7947 }", at: "s2")
+                    "meta l4proto { tcp, udp } ct state new ct original proto-dst { 7946, 7947 }",
+                    at: "s2")
                 try await storm.fleet.start(
                     .server,
                     flags: [
@@ -119,7 +120,7 @@ extension VirtualNetwork {
         try await shell(
             """
             nft 'add table ip firewall; add chain ip firewall in { type filter hook input priority 0; }
-            add rule ip firewall in meta l4proto { tcp, udp } \(match) drop'
+            add rule ip firewall in \(match) drop'
             """, at: node)
     }
 

@@ -54,7 +54,8 @@ extension EndToEnd {
                 let address = "127.0.0.1:\(try await server.waitForPort("admin"))"
                 let command = try await ServerProcess.spawn(["status", "--admin", address])
                 #expect(try await command.ended() == .exit(0))
-                #expect(try await command.allOutput().contains("acts on n0, policy busy, "))
+                let output = try await command.allOutput()
+                #expect(output.contains("acts on n0, policy busy (mode dry-run), "))
 
                 try edit(file, active: "nowhere")
                 for node in [scaler, server] {

@@ -52,6 +52,12 @@ import Testing
             BrokenPaths.awaitedBalancers(among: members(links), in: all) == [NodeID(name: "b2")])
     }
 
+    @Test func `a suspect stays until gossip has decided`() {
+        var all = members(["s1": ["s2"], "s2": []])
+        for index in all.indices where all[index].name == "s2" { all[index].status = .suspect }
+        #expect(BrokenPaths(among: all, in: view(["s1", "s2"])).excludedServers.isEmpty)
+    }
+
     @Test func `one of two nodes in mode all stays`() {
         #expect(excluded(["a1": ["a2"], "a2": ["a1"]]).count == 1)
     }

@@ -33,11 +33,11 @@ import Testing
         15, 229, 50, 1, 1, 112, 3, 111, 112, 115, 232, 7, 0,
     ]
 
-    private static func golden(adding extra: [UInt8] = []) -> [UInt8] {
+    private static func golden(steering: [UInt8] = [], adding extra: [UInt8] = []) -> [UInt8] {
         func sized(_ bytes: [UInt8]) -> [UInt8] {
             [UInt8(bytes.count + extra.count)] + bytes + extra
         }
-        return released + sized([0, 0] + sized(ofNode) + sized(ofCluster))
+        return released + sized([0, 0] + sized(ofNode) + sized(ofCluster + steering))
     }
 
     @Test func `the figures follow the last field of version 0.1.0, in a fixed format`() throws {
@@ -50,8 +50,11 @@ import Testing
     }
 
     @Test func `fields and counts of a newer version are skipped`() throws {
-        let newer = Self.golden(adding: [9, 9])
-        #expect(try NodeReport(decoding: newer.span.bytes) == Self.report)
+        let newer = Self.golden(steering: [3, 97, 99, 116, 1, 112, 1, 114], adding: [9, 9])
+        var report = Self.report
+        report.status.cluster?.steering = .init(
+            mode: "act", fallback: .init(policy: "p", reason: "r"))
+        #expect(try NodeReport(decoding: newer.span.bytes) == report)
         let bytes: [UInt8] = [40] + Array(repeating: 1, count: 40) + [1, 6]
         var reader = WireReader(bytes.span.bytes)
         let counts = try ActivityCounts(from: &reader)

@@ -173,7 +173,7 @@ import YAML
         ("loops: 1\nloops: 2", "f:2:1: key 'loops' is already set in line 1"),
         (
             "config: x",
-            "f:1:1: unknown key 'config'; known here: mode, name, cluster, join, gossip, link, advertise, zone, region, region-copies, key-file, state-dir, bootstrap-expect, players, admin, admin-token-file, audit-log, audit-files, policy, dry-run, tls-cert, tls-key, players-tls, tls-own-records, loops, capacity, replicas, weight, standby, connections-max, connections-per-address-max, rooms-per-address-max, wrong-codes-per-address-max, word-filter, allow-origin, proxy-protocol-from, proxy-protocol, hold, drain-spread, bots, bot-think, echo, log-level, log-format"
+            "f:1:1: unknown key 'config'; known here: mode, name, cluster, join, gossip, link, advertise, advertise-gossip-port, advertise-link-port, zone, region, region-copies, key-file, state-dir, bootstrap-expect, players, admin, admin-token-file, audit-log, audit-files, policy, dry-run, tls-cert, tls-key, players-tls, tls-own-records, loops, capacity, replicas, weight, standby, connections-max, connections-per-address-max, rooms-per-address-max, wrong-codes-per-address-max, word-filter, allow-origin, proxy-protocol-from, proxy-protocol, hold, drain-spread, bots, bot-think, echo, log-level, log-format"
         ),
         ("- loops", "f:1:1: a list where keys with values is expected"),
         (

@@ -20,12 +20,13 @@ import Testing
         var writer = WireWriter()
         metadata.encode(into: &writer)
         var newer = WireWriter()
-        newer.bytes(writer.bytes.dropFirst() + [1, 2, 3])
+        // They follow the number of broken links.
+        newer.bytes(writer.bytes.dropFirst() + [0, 1, 2, 3])
         var reader = WireReader(newer.bytes.span.bytes)
         #expect(try Metadata(from: &reader) == metadata)
     }
 
-    @Test(arguments: [(9, 7801), (11, 0)] as [(Int, UInt16)])
+    @Test(arguments: [(8, 7801), (10, 0)] as [(Int, UInt16)])
     func `an older node's metadata has no cluster, a still older one's no admin port`(
         missing: Int, adminPort: UInt16
     ) throws {
@@ -38,15 +39,6 @@ import Testing
         expected.adminPort = adminPort
         expected.lineage = 0
         #expect(try Metadata(from: &reader) == expected)
-    }
-
-    @Test func `the metadata of release 0.2.0 has no broken links`() throws {
-        var writer = WireWriter()
-        metadata.encode(into: &writer)
-        var older = WireWriter()
-        older.bytes(writer.bytes.dropFirst().dropLast())
-        var reader = WireReader(older.bytes.span.bytes)
-        #expect(try Metadata(from: &reader) == metadata)
     }
 
     @Test func `ids are hashes of names and incarnations sort by instance first`() {

@@ -55,7 +55,9 @@ package struct BrokenPaths {
             }
         }
         let ranked = servers.values.sorted { $0.rank < $1.rank }
-        excludedServers = Set(servers.keys).subtracting(Self.staying(of: ranked))
+        // A suspect is probably dead. Gossip decides that, and scalers then replace it at once.
+        let candidates = ranked.filter { $0.listed == nil || !$0.isSuspect }
+        excludedServers = Set(candidates.map(\.id)).subtracting(Self.staying(of: ranked))
     }
 
     /// The balancers that a new server must be linked to before it takes rooms.

@@ -95,6 +95,8 @@ public struct Metadata: Equatable, Sendable {
             body.fixed(disk)
             body.fixed(adminPort)
             body.fixed(lineage)
+            // An empty list is left out as long as no field follows it.
+            guard !brokenLinks.isEmpty else { return }
             body.count(brokenLinks.count)
             for link in brokenLinks { link.encode(into: &body) }
         }

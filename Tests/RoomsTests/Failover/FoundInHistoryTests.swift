@@ -151,6 +151,24 @@ import Testing
         #expect(stage.servers[owner]?.host.takeovers.pending[code]?.possiblyStaleSince != nil)
     }
 
+    /// Cluster seed 5000003695: the holder had offered its copy from outside of that view.
+    @Test func `a copy is possibly stale after a view that listed none of its holders`() throws {
+        let stage = ClusterStage(servers: 3)
+        let owner = stage.gatewayMap.holders(of: code)[0]
+        let holder = try #require(stage.instances.first { $0 != owner })
+        let number = stage.view.number
+        stage.act(holder) {
+            $0.copies[code] = HeldCopy(
+                RoomOffer(
+                    room: code, epoch: 1, revision: 5, pair: [holder], validated: number,
+                    record: [1, 2, 3]))
+        }
+        let gone = ServerInstance(id: NodeID(rawValue: 49), instance: 1)
+        agree(stage, on: serving([gone]), at: stage.instances)
+        agree(stage, on: serving(stage.instances), at: stage.instances)
+        #expect(stage.servers[owner]?.host.takeovers.pending[code]?.possiblyStaleSince != nil)
+    }
+
     @Test(arguments: [false, true])
     func `a draining server need not keep a possibly stale copy`(isForgotten: Bool) throws {
         let stage = ClusterStage(servers: 3)

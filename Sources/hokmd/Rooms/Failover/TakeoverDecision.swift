@@ -56,18 +56,12 @@ enum TakeoverDecision {
     /// left with newer state.
     ///
     /// That is ruled out if, for each view since, one of the holders that it named is still
-    /// here: that server would have offered its copy. A view without any possible holder of the
-    /// room could not take it over.
+    /// here: that server would have offered its copy. A view that listed none of the room's earlier
+    /// holders counts too, because servers outside of a view offer their copies as well.
     private static func isPossiblyStale(_ offer: RoomOffer, in map: ServerMap) -> Bool {
-        var possibleHolders = Set(offer.pair)
-        for number in (offer.validated + 1)..<max(map.number, offer.validated + 1) {
+        ((offer.validated + 1)..<max(map.number, offer.validated + 1)).contains { number in
             guard let holders = map.holders(of: offer.room, in: number) else { return true }
-            guard possibleHolders.contains(where: { map.contains($0, in: number) ?? true }) else {
-                continue
-            }
-            guard holders.contains(where: { map.contains($0) }) else { return true }
-            possibleHolders.formUnion(holders)
+            return !holders.isEmpty && !holders.contains { map.contains($0) }
         }
-        return false
     }
 }

@@ -25,6 +25,9 @@ struct ConnectAttempt: Equatable {
     /// The server whose link was lost after the request was sent and before an answer came. It may
     /// have carried out the request.
     private(set) var mayHaveBeenAppliedBy: NodeID?
+    /// Whether a server answered `moved`. It may have carried out the request before, and may be
+    /// unable to pass the room on until a broken link is back.
+    private(set) var wasMoved = false
 
     /// The pause between a rejection and the next request. It doubles with each rejection.
     static let pauseMin = Duration.milliseconds(50)
@@ -63,7 +66,7 @@ struct ConnectAttempt: Equatable {
     mutating func moved(by node: NodeID, now: Instant) {
         step = .rejected(node, until: now.advanced(by: pause))
         pause = min(pause * 2, Self.pauseMax)
-        wasLost = false
+        (wasLost, wasMoved) = (false, true)
     }
 
     /// Handles the answer that the room does not exist, as far as the server can tell.

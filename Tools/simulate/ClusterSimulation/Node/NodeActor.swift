@@ -157,6 +157,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         clients.oracle.learned(view, by: instance)
         rooms?.install(view, now: Self.milliseconds(now))
         gateway?.install(view, now: now)
+        if rooms == nil { effects.append(.ready) }
     }
 
     // MARK: Effects

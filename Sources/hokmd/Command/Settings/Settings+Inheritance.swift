@@ -14,9 +14,15 @@ extension Settings {
             .joined(separator: ",")
     }
 
+    /// These are flags even with their default values. Scripts that wrap the program rely on them.
+    private static let constantFlags: Set = [
+        "cluster", "capacity", "replicas", "bots", "bot-think", "log-level", "log-format",
+    ]
+
     /// The flags for a server on this machine. They also reach a server of an older release.
     var inheritedFlags: [(name: String, text: String)] {
-        changed { $0 == .always || $0 == .onThisMachine }.filter { name, text in
+        changed(or: Self.constantFlags) { $0 == .always || $0 == .onThisMachine }.filter {
+            name, text in
             // An audit log has one writer, and a pipe with tokens can be read only once.
             name != "audit-log" && (name != "admin-token-file" || Self.isReadableFile(text))
         }
@@ -43,11 +49,14 @@ extension Settings {
         }
     }
 
-    private func changed(_ isIncluded: (Setting.Inheritance) -> Bool)
+    private func changed(or names: Set<String> = [], _ isIncluded: (Setting.Inheritance) -> Bool)
         -> [(name: String, text: String)]
     {
-        Self.table.filter { isIncluded($0.inherited) && $0.texts(self) != $0.texts(Settings()) }
-            .map { ($0.name, $0.texts(self).joined(separator: ",")) }
+        Self.table.filter {
+            names.contains($0.name)
+                || isIncluded($0.inherited) && $0.texts(self) != $0.texts(Settings())
+        }
+        .map { ($0.name, $0.texts(self).joined(separator: ",")) }
     }
 
     private static func isReadableFile(_ path: String) -> Bool {

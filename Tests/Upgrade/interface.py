@@ -74,7 +74,9 @@ def provisioner_calls(program: str, folder: str) -> set[str]:
         for each in nodes:
             each.start(program)
         wait("the server is terminated", lambda: "terminate auto-1: done" in calls.read_text())
-    return {re.sub(r":\d+", ":PORT", line).split(",")[0] for line in calls.read_text().splitlines()
+    # HOKMD_INSTANCE_OPTIONS lists variables that a script passes on. Earlier releases did not have this one.
+    text = re.sub(r"(?<=OPTIONS=)HOKMD_INSTANCE_INHERITED=\S+ ?", "", calls.read_text())
+    return {re.sub(r":\d+", ":PORT", line).split(",")[0] for line in text.splitlines()
             if "auto-" not in line or "auto-1" in line}
 
 

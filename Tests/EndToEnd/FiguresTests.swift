@@ -127,6 +127,12 @@ extension EndToEnd {
                 }
 
                 server.process.send(SIGSTOP)
+                // A thread that has not stopped yet would answer the move.
+                try await poll(until: "all threads have stopped") {
+                    var info = siginfo_t()
+                    waitid(P_PID, id_t(server.process.pid), &info, WSTOPPED | WNOHANG | WNOWAIT)
+                    return info.si_signo == SIGCHLD
+                }
                 _ = party.send(0, ["type": "trump", "suit": "S"])
                 try await balancer.wait(until: "the move without an answer") {
                     try await answers("missed") == late + 11

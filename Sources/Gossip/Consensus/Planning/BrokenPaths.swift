@@ -73,9 +73,7 @@ package struct BrokenPaths {
     }
 
     private static func hasPlayers(_ member: some MemberRecord) -> Bool {
-        let metadata = member.metadata
-        return metadata.state != .draining
-            && (metadata.modes.contains(.balancer) || metadata.playerPort != 0)
+        member.metadata.state != .draining && member.metadata.facesPlayers
     }
 
     /// The balancers that reach less than half of the servers. If that applies to all, the servers

@@ -44,7 +44,7 @@ struct PlannedStop {
     private func carriesCluster(_ voter: VoterID) -> Bool {
         if isDurable(voter) { return true }
         guard let member = evidence.member(voter.node), !member.isLaunched else { return false }
-        return member.metadata.modes.contains(.balancer) || member.metadata.playerPort != 0
+        return member.metadata.facesPlayers
     }
 
     /// Whether a node should not get the casting vote on the way to `target`.

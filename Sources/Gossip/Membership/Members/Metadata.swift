@@ -67,6 +67,9 @@ public struct Metadata: Equatable, Sendable {
     /// Empty if the operator configured none.
     public var region: String { location.region }
 
+    /// Whether players connect to this node.
+    var facesPlayers: Bool { modes.contains(.balancer) || playerPort != 0 }
+
     /// Whether the server could take rooms, but asks for none.
     public var isOnStandby: Bool { state == .warming }
 

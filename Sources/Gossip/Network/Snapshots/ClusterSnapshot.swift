@@ -61,7 +61,7 @@ public struct ClusterSnapshot: Sendable, Equatable {
     /// The reason why this node must not get new work, as text for operators; nil if it may.
     public var notReadyReason: String? {
         if let detachedReason { return detachedReason }
-        guard facesPlayers else { return nil }
+        guard own.metadata.facesPlayers else { return nil }
         guard hasServers else { return "no server takes players" }
         return isCutOffFromServers ? "this node can't link to the servers" : nil
     }
@@ -132,9 +132,5 @@ public struct ClusterSnapshot: Sendable, Equatable {
         let serving = view?.servers.filter { $0.state == .serving } ?? []
         let present = serving.count { self[$0.id]?.status.isPresent ?? false }
         return present >= (seesMajority ? 1 : min(max(serving.count, 1), 2))
-    }
-
-    private var facesPlayers: Bool {
-        own.modes.contains(.balancer) || own.metadata.playerPort != 0
     }
 }

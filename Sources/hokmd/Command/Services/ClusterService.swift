@@ -1,7 +1,6 @@
 import Gossip
 import Logging
 import ServiceLifecycle
-import Synchronization
 
 /// Runs this node's membership in its cluster, and leaves the cluster when the node stops. It does
 /// not close gossip: other services may still use it, so the caller closes it after all services
@@ -25,12 +24,8 @@ struct ClusterService: Service {
             else { return }
             gossip.update { if $0.state == .joining { $0.state = .ready } }
         }
-        let disk = gossip.subscribe { [node] update in
-            node.slowDisk.withLock { $0 = update.snapshot.slowDisk }
-        }
         let failure = await cancelWhenGracefulShutdown { await gossip.failures.first { _ in true } }
         readiness.cancel()
-        disk.cancel()
         if let failure { throw failure }
         guard !node.isReplaced else { return }
         let missing = await gossip.leave(drainTime: Self.drainTime)

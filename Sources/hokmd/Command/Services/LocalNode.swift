@@ -1,6 +1,5 @@
 import Admin
 import Gateway
-import Gossip
 import Link
 import Rooms
 import Scaler
@@ -47,8 +46,6 @@ final class LocalNode: Sendable {
     private let scalerService = Mutex<ScalerService?>(nil)
     let drains = Mutex(DrainOrders())
     let history = Mutex(LocalHistory())
-    /// Nil while the disk of the state directory is fast enough.
-    let slowDisk = Mutex<SlowDisk?>(nil)
 
     init(name: String) {
         self.name = name

@@ -34,15 +34,15 @@ extension NodeAdminSource {
             place.owner != snapshot.own.id
         else { return nil }
         return RoomReport(
-            placed: code.description, owner: name(of: place.owner, in: snapshot),
+            placed: code.description, owner: snapshot.name(of: place.owner),
             successors: [place.successor, place.third].compactMap {
-                $0.map { name(of: $0, in: snapshot) }
+                $0.map { snapshot.name(of: $0) }
             })
     }
 
     private func report(_ room: RoomListing) -> RoomReport {
         let snapshot = gossip.snapshot
-        let holders = room.holders.map { name(of: $0.id, in: snapshot) }
+        let holders = room.holders.map { snapshot.name(of: $0.id) }
         let phase: RoomReport.Phase =
             switch room.phase {
             case .waiting: .waiting

@@ -39,7 +39,7 @@ struct NodeAdminSource: AdminSource {
         status.view = snapshot.view.map { view in summary(of: view, in: snapshot) }
         await refreshOwnLoad()
         status.nodes = snapshot.members.map(summary)
-        let ours = snapshot.present.filter { !snapshot.isOfOtherCluster($0) }
+        let ours = snapshot.participants
         let reading = ClusterReading(snapshot, node.reports)
         let load = reading.load
         status.rooms = RoomsSummary(
@@ -116,15 +116,11 @@ struct NodeAdminSource: AdminSource {
 
     private func summary(of view: View, in snapshot: ClusterSnapshot) -> ViewSummary {
         func names(_ state: View.Server.State) -> [String] {
-            view.servers.filter { $0.state == state }.map { name(of: $0.id, in: snapshot) }
+            view.servers.filter { $0.state == state }.map { snapshot.name(of: $0.id) }
         }
         return ViewSummary(
             number: view.number, serving: names(.serving), draining: names(.draining),
-            voters: view.voters.members.map { name(of: $0.node, in: snapshot) })
-    }
-
-    func name(of id: NodeID, in snapshot: ClusterSnapshot) -> String {
-        snapshot.name(of: id)
+            voters: view.voters.members.map { snapshot.name(of: $0.node) })
     }
 
     /// The latest load report of a member; nil if the member is gone, because other servers have

@@ -71,7 +71,7 @@ final class AlarmWatch: Sendable {
             resumes: activity.resumes, lastMinute: activity.lastMinute, slowest: reading.slowest,
             override: reading.scaling?.override, now: now / 1_000_000
         ).all
-        var own = node.causes
+        var own = node.causes(slowDisk: snapshot.slowDisk)
         let links = BrokenLinkCauses(snapshot)
         if links.reason(of: snapshot.own.id) == nil, let unlinked = UnlinkedServer(snapshot, totals)
         {

@@ -2,11 +2,10 @@ import Admin
 import Gossip
 import Policy
 import Scaler
-import Synchronization
 
 extension LocalNode {
     /// The problems of this node. If its scaler is the active one, the problems of scaling too.
-    var causes: [AlarmTracker.Cause] {
+    func causes(slowDisk: SlowDisk?) -> [AlarmTracker.Cause] {
         var causes = scaler?.status?.causes(at: .now) ?? []
         if let fault = audit?.fault {
             causes.append(
@@ -22,7 +21,7 @@ extension LocalNode {
                     "The key-file cannot be written and lacks the key in use: write the key there by "
                         + "hand and reload, or this node may be locked out after a restart."))
         }
-        if let disk = slowDisk.withLock({ $0 }) {
+        if let disk = slowDisk {
             causes.append(
                 .advising(
                     .diskSlow,

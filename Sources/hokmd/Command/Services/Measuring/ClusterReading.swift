@@ -12,7 +12,7 @@ struct ClusterReading {
     private let capacities: [Int?]
 
     init(_ snapshot: ClusterSnapshot, _ reports: ReportStore) {
-        let members = snapshot.present.filter { !snapshot.isOfOtherCluster($0) }
+        let members = snapshot.participants
         load = ClusterLoad(of: members, on: reports)
         statuses = members.compactMap { member in
             let isOwn = member.id == snapshot.own.id

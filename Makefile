@@ -48,12 +48,12 @@ include Tests/steps.mk
 # The seeds that CI runs, and then three core-minutes of fresh ones (90 s on two cores).
 simulate: dependencies
 	$(BUILD_RELEASE) $(SIMULATE)
-	Tests/SimulationTests/run $(SIMULATOR) $(SIMULATE_SECONDS)
+	Tests/System/Simulation/gossip $(SIMULATOR) $(SIMULATE_SECONDS)
 
 # The same for clusters with rooms, gateways and players, on one core.
 simulate-clusters: dependencies
 	$(BUILD_RELEASE) $(SIMULATE)
-	Tests/ClusterSimulationTests/run $(SIMULATOR) $(SIMULATE_SECONDS)
+	Tests/System/Simulation/clusters $(SIMULATOR) $(SIMULATE_SECONDS)
 
 # Puts bugs into a copy of the source, one at a time, and checks that the simulator finds each.
 mutations: dependencies
@@ -124,7 +124,7 @@ $(ENGINE_CHECKS): export BINARY = $(abspath $(PROGRAM))
 $(ENGINE_CHECKS): engines-dependencies image
 
 check-image check-compose check-nomad:
-	Tests/Engines/$(@:check-%=%)/run $(IMAGE)
+	Tests/System/Engines/$(@:check-%=%)/run $(IMAGE)
 
 check-image-reproducible:
 	OUTPUT=.build/again/artifacts packaging/make-image $(ARTIFACT).deb
@@ -132,16 +132,16 @@ check-image-reproducible:
 	cmp $(ARTIFACT).cdx.json .build/again/$(ARTIFACT).cdx.json
 
 check-kubernetes:
-	Tests/Engines/kubernetes/check
-	Tests/Engines/kubernetes/play $(IMAGE)
+	Tests/System/Engines/kubernetes/check
+	Tests/System/Engines/kubernetes/play $(IMAGE)
 
 check-kubernetes-cluster:
-	Tests/Engines/kubernetes/check --checkov
-	Tests/Engines/kubernetes/cluster $(IMAGE)
+	Tests/System/Engines/kubernetes/check --checkov
+	Tests/System/Engines/kubernetes/cluster $(IMAGE)
 
 check-ecs:
-	Tests/Engines/ecs/lint $(BINARY)
-	Tests/Engines/ecs/run $(IMAGE)
+	Tests/System/Engines/ecs/lint $(BINARY)
+	Tests/System/Engines/ecs/run $(IMAGE)
 
 # Installs the package in a bare Debian 12 and 13 and does there what its users do.
 check-package: package-dependencies deb

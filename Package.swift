@@ -36,6 +36,7 @@ let packageOfModule: [String: String] = [
     "NIOPosix": "swift-nio",
     "NIOWebSocket": "swift-nio",
     "ServiceLifecycle": "swift-service-lifecycle",
+    "SystemPackage": "swift-system",
     "UnixSignals": "swift-service-lifecycle",
 ]
 
@@ -70,9 +71,10 @@ extension Target {
             swiftSettings: commonSettings)
     }
 
-    static func tests(_ name: String, _ uses: [String], exclude: [String] = []) -> Target {
+    static func tests(_ name: String, _ uses: [String]) -> Target {
         testTarget(
-            name: name, dependencies: (uses + ["FaultInjection"]).map(dependency), exclude: exclude,
+            name: name, dependencies: (uses + ["FaultInjection", "TestSupport"]).map(dependency),
+            path: "Tests/Swift/\(name)",
             swiftSettings: commonSettings)
     }
 }
@@ -100,15 +102,16 @@ let sources: [Target] = [
 
     .module("Policy", "Sources/Policy", ["Core", "JSON", "SVG", "Text", "YAML"]),
 
-    .module("Gossip", "Sources/Gossip", ["CSodium", "Core"] + io),
+    .module("Platform", "Sources/System/Platform", ["CKernel", "Core", "SystemPackage"]),
+    .module("Gossip", "Sources/Gossip", ["CSodium", "Core", "Platform"] + io),
 
     // These three embed files in the program: the web client, the default policy, the dashboard.
-    .target(name: "CWebClient", path: "Sources/hokmd/Gateway/Web", exclude: ["client"]),
+    .target(name: "CWebClient", path: "Sources/hokmd/Gateway/Web"),
     .target(name: "CPolicy", path: "Sources/hokmd/Scaler/Default"),
-    .target(name: "CDashboard", path: "Sources/hokmd/Admin/Dashboard", exclude: ["page"]),
+    .target(name: "CDashboard", path: "Sources/hokmd/Admin/Dashboard"),
     .module(
-        "Link", "Sources/hokmd/Link",
-        ["CEpoll", "COpenSSL", "Gossip", "PlayerProtocol", "HeapModule"] + io),
+        "Sockets", "Sources/hokmd/Sockets", ["CEpoll", "COpenSSL", "Gossip", "HeapModule"] + io),
+    .module("Link", "Sources/hokmd/Link", ["PlayerProtocol", "Sockets"] + io),
     .module("Rooms", "Sources/hokmd/Rooms", ["CLZ4", "Link", "DequeModule", "HeapModule"] + io),
     .module(
         "Gateway", "Sources/hokmd/Gateway",
@@ -120,10 +123,18 @@ let sources: [Target] = [
         "Admin", "Sources/hokmd/Admin",
         ["CDashboard", "Gateway", "Rooms", "Text"] + io, exclude: ["Dashboard"]),
     .module("Referee", "Sources/hokmd/Referee", ["JSON"]),
-    .module("Load", "Sources/hokmd/Load", ["Core", "Referee", "SVG", "Histogram"] + io),
+    .module("Load", "Sources/hokmd/Load", ["Platform", "Referee", "SVG", "Histogram"] + io),
+    // The folders `Command`, `Daemon` and `Settings`.
     .program(
-        "hokmd", "Sources/hokmd/Command",
-        ["Admin", "CKernel", "Load", "Scaler", "ArgumentParser", "ServiceLifecycle", "UnixSignals"]),
+        "hokmd", "Sources/hokmd",
+        [
+            "Admin", "CKernel", "Load", "Scaler", "ArgumentParser", "ServiceLifecycle",
+            "UnixSignals",
+        ],
+        exclude: [
+            "Admin", "Dashboard", "Gateway", "Link", "Load", "Referee", "Rooms", "Scaler",
+            "Sockets", "WebClient",
+        ]),
 ]
 
 // MARK: Tools, which are not in the Debian package
@@ -153,7 +164,8 @@ var tools: [Target] = [
 // packages get the libraries without them.
 if Context.environment["HOKMD_RELEASE"] != nil {
     let inlined = [
-        "Core", "JSON", "Game", "PlayerProtocol", "Gossip", "Link", "Rooms", "Gateway", "Referee",
+        "Core", "JSON", "Game", "PlayerProtocol", "Gossip", "Sockets", "Link", "Rooms", "Gateway",
+        "Referee",
     ]
     for target in sources where inlined.contains(target.name) {
         target.swiftSettings?.append(.unsafeFlags(["-cross-module-optimization"]))
@@ -173,6 +185,8 @@ if isFuzzing {
 // MARK: Tests
 
 let tests: [Target] = [
+    .module("TestSupport", "Tests/Swift/TestSupport"),
+    .tests("PlatformTests", ["Platform"]),
     .tests("CoreTests", ["Core"]),
     .tests("JSONTests", ["Core", "JSON"]),
     .tests("TextTests", ["Core", "Text"]),
@@ -190,8 +204,8 @@ let tests: [Target] = [
     .tests("LoadTests", ["Load"]),
     .tests("hokmdTests", ["hokmd"]),
     .tests("FaultInjectionTests", ["Core"]),
-    .tests("SimulationTests", ["CAllocations", "Simulation"], exclude: ["failed-seeds", "run"]),
-    .tests("ClusterSimulationTests", ["ClusterSimulation"], exclude: ["failed-seeds", "run"]),
+    .tests("SimulationTests", ["CAllocations", "Simulation"]),
+    .tests("ClusterSimulationTests", ["ClusterSimulation"]),
     .tests("FuzzTests", ["FuzzTargets"]),
     .tests("RepositoryTests", ["hokmd"]),
     .tests("EndToEnd", ["Load", "NIOHTTP1", "NIOWebSocket"]),
@@ -209,6 +223,7 @@ let package = Package(
         .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
         .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
         .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
+        .package(url: "https://github.com/apple/swift-system", from: "1.8.1"),
         .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", from: "0.2.0"),
         .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.13.0"),
     ],

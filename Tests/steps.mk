@@ -48,11 +48,11 @@ unit/waiting: FORCE
 end-to-end/%: FORCE
 	$(STEP) --own-network $(SWIFT_TESTS) --filter '^EndToEnd\.EndToEnd/$*/'
 docs/commands: FORCE
-	$(STEP) --own-network Tests/Docs/run
+	$(STEP) --own-network Tests/System/Docs/run
 first-use/make-run: FORCE
-	$(STEP) Tests/FirstUse/run
+	$(STEP) Tests/System/FirstUse/run
 browser/basics: FORCE
-	$(STEP) Tests/Browser/run files linked unloaded words units languages back_again
+	$(STEP) Tests/System/Browser/run files linked unloaded words units languages back_again
 
 # MARK: Long tests of the debug program
 
@@ -62,16 +62,16 @@ CONFORMANCE := conformance/autobahn conformance/tls conformance/proxies conforma
 browser-tests: test-dependencies debug
 	@$(MAKE) $(AT_ONCE) $(BROWSER)
 browser/client: FORCE
-	$(STEP) Tests/Browser/run
+	$(STEP) Tests/System/Browser/run
 browser/dashboard: FORCE
-	$(STEP) Tests/Dashboard/run
+	$(STEP) Tests/System/Dashboard/run
 
 conformance: test-dependencies debug
 	@$(MAKE) $(AT_ONCE) $(CONFORMANCE)
 conformance/autobahn conformance/tls: FORCE
-	$(STEP) Tests/Conformance/$(@F)
+	$(STEP) Tests/System/Conformance/$(@F)
 conformance/proxies: FORCE
-	$(STEP) --own-network Tests/Proxies/run
+	$(STEP) --own-network Tests/System/Proxies/run
 conformance/prometheus: FORCE
 	$(STEP) packaging/monitoring/check
 
@@ -81,7 +81,7 @@ example: dependencies
 
 # Runs the commands of the documents.
 check-docs: test-dependencies debug
-	Tests/Docs/run
+	Tests/System/Docs/run
 
 # What docs/upgrading.md promises for each earlier release; then rollouts and restarts.
 UPGRADES := $(addprefix upgrade/,releases admin rollouts incompatible handover rolling placement)
@@ -89,16 +89,16 @@ UPGRADED = $(or $(BINARY),.build/debug/hokmd)
 upgrades: test-dependencies $(if $(BINARY),,debug)
 	@$(MAKE) $(AT_ONCE) $(UPGRADES)
 upgrade/releases: FORCE
-	$(if $(RELEASED_PACKAGES),$(STEP) --own-network Tests/Upgrade/run $(UPGRADED) $(RELEASED_PACKAGES),\
+	$(if $(RELEASED_PACKAGES),$(STEP) --own-network Tests/System/Upgrade/run $(UPGRADED) $(RELEASED_PACKAGES),\
 		@echo 'upgrades: no package of an earlier release in RELEASED_PACKAGES, nothing was tested')
 upgrade/admin upgrade/incompatible upgrade/placement: FORCE
-	$(STEP) --own-network Tests/Upgrade/$(@F) $(UPGRADED) $(RELEASED_PACKAGES)
+	$(STEP) --own-network Tests/System/Upgrade/$(@F) $(UPGRADED) $(RELEASED_PACKAGES)
 upgrade/rolling: FORCE
-	$(STEP) --own-network Tests/Upgrade/rolling --players 16 $(UPGRADED) $(RELEASED_PACKAGES)
+	$(STEP) --own-network Tests/System/Upgrade/rolling --players 16 $(UPGRADED) $(RELEASED_PACKAGES)
 upgrade/rollouts: FORCE
-	$(STEP) --own-network Tests/Upgrade/rollouts $(UPGRADED)
+	$(STEP) --own-network Tests/System/Upgrade/rollouts $(UPGRADED)
 upgrade/handover: FORCE
-	$(STEP) --own-network Tests/Handover/run $(UPGRADED) $(RELEASED_PACKAGES)
+	$(STEP) --own-network Tests/System/Handover/run $(UPGRADED) $(RELEASED_PACKAGES)
 
 # MARK: The stages of .ci/run
 
@@ -123,9 +123,9 @@ ci-optimised:
 	@BINARY=$(abspath $(PROGRAM)) $(MAKE) $(AT_ONCE) --jobs=6 engines/brief package/bookworm simulation/clusters \
 		simulation/gossip end-to-end/Failover $(UPGRADES) end-to-end/Partitions cost/budgets
 simulation/gossip: FORCE
-	$(STEP) --idle Tests/SimulationTests/run $(SIMULATOR) 0
+	$(STEP) --idle Tests/System/Simulation/gossip $(SIMULATOR) 0
 simulation/clusters: FORCE
-	$(STEP) --idle Tests/ClusterSimulationTests/run $(SIMULATOR) 0
+	$(STEP) --idle Tests/System/Simulation/clusters $(SIMULATOR) 0
 cost/budgets: FORCE
 	$(STEP) --own-network Tools/bench/cluster/budgets $(PROGRAM)
 package/bookworm: FORCE
@@ -137,5 +137,5 @@ engines/brief: FORCE
 ci-engines: engines-dependencies
 	packaging/make-image $(ARTIFACT).deb
 	$(MAKE) --jobs=1 -o image check-image check-kubernetes
-	Tests/Engines/compose/run $(IMAGE) --brief
-	Tests/Engines/ecs/lint $(abspath $(PROGRAM))
+	Tests/System/Engines/compose/run $(IMAGE) --brief
+	Tests/System/Engines/ecs/lint $(abspath $(PROGRAM))

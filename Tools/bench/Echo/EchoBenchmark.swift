@@ -5,6 +5,7 @@ import Gossip
 import Link
 import NIOCore
 import NIOPosix
+import Sockets
 
 /// The listener needs a source of players' sessions, which this benchmark does not use.
 final class NoPlayers: SessionSource {

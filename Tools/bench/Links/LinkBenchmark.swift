@@ -5,6 +5,7 @@ import Gossip
 import Link
 import Logging
 import NIOCore
+import Sockets
 
 /// Measures frames between two `LinkHub`s on loopback, each on its own event loop.
 struct LinkBenchmark: AsyncParsableCommand {

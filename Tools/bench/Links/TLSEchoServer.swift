@@ -6,6 +6,7 @@ import Link
 import Logging
 import NIOCore
 import NIOPosix
+import Sockets
 
 /// A TLS server like the player port's, but without players: it returns what it receives. It
 /// answers the text `heap` with the number of bytes that this process has from its allocator.

@@ -2,9 +2,10 @@ import COpenSSL
 import Core
 import Glibc
 import Gossip
-package import Link
+internal import Link
 import Logging
 package import NIOCore
+package import Sockets
 
 /// OpenSSL's client, connected to a player's `StreamSocket` that echoes. The caller decides how the
 /// client's bytes are cut into reads.

@@ -1,5 +1,6 @@
 import Link
 import NIOCore
+import Sockets
 
 enum RecordFuzz {
     /// Reads the input as steps of a kind, a length and bytes. A content type sends the bytes as an

@@ -1,5 +1,6 @@
-package import Link
+internal import Link
 package import NIOCore
+package import Sockets
 
 /// A record layer with a peer that has its keys, and so can send any content.
 package struct RecordPeer {

@@ -1,5 +1,6 @@
 import Link
 import NIOCore
+import Sockets
 
 /// Compares a player's socket, and so `StreamTLS`, with OpenSSL's client.
 ///

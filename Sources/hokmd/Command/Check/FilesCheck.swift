@@ -3,6 +3,7 @@ import Glibc
 import Gossip
 import Link
 import Policy
+import Sockets
 
 /// Checks the files and folders that the configuration names.
 struct FilesCheck {

@@ -2,6 +2,7 @@ import Link
 import Load
 import Logging
 import NIOCore
+import Sockets
 import Synchronization
 
 /// Client-side TLS for the simulated players, for `wss://`.

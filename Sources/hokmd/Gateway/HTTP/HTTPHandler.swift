@@ -4,6 +4,7 @@ import Link
 import Logging
 import NIOCore
 import NIOHTTP1
+import Sockets
 
 /// Handles HTTP/1.1 on a new connection until the connection closes or becomes a WebSocket.
 ///

@@ -3,6 +3,7 @@ internal import Gossip
 internal import Link
 internal import Logging
 internal import NIOCore
+internal import Sockets
 
 /// Holds the players of one event loop while they are between two processes. Used on that loop only.
 ///

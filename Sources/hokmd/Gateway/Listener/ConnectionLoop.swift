@@ -1,7 +1,8 @@
 public import Core
 internal import Gossip
-public import Link
+internal import Link
 internal import NIOCore
+public import Sockets
 
 /// The state that the connections of one event loop share: clock, timer and counters. Used on that
 /// loop only.

@@ -1,8 +1,9 @@
 public import Gossip
-public import Link
+internal import Link
 public import Logging
 public import NIOCore
 import NIOHTTP1
+public import Sockets
 
 /// The port to which players connect.
 ///

@@ -3,6 +3,7 @@ public import Gossip
 public import Link
 public import Logging
 public import NIOCore
+public import Sockets
 
 /// Connects one event loop of a gateway to all servers: by a link to each server on another node,
 /// and directly to the rooms of this process, if it has any. Used on that loop only.

@@ -4,6 +4,7 @@ public import Gossip
 public import Link
 public import NIOCore
 public import PlayerProtocol
+public import Sockets
 
 /// The players' sessions of one event loop. It drives a `GatewayServer` and sends the resulting
 /// frames to the servers, once per event-loop tick. Used on that loop only.

@@ -1,5 +1,5 @@
 // The files of the web client, embedded in the program. Each file under client/ appears twice:
-// in contents.h and in the table below. `Tests/Browser/run` fails if one is missing.
+// in contents.h and in the table below. `Tests/System/Browser/run` fails if one is missing.
 // Only the page of release 0.1.0 uses img/girih.svg.
 
 #include "CWebClient.h"

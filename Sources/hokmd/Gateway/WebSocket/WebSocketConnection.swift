@@ -3,6 +3,7 @@ internal import Gossip
 internal import Link
 internal import Logging
 internal import NIOCore
+internal import Sockets
 
 /// A player's WebSocket, as used by its session.
 ///

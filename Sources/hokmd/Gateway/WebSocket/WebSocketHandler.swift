@@ -2,6 +2,7 @@ internal import Core
 import Gossip
 import Link
 import NIOCore
+import Sockets
 
 /// Reads a player's socket after the upgrade: parses frames and forwards messages to the session.
 final class WebSocketHandler<Session: WebSocketSession>: StreamReader {

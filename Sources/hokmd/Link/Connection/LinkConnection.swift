@@ -1,6 +1,7 @@
 internal import Core
 import Gossip
 import NIOCore
+internal import Sockets
 
 /// One link and its socket. It passes received frames to its `LinkMachine` and writes all frames of
 /// a turn of the event loop at once.

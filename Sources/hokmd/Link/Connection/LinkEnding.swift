@@ -1,3 +1,5 @@
+public import Sockets
+
 /// Why a link ended or could not be established.
 public enum LinkEnding: Error, Equatable, Sendable, CustomStringConvertible {
     /// There is no connection: it was refused, there is no route, or the peer did not answer.

@@ -1,4 +1,5 @@
 internal import NIOCore
+internal import Sockets
 
 /// Waits behind the TLS handler of a new link, and passes the socket to the link's connection when
 /// the handshake is done.

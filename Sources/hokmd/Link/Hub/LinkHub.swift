@@ -2,6 +2,7 @@ public import Core
 public import Gossip
 public import Logging
 public import NIOCore
+public import Sockets
 
 /// The links between this node and others, on one event loop.
 ///

@@ -1,5 +1,6 @@
 internal import Core
 internal import Logging
+internal import Sockets
 
 /// Writes the log lines about a hub's links.
 struct LinkLog {

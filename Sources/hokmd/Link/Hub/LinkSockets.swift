@@ -3,6 +3,7 @@ internal import Glibc
 internal import Gossip
 internal import Logging
 internal import NIOCore
+internal import Sockets
 
 /// Opens the TCP sockets of a hub, and counts them so that the hub can wait until all are closed.
 final class LinkSockets {

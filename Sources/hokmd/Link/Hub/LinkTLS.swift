@@ -1,6 +1,7 @@
 internal import Gossip
 internal import Logging
 internal import NIOCore
+internal import Sockets
 
 /// The keys, TLS contexts and handshake limits of a hub's links.
 struct LinkTLS {

@@ -5,6 +5,7 @@ internal import Link
 internal import Logging
 internal import NIOCore
 internal import PlayerProtocol
+internal import Sockets
 
 /// Runs a `RoomServer` on an event loop: passes it events and the time, and carries out its
 /// effects. Confined to that loop.

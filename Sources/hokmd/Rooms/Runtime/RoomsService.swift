@@ -5,6 +5,7 @@ public import Link
 public import Logging
 public import NIOCore
 public import PlayerProtocol
+public import Sockets
 
 /// Runs the rooms and the lobby of a server on one event loop. Gateways of the same process call it
 /// directly; gateways of other nodes and the other servers use links.

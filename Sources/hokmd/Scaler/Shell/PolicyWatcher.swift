@@ -1,8 +1,9 @@
 internal import Glibc
-package import Link
+internal import Link
 package import Logging
 package import NIOCore
 package import NIOPosix
+package import Sockets
 
 /// Watches the policy file and reports each new version, valid or not.
 ///

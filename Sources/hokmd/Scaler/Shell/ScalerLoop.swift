@@ -5,6 +5,7 @@ internal import Logging
 internal import NIOCore
 internal import NIOPosix
 internal import Policy
+internal import Sockets
 
 /// Runs a `ScalerNode` on an event loop: passes it the events of gossip, links, disk and
 /// provisioner, and carries out its effects. Must be used on that event loop only.

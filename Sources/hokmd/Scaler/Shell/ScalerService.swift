@@ -4,6 +4,7 @@ package import Logging
 internal import NIOCore
 package import NIOPosix
 internal import Policy
+package import Sockets
 internal import Synchronization
 
 /// Starts and stops a scaler on an event loop, and returns its status to other threads.

@@ -4,6 +4,7 @@ internal import Logging
 internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
+internal import Sockets
 
 /// One attempt of a request, on a connection of its own. With a reused connection, a request that
 /// never arrived could not be told from one whose response was lost.

@@ -1,6 +1,7 @@
 internal import Link
 internal import NIOCore
 internal import NIOHTTP1
+internal import Sockets
 
 /// Collects the parts of one HTTP response.
 final class EngineResponseHandler: ChannelInboundHandler {

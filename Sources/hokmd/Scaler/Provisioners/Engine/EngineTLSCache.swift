@@ -1,6 +1,7 @@
 internal import Link
 internal import NIOCore
 internal import NIOPosix
+internal import Sockets
 internal import Synchronization
 
 /// Keeps the TLS context for an engine, because loading the system's authorities costs far more

@@ -1,0 +1,133 @@
+import Admin
+import Gateway
+import Glibc
+import Gossip
+import Link
+import Logging
+import NIOCore
+import NIOPosix
+import Sockets
+import Synchronization
+
+/// TLS for the player port, and for the admin port beyond loopback. It reloads the certificate when
+/// its files change. The keys of session tickets change every day and with the cluster's keys.
+final class PlayerTLS: Sendable {
+    private struct State {
+        var keyring: Keyring
+        var day: UInt64
+        /// One for each event loop that has accepted a connection.
+        var loops: [ObjectIdentifier: NIOLoopBound<TLSLoop>] = [:]
+    }
+
+    private let certificates: TLSCertificates
+    private let tickets: TicketKeys
+    private let state: Mutex<State>
+    private let limits: TLSLimits
+    private let usesOwnRecords: Bool
+    private let counted: NodeMetrics
+    private let log: Logger
+
+    /// - Throws: a `Failure` with the file and the reason if the certificate is invalid.
+    init(
+        _ files: CertificateFiles, keyring: Keyring, timeScale: TimeScale,
+        usesOwnRecords: Bool = false,
+        counted: NodeMetrics, log: Logger
+    ) throws(Failure) {
+        let day = Self.today
+        tickets = TicketKeys(keyring: keyring, day: day)
+        do throws(TLSError) {
+            certificates = try TLSCertificates([files], tickets: tickets)
+        } catch { throw Failure(.badConfiguration, "\(error)") }
+        state = Mutex(State(keyring: keyring, day: day))
+        var limits = TLSLimits()
+        limits.handshakeTimeMax = timeScale.duration(limits.handshakeTimeMax)
+        self.limits = limits
+        self.usesOwnRecords = usesOwnRecords
+        self.counted = counted
+        self.log = log
+        exportExpiry()
+    }
+
+    private func exportExpiry() {
+        if let validity = certificates.validity {
+            counted.certificateExpires(at: validity.until)
+        }
+    }
+
+    /// Creates the TLS handlers of a new connection, on its event loop.
+    var secure: PlayerListener.Secure {
+        { channel in
+            [try TLSHandler(self.certificates.context, loop: self.loop(of: channel.eventLoop))]
+        }
+    }
+
+    private func loop(of eventLoop: any EventLoop) -> TLSLoop {
+        state.withLock { state in
+            let id = ObjectIdentifier(eventLoop)
+            if let loop = state.loops[id] { return loop }
+            let loop = NIOLoopBound(
+                TLSLoop(
+                    eventLoop: eventLoop, limits: limits, usesOwnRecords: usesOwnRecords,
+                    logger: log
+                ) { [counted] in
+                    counted.tlsFailures.add()
+                }, eventLoop: eventLoop)
+            state.loops[id] = loop
+            return loop
+        }.value
+    }
+
+    /// Reloads the certificate if its files have changed, and changes the ticket keys on a new day.
+    /// If the new certificate is invalid, the previous one stays in use.
+    private func refresh() {
+        reload { () throws(TLSError) in try certificates.reloadIfChanged() }
+        let day = Self.today
+        state.withLock { state in
+            guard state.day != day else { return }
+            state.day = day
+            tickets.update(keyring: state.keyring, day: day)
+        }
+    }
+
+    /// Reloads the files now, whether they changed or not. SIGHUP calls this.
+    func reload() {
+        reload { () throws(TLSError) in
+            try certificates.reload()
+            return true
+        }
+    }
+
+    private func reload(_ read: () throws(TLSError) -> Bool) {
+        do throws(TLSError) {
+            guard try read() else { return }
+            exportExpiry()
+            log.notice("certificate reloaded")
+        } catch {
+            log.error("certificate refused", metadata: ["reason": "\(error)"])
+        }
+    }
+
+    /// Checks the files every two seconds on a background thread, and follows changes of the
+    /// cluster's keys.
+    func startReloading(_ gossip: GossipService, on eventLoop: any EventLoop) -> RepeatedTask {
+        gossip.subscribe { self.use($0.keyring) }
+        return eventLoop.scheduleRepeatedTask(
+            initialDelay: Self.interval, delay: Self.interval
+        ) { _ in
+            NIOThreadPool.singleton.submit { _ in self.refresh() }
+        }
+    }
+
+    private static let interval = TimeAmount.seconds(2)
+
+    private func use(_ keyring: Keyring) {
+        state.withLock { state in
+            guard state.keyring != keyring else { return }
+            state.keyring = keyring
+            tickets.update(keyring: keyring, day: state.day)
+        }
+    }
+
+    /// Days since 1970, UTC.
+    private static var today: UInt64 { UInt64(max(0, time(nil))) / 86_400 }
+}

@@ -1,0 +1,184 @@
+import Admin
+internal import Glibc
+import Gossip
+import Link
+import Logging
+import NIOCore
+import NIOPosix
+import Policy
+import Scaler
+import ServiceLifecycle
+import Sockets
+import Synchronization
+
+/// The scaler of a node, with its event loop, its threads and its provisioner. It stops before the
+/// other services, so that it does not act on a cluster that this node is leaving. Launched servers
+/// that end with this process are stopped last, when the cluster no longer needs them.
+final class ScalerRuntime: Service {
+    private let settings: Settings
+    private let policy: InitialPolicy
+    private let node: LocalNode
+    private let gossip: GossipService
+    private let keyring: Keyring
+    private let log: Logger
+    /// The provisioner's connections need an event loop of NIO.
+    private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    /// The thread for file access, one operation at a time.
+    private let disk = NIOThreadPool(numberOfThreads: 1)
+    /// The thread that manages processes on this machine.
+    private let processes = NIOThreadPool(numberOfThreads: 1)
+    /// The provisioner that starts servers as processes of this machine, if the policy names it.
+    private let provisioner = Mutex<ProcessProvisioner?>(nil)
+    /// Whether the launched servers end with this node: without a state directory no later scaler
+    /// could find them, and after Ctrl-C the user expects an empty process list.
+    private let endsServers: Mutex<Bool>
+    private let running = Mutex<ScalerService?>(nil)
+
+    /// How long launched servers may take to end, if they always end with this process.
+    private static let endTimeMax = Duration.seconds(1)
+    /// The same for servers that would otherwise have kept running. They may have to hand over
+    /// rooms to other nodes first.
+    private static let drainTimeMax = Duration.seconds(10)
+    private static let settlingMax = Duration.seconds(2)
+
+    /// The policy as it was read when the node started.
+    struct InitialPolicy {
+        let policy: ScalingPolicy
+        /// The file's signature from before it was read, so that every later change is detected.
+        let signature: PolicyWatcher.Signature?
+
+        init(_ settings: Settings) throws(Failure) {
+            signature = settings.policy.flatMap { PolicyWatcher.Signature($0.text) }
+            policy = try settings.scalingPolicy()
+        }
+    }
+
+    init(
+        _ settings: Settings, policy: InitialPolicy, node: LocalNode, gossip: GossipService,
+        keyring: Keyring, log: Logger
+    ) {
+        self.settings = settings
+        self.policy = policy
+        self.node = node
+        self.gossip = gossip
+        self.keyring = keyring
+        self.log = log
+        endsServers = Mutex(settings.serversEndWithScaler)
+        disk.start()
+        processes.start()
+    }
+
+    func run() async throws {
+        // Links use this node's instance number, which is final only now.
+        await gossip.waitForView(within: Self.settlingMax)
+        let (policy, signature) = (policy.policy, policy.signature)
+        var scaling = try ProvisionerPlan(policy.provisioner).scalerSettings
+        scaling.isDryRun = settings.dryRun
+        scaling.launchedShare = Double(settings.capacity) * Double(NodeReport.Load.usualWeight)
+        var options = ScalerOptions(
+            policy: policy, policyFile: settings.policy?.text, policySignature: signature,
+            settings: scaling, stateFolder: settings.stateDirectory?.text,
+            identity: settings.linkIdentity(.scaler, of: gossip), keyring: keyring,
+            hasRooms: settings.mode.hasRooms, ports: ports)
+        options.inherited = settings.inheritedText
+        if policy.provisioner.type == .systemd { writeInheritedOptions() }
+        let loop = SocketLoop()
+        let service = try await ScalerService.start(
+            options, gossip: gossip, reports: node.reports, loop: loop, disk: disk, log: log)
+        node.loops.add(loop)
+        running.withLock { $0 = service }
+        node.scaler = service
+        log.info(
+            "scaler runs",
+            metadata: [
+                "policy": "\(settings.policy?.text ?? DefaultPolicy.name)",
+                "provisioner": "\(policy.provisioner.type.rawValue)",
+            ])
+        try? await gracefulShutdown()
+        await service.stop()
+    }
+
+    /// `systemctl start` passes no variables, so the servers' unit names this file instead.
+    private func writeInheritedOptions() {
+        guard let folder = getenv("XDG_RUNTIME_DIR").map({ String(cString: $0) }) else { return }
+        do {
+            try TextFile.write(settings.inheritedText, to: "\(folder)/hokmd-inherited")
+        } catch {
+            log.warning("servers inherit no options", metadata: ["reason": "\(error)"])
+        }
+    }
+
+    /// Reads the policy file again.
+    func reload() { running.withLock { $0 }?.reload() }
+
+    /// Makes the launched servers drain and end when this node stops. Without this call, those of a
+    /// node with a state directory keep running.
+    func endServersToo() { endsServers.withLock { $0 = true } }
+
+    /// Ends or lists the launched servers. Called when all other services of this process have
+    /// ended.
+    func end() async {
+        if let provisioner = provisioner.withLock({ $0 }) {
+            do throws(ProvisionerError) {
+                if endsServers.withLock({ $0 }) {
+                    try await provisioner.endAll(
+                        within: settings.serversEndWithScaler ? Self.endTimeMax : Self.drainTimeMax)
+                } else {
+                    logSurvivors(try await provisioner.descriptions())
+                }
+            } catch {
+                log.error("servers left behind", metadata: ["reason": "\(error)"])
+            }
+        }
+        try? await processes.shutdownGracefully()
+        try? await disk.shutdownGracefully()
+        // The event loop is not shut down, because a provisioner's command that is still running
+        // may deliver its result there.
+    }
+
+    private func logSurvivors(_ servers: [String]) {
+        guard !servers.isEmpty else { return }
+        log.notice(
+            "launched servers keep running",
+            metadata: [
+                "servers": "\(servers.joined(separator: ", "))",
+                "to-end-them": "send each SIGTERM, or start this node again and stop it by SIGINT",
+            ])
+    }
+
+    private var ports: ScalerPorts {
+        let (node, hasAudit) = (node, settings.auditLog != nil)
+        return ScalerPorts(
+            auditAction: { event, fields in
+                guard let audit = node.audit else {
+                    // The admin service opens the audit log a moment after the start.
+                    if hasAudit { throw Failure(.failed, "the audit log is not open yet") }
+                    return
+                }
+                try await audit.record(AuditEvent(event, fields))
+            },
+            auditEvent: { event, fields in node.audit?.note(AuditEvent(event, fields)) },
+            count: { _, outcome in
+                switch outcome {
+                case .done: node.counted.scalings.add()
+                case .failed: node.counted.scalingFailures.add()
+                case .unknown: node.counted.scalingsUnknown.add()
+                }
+            },
+            provisioner: { self.makeProvisioner($0) },
+            read: { PolicyFile.reload($0) },
+            checkServer: SyntheticMatch(settings: settings, gossip: gossip).checkServer)
+    }
+
+    private func makeProvisioner(_ plan: ProvisionerPlan) -> any Provisioner {
+        let context = ProvisionerContext(cluster: settings.cluster.text, loop: group.next()) {
+            getenv($0).map { String(cString: $0) }
+        }
+        return plan.makeProvisioner(in: context) { process in
+            let provisioner = ProcessProvisioner(
+                settings.serverTemplate(process), thread: processes, loop: group.next())
+            self.provisioner.withLock { $0 = provisioner }
+            return provisioner
+        }
+    }
+}

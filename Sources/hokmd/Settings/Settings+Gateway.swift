@@ -1,0 +1,71 @@
+import Gateway
+import Link
+import Rooms
+import Sockets
+
+extension Settings {
+    /// This node's name: the configured one, or the host's name.
+    var nodeName: String { name?.text ?? SystemName.current.node }
+
+    /// The address of the player port; nil if this node has none.
+    var playersAddress: HostPort? {
+        switch mode {
+        case .all, .balancer: players ?? HostPort(host: "0.0.0.0", port: 8080)
+        case .server, .scaler: players
+        }
+    }
+
+    /// The player port's certificate; nil if the port has no TLS.
+    func certificate() throws(Failure) -> CertificateFiles? {
+        switch (tlsCertificate, tlsKey) {
+        case (let certificate?, let key?):
+            CertificateFiles(certificate: certificate.text, key: key.text)
+        case (nil, nil): nil
+        default:
+            throw Failure(.badUsage, "--tls-cert and --tls-key go together: one of them is missing")
+        }
+    }
+
+    /// The file of the word filter; nil if there is none, or if this node has no player port.
+    var wordFilterPath: String? { playersAddress == nil ? nil : wordFilter?.text }
+
+    /// How long a stop takes to close the players' sockets, one after the other. In mode `all` a
+    /// node must stop within 5 s altogether.
+    var playersSpread: Duration { mode == .all ? min(drainSpread, .seconds(1)) : drainSpread }
+
+    /// How long a stopping server waits until other servers have taken over its rooms.
+    var roomsDrainTime: Duration { mode == .server ? .seconds(60) : .seconds(1) }
+
+    /// How long a stop may take before the remaining services are cancelled. In mode `all` a node
+    /// must be gone 5 s after SIGTERM.
+    var stopTimeMax: Duration {
+        mode == .all ? .milliseconds(4_500) : playersSpread + roomsDrainTime + .seconds(5)
+    }
+
+    /// The limits of the player port.
+    var gatewayLimits: GatewayLimits {
+        var limits = GatewayLimits()
+        limits.connectionsMax = connectionsMax
+        limits.connectionsPerAddressMax = connectionsPerAddressMax
+        limits.roomsPerAddressMax = roomsPerAddressMax.perMinute
+        limits.wrongCodesPerAddressMax = wrongCodesPerAddressMax.perMinute
+        limits.holdTimeMax = hold
+        limits.proxies = proxyProtocolFrom
+        limits.proxyProtocol = proxyProtocol
+        return limits
+    }
+
+    var originPolicy: OriginPolicy { OriginPolicy(allowed: origins.map(\.text)) }
+
+    /// The settings for the rooms service.
+    var rooms: RoomSettings {
+        var rooms = RoomSettings()
+        rooms.capacity = capacity
+        rooms.replicas = replicas
+        rooms.weight = UInt32(clamping: weight)
+        rooms.startsOnStandby = standby
+        rooms.botStrength = botStrength
+        rooms.botThinkMilliseconds = botThink.milliseconds
+        return rooms
+    }
+}

@@ -1,0 +1,148 @@
+internal import CEpoll
+internal import Glibc
+package import NIOCore
+
+/// What a descriptor is ready for. The values are those of epoll(7).
+package struct Readiness: OptionSet, Sendable {
+    package let rawValue: UInt32
+
+    package init(rawValue: UInt32) { self.rawValue = rawValue }
+
+    package static let readable = Readiness(rawValue: 0x1)
+    package static let writable = Readiness(rawValue: 0x4)
+    /// An error, a reset, or the end of the peer's data.
+    package static let ended = Readiness(rawValue: 0x8 | 0x10 | 0x2000)
+}
+
+/// The owner of a descriptor that an event loop waits for.
+package protocol DescriptorOwner: AnyObject {
+    func handle(_ readiness: Readiness)
+    /// Called when the loop shuts down. The owner must remove its descriptor and close it.
+    func close()
+}
+
+/// Waits for descriptors with level-triggered epoll and calls their owners. Used on its loop only.
+///
+/// Clients' sockets get a limited time in each turn, so they cannot delay links, timers and output.
+/// epoll reports those that were left out again, and then a `FairShare` orders them.
+package final class Poller {
+    private struct Entry {
+        let owner: any DescriptorOwner
+        /// The descriptor in the low half, a serial number in the high one. An event of a closed
+        /// descriptor must not reach the next owner of its number.
+        let token: UInt64
+        /// `nil` if the owner is served in every turn.
+        var tag: FairShare.Tag?
+    }
+
+    private let epoll = hokmd_epoll_create()
+    private let events = UnsafeMutablePointer<hokmd_epoll_event>.allocate(
+        capacity: Int(HOKMD_EPOLL_EVENTS_MAX))
+    /// Indexed by descriptor.
+    private var entries: [Entry?] = []
+    private var serial: UInt32 = 0
+    /// The events of this turn whose owners take turns.
+    private var waiting: [(tag: FairShare.Tag, event: hokmd_epoll_event)] = []
+    private var shares = FairShare()
+    /// Whether the last turn used up its time.
+    private var isCrowded = false
+
+    /// After this time, a turn serves no further client. It is enough for about 200 messages, so
+    /// their output still leaves in large batches.
+    static let turnNanosecondsMax: Int64 = 2_000_000
+
+    deinit {
+        Glibc.close(epoll)
+        events.deallocate()
+    }
+
+    /// Keeps the owner alive until `remove`.
+    ///
+    /// - Parameter takesTurns: whether the owner may have to wait for a later turn of a busy loop.
+    package func add(
+        _ descriptor: CInt, for interest: Readiness, owner: any DescriptorOwner,
+        takesTurns: Bool = false
+    ) throws(IOError) {
+        serial &+= 1
+        let token = UInt64(serial) << 32 | UInt64(UInt32(bitPattern: descriptor))
+        guard hokmd_epoll_add(epoll, descriptor, interest.rawValue, token) == 0 else {
+            throw IOError(errnoCode: errno, reason: "epoll_ctl")
+        }
+        while entries.count <= descriptor { entries.append(nil) }
+        entries[Int(descriptor)] = Entry(
+            owner: owner, token: token, tag: takesTurns ? shares.par : nil)
+    }
+
+    package func serveInEveryTurn(_ descriptor: CInt) { entries[Int(descriptor)]?.tag = nil }
+
+    func change(_ descriptor: CInt, to interest: Readiness) {
+        guard let entry = entries[Int(descriptor)] else { return }
+        hokmd_epoll_change(epoll, descriptor, interest.rawValue, entry.token)
+    }
+
+    /// Call this before the descriptor is closed: epoll goes on reporting a socket that another
+    /// process holds too.
+    package func remove(_ descriptor: CInt) {
+        guard entries.indices.contains(Int(descriptor)) else { return }
+        hokmd_epoll_remove(epoll, descriptor)
+        // The owner may be released only when the table is no longer being changed.
+        withExtendedLifetime(entries[Int(descriptor)]) { entries[Int(descriptor)] = nil }
+    }
+
+    /// Calls the owners of the descriptors that are ready.
+    func poll(waits: Bool) {
+        let count = hokmd_epoll_wait(epoll, events, waits ? -1 : 0)
+        for event in UnsafeBufferPointer(start: events, count: max(0, Int(count))) {
+            guard let entry = entry(for: event) else { continue }
+            if count > 1, let tag = entry.tag {
+                waiting.append((tag, event))
+            } else {
+                entry.owner.handle(Readiness(rawValue: event.events))
+            }
+        }
+        isCrowded = !waiting.isEmpty && serveWaiting()
+    }
+
+    /// - Returns: whether the time of the turn was used up.
+    private func serveWaiting() -> Bool {
+        defer { waiting.removeAll(keepingCapacity: true) }
+        if isCrowded {
+            waiting.sort { $0.tag < $1.tag }
+            shares.begin(lowest: waiting[0].tag)
+        }
+        // A socket must not be charged for the time of other processes. But the thread's clock
+        // needs a system call, so only a crowded loop reads it and charges the sockets.
+        let clock = isCrowded ? CLOCK_THREAD_CPUTIME_ID : CLOCK_MONOTONIC
+        let start = Self.nanoseconds(of: clock)
+        var now = start
+        for (tag, event) in waiting {
+            entry(for: event)?.owner.handle(Readiness(rawValue: event.events))
+            let before = exchange(&now, with: Self.nanoseconds(of: clock))
+            if isCrowded {
+                let tag = shares.charge(tag, nanoseconds: now - before, sockets: entries.count)
+                if entry(for: event)?.tag != nil { entries[event.descriptor]?.tag = tag }
+            }
+            if now - start >= Self.turnNanosecondsMax { return true }
+        }
+        return false
+    }
+
+    private func entry(for event: hokmd_epoll_event) -> Entry? {
+        guard let entry = entries[event.descriptor], entry.token == event.token else { return nil }
+        return entry
+    }
+
+    static func nanoseconds(of clock: clockid_t) -> Int64 {
+        var time = timespec()
+        clock_gettime(clock, &time)
+        return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
+    }
+
+    func closeAll() {
+        for entry in entries { entry?.owner.close() }
+    }
+}
+
+extension hokmd_epoll_event {
+    fileprivate var descriptor: Int { Int(UInt32(truncatingIfNeeded: token)) }
+}

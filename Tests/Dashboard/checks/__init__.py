@@ -1,1 +1,0 @@
-"""The checks of Tests/Dashboard/run. Each takes a cluster and the browser."""

@@ -1,0 +1,125 @@
+import Gateway
+import Gossip
+import Link
+import Policy
+import Rooms
+import TestSupport
+import Testing
+
+@testable import Admin
+@testable import Scaler
+@testable import hokmd
+
+/// Alerts and dashboards speak of metrics that there are.
+@Suite struct MonitoringTests {
+    private static let folder =
+        Checkout.root
+        + "/packaging/monitoring/"
+
+    /// What a node that has a scaler shows of it.
+    private static let scaler =
+        ScalerStatus.families(
+            of: ScalerReport(
+                isActing: true, acting: "s1", mode: .act, target: 2, instances: [], decisions: [],
+                raisedAlarms: [
+                    RaisedAlarm(alarm: .launchesFail, since: Moment(seconds: 0), text: "")
+                ], counters: ScalerCounters()), loads: 1, refusals: 0)
+        + UsageCollectors.scaler(figures)
+
+    private static var figures: ClusterFigures {
+        var figures = ClusterFigures(seatsPerServer: 1)
+        figures.cost = .init(currency: "EUR", today: 1, forecast: 2, budget: 3, revenuePerMatch: 4)
+        return figures
+    }
+
+    private static let traffic = TrafficTotals(
+        received: 1, sent: 2, disk: .init("read_bytes: 3\nwrite_bytes: 4"))
+
+    /// Names as they stand in an expression, without what a histogram puts behind.
+    private func names(in file: String) throws -> Set<String> {
+        let bytes = try #require(AuditFiles.read(Self.folder + file))
+        let words = String(decoding: bytes, as: UTF8.self).split {
+            !($0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_"))
+        }
+        return Set(
+            words.filter { $0.hasPrefix("hokmd_") || $0.hasPrefix("process_") }.map { word in
+                word.hasSuffix("_bucket") ? String(word.dropLast(7)) : String(word)
+            })
+    }
+
+    @Test(arguments: ["alerts.yml", "alerts_test.yml", "grafana-dashboard.json"])
+    func `every metric that is named is measured`(file: String) async throws {
+        let registry = MetricsRegistry()
+        NodeMetrics(registry).certificateExpires(at: 1)
+        registry.collect {
+            Collectors.gateway([GatewayCounters()], connections: 0)
+                + Collectors.rooms(RoomsTotals(capacity: 1))
+                + Collectors.gossip(GossipCounters()) + Collectors.cluster(Sample.status)
+                + ProcessMetrics.current.families + Self.scaler + Self.traffic.families
+        }
+        let folder = try TemporaryFolder()
+        let log = try AuditLog(path: "\(folder.path)/audit.log", node: "s1", log: quiet)
+        registry.collect { log.families() }
+        let text = String(decoding: await registry.exposition(), as: UTF8.self)
+        await log.close()
+        let measured = try ExpositionParser(text).families.keys
+        let named = try names(in: file)
+        #expect(named.count > 10)
+        #expect(named.subtracting(measured).isEmpty)
+    }
+
+    @Test func `nothing is counted in two places`() async throws {
+        let registry = MetricsRegistry()
+        _ = NodeMetrics(registry)
+        let text = String(decoding: await registry.exposition(), as: UTF8.self)
+        let counted = try ExpositionParser(text).families.keys
+        let collected =
+            Collectors.gateway([GatewayCounters()], connections: 0)
+            + Collectors.rooms(RoomsTotals(capacity: 1)) + Collectors.gossip(GossipCounters())
+            + Collectors.cluster(Sample.status) + ProcessMetrics.current.families + Self.scaler
+        let names = collected.map(\.name)
+        #expect(Set(names).count == names.count)
+        #expect(Set(names).isDisjoint(with: counted))
+    }
+
+    @Test func `without a certificate there is no expiry metric`() async {
+        let registry = MetricsRegistry()
+        _ = NodeMetrics(registry)
+        let text = String(decoding: await registry.exposition(), as: UTF8.self)
+        #expect(!text.contains("certificate") && text.contains("hokmd_commit_seconds_count 0\n"))
+    }
+}
+
+/// The manual and the alert rules know every alarm.
+@Suite struct AlarmManualTests {
+    private static let root =
+        Checkout.root
+
+    private func lines(of file: String) throws -> [Substring] {
+        let bytes = try #require(AuditFiles.read("\(Self.root)/\(file)"))
+        return String(decoding: bytes, as: UTF8.self).split(separator: "\n")
+    }
+
+    @Test func `every alarm has a row in the manual, with an alert of its severity`() throws {
+        let rows = try lines(of: "docs/alarms.md").filter { $0.hasPrefix("| `") }
+            .map { $0.split(separator: "|").map { $0.filter { $0 != "`" && $0 != " " } } }
+        #expect(rows.map { $0[0] }.sorted() == AlarmKind.allCases.map(\.rawValue).sorted())
+        let rules = try lines(of: "packaging/monitoring/alerts.yml")
+        for row in rows {
+            let start = try #require(
+                rules.firstIndex { $0.hasSuffix("- alert: \(row[4])") }, "\(row)")
+            let rule = rules[(start + 1)...].prefix { !$0.contains("- alert: ") }
+            #expect(AlarmKind(rawValue: row[0])?.severity.rawValue == row[1])
+            // `HokmdAlarm` takes the severity from the metric.
+            #expect(
+                row[4] == "HokmdAlarm" || rule.contains { $0.hasSuffix("{severity: \(row[1])}") },
+                "\(row)")
+            guard row[4] == "HokmdAlarm" || row[4].hasPrefix("HokmdScaler") else { continue }
+            let name = row[4] == "HokmdAlarm" ? row[0] : String(row[0].dropFirst("scaler_".count))
+            let isNamed = rule.contains { line in
+                line.split { "\"|".contains($0) }.contains { $0 == name }
+            }
+            #expect(isNamed, "\(row[4]) does not name \(name)")
+        }
+    }
+}

@@ -1,0 +1,93 @@
+import Glibc
+import NIOCore
+import Testing
+
+@testable import Link
+@testable import Sockets
+
+/// Busy sockets and another one on the same loop. The tests count reads instead of measuring time.
+@Suite(.timeLimit(.minutes(2))) struct FairTurnsTests {
+    /// A socket that is always ready, and takes a fixed CPU time for each read.
+    private final class Client: StreamReader {
+        let socket: StreamSocket
+        var onRead: () -> Void = {}
+        private let peer: CInt
+        private let nanoseconds: Int64
+
+        init(on loop: SocketLoop, microseconds: Int64) throws {
+            var ends: [CInt] = [0, 0]
+            let type = SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue
+            try #require(socketpair(AF_UNIX, CInt(type), 0, &ends) == 0)
+            (socket, peer) = (try StreamSocket(ends[0], on: loop), ends[1])
+            nanoseconds = microseconds * 1_000
+            socket.reader = self
+            send(peer, "x", 1, CInt(MSG_NOSIGNAL))
+        }
+
+        func received(_ bytes: UnsafeRawBufferPointer) {
+            let end = Poller.nanoseconds(of: CLOCK_THREAD_CPUTIME_ID) + nanoseconds
+            while Poller.nanoseconds(of: CLOCK_THREAD_CPUTIME_ID) < end {}
+            send(peer, "x", 1, CInt(MSG_NOSIGNAL))
+            onRead()
+        }
+
+        func unsentBytesFell() {}
+
+        func closed(_ error: (any Error)?) { close(peer) }
+    }
+
+    private static let busyCount = 30
+
+    /// Returns the numbers of the busy sockets in the order of their reads, with `nil` for each read
+    /// of the other socket. It ends when each busy one was read four times.
+    private func reads(other: @escaping @Sendable (SocketLoop) throws -> Client) async throws
+        -> [Int?]
+    {
+        let loop = SocketLoop()
+        defer { loop.shutdownGracefully { _ in } }
+        return try await loop.submit {
+            let done = loop.makePromise(of: [Int?].self)
+            var order: [Int?] = []
+            var counts = [Int](repeating: 0, count: Self.busyCount)
+            try other(loop).onRead = { order.append(nil) }
+            for number in 0..<Self.busyCount {
+                try Client(on: loop, microseconds: 1_000).onRead = {
+                    order.append(number)
+                    counts[number] += 1
+                    if counts.allSatisfy({ $0 >= 4 }) { done.succeed(order) }
+                }
+            }
+            return done.futureResult
+        }.get().get()
+    }
+
+    @Test func `a modest socket waits for one turn, not for all busy sockets`() async throws {
+        let order = try await reads { try Client(on: $0, microseconds: 0) }
+        // The loop needs one read of each socket to find the busy ones.
+        let waits = order.split(separator: nil).map(\.count).sorted()
+        #expect(waits[waits.count / 2] <= 2, "\(waits)")
+        #expect(order.count { $0 != nil } <= 7 * Self.busyCount, "busy sockets get equal shares")
+    }
+
+    @Test func `a link is read in every turn, however much time it takes`() async throws {
+        let order = try await reads { loop in
+            let link = try Client(on: loop, microseconds: 1_500)
+            loop.poller.serveInEveryTurn(link.socket.descriptor)
+            return link
+        }
+        #expect(order.split(separator: nil).allSatisfy { $0.count <= 2 })
+    }
+
+    @Test func `new sockets do not precede an old one forever`() {
+        var shares = FairShare()
+        let old = shares.charge(shares.par, nanoseconds: 50_000, sockets: 100)
+        for _ in 0..<5 { _ = shares.charge(shares.par, nanoseconds: 1_000_000, sockets: 100) }
+        #expect(old < shares.par)
+    }
+
+    @Test func `a socket that was idle for long cannot take the loop for long`() {
+        var shares = FairShare()
+        shares.begin(lowest: 60_000_000_000)
+        #expect(shares.charge(0, nanoseconds: FairShare.savingsMax, sockets: 100) == 60_000_000_000)
+    }
+}

@@ -1,0 +1,115 @@
+import Core
+import Game
+import Glibc
+import PlayerProtocol
+import Testing
+
+@testable import Gateway
+@testable import Gossip
+@testable import Link
+@testable import Sockets
+@testable import hokmd
+
+@Suite struct HandoverFormatTests {
+    private let hello = HandoverHello(formats: 1...1, version: "0.2.0", options: ["name": "b1"])
+    private let address = Address(ipv4: 0xC000_0201, port: 7946)
+
+    private func messages() throws -> [HandoverMessage] {
+        let node = NodeInheritance(
+            players: .init(
+                listeners: [3, 4], linkInstance: 500, generation: 2, servers: [NodeID(name: "s1")]),
+            gossip: GossipInheritance(
+                descriptors: [5, 6], instance: 600, promises: Promises(disk: 9).encode(),
+                peers: [address]))
+        let steps: [HandoverMessage.Kind] = [
+            .linked, .admin, .ready, .offer, .accept, .commit, .promote, .running, .failed,
+            .request, .done, .unsupported,
+        ]
+        return [hello.message, node.message, HandoverMessage(players: try players()[...])]
+            + steps.map { HandoverMessage($0) }
+    }
+
+    private func players() throws -> [SavedPlayer] {
+        let keys = try [UInt8(1), 2].map { byte in
+            try [UInt8](repeating: byte, count: 32).withUnsafeBytes {
+                try TrafficKeys(suite: .chacha20, secret: $0, sequence: UInt64(byte))
+            }
+        }
+        let records = try #require(
+            RecordLayer(cipher: RecordCipher(), reading: keys[0], writing: keys[1]).encode())
+        let (id, time) = (SessionID(11), Instant(nanoseconds: 12_345))
+        let room = try #require(RoomCode(number: 42))
+        var membership = RoomMembership(
+            Attached(room: room, seat: Seat(2), roomInstance: 77, version: 5, level: 2),
+            session: id,
+            pending: PendingInputs([.init(index: 7, id: 8, input: .trump(.hearts))], nextIndex: 9))
+        membership.pause = PauseNotice(byRoom: true)
+        let seated = SavedPlayer(
+            socket: SocketState(descriptor: 3, records: records, unread: [23, 3], unsent: [9]),
+            address: address, nextPing: time, unfinishedFrames: [0x89],
+            session: SavedSession(
+                id: id, profile: ClientProfile(level: 2, picture: 1, key: 6),
+                place: .room(membership)),
+            usage: .inRoom(.byCode, since: time), isGuest: true)
+        let echo = SavedPlayer(
+            socket: SocketState(descriptor: 4), address: nil, nextPing: time, unfinishedFrames: [])
+        var (outside, queued) = (echo, echo)
+        outside.session = SavedSession(id: id, profile: ClientProfile(), place: .outside)
+        queued.session = SavedSession(
+            id: id, profile: ClientProfile(), place: .queued(name: "Ana", position: 3))
+        queued.usage = .asking(.newRoom, since: time)
+        return [seated, echo, outside, queued]
+    }
+
+    private func recoded(_ message: HandoverMessage) throws -> HandoverMessage {
+        switch message.kind {
+        case .hello: try HandoverHello(message).message
+        case .node: try NodeInheritance(message).message
+        case .players: HandoverMessage(players: try message.players()[...])
+        default: message
+        }
+    }
+
+    @Test func `messages keep the bytes of format 1`() throws {
+        let (messages, golden) = (
+            try messages(), try GoldenFiles(release: "0.2.0").entries(of: "handover")
+        )
+        #expect(messages.map { $0.header + $0.payload } == golden.map(\.bytes))
+        #expect(try messages.map(recoded) == messages)
+    }
+
+    @Test func `a damaged message is refused, or decodes to a value that can be sent on`() throws {
+        let seed = getenv("SEED").flatMap { UInt64(String(cString: $0)) } ?? .random(in: 0 ... .max)
+        var random = SplitMix64(seed: seed)
+        for whole in try messages().prefix(3) {
+            for _ in 0..<2_000 {
+                var message = whole
+                message.payload[.random(in: whole.payload.indices, using: &random)] = random.next()
+                if Bool.random(using: &random) { message.payload.removeLast() }
+                guard let once = try? recoded(message) else { continue }
+                #expect((try? recoded(once)) == once, "SEED=\(seed)")
+            }
+        }
+    }
+
+    @Test func `a program without a common format is refused by its version`() throws {
+        var newer = HandoverHello(
+            formats: 1...2, version: "0.4.0", options: ["name": "b1", "added": ""])
+        try newer.requireFit(with: hello)
+        newer.formats = 2...3
+        let failure = #expect(throws: Failure.self) { try newer.requireFit(with: hello) }
+        #expect(failure?.reason.hasPrefix("version 0.4.0 does not read handover format 1") == true)
+    }
+
+    @Test func `each balancer is found once among the machine's sockets`() {
+        let list = """
+            Num       RefCount Protocol Flags    Type St Inode Path
+            00: 00000002 00000000 00010000 0001 01 1 @hokmd/70/b1/ab
+            00: 00000003 00000000 00000000 0001 03 2 @hokmd/70/b1/ab
+            00: 00000003 00000000 00000000 0001 03 3
+            00: 00000002 00000000 00010000 0001 01 4 /run/7/b2/ab
+            00: 00000002 00000000 00010000 0001 01 5 @hokmd/x/b3/ab
+            """
+        #expect(UpgradeSocket.listed(in: list).map { "\($0.node) \($0.process)" } == ["b1 70"])
+    }
+}

@@ -1,0 +1,1 @@
+"""The checks of Tests/System/Dashboard/run. Each takes a cluster and the browser."""

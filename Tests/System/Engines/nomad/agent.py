@@ -1,0 +1,83 @@
+"""Starts a Nomad agent, and deploys hokmd on it with the commands of docs/deploying.md."""
+
+import contextlib
+import http.client
+import json
+import os
+import re
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+from lifecycle import Lifecycle, load_image, run, wait
+
+FILES = Path("packaging/nomad")
+ADDRESS = "127.0.0.1:4646"
+
+
+def nomad(arguments: str) -> str:
+    return run("nomad", *arguments.split())
+
+
+def get(path: str) -> Any:
+    with contextlib.closing(http.client.HTTPConnection(ADDRESS, timeout=30)) as connection:
+        connection.request("GET", f"{path}?namespace=hokmd", headers={"X-Nomad-Token": os.environ["NOMAD_TOKEN"]})
+        return json.load(connection.getresponse())
+
+
+class Nomad:
+    def __init__(self, image: str, work: Path) -> None:
+        self.image = image
+        self.deployments = 0
+        self.start_agent(work)
+        nomad("namespace apply hokmd")
+        os.environ["NOMAD_NAMESPACE"] = "hokmd"
+        nomad(f"acl policy apply -namespace hokmd -job hokmd -group scaler hokmd-scaler {FILES}/scaler-acl.hcl")
+        run("sh", "-c", "openssl rand -base64 32 | nomad var put -out none nomad/jobs key=-")
+
+    def start_agent(self, work: Path) -> None:
+        """The agent ends with the namespaces of with-docker."""
+        client = (FILES / "client.hcl").read_text().replace("/srv/hokmd", str(work))
+        for folder in re.findall(r'path = "(.*)"', client):
+            os.mkdir(folder)
+            os.chown(folder, 10001, 10001)
+        (work / "client.hcl").write_text(client)
+        os.environ["NOMAD_ADDR"] = f"http://{ADDRESS}"
+        command = f"nomad agent -data-dir {work}/d -config Tests/System/Engines/nomad/agent.hcl -config {work}/client.hcl"
+        with (work / "agent.log").open("w") as log:
+            subprocess.Popen(command.split(), stdout=log, stderr=log)
+
+        def bootstrap() -> bool:
+            os.environ["NOMAD_TOKEN"] = json.loads(nomad("acl bootstrap -json"))["SecretID"]
+            return True
+
+        wait("the agent", bootstrap)
+        wait("its client", lambda: [node["Status"] for node in get("/v1/nodes")] == ["ready"])
+
+    def deploy(self, servers: int) -> None:
+        # A new tag makes Nomad replace balancers and scaler.
+        self.deployments += 1
+        image = f"{self.image}-{self.deployments}"
+        run("docker", "tag", self.image, image)
+        self.upgrade(self.image)
+        sizes = f"-var min_servers={servers} -var max_servers={servers}"
+        nomad(f"job run -var image={image} -var players_port=0 {sizes} {FILES}/hokmd.nomad.hcl")
+        assert "hokm" in nomad("alloc exec -i=false -job hokmd hokmd status")
+
+    def upgrade(self, image: str) -> None:
+        nomad(f"job run -var image={image} {FILES}/hokmd-server.nomad.hcl")
+
+    def stop_server(self, name: str) -> None:
+        nomad(f"job stop -yes hokmd-server/dispatch-{name}-")
+
+    def kill(self, victims: list[str]) -> None:
+        run("docker", "kill", *victims)
+
+    def balancers(self) -> list[tuple[str, int]]:
+        return [(each["Address"], each["Port"]) for each in get("/v1/service/hokmd")]
+
+
+if __name__ == "__main__":
+    IMAGE = load_image(sys.argv[1])
+    Lifecycle(Nomad(IMAGE, Path(sys.argv[2])), IMAGE).check()

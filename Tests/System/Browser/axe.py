@@ -9,7 +9,7 @@ from pathlib import Path
 from selenium.webdriver import Chrome
 
 REQUIREMENTS = Path(__file__).resolve().with_name("requirements.txt")
-TOOLS = REQUIREMENTS.parents[2] / ".build" / "axe"
+TOOLS = REQUIREMENTS.parents[3] / ".build" / "axe"
 # A large page takes long on a busy machine.
 CHECK_SECONDS = 120
 

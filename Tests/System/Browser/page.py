@@ -14,7 +14,7 @@ from selenium.webdriver.common.action_chains import ActionChains
 from selenium.webdriver.common.by import By
 
 HERE = Path(__file__).resolve().parent
-ARTIFACTS = HERE.parents[1] / "artifacts" / "browser"
+ARTIFACTS = HERE.parents[2] / "artifacts" / "browser"
 PATIENCE = float(os.environ.get("PATIENCE", "60"))
 DESKTOP = (1280, 800, False)
 PHONE = (360, 640, True)

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from sources import serve_sources
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]
 DEBUG_BINARY = str(ROOT / ".build" / "debug" / "hokmd")
 START_SECONDS = 60
 STOP_SECONDS = 10

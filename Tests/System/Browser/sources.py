@@ -6,7 +6,7 @@ from pathlib import Path
 
 from relay import Relay
 
-CLIENT = Path(__file__).resolve().parents[2] / "Sources" / "hokmd" / "Gateway" / "Web" / "client"
+CLIENT = Path(__file__).resolve().parents[3] / "Sources" / "hokmd" / "WebClient"
 
 
 def source_file(path: str) -> bytes | None:

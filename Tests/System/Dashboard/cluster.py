@@ -15,7 +15,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any, Self
 
-ROOT = Path(__file__).resolve().parents[2]
+ROOT = Path(__file__).resolve().parents[3]
 BINARY = Path(os.environ.get("BINARY", ROOT / ".build" / "debug" / "hokmd")).resolve()
 PATIENCE = float(os.environ.get("PATIENCE", "120"))
 MODES = {"b": "balancer", "s": "server", "sc": "scaler"}
@@ -145,7 +145,7 @@ class Cluster:
         self.write("policy.yaml", text + (rollout and f"rollout: {rollout}\n"))
 
     def generate_history(self, scaler: str, days: int, peak: float = 1800) -> None:
-        subprocess.run([sys.executable, ROOT / "Tests" / "History" / "generate.py", self.folder / scaler,
+        subprocess.run([sys.executable, ROOT / "Tests" / "Fixtures" / "History" / "generate.py", self.folder / scaler,
                         f"--days={days}", f"--peak={peak}", f"--seats={self.seats}"], check=True)
 
     def start(self, names: str, *flags: str) -> None:

@@ -11,12 +11,12 @@ from typing import Any
 
 from cluster import PATIENCE, ROOT
 
-SOURCES = ROOT / "Sources" / "hokmd" / "Admin" / "Dashboard" / "page"
+SOURCES = ROOT / "Sources" / "hokmd" / "Dashboard"
 Change = Callable[[str, Any], Any]
 
 
 def embedded_files() -> list[str]:
-    return re.findall(r'#embed "page/(.*)"', (SOURCES.parent / "dashboard.c").read_text())
+    return re.findall(r'#embed "\.\./\.\./Dashboard/(.*)"', (SOURCES.parent / "Admin/Dashboard/dashboard.c").read_text())
 
 
 def source_page() -> bytes:

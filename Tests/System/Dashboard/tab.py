@@ -9,7 +9,7 @@ from typing import Self
 from cluster import ROOT, wait
 from selenium.webdriver import Chrome, Keys
 
-sys.path.append(str(ROOT / "Tests" / "Browser"))
+sys.path.append(str(ROOT / "Tests" / "System" / "Browser"))
 
 import axe
 from page import Page, start_browser

@@ -55,7 +55,7 @@ def check_plain(program: str, folder: str, count: int) -> str:
 
 def check_preloaded(program: str, folder: str) -> str:
     """Only a program with a static Swift runtime, as in the package, can lose its arguments."""
-    source, library = pathlib.Path(__file__).parents[1] / "Faults/surroundings.c", f"{folder}/faults.so"
+    source, library = pathlib.Path(__file__).parents[2] / "Fixtures/Faults/surroundings.c", f"{folder}/faults.so"
     subprocess.run(["clang", "-shared", "-fPIC", "-o", library, source], check=True)
     pathlib.Path(f"{folder}/setenv").touch()
     old = Single(program, folder, ["env", f"LD_PRELOAD={library}", f"FAULTS={folder}", "HOKMD_PLAYERS=127.0.0.1:0"])

@@ -18,7 +18,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
-SHIPPED = Path(__file__).resolve().parents[2] / "packaging" / "monitoring"
+SHIPPED = Path(__file__).resolve().parents[3] / "packaging" / "monitoring"
 PATIENCE_SECONDS = 120
 POLICY = """\
 apiVersion: hokmd/v1

@@ -8,7 +8,7 @@ from typing import Any
 
 from nodes import Node, cluster, wait
 
-SCHEMA = Path(__file__).parents[2] / "config/policy.schema.json"
+SCHEMA = Path(__file__).parents[3] / "config/policy.schema.json"
 PROVISIONER = """#!/bin/sh
 cd FOLDER
 case $2 in

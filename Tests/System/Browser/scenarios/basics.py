@@ -5,7 +5,7 @@ import re
 from page import DESKTOP, HERE, PHONE, Page, expect
 from sources import CLIENT
 
-SOURCES = HERE.parents[1] / "Sources"
+SOURCES = HERE.parents[2] / "Sources"
 TYPES = {
     ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml",
     ".webmanifest": "application/manifest+json", ".png": "image/png", ".jpg": "image/jpeg",

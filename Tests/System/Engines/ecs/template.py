@@ -6,7 +6,7 @@ from typing import Any
 
 from cfnlint.decode import cfn_yaml
 
-PATH = Path(__file__).parents[3] / "packaging/ecs/hokmd.yaml"
+PATH = Path(__file__).parents[4] / "packaging/ecs/hokmd.yaml"
 REGION = "eu-central-1"
 STACK = "hokm"
 

@@ -13,7 +13,7 @@ from typing import Any
 
 import yaml
 
-ROOT = Path(__file__).resolve().parents[3]
+ROOT = Path(__file__).resolve().parents[4]
 CHART = ROOT / "packaging/helm"
 KUSTOMIZE = ROOT / "packaging/kubernetes"
 BINARY = os.environ.get("BINARY", str(ROOT / ".build/debug/hokmd"))

@@ -1,4 +1,4 @@
-/// A computer player. It gets the same `TableView` as a human player on its seat, and nothing else.
+/// A computer player. It gets the same ``TableView`` as a human on its seat, and nothing else.
 ///
 /// Its move depends only on the view and the random generator: it reads no clock and remembers
 /// nothing between moves. `easy` and `normal` take a few microseconds. `strong` takes milliseconds
@@ -12,8 +12,11 @@ public struct Bot: Sendable {
 
     /// Chooses a move.
     ///
-    /// - Parameter isCancelled: a strong bot calls it a few hundred times during a move. When it
-    ///   returns `true`, the bot stops and returns the best move so far, which is legal.
+    /// - Parameters:
+    ///   - view: the table as the bot's seat sees it.
+    ///   - generator: the only source of randomness, so that a seed repeats the move.
+    ///   - isCancelled: a strong bot calls it a few hundred times during a move. When it returns
+    ///     `true`, the bot stops and returns the best move so far, which is legal.
     /// - Returns: a legal move, or `nil` if it is not the turn of the view's seat.
     public func choose(
         _ view: TableView, using generator: inout some RandomNumberGenerator,
@@ -26,7 +29,8 @@ public struct Bot: Sendable {
         switch (turn.kind, strength) {
         case (.discard, _), (.draw, _): return nil
         case (.trump, .easy):
-            return RandomPlay.trump(from: view.cards, using: &generator).map { .trump($0) }
+            // The suit of a random card, so that the bot chooses longer suits more often.
+            return view.cards.random(using: &generator).map { .trump($0.suit) }
         case (.trump, .normal), (.trump, .strong):
             return .trump(TrumpChoice.suit(from: view.cards))
         case (.play, _) where view.house.rules.players < 4 || view.trump == nil:
@@ -47,7 +51,7 @@ public struct Bot: Sendable {
         let situation = HouseSituation(view, of: seat)
         let card =
             switch strength {
-            case .easy: RandomPlay.card(from: situation.legalPlays, using: &generator)
+            case .easy: situation.legalPlays.random(using: &generator)
             case .normal: situation.usualCard
             case .strong:
                 HouseSearch(situation: situation, counts: view.counts).card(
@@ -64,7 +68,7 @@ public struct Bot: Sendable {
         let legal = situation.legalPlays
         guard legal.count > 1 else { return legal.lowest.map { .play($0) } }
         switch strength {
-        case .easy: return RandomPlay.card(from: legal, using: &generator).map { .play($0) }
+        case .easy: return legal.random(using: &generator).map { .play($0) }
         case .normal: return .play(RuleOfThumb.card(in: situation))
         case .strong:
             let search = MonteCarlo()
@@ -72,5 +76,22 @@ public struct Bot: Sendable {
                 search.card(
                     in: situation, after: plays, using: &generator, isCancelled: isCancelled))
         }
+    }
+}
+
+/// How well a bot plays.
+public enum BotStrength: String, CaseIterable, Sendable {
+    /// A random legal card.
+    case easy
+    /// The rules of thumb of an experienced player.
+    case normal
+    /// Plays out each card in random deals that fit the cards seen so far.
+    case strong
+}
+
+/// The names of the bots: one for each seat, from Persian tales.
+enum BotNames {
+    static func name(of seat: Seat) -> String {
+        ["Rostam", "Shirin", "Farhad", "Tahmineh"][seat.index]
     }
 }

@@ -62,3 +62,76 @@ struct MonteCarlo {
         return kept
     }
 }
+
+/// Draws worlds that agree with the choice of trump: the hakem named it from five cards, so another
+/// suit was probably not better in those.
+struct TrumpInference {
+    private let hakem: Seat
+    private let trump: Suit
+    /// The cards that the hakem has played. The rest of the thirteen is in the world.
+    private let played: CardSet
+    private let applies: Bool
+
+    /// How many worlds are drawn at most until one agrees. A hand that rarely leads to this trump
+    /// is thus rarely used.
+    private static let triesMax = 6
+
+    init(_ situation: Situation) {
+        hakem = situation.hakem
+        trump = situation.trump
+        played = situation.playedByHakem
+        applies = situation.turn != hakem
+    }
+
+    func sample(
+        from worlds: WorldSampler, using generator: inout some RandomNumberGenerator
+    ) -> Situation {
+        var world = worlds.sample(using: &generator)
+        guard applies else { return world }
+        for _ in 1..<Self.triesMax {
+            var cards = world.held[hakem.index].union(played)
+            let packet = WorldSampler.draw(5, from: &cards, using: &generator)
+            if TrumpChoice.suit(from: packet) == trump { break }
+            world = worlds.sample(using: &generator)
+        }
+        return world
+    }
+}
+
+/// Estimates from the earlier plays how likely a world is. A world in which the other players
+/// played as `RuleOfThumb` would have is more likely than one in which they did not.
+struct PlayInference {
+    private let plays: Plays
+    private let seat: Seat
+
+    /// The likelihood of a card that `RuleOfThumb` would not have played, relative to one that it
+    /// would. Above 0, since humans do not always play by these rules.
+    static let deviationLikelihood = 0.35
+
+    init(_ plays: Plays, seenBy seat: Seat) {
+        self.plays = plays
+        self.seat = seat
+    }
+
+    /// Whether there is any play to learn from.
+    var isUseful: Bool { plays.count > 0 }
+
+    /// The likelihood of the earlier plays in this world, up to a constant factor.
+    func likelihood(of world: Situation) -> Double {
+        var past = Situation(trump: world.trump, hakem: world.hakem)
+        past.held = world.held
+        for ply in 0..<plays.count {
+            let played = plays[ply]
+            past.held[played.seat.index].insert(played.card)
+        }
+        var likelihood = 1.0
+        for ply in 0..<plays.count {
+            let played = plays[ply]
+            if played.seat != seat, RuleOfThumb.card(in: past) != played.card {
+                likelihood *= Self.deviationLikelihood
+            }
+            past.play(played.card)
+        }
+        return likelihood
+    }
+}

@@ -1,11 +1,15 @@
-/// A set of cards in one word: card n is bit n (`Card.rawValue`).
+/// A set of cards in one word: card n is bit n (``Card/rawValue``).
 public struct CardSet: Hashable, Sendable {
+    /// One bit for each card; the high 12 bits are 0.
     public private(set) var bits: UInt64
 
     private static let allBits: UInt64 = (1 << 52) - 1
 
+    /// The empty set.
     public init() { bits = 0 }
 
+    /// The set of the cards whose bits are set.
+    ///
     /// - Parameter bits: only the low 52 may be set.
     public init(bits: UInt64) {
         precondition(bits & ~Self.allBits == 0, "a card set has 52 bits")
@@ -16,6 +20,7 @@ public struct CardSet: Hashable, Sendable {
         bits = cards.reduce(0) { $0 | 1 << UInt64($1.rawValue) }
     }
 
+    /// All 52 cards.
     public static let full = CardSet(bits: allBits)
 
     public var isEmpty: Bool { bits == 0 }

@@ -1,4 +1,4 @@
-/// A suit. The order is that of the card numbers (`Card.rawValue`).
+/// A suit. The order is that of the card numbers (``Card/rawValue``).
 public enum Suit: UInt8, CaseIterable, Sendable {
     case spades, hearts, diamonds, clubs
 }
@@ -14,6 +14,7 @@ extension Suit {
         }
     }
 
+    /// Reads a suit from its ``letter``, which must be in upper case.
     public init?(letter: UInt8) {
         switch letter {
         case UInt8(ascii: "S"): self = .spades

@@ -8,8 +8,10 @@ internal import CSodium
 public struct Commitment: Hashable, Sendable {
     public static let byteCount = 32
 
+    /// The hash, which the `deal` event carries in hexadecimal.
     public let bytes: [UInt8]
 
+    /// Hashes the seed of hand number `hand`, which is 1 or more.
     public init(seed: Seed, room: RoomCode, hand: Int) {
         Sodium.ready
         var message = Array("hokmd.deal.v1".utf8)

@@ -10,9 +10,13 @@ public struct DealVerification: Equatable, Sendable {
         case commitment
     }
 
+    /// Checks a revealed seed against its commitment, and repeats the shuffle.
+    ///
     /// - Parameters:
     ///   - commitment: the 32 bytes of the `deal` event.
     ///   - seed: the seed of the `hand` event's `reveal`.
+    ///   - room: the code of the room in which the hand was played.
+    ///   - hand: the number of the hand, from 1.
     public init(
         commitment: [UInt8], seed: Seed, room: RoomCode, hand: Int
     ) throws(Mismatch) {

@@ -7,6 +7,8 @@ public struct Seed: Hashable, Sendable {
 
     public let bytes: [UInt8]
 
+    /// Restores a seed that was stored or revealed.
+    ///
     /// - Returns: `nil` unless there are exactly 32 bytes.
     public init?(bytes: [UInt8]) {
         guard bytes.count == Self.byteCount else { return nil }
@@ -39,5 +41,13 @@ public struct Seed: Hashable, Sendable {
 }
 
 extension Seed: CustomStringConvertible {
+    /// A fixed text, so that a log never contains the bytes.
     public var description: String { "Seed(secret)" }
+}
+
+/// Initialises libsodium. Read `ready` before the first call of any of its functions.
+enum Sodium {
+    static let ready: Void = {
+        precondition(sodium_init() >= 0, "libsodium found no source of random numbers")
+    }()
 }

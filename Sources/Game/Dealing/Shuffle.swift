@@ -9,7 +9,8 @@ public enum Shuffle {
     /// from 51 down to 1, a byte b below the largest multiple of i + 1 that fits in 256 gives j = b
     /// mod (i + 1). Other bytes are skipped, so that every j is equally likely.
     ///
-    /// - Parameter isRedeal: gives the second shuffle of the same stream of bytes.
+    /// Cards that `variant` does not use are left out. `isRedeal` gives the second shuffle of the
+    /// same stream of bytes.
     public static func deck(from seed: Seed, variant: Variant = .standard, isRedeal: Bool = false)
         -> [Card]
     {

@@ -1,4 +1,5 @@
 extension Hand {
+    /// Whether the hakem asked for a new deal in this hand.
     public var wasRedealt: Bool { houseMoves.first == .redeal }
 
     var mayRedeal: Bool {
@@ -73,9 +74,8 @@ extension Hand {
         return deal.exchange?.burned[seat.index].contains(card) ?? false
     }
 
-    /// Repeats the moves before the first card on a hand that was just dealt.
-    ///
-    /// - Parameter trump: the suit that the hakem named, if any.
+    /// Repeats the moves before the first card on a hand that was just dealt. `trump` is the suit
+    /// that the hakem named, if any.
     public mutating func restore(trump: Suit?, houseMoves: [HouseMove]) throws(RuleViolation) {
         let calls = houseMoves.prefix { $0.turnKind == .trump }
         for move in calls { _ = try apply(move, by: turn) }

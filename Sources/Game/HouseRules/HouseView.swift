@@ -1,7 +1,9 @@
 /// What a viewer sees of the house rules in the current hand.
 public struct HouseView: Sendable {
     public var rules: HouseRules
+    /// The hakem's call, or `nil` if the hakem has made none.
     public var noTrump: NoTrumpCall?
+    /// Whether the hakem asked for a new deal in this hand.
     public var wasRedealt = false
     /// Whether the viewer may ask for a new deal now.
     public var mayRedeal = false

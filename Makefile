@@ -34,7 +34,7 @@ SIMULATE_SECONDS ?= 90
 export SEED ?= 1
 
 .PHONY: run debug simulate simulate-clusters profile fuzz bench mutations release deb image check-package \
-	lint format clean dependencies package-dependencies test-dependencies image-dependencies \
+	lint check-api format clean dependencies package-dependencies test-dependencies image-dependencies \
 	engines-dependencies bench-dependencies ci-dependencies bench-peers bench-moves budgets
 
 run: debug
@@ -151,6 +151,14 @@ check-package: package-dependencies deb
 lint: test-dependencies
 	swift format lint --strict --parallel --recursive $(SOURCES)
 	Tools/lint/scripts
+
+# Fails if the libraries' API has a breaking change since the release. For a new release, change the name and
+# run: make check-api FLAGS='--record Game PlayerProtocol'
+API_BASELINE := Tests/Fixtures/API/0.2.0
+CHECK_API = Tools/lint/api $(API_BASELINE) .build/debug/Modules
+check-api: dependencies
+	@swift build --target PlayerProtocol
+	$(CHECK_API) $(FLAGS)
 
 format: dependencies
 	swift format format --in-place --parallel --recursive $(SOURCES)

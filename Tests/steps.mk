@@ -114,9 +114,13 @@ optimised: deb
 # For so few inputs, optimising the fuzzers takes much longer than it saves.
 fuzz/fixed-inputs: FORCE
 	$(STEP) --idle $(MAKE) fuzz FUZZ_CONFIGURATION=debug FUZZ_SANITIZER=none RUNS=20000
+lint/api: FORCE
+	$(STEP) $(CHECK_API)
+lint/faults: FORCE
+	$(STEP) --idle Tests/System/Lint/run
 
 ci-debug:
-	@$(MAKE) $(AT_ONCE) --jobs=1 $(CONFORMANCE) example fuzz/fixed-inputs
+	@$(MAKE) $(AT_ONCE) --jobs=1 lint/api lint/faults $(CONFORMANCE) example fuzz/fixed-inputs
 
 # Fixed seeds and counts, so that the result depends neither on the commit's name nor on the machine's speed.
 ci-optimised:

@@ -2,8 +2,7 @@ public import Core
 
 extension View {
     private static let format: UInt8 = 1
-    /// Adds `isRegional` to each server. Only regional views have this format: version 0.1.0 would
-    /// compute other owners from them, so it must reject them.
+    /// Adds `isRegional` to each server. Only regional views have this format.
     private static let regionalFormat: UInt8 = 2
     /// The most entries to reserve memory for. A larger count may be invalid input, so arrays then
     /// grow only as entries are read.

@@ -2,7 +2,7 @@ public import Core
 
 /// The numbered list of the servers that may own rooms, agreed between the nodes of a cluster.
 ///
-/// `ViewRules` has what must be true of a view and of its successor.
+/// `ViewRules` has what must be true of a view and of the next one.
 ///
 /// `Rendezvous` computes the owner and the successor of each room from the view alone.
 public struct View: Equatable, Sendable {
@@ -72,7 +72,7 @@ public struct View: Equatable, Sendable {
         servers.first { $0.id == id }
     }
 
-    /// Whether placement follows regions. Version 0.1.0 can't read such a view.
+    /// Whether placement follows regions.
     public var isRegional: Bool { servers.contains(where: \.isRegional) }
 
     /// The ids of all servers and voters.

@@ -10,14 +10,14 @@ extension ViewMachine {
 
     /// Replaces the current view by `newer` without checking number or lineage.
     mutating func adopt(_ newer: View, now: Instant) {
-        // Only the view that removes this node from the voters needs a handover: the voters that
+        // Only the view that removes this node from the voters must be confirmed: the voters that
         // decide a later view have that one on disk. Before the first view, all founders are
         // voters.
         let wasVoter = isVoter || view == nil && configuration.founders > 0
         if view == nil { evidence.recordFounding(now: now) }
         search.end()
         view = newer
-        handover = Handover(isPending: wasVoter && !isVoter)
+        confirmations = ViewConfirmations(areAwaited: wasVoter && !isVoter)
         voter = Voter(number: newer.number + 1)
         proposer = nil
         recovery.consent = nil
@@ -63,7 +63,7 @@ extension ViewMachine {
 
     /// Founds the cluster again if it can't ever choose a view without the ended servers, and no
     /// other member is present. This applies to a cluster of this node and launched servers only:
-    /// versions up to 0.1.0 let launched servers vote like any other node.
+    /// in a view that release 0.1.0 stored, launched servers can be the majority of the voters.
     ///
     /// The new view gets a lineage of its own. If another node still has a later view of the old
     /// cluster, the two clusters stay separate, and no room runs in both.
@@ -99,22 +99,22 @@ extension ViewMachine {
 
     /// While this node is draining, sends the view that removed its vote to the voters of that
     /// view, until a quorum has it on disk.
-    mutating func handOver(now: Instant) {
-        handover.deadline = .never
-        guard handover.isPending, let view else { return }
-        let unconfirmed = view.voters.members.map(\.node).filter { !handover.hasConfirmed($0) }
-        guard !view.voters.isQuorum({ handover.hasConfirmed($0.node) }) else {
-            handover.isPending = false
+    mutating func passOnLastView(now: Instant) {
+        confirmations.deadline = .never
+        guard confirmations.areAwaited, let view else { return }
+        let unconfirmed = view.voters.members.map(\.node).filter { !confirmations.hasConfirmed($0) }
+        guard !view.voters.isQuorum({ confirmations.hasConfirmed($0.node) }) else {
+            confirmations.areAwaited = false
             return
         }
         guard evidence.member(configuration.id)?.metadata.state == .draining else { return }
         requestConfirmation(unconfirmed, now: now)
-        handover.deadline = handover.nextRequest
+        confirmations.deadline = confirmations.nextRequest
     }
 
     /// Sends the current view to these nodes. Each of them replies once it has the view on disk.
     mutating func requestConfirmation(_ ids: [NodeID], now: Instant) {
-        guard let view, handover.startRequest(timing: timing, now: now) else { return }
+        guard let view, confirmations.startRequest(timing: timing, now: now) else { return }
         for id in ids where id != configuration.id { send(.chosen(view), to: id) }
     }
 }

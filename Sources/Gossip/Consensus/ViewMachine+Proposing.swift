@@ -56,7 +56,7 @@ extension ViewMachine {
             return
         }
         guard let proposed = confirmedPart(planned, now: now) else {
-            schedule.deadline = handover.nextRequest
+            schedule.deadline = confirmations.nextRequest
             return
         }
         let round = schedule.nextRound(after: voter.promised)
@@ -85,7 +85,7 @@ extension ViewMachine {
         guard let view else { return nil }
         let newcomer = plan.voters.members.first { !view.voters.contains($0) }
         guard let newcomer, newcomer.node != configuration.id else { return nil }
-        return handover.hasConfirmedRecently(newcomer.node, within: timing.silence, now: now)
+        return confirmations.hasConfirmedRecently(newcomer.node, within: timing.silence, now: now)
             ? nil : newcomer.node
     }
 

@@ -54,7 +54,7 @@ public struct ViewMachine: Sendable {
 
     // Voting
     var voter: Voter
-    var handover = Handover(isPending: false)
+    var confirmations = ViewConfirmations(areAwaited: false)
     /// Whether this node may become or remain a voter.
     var isOffering = true
     public internal(set) var seesMajority = false
@@ -81,7 +81,7 @@ public struct ViewMachine: Sendable {
             own: configuration.id, timing: configuration.timing,
             founders: stored.view == nil ? configuration.founders : 0, now: now)
         // The stored view may be the one that removed this node from the voters.
-        handover.isPending = view != nil && !isVoter
+        confirmations.areAwaited = view != nil && !isVoter
         isOffering = !configuration.isLaunched || isVoter
     }
 
@@ -95,7 +95,7 @@ public struct ViewMachine: Sendable {
     /// Whether the next view may need this node. It does if the node is a voter, or if a view that
     /// removed its vote may not be known to enough of the other voters. The node should not leave
     /// before this is false.
-    public var isNeeded: Bool { isVoter || handover.isPending }
+    public var isNeeded: Bool { isVoter || confirmations.areAwaited }
 
     /// While the last nodes with a state directory are stopping: whether votes may still move to
     /// them, and need this node for that. Otherwise nil.
@@ -111,7 +111,7 @@ public struct ViewMachine: Sendable {
             return isLast && seesMajority ? true : nil
         }
         guard seesMajority else { return false }
-        guard isVoter || desired.contains(voterID) else { return handover.isPending }
+        guard isVoter || desired.contains(voterID) else { return confirmations.areAwaited }
         return !view.voters.isQuorum(stop.isDurable)
             || selection.step(after: view, of: present) != nil
     }
@@ -201,7 +201,7 @@ public struct ViewMachine: Sendable {
         writes.startClock(now: now)
         nextDeadline = min(
             plan.deadline, schedule.deadline, proposer?.resendDeadline ?? .never,
-            viewGossip.deadline, handover.deadline,
+            viewGossip.deadline, confirmations.deadline,
             writes.installDeadline, search.deadline, recovery.deadline)
         return effects
     }
@@ -215,7 +215,7 @@ public struct ViewMachine: Sendable {
         if now >= plan.deadline { plan.isStale = true }
         if plan.isStale { makePlan(now: now, using: &generator) }
         propose(now: now, using: &generator)
-        handOver(now: now)
+        passOnLastView(now: now)
         if let proposer, now >= proposer.resendDeadline {
             self.proposer?.repeats += 1
             let missing = electors.filter { !proposer.answered.contains($0) }
@@ -249,7 +249,9 @@ public struct ViewMachine: Sendable {
                 resendRequest(source)
             }
             if other > number { send(.have(writes.storedNumber), to: source) }
-            if view != nil, other >= number { handover.recordConfirmation(by: source, now: now) }
+            if view != nil, other >= number {
+                confirmations.recordConfirmation(by: source, now: now)
+            }
         case .chosen(let newer):
             guard isFounded, newer.lineage == message.lineage else { return }
             learn(newer, now: now)
@@ -257,7 +259,7 @@ public struct ViewMachine: Sendable {
             if writes.storedNumber >= newer.number, !isVotingDisabled {
                 send(.have(writes.storedNumber), to: source)
             }
-        default:
+        case .prepare, .promise, .accept, .accepted, .outbid, .disagree, .recover, .recoveryAnswer:
             guard message.lineage == lineage else { return }
             deliver(message.body, from: source, now: now, using: &generator)
         }
@@ -316,5 +318,21 @@ public struct ViewMachine: Sendable {
         proposer = nil
         if !isVotingDisabled { effects.append(.votingDisabled) }
         for entry in writes.fail() { write(then: entry.action) }
+    }
+}
+
+/// Decides when a node sends its view number to other nodes, which reply if they have a newer view.
+struct ViewGossip: Sendable {
+    /// When the number is sent to a random member next.
+    var deadline = Instant.never
+    private var lastRequest: (number: UInt64, at: Instant) = (0, .origin)
+
+    /// Allows one request per `interval` for each view number.
+    mutating func mayRequest(_ number: UInt64, interval: Duration, now: Instant) -> Bool {
+        guard number > lastRequest.number || now >= lastRequest.at.advanced(by: interval) else {
+            return false
+        }
+        lastRequest = (number, now)
+        return true
     }
 }

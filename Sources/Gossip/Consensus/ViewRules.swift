@@ -3,7 +3,7 @@ internal import Core
 /// What must be true of a view, and of the view that follows it.
 ///
 /// A node decodes only views that are well-formed (`isWellFormed`). A voter agrees only to a valid
-/// successor (`mayFollow`) whose removals its own evidence supports (`voterAgrees`).
+/// next view (`mayFollow`) whose removals its own evidence supports (`voterAgrees`).
 ///
 /// A quorum of the voters of view n chooses view n + 1, by single-decree Paxos (`ViewMachine`). So a
 /// cluster has at most one view for each number, and a view never changes. The view number of a
@@ -32,16 +32,16 @@ enum ViewRules {
             && voters.indices.dropFirst().allSatisfy { voters[$0 - 1].node < voters[$0].node }
     }
 
-    // MARK: A view and its successor
+    // MARK: A view and the next one
 
-    /// The successor has the next number and belongs to the same cluster.
+    /// The next view has the next number and belongs to the same cluster.
     static func mayFollow(_ next: View, after view: View) -> Bool {
         next.number == view.number + 1 && next.lineage == view.lineage
             && mayFollow(next.voters, after: view.voters)
             && !view.servers.contains { returnsToWarming($0, in: next) }
     }
 
-    /// Each quorum of a view has a voter in common with each quorum of its successor, so two groups
+    /// Each quorum of a view has a voter in common with each quorum of the next one, so two groups
     /// of nodes can't choose different views.
     static func mayFollow(_ next: Voters, after voters: Voters) -> Bool {
         voters.quorumsIntersect(next)

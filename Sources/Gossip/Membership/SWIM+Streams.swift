@@ -71,7 +71,11 @@ extension SWIM {
             applySuspect(node.id, incarnation, by: accuser, from: source.id)
         case .failed(node.id, let incarnation, let accuser):
             applyFailed(node.id, incarnation, by: accuser)
-        default:
+        case .table, .keyAnswer, .suspect, .failed:
+            break  // The message belongs to another request, or is about another member.
+        case .ping, .ack, .pingRequest, .relayedAck, .nack, .record, .left, .challenge, .proof,
+            .leave, .leaveAck, .announcement, .message, .digest, .entries, .pull,
+            .tableExchangeNeeded, .keyOrder, .nameInUse:
             break
         }
     }
@@ -164,7 +168,9 @@ extension SWIM {
             return nil
         case .keyOrder(let token, let order):
             return .keyAnswer(token: token, keyManager.carryOut(order, node: &node))
-        default:
+        case .ping, .ack, .pingRequest, .relayedAck, .nack, .suspect, .failed, .left, .challenge,
+            .proof, .leave, .leaveAck, .announcement, .digest, .entries, .pull,
+            .tableExchangeNeeded, .keys, .keyAnswer, .nameInUse:
             return nil
         }
     }

@@ -320,3 +320,56 @@ public struct SWIM: Sendable {
         }
     }
 }
+
+/// The settings that `SWIM` gets at its start.
+public struct SWIMConfiguration: Sendable {
+    /// Unique in the cluster, at most `GossipLimits.nameBytesMax` bytes.
+    public var name: String
+    /// The cluster's name. Packets of other clusters are rejected even if they use the same key.
+    public var cluster: String
+    /// The address at which other nodes reach this one.
+    public var address: Address
+    /// This instance of the node: the wall-clock time of its start in microseconds.
+    public var instance: UInt64
+    public var metadata: Metadata
+    public var keyring: Keyring
+    public var timing = Timing()
+
+    public init(
+        name: String, cluster: String, address: Address, instance: UInt64,
+        metadata: Metadata = Metadata(), keyring: Keyring
+    ) {
+        precondition(name.utf8.count <= GossipLimits.nameBytesMax, "a name has at most 63 bytes")
+        self.name = name
+        self.cluster = cluster
+        self.address = address
+        self.instance = instance
+        self.metadata = metadata
+        self.keyring = keyring
+    }
+}
+
+/// What the simulator and the fuzzer check after each step. These methods change nothing. They are
+/// `mutating` so that the compiler does not copy the machine.
+extension SWIM {
+    package mutating func hasToSend() -> Bool { !node.outgoing.packets.isEmpty }
+
+    package mutating func hasOverflowed() -> Bool {
+        node.counters.outboxOverflows + node.counters.eventOverflows > 0
+    }
+
+    /// The name of a store that exceeds its limit, or nil if none does.
+    package mutating func overfullStore() -> String? {
+        if node.table.entries.count > GossipLimits.membersMax { return "members" }
+        if node.peers.count > GossipLimits.membersMax { return "peers" }
+        if node.outgoing.packets.count > GossipLimits.outboxMax { return "outbox" }
+        if node.events.count > GossipLimits.eventsMax { return "events" }
+        if node.outgoing.pings.count > GossipLimits.outstandingMax { return "outstanding" }
+        if detector.probes.count > GossipLimits.probesMax { return "probes" }
+        if relays.count > GossipLimits.relaysMax { return "relays" }
+        if node.outgoing.requests.count > GossipLimits.requestsMax { return "requests" }
+        if node.news.items.count > GossipLimits.newsMax { return "news" }
+        if node.announcements.count > GossipLimits.announcementsQueuedMax { return "announcements" }
+        return nil
+    }
+}

@@ -343,3 +343,8 @@ extension GossipStart {
         return ClusterSnapshot(cluster: configuration.cluster, own: own, members: [own])
     }
 }
+
+/// The service was closed before it could answer.
+public struct GossipClosed: Error {
+    public init() {}
+}

@@ -1,7 +1,6 @@
 /// The region and the zone of a node.
 ///
-/// Gossip and views carry both as one label in their field `zone`. Nodes of version 0.1.0 pass that
-/// field on unchanged, but would drop a new one.
+/// Gossip and views carry both as one label in their field `zone`.
 public struct NodeLocation: Equatable, Sendable {
     /// The region that holds the copies of a server's rooms.
     public enum Copies: String, Sendable, CaseIterable {

@@ -61,7 +61,7 @@ enum PacketFuzz {
                 machine.advance(to: now)
             }
         }
-        precondition(machine.gauges.exceeded == nil, "a store exceeds its limit")
+        precondition(machine.overfullStore() == nil, "a store exceeds its limit")
         precondition(machine.own.incarnation.counter < .max, "the incarnation reached its maximum")
     }
 }

@@ -31,7 +31,7 @@ package final class SimulatedNode {
     package internal(set) var address: Address
     /// Counts the node's starts. Events for an earlier start are dropped.
     package internal(set) var startNumber = 0
-    package internal(set) var state = State.down(isHostUp: true)
+    package internal(set) var state = State.down(isMachineUp: true)
     package internal(set) var lifecycle = Lifecycle.staying
     /// Whether the node ended for good at a moment when the cluster must not depend on it.
     package internal(set) var isAbandoned = false

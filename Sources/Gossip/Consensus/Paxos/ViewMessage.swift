@@ -32,7 +32,7 @@ public struct ViewMessage: Equatable, Sendable {
         /// The voter does not agree to the proposed view.
         case disagree(number: UInt64, Ballot)
         /// Requests a survivor's consent to continue after the view of this number, under a new
-        /// lineage and without the absent nodes. Version 0.1.0 ignores it.
+        /// lineage and without the absent nodes.
         case recover(lineage: UInt64, after: UInt64, absent: [NodeID])
         case recoveryAnswer(lineage: UInt64, agrees: Bool)
     }

@@ -8,7 +8,10 @@ struct ViewPlan {
     /// The view that should follow `view`, or nil if nothing needs to change.
     func next(after view: View) -> View? {
         let present = evidence.present
-        let servers = markRegional(servers(after: view, of: present), after: view, of: present)
+        var servers = servers(after: view, of: present)
+        for index in servers.indices {
+            servers[index].isRegional = !servers[index].location.region.isEmpty
+        }
         let step = VoterSelection(evidence: evidence, now: now).step(after: view, of: present)
         guard servers != view.servers || step != nil else { return nil }
         return View(
@@ -80,27 +83,6 @@ struct ViewPlan {
 
     private func isSpare(_ server: View.Server) -> Bool {
         server.state == .warming || evidence.member(server.id)?.metadata.isOnStandby ?? false
-    }
-
-    /// Switches the rules for regions on once all nodes support them, and off when a node appears
-    /// that does not.
-    private func markRegional(
-        _ servers: [View.Server], after view: View, of present: [Member]
-    ) -> [View.Server] {
-        var marked = servers
-        for index in marked.indices {
-            marked[index].isRegional = !marked[index].location.region.isEmpty
-        }
-        guard marked.contains(where: \.isRegional) else { return marked }
-        let isSupported =
-            present.allSatisfy {
-                $0.metadata.supportsRegions || !evidence.mayTakePart($0, in: view)
-            }
-            && view.nodes.allSatisfy {
-                evidence.member($0)?.metadata.supportsRegions ?? view.isRegional
-            }
-        if !isSupported { for index in marked.indices { marked[index].isRegional = false } }
-        return marked
     }
 
     private func newServer(_ member: Member, state: View.Server.State) -> View.Server? {

@@ -121,9 +121,9 @@ struct VoterSelection {
     private func isReached(_ member: Member, among present: [Member]) -> Bool {
         guard !member.metadata.isUnlinkedServer else { return false }
         guard member.address.isLoopback else { return true }
-        let hosts = present.lazy.map(\.address).filter { !$0.isLoopback }
-        guard let first = hosts.first else { return true }
-        return hosts.allSatisfy { $0.high == first.high && $0.low == first.low }
+        let addresses = present.lazy.map(\.address).filter { !$0.isLoopback }
+        guard let first = addresses.first else { return true }
+        return addresses.allSatisfy { $0.high == first.high && $0.low == first.low }
     }
 
     func isGone(_ voter: VoterID) -> Bool {

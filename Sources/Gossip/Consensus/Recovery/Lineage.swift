@@ -1,3 +1,5 @@
+internal import Core
+
 /// Relates the lineage of a recovered cluster to the one before (docs/decisions/recovery.md).
 ///
 /// A recovery adds a small random step to the lineage. So a node can tell from two numbers which of
@@ -18,5 +20,14 @@ public enum Lineage {
     /// Whether a recovery has replaced the cluster of `former` by that of `lineage`.
     public static func supersedes(_ lineage: UInt64, _ former: UInt64) -> Bool {
         former >= GossipLimits.lineageMin && lineage > former && lineage - former <= distanceMax
+    }
+}
+
+extension View {
+    /// Whether a server of this view is across a recovery from it. The survivors install the
+    /// recovered view one after the other, and stay one cluster meanwhile.
+    func listsSurvivor(_ id: NodeID, instance: UInt64, lineage other: UInt64) -> Bool {
+        (Lineage.supersedes(lineage, other) || Lineage.supersedes(other, lineage))
+            && server(id)?.instance == instance
     }
 }

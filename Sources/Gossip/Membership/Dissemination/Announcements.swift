@@ -1,4 +1,4 @@
-internal import Core
+public import Core
 
 /// Stores recent broadcasts so that this node can pass them on, and their keys so that it handles
 /// each one only once.
@@ -53,4 +53,14 @@ struct Announcements: Sendable {
         }
         return hash
     }
+}
+
+/// A broadcast to all members. Delivery is unordered and best effort, and each member receives it
+/// once.
+public struct Announcement: Equatable, Sendable {
+    public var origin: NodeID
+    public var instance: UInt64
+    /// Counts the announcements of this instance.
+    public var number: UInt32
+    public var bytes: [UInt8]
 }

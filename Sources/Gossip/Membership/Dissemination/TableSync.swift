@@ -1,4 +1,4 @@
-internal import Core
+public import Core
 
 /// Makes the tables of two members equal.
 ///
@@ -177,4 +177,10 @@ struct TableSync: Sendable {
             node.requestTable(from: member.address, target: member.id)
         }
     }
+}
+
+/// The id and incarnation of one member, which two nodes compare to find differences.
+public struct DigestEntry: Equatable, Sendable {
+    public var id: NodeID
+    public var incarnation: Incarnation
 }

@@ -17,7 +17,7 @@ public struct Metadata: Equatable, Sendable {
     /// The stage of a node in joining or leaving the cluster.
     public enum State: UInt8, Sendable, CaseIterable {
         case joining = 0
-        /// The server is on standby. Voters of version 0.1.0 leave its state in the view as it is.
+        /// The server is on standby.
         case warming = 1
         case ready = 2
         case draining = 3
@@ -25,8 +25,8 @@ public struct Metadata: Equatable, Sendable {
 
     public var modes: Modes
     public var state: State
-    /// The number of rooms that the node can host, which is also its weight in placement. 0 if it
-    /// hosts none.
+    /// The number of rooms that the node can run, which is also its weight in placement. 0 if it
+    /// is no server.
     public var capacity: UInt32
     /// The port for links between nodes, at the member's address; 0 if there is none.
     public var linkPort: UInt16
@@ -73,18 +73,11 @@ public struct Metadata: Equatable, Sendable {
     /// Whether the server could take rooms, but asks for none.
     public var isOnStandby: Bool { state == .warming }
 
-    /// Whether a view may add the node as a server or voter. Release 0.1.0 has no link protocol in
-    /// common with this one, and a listed server without links would hold up every new room.
-    var mayEnterView: Bool { state != .draining && version != "0.1.0" }
-
-    /// Whether the node announces its broken links, and leaves servers out of a view for them.
-    var supportsBrokenLinks: Bool { version != "0.1.0" && version != "0.2.0" }
+    /// Whether a view may add the node as a server or voter.
+    var mayEnterView: Bool { state != .draining && canLink }
 
     /// Whether the node is a server that has not been linked to the cluster since its start.
     var isUnlinkedServer: Bool { state == .joining && modes.contains(.server) }
-
-    /// Whether the node can read a view whose placement follows regions.
-    var supportsRegions: Bool { version != "0.1.0" }
 
     public func encode(into writer: inout WireWriter) {
         writer.run { body in
@@ -120,12 +113,21 @@ public struct Metadata: Equatable, Sendable {
         zone = try body.text(maxBytes: GossipLimits.zoneBytesMax)
         version = try body.text(maxBytes: GossipLimits.versionBytesMax)
         disk = try body.fixed()
-        // Older versions do not send the following fields.
-        adminPort = body.remaining >= 2 ? try body.fixed() : 0
-        lineage = body.remaining >= 8 ? try body.fixed() : 0
+        adminPort = try body.fixed()
+        lineage = try body.fixed()
         guard body.remaining > 0 else { return }
         for _ in 0..<(try body.count(max: BrokenLink.announcedMax)) {
             brokenLinks.append(try BrokenLink(from: &body))
         }
     }
+}
+
+/// What the nodes of earlier releases can do. No other code in this target compares releases.
+extension Metadata {
+    /// Release 0.1.0 gossips like this one, but has no link protocol in common with it. It must stay
+    /// out of the view, since a listed server without links would hold up every new room.
+    private var canLink: Bool { version != "0.1.0" }
+
+    /// Whether the node announces its broken links, and leaves servers out of a view for them.
+    var supportsBrokenLinks: Bool { canLink && version != "0.2.0" }
 }

@@ -217,3 +217,26 @@ struct PacketOpener: Sendable {
         return nil
     }
 }
+
+/// The result of opening a sealed packet.
+enum OpenedPacket {
+    case dropped
+    case source(PacketSource)
+    /// The sender's instance is unknown, so it must receive this challenge.
+    case unproven(PacketSource, Message)
+}
+
+/// The sender of a packet, what is proven about it, and how to answer it.
+struct PacketSource {
+    var id: NodeID
+    var instance: UInt64
+    var sequence: UInt64
+    var address: Address
+    /// The key that the packet was sealed with. The answer uses the same key.
+    var keyID: UInt32
+    var byteCount: Int
+    var isStream: Bool
+    /// Whether the sender has proven that this instance is running now. Packets of unproven senders
+    /// must not change the table.
+    var isProven: Bool
+}

@@ -19,7 +19,7 @@ public struct SeedAddress: Sendable, Equatable, CustomStringConvertible {
     /// The address, or nil if the host is a name.
     var numeric: Address? { Address(host: host, port: port) }
 
-    /// The address of this node's own host, as a setting names it. Blocks while a name is looked up.
+    /// The address of this node's own machine, as a setting names it. Blocks during a lookup.
     package func ownAddress() throws(GossipError) -> Address {
         guard let address = resolved().first else { throw .unknownHost(host) }
         return address

@@ -102,7 +102,7 @@ final class KeyService {
     ///
     /// A gateway may have joined after the key that sealed a token was removed. So each member sends
     /// its removed keys to a new member at once, and to the others one by one in case a packet was
-    /// lost. Version 0.1 ignores these messages.
+    /// lost.
     func sendRetiredKeys(to id: NodeID, now: Instant, driver: GossipDriver) {
         let keys = driver.swim.keyring.retiredForOthers(wallClock: GossipDriver.wallSeconds)
         guard !keys.isEmpty, id != driver.swim.own.id else { return }
@@ -123,4 +123,21 @@ final class KeyService {
             sendRetiredKeys(to: entry.member.id, now: now, driver: driver)
         }
     }
+}
+
+/// A change of the cluster's keys that an operator requests. A rotation consists of add, use and
+/// remove. Each step must be complete before the next one starts.
+public enum KeyChange: Sendable {
+    /// Changes nothing. The result lists the keys of each member.
+    case list
+    case add(Key)
+    /// Makes the key the primary, which seals all packets from now on.
+    case use(UInt32)
+    /// Removes the key. Members refuse this if they used the key within the last minute. Seat
+    /// tokens that were sealed with it stay valid.
+    case remove(UInt32)
+    /// Removes the key even if it is in use, and invalidates the seat tokens that were sealed with
+    /// it. If a member's answer still lists the key, the member has not received the revocation
+    /// yet, and the caller must try again.
+    case revoke(UInt32)
 }

@@ -1,3 +1,4 @@
+public import Core
 internal import NIOCore
 internal import Synchronization
 
@@ -21,4 +22,26 @@ public final class ClusterSubscription: Sendable {
     func deliver(_ update: ClusterUpdate) {
         eventLoop.execute { if !self.isOver { self.body(update) } }
     }
+}
+
+/// The changes that one turn of the gossip event loop has made, as subscribers receive them.
+public struct ClusterUpdate: Sendable {
+    public let snapshot: ClusterSnapshot
+    /// In the order in which they happened. Empty in the first update of a subscriber.
+    public let events: [ClusterEvent]
+    /// The keys that this node accepts.
+    public let keyring: Keyring
+}
+
+/// A change in the cluster. Subscribers receive it together with the new snapshot.
+public enum ClusterEvent: Sendable, Equatable {
+    /// A member appeared (`was` nil), or its status, incarnation, address or metadata changed.
+    case member(ClusterMember, was: MemberStatus?)
+    /// A member that left or failed long ago was removed.
+    case forgotten(NodeID)
+    case installed(View)
+    case majority(Bool)
+    case isolated(Bool)
+    /// A broadcast of another node. Each one is delivered once, in no particular order.
+    case announcement([UInt8], from: NodeID)
 }

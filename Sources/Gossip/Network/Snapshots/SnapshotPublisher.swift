@@ -1,3 +1,5 @@
+internal import Synchronization
+
 /// Collects the changes of one burst of input, and delivers them to the subscribers together.
 final class SnapshotPublisher {
     let cell: SnapshotCell
@@ -50,4 +52,19 @@ final class SnapshotPublisher {
             seedFindings: driver.inquiry.findings, isUnreached: driver.inquiry.isUnreached,
             slowDisk: driver.diskWatch?.finding, names: driver.names.byID)
     }
+}
+
+/// Holds the current snapshot for other threads.
+final class SnapshotCell: Sendable {
+    private let content: Mutex<(ClusterSnapshot, GossipCounters)>
+
+    init(_ snapshot: ClusterSnapshot) {
+        content = Mutex((snapshot, GossipCounters()))
+    }
+
+    var snapshot: ClusterSnapshot { content.withLock { $0.0 } }
+    var counters: GossipCounters { content.withLock { $0.1 } }
+
+    func set(_ snapshot: ClusterSnapshot) { content.withLock { $0.0 = snapshot } }
+    func set(_ counters: GossipCounters) { content.withLock { $0.1 = counters } }
 }

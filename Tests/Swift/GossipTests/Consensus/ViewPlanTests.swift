@@ -68,15 +68,13 @@ import Testing
         #expect(serves("s4") && view.voters.members.count == 5)
     }
 
-    @Test func `regions are off while a node of the first release is present`() {
+    @Test func `a view is regional while one of its servers has a region`() {
         announce("s1")
         #expect(!view.isRegional)
         announce("s2", zone: "eu/")
         #expect(view.isRegional)
-        announce("b1", version: "0.1.0")
+        announce("s2", zone: "eu/", status: .left)
         #expect(!view.isRegional)
-        announce("b1", version: "0.1.0", status: .left)
-        #expect(view.isRegional)
     }
 
     @Test(arguments: [["ap/", "eu/", "us/"], ["eu/a", "eu/b", "eu/c"]])

@@ -26,21 +26,6 @@ import Testing
         #expect(try Metadata(from: &reader) == metadata)
     }
 
-    @Test(arguments: [(8, 7801), (10, 0)] as [(Int, UInt16)])
-    func `an older node's metadata has no cluster, a still older one's no admin port`(
-        missing: Int, adminPort: UInt16
-    ) throws {
-        var writer = WireWriter()
-        metadata.encode(into: &writer)
-        var older = WireWriter()
-        older.bytes(writer.bytes.dropFirst().dropLast(missing))
-        var reader = WireReader(older.bytes.span.bytes)
-        var expected = metadata
-        expected.adminPort = adminPort
-        expected.lineage = 0
-        #expect(try Metadata(from: &reader) == expected)
-    }
-
     @Test func `ids are hashes of names and incarnations sort by instance first`() {
         #expect(NodeID(name: "s1") == NodeID(name: "s1"))
         #expect(NodeID(name: "s1") != NodeID(name: "s2"))

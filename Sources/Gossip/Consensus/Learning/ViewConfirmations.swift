@@ -5,10 +5,10 @@ internal import Core
 /// Two cases could leave the cluster without a quorum. A view that only a leaving node knows is
 /// lost with that node. A vote that is given to a dead node is lost too. So a leaving voter and a
 /// new voter are both delayed until the remaining or new voters have confirmed the current view.
-struct Handover: Sendable {
+struct ViewConfirmations: Sendable {
     /// Whether a view removed this node from the voters, and this node can't be sure yet that a
     /// quorum of the new voters has that view.
-    var isPending: Bool
+    var areAwaited: Bool
     /// When this node, while it drains, must send the view again.
     var deadline = Instant.never
     /// No confirmation is requested before this time.
@@ -18,7 +18,7 @@ struct Handover: Sendable {
     /// For each node whose confirmation matters: since when.
     private var neededSince: [NodeID: Instant] = [:]
 
-    init(isPending: Bool) { self.isPending = isPending }
+    init(areAwaited: Bool) { self.areAwaited = areAwaited }
 
     mutating func recordConfirmation(by id: NodeID, now: Instant) { confirmedAt[id] = now }
 

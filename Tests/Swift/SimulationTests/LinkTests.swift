@@ -81,12 +81,12 @@ import Testing
     }
 
     @Test func `a crash is told to the partners at once, a dead machine is noticed in time`() {
-        for isHostUp in [true, false] {
+        for isMachineUp in [true, false] {
             var world = Scenario.cluster(of: 3, seed: 5) { _ in [Counter()] }
             world.run(for: .seconds(1))
-            world.crash(2, isHostUp: isHostUp)
+            world.crash(2, isMachineUp: isMachineUp)
             world.run(for: .milliseconds(100))
-            #expect(counters(world).map(\.closings) == (isHostUp ? [1, 1] : [0, 0]))
+            #expect(counters(world).map(\.closings) == (isMachineUp ? [1, 1] : [0, 0]))
             world.run(for: .seconds(4))
             #expect(counters(world).map(\.closings) == [1, 1])
         }

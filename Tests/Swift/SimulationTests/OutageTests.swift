@@ -43,8 +43,8 @@ import Testing
     ) {
         var (world, launched) = cluster(bug) { $0.addLaunched() }
         world.run(for: .seconds(8))
-        for index in launched { world.abandon(index, isHostUp: false) }
-        world.crash(0, isHostUp: false)
+        for index in launched { world.abandon(index, isMachineUp: false) }
+        world.crash(0, isMachineUp: false)
         world.start(0)
         #expect(recovers(&world) == (bug == .none))
     }

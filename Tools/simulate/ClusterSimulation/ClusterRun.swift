@@ -37,14 +37,13 @@ package struct ClusterRun: FaultRun {
     ///   - interval: time between two faults; nil for the plan's own.
     ///   - scales: whether scalers launch and end servers.
     ///   - hasFriends: whether the tables have level 2 and house rules.
-    ///   - mixesVersions: whether half of the nodes have only version 1 of the link protocol.
     ///   - variesPlacement: whether nodes have random regions, and servers change their roles.
     ///   - hasCipher: whether gossip is encrypted as in the product. Otherwise it only has a
     ///     checksum, which costs a twentieth of the time. The run is the same except for the
     ///     trace's hash.
     package init(
         seed: UInt64, minutes: Double = 1, interval: Duration? = nil, scales: Bool = false,
-        hasFriends: Bool = false, mixesVersions: Bool = false, hasCipher: Bool = false,
+        hasFriends: Bool = false, hasCipher: Bool = false,
         bug: InjectedClusterBug = .none,
         variesPlacement: Bool = false, regions: Regions? = nil, reader: ((String) -> Void)? = nil
     ) {
@@ -52,7 +51,7 @@ package struct ClusterRun: FaultRun {
         let clients = SimulatedPlayers(
             seed: random.next(), tables: random.pick(1...4),
             areFriends: hasFriends || bug.isOfFriends,
-            mixesVersions: mixesVersions || bug == .versionIgnored, bug: bug, reader: reader)
+            bug: bug, reader: reader)
         self.clients = clients
         let cloud =
             scales || bug.isOfScalers
@@ -83,7 +82,7 @@ package struct ClusterRun: FaultRun {
         BugSearch.first(in: seeds) { seed, hasBug in
             ClusterRun(
                 seed: seed, minutes: minutes, scales: bug.isOfScalers, hasFriends: bug.isOfFriends,
-                mixesVersions: bug == .versionIgnored, bug: hasBug ? bug : .none)
+                bug: hasBug ? bug : .none)
         }
     }
 

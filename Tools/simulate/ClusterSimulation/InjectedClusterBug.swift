@@ -40,8 +40,6 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
     case cardsToAll
     /// A field that no client reads contains a card of another player's hand.
     case foreignCardInField
-    /// A node uses its newest protocol version on a link to an older node.
-    case versionIgnored
 
     // Bugs of scalers, which the files in `Scaling` inject.
 

@@ -70,7 +70,7 @@ package struct RegionRun {
         let ids = lost.map { world.nodes[$0].id }
         let rooms = Set(lost.flatMap(clients.safeRooms))
         world.clearStatusChanges()
-        for index in lost { world.crash(index, isHostUp: loss == .process) }
+        for index in lost { world.crash(index, isMachineUp: loss == .process) }
         let start = world.now
         var (waiting, pause) = (rooms, Duration.zero)
         var view: Duration?

@@ -13,7 +13,6 @@ struct ClusterCommand {
     let interval: Duration?
     let scales: Bool
     let hasFriends: Bool
-    let mixesVersions: Bool
     let hasCipher: Bool
     let variesPlacement: Bool
     let bug: InjectedClusterBug
@@ -35,7 +34,7 @@ struct ClusterCommand {
             let reader: ((String) -> Void)? = isTraced ? { print($0) } : nil
             var run = ClusterRun(
                 seed: seed, minutes: minutes, interval: interval, scales: scales,
-                hasFriends: hasFriends, mixesVersions: mixesVersions, hasCipher: hasCipher,
+                hasFriends: hasFriends, hasCipher: hasCipher,
                 bug: bug, variesPlacement: variesPlacement, regions: regions, reader: reader)
             let outcome = run.simulate()
             runs += 1

@@ -32,7 +32,7 @@ struct ScenarioCommand {
 
     private func sizes(of scenario: Scenario) -> [Int] {
         switch scenario {
-        case .kill, .killHost, .killLink, .leave: [20, 50]
+        case .kill, .killMachine, .killLink, .leave: [20, 50]
         case .start, .loss, .pause, .split: [50]
         case .traffic: [10, 50, 100, 200]
         case .regions: [9]
@@ -49,11 +49,11 @@ struct ScenarioCommand {
     private func measure(_ scenario: Scenario, nodes count: Int) {
         let range = first..<first + seeds
         switch scenario {
-        case .kill, .killHost, .killLink:
+        case .kill, .killMachine, .killLink:
             var total = Kill(nodes: 3, trials: 0, seed: first)
             for seed in range {
                 let kill = Kill(
-                    nodes: count, trials: 20, seed: seed, isHostUp: scenario != .killHost,
+                    nodes: count, trials: 20, seed: seed, isMachineUp: scenario != .killMachine,
                     links: scenario == .killLink)
                 total.suspected.add(kill.suspected)
                 total.failed.add(kill.failed)

@@ -50,9 +50,6 @@ struct Simulate: ParsableCommand {
     @Flag(help: "With --cluster: tables of level 2, with hosts, rematches and house rules.")
     var friends = false
 
-    @Flag(help: "With --cluster: each node starts with link protocol 1 or with the newest.")
-    var mixedVersions = false
-
     @Flag(help: "With --cluster: random regions, and servers that become canaries or stand by.")
     var placement = false
 
@@ -79,13 +76,6 @@ struct Simulate: ParsableCommand {
     }
 
     mutating func run() throws {
-        guard !(friends && mixedVersions) else {
-            throw ValidationError("--friends needs protocol 2 on all nodes; omit --mixed-versions")
-        }
-        if placement, mixedVersions {
-            throw ValidationError(
-                "--placement needs the newest protocol: leave out --mixed-versions")
-        }
         if brokenPaths {
             let first = seed ?? UInt64.random(in: 1...(1 << 40))
             let count = seeds ?? (trace ? 1 : 100)
@@ -95,7 +85,7 @@ struct Simulate: ParsableCommand {
             try ClusterCommand(
                 seeds: seeds, first: seed ?? UInt64.random(in: 1...(1 << 40)), seconds: seconds,
                 minutes: minutes, interval: interval > 0 ? .seconds(interval) : nil,
-                scales: scaling, hasFriends: friends, mixesVersions: mixedVersions,
+                scales: scaling, hasFriends: friends,
                 hasCipher: cipher, variesPlacement: placement,
                 bug: chosenBug(or: InjectedClusterBug.none), isTraced: trace, regions: regions
             ).run(findsBugs: findBugs)

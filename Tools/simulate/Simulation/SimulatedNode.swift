@@ -8,8 +8,8 @@ package import Gossip
 package final class SimulatedNode {
     /// Whether the node's process is running.
     package enum State: Equatable, Sendable {
-        /// Not running. `isHostUp` tells whether its machine still answers and refuses connections.
-        case down(isHostUp: Bool)
+        /// Not running. `isMachineUp` tells whether its machine still answers and refuses connections.
+        case down(isMachineUp: Bool)
         case up
         /// Suspended by the operating system. Time passes without the process noticing.
         case paused
@@ -133,7 +133,10 @@ package final class SimulatedNode {
     }
 
     /// Describes a limit that the node's gossip exceeds; nil if there is none.
-    func excess() -> String? { swim.excess() }
+    func excess() -> String? {
+        if let store = swim.overfullStore() { return "\(store) is too full" }
+        return swim.hasOverflowed() ? "a queue has overflowed" : nil
+    }
 
     /// A suspected member whose suspicion does not end within a minute.
     func endlessSuspect() -> NodeID? {

@@ -81,8 +81,8 @@ extension World {
             !network.isBlocked(index, receiver), !network.isBlocked(receiver, index)
         else { return }
         let connected = network.connecting(over: network.distance(index, receiver))
-        if case .down(let isHostUp) = nodes[receiver].state {
-            guard isHostUp else { return }
+        if case .down(let isMachineUp) = nodes[receiver].state {
+            guard isMachineUp else { return }
             eventQueue.add(
                 .requestFailed(id: id, isRefused: true, index, startNumber: startNumber),
                 at: now.advanced(by: connected))

@@ -95,12 +95,12 @@ extension World {
     }
 
     /// Closes the sockets of a node that has stopped.
-    mutating func endOutside(_ index: Int, isHostUp: Bool) {
+    mutating func endOutside(_ index: Int, isMachineUp: Bool) {
         guard let externalClients else { return }
         for (id, socket) in sockets.sorted(by: { $0.key.number < $1.key.number })
         where socket.node == index && socket.isOpenInside {
             sockets[id]?.isOpenInside = false
-            let wait = isHostUp ? network.streaming(0) : linkTimeout
+            let wait = isMachineUp ? network.streaming(0) : linkTimeout
             eventQueue.add(
                 .socket(.closedOutside(id, code: nil)), at: isEndNoticed(on: socket, after: wait))
         }

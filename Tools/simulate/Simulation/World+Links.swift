@@ -94,13 +94,13 @@ extension World {
         return true
     }
 
-    mutating func breakLinks(of index: Int, isHostUp: Bool) {
+    mutating func breakLinks(of index: Int, isMachineUp: Bool) {
         for id in links.ids(of: index) {
             guard let link = links[id], let side = link.side(of: index) else { continue }
             links.close(id, side: side)
             let other = link.ends[1 - side].node
             // A machine that is down sends nothing, so the other nodes notice only after a timeout.
-            let isNotified = isHostUp && !network.isBlocked(index, other)
+            let isNotified = isMachineUp && !network.isBlocked(index, other)
             let wait =
                 isNotified
                 ? network.streaming(0, over: network.distance(index, other)) : linkTimeout
@@ -114,8 +114,8 @@ extension World {
         guard let target = indexOf[id], target != end.node else { return }
         let isCut =
             network.blocksLink(from: end.node, to: target)
-            || nodes[end.node].cannotSend || nodes[target].state == .down(isHostUp: false)
-        let isRefused = nodes[target].state == .down(isHostUp: true)
+            || nodes[end.node].cannotSend || nodes[target].state == .down(isMachineUp: false)
+        let isRefused = nodes[target].state == .down(isMachineUp: true)
         let delay =
             isCut ? .seconds(2) : network.connecting(over: network.distance(end.node, target))
         let step: LinkStep =

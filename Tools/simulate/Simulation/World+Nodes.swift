@@ -124,28 +124,28 @@ extension World {
     }
 
     /// Stops a node without informing other nodes. Some of its disk writes in progress may succeed.
-    package mutating func crash(_ index: Int, isHostUp: Bool = true) {
+    package mutating func crash(_ index: Int, isMachineUp: Bool = true) {
         guard nodes[index].isAlive else { return }
         trace.log(now, "n\(index) crashes")
-        end(index, isHostUp: isHostUp)
+        end(index, isMachineUp: isMachineUp)
     }
 
     /// Ends a node for good without checking whether the cluster can continue. The cluster must be
     /// able to.
-    package mutating func abandon(_ index: Int, isHostUp: Bool = true) {
-        crash(index, isHostUp: isHostUp)
+    package mutating func abandon(_ index: Int, isMachineUp: Bool = true) {
+        crash(index, isMachineUp: isMachineUp)
         nodes[index].lifecycle = .departed
         nodes[index].isAbandoned = true
     }
 
-    mutating func end(_ index: Int, isHostUp: Bool) {
+    mutating func end(_ index: Int, isMachineUp: Bool) {
         nodes[index].disk.crash(keeping: random.pick(0...nodes[index].disk.pendingCount))
-        nodes[index].state = .down(isHostUp: isHostUp)
+        nodes[index].state = .down(isMachineUp: isMachineUp)
         nodes[index].inbox = []
         nodes[index].inboxBytes = 0
         nodes[index].put([])
-        endOutside(index, isHostUp: isHostUp)
-        breakLinks(of: index, isHostUp: isHostUp)
+        endOutside(index, isMachineUp: isMachineUp)
+        breakLinks(of: index, isMachineUp: isMachineUp)
     }
 
     /// Gives a node that is down an empty disk.

@@ -196,7 +196,7 @@ package struct World {
             }
         case .stop(let index, let startNumber):
             guard !isPast(index, startNumber) else { return }
-            end(index, isHostUp: true)
+            end(index, isMachineUp: true)
         case .link(let step): handle(step)
         case .silence: breakSilent()
         case .socket(let step): handle(step)

@@ -120,8 +120,8 @@ final class GatewayActor {
         performEffects(now)
     }
 
-    func linkUp(_ node: NodeID, version: UInt16, now: Instant) {
-        gateway.linkUp(node, version: version, now: now)
+    func linkUp(_ node: NodeID, now: Instant) {
+        gateway.linkUp(node, now: now)
         performEffects(now)
     }
 

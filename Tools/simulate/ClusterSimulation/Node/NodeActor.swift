@@ -119,15 +119,10 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             gateway?.setRegion(member.metadata.region)
             purposes.append(.gateway)
         }
-        // Each start draws again, so a restart can be an upgrade or a way back.
-        let isOld = clients.mixesVersions && generator.chance(0.5)
-        let mixed = ProtocolRange(1...(isOld ? 1 : ProtocolRange.ours.newest))
-        links = NodeLinks(
-            own: own, instance: instance.instance, purposes: purposes,
-            protocols: clients.mixesVersions ? mixed : .ours)
-        if rooms != nil, let gateway {
-            rooms?.register(Self.local, version: links.protocols.newest)
-            gateway.linkUp(own, version: links.protocols.newest, now: now)
+        links = NodeLinks(own: own, instance: instance.instance, purposes: purposes)
+        if let rooms, let gateway {
+            rooms.register(Self.local)
+            gateway.linkUp(own, now: now)
         }
         clients.began(self, at: index, instance: instance)
     }
@@ -242,12 +237,11 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     private func handle(_ event: NodeLinks.Event, now: Instant) {
         let time = Self.milliseconds(now)
         switch event {
-        case .up(var link):
-            if clients.bug == .versionIgnored { link.version = links.protocols.newest }
+        case .up(let link):
             // A lobby considers a server full from the loss of a link until its next report.
             if link.purpose == .node { reportedLoad = nil }
             if link.isOfOwnGateway {
-                gateway?.linkUp(link.node, version: link.version, now: now)
+                gateway?.linkUp(link.node, now: now)
             } else {
                 rooms?.linkUp(link.serverLink, now: time)
             }
@@ -274,9 +268,6 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         }
         do throws(WireError) {
             let message = try ServerLinkMessage(type, decoding: payload)
-            if link.version == 1, let frame = FirstVersionCheck.unreadableFrame(in: message) {
-                clients.oracle.expect(false, .rest, "a link of version 1 carried \(frame)")
-            }
             rooms?.receive(message, on: link.serverLink, now: Self.milliseconds(now))
         } catch {
             clients.oracle.expect(false, .rest, "a server received a malformed frame: \(error)")
@@ -290,7 +281,7 @@ extension NodeLinks.Route {
     fileprivate var serverLink: ServerLink {
         ServerLink(
             id: LinkID(UInt64(id.number)), peer: ServerInstance(id: node, instance: instance),
-            purpose: purpose, direction: isDialled ? .dialled : .accepted, version: version)
+            purpose: purpose, direction: isDialled ? .dialled : .accepted)
     }
 }
 

@@ -14,8 +14,6 @@ final class NodeLinks {
         let purpose: LinkPurpose
         /// The instance number of the peer.
         let instance: UInt64
-        /// The protocol version that both sides use.
-        var version: UInt16
     }
 
     enum Event: Equatable {
@@ -68,7 +66,6 @@ final class NodeLinks {
 
     private static let timing = LinkTiming()
 
-    let protocols: ProtocolRange
     private let own: NodeID
     private let listeningHub: Hub
     private let diallingHubs: [Hub]
@@ -82,8 +79,7 @@ final class NodeLinks {
     private(set) var nextDeadline = Instant.never
 
     /// - Parameter purposes: the node dials every server once for each of these.
-    init(own: NodeID, instance: UInt64, purposes: [LinkPurpose], protocols: ProtocolRange = .ours) {
-        self.protocols = protocols
+    init(own: NodeID, instance: UInt64, purposes: [LinkPurpose]) {
         self.own = own
         diallingHubs = purposes.map { Hub($0, instance: instance) }
         listeningHub = diallingHubs.first { $0.purpose == .node } ?? Hub(.node, instance: instance)
@@ -264,22 +260,17 @@ final class NodeLinks {
 
     private func sendHello(of hub: Hub, on link: WorldLinkID) {
         let hello = SimulatedHello(
-            purpose: hub.purpose, instance: hub.registry.instance, view: hub.registry.view,
-            protocols: protocols)
+            purpose: hub.purpose, instance: hub.registry.instance, view: hub.registry.view)
         effects.append(.send(link, hello.bytes))
     }
 
     private func establish(_ connection: Connection, on link: WorldLinkID, _ hello: SimulatedHello)
     {
         let hub = connection.hub
-        guard let version = protocols.common(with: hello.protocols) else {
-            preconditionFailure("all simulated nodes support the oldest version")
-        }
         if !connection.isDialled { sendHello(of: hub, on: link) }
         let route = Route(
             id: link, node: connection.node, isDialled: connection.isDialled,
-            purpose: connection.isDialled ? hub.purpose : hello.purpose, instance: hello.instance,
-            version: version)
+            purpose: connection.isDialled ? hub.purpose : hello.purpose, instance: hello.instance)
         connection.state = .up(route)
         pending.removeAll { $0 === connection }
         routes.append(route)

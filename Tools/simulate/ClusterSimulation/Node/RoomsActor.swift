@@ -72,9 +72,7 @@ final class RoomsActor {
 
     func setRole(_ role: ServerRole, now: Milliseconds) { run { $0.setRole(role, now: now) } }
     func use(_ tokens: SeatTokens) { run { $0.use(tokens) } }
-    func register(_ gateway: GatewayID, version: UInt16) {
-        run { $0.register(gateway, version: version) }
-    }
+    func register(_ gateway: GatewayID) { run { $0.register(gateway) } }
     func reportLoad(now: Milliseconds) { run { $0.reportLoad(now: now) } }
 
     func wake(now: Milliseconds) {

@@ -6,15 +6,9 @@ struct SimulatedHello {
     var purpose: LinkPurpose
     var instance: UInt64
     var view: UInt64
-    var protocols = ProtocolRange.ours
+}
 
-    init(purpose: LinkPurpose, instance: UInt64, view: UInt64, protocols: ProtocolRange) {
-        self.protocols = protocols
-        self.purpose = purpose
-        self.instance = instance
-        self.view = view
-    }
-
+extension SimulatedHello {
     init?(_ frame: [UInt8]) {
         var reader = WireReader(frame.span.bytes)
         do throws(WireError) {
@@ -22,9 +16,6 @@ struct SimulatedHello {
             purpose = LinkPurpose(rawValue: try reader.byte())
             instance = try reader.varint()
             view = try reader.varint()
-            if reader.remaining > 0 {
-                protocols = ProtocolRange(try reader.fixed()...reader.fixed())
-            }
         } catch { return nil }
     }
 
@@ -34,10 +25,6 @@ struct SimulatedHello {
         writer.byte(purpose.rawValue)
         writer.varint(instance)
         writer.varint(view)
-        if protocols != .ours {
-            writer.fixed(protocols.oldest)
-            writer.fixed(protocols.newest)
-        }
         return writer.bytes
     }
 }

@@ -9,7 +9,7 @@ struct RoleChanges {
     private(set) var nextDeadline = Instant.origin
 
     private static let roles: [ServerRole] = [
-        .active, .active, .standby, .standby, .preferred, .canary(percent: 0), .canary(percent: 50),
+        .active, .active, .active, .standby, .standby, .canary(percent: 0), .canary(percent: 50),
     ]
 
     /// The next role, if one is due. The last one is `active`.

@@ -181,10 +181,7 @@ final class PlayerActor {
     }
 
     private func greet(_ message: JSONValue) {
-        var message = friend?.greeting(message) ?? message
-        // Only links of version 2 can carry the level. `quick` would open a room of level 2.
-        if clients.mixesVersions, !table.isQuick { message["level"] = 2 }
-        request(message)
+        request(friend?.greeting(message) ?? message)
     }
 
     func received(_ bytes: [UInt8], now: Instant) {
@@ -245,7 +242,6 @@ final class PlayerActor {
         guard !isJoined else {
             let hasSeat = table.referee.seat(of: viewer) != nil
             if friend != nil, Friend.mayBeRefused(type, with: code, hasSeat: hasSeat) { return }
-            if clients.mixesVersions, type == "back", code == "needs_level_2" { return }
             // The table may have changed while the player was thinking, for instance because a bot
             // moved for it.
             let isExpected = [
@@ -332,8 +328,6 @@ final class PlayerActor {
         else { return }
         moveID = nextID
         request(chosen.message(id: nextID))
-        // A new server refuses this request itself. For an old one, the gateway must do that.
-        if clients.mixesVersions, clients.generator.chance(0.2) { request(["type": "back"]) }
         if clients.generator.chance(0.3) {
             request(["type": "say", "text": .string(table.nextText())])
         }

@@ -15,8 +15,6 @@ package final class SimulatedPlayers: ExternalClients {
     let bug: InjectedClusterBug
     /// Whether the tables have level 2.
     let areFriends: Bool
-    /// Whether some nodes have only version 1 of the link protocol.
-    let mixesVersions: Bool
     let capacity = 200
     /// How many servers hold each room.
     let replicas: Int
@@ -63,14 +61,13 @@ package final class SimulatedPlayers: ExternalClients {
     static let lostRoomWaitMax = Duration.seconds(640)
 
     package init(
-        seed: UInt64, tables count: Int, areFriends: Bool = false, mixesVersions: Bool = false,
+        seed: UInt64, tables count: Int, areFriends: Bool = false,
         bug: InjectedClusterBug = .none,
         replicas: Int? = nil, reader: ((String) -> Void)? = nil
     ) {
         generator = Randomness(seed: seed)
         self.bug = bug
         self.areFriends = areFriends
-        self.mixesVersions = mixesVersions
         self.reader = reader
         let drawnReplicas = generator.chance(0.2) ? 3 : 2
         self.replicas = replicas ?? drawnReplicas

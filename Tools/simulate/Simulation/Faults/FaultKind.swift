@@ -7,7 +7,7 @@ package enum FaultKind: String, CaseIterable, Sendable {
     // Network faults that occur at single moments.
     case oneWayCut, split, isolation, deafness, pairCut, linkBreak
     // Faults of nodes.
-    case sendErrors, crash, hostCrash, diskLoss, move, pause, stall
+    case sendErrors, crash, machineCrash, diskLoss, move, pause, stall
     case clockJump, clockDrift, wallClockBack
     case brokenDisk, slowDisk
     // Actions of operators at inconvenient moments.

@@ -91,7 +91,7 @@ package struct Injector {
             // Nodes that are down now stay down.
             let down = world.nodes.indices.filter { !world.nodes[$0].isAlive }
             if world.nodes[index].isUp, world.canLose(down + [index], isForGood: true) {
-                world.crash(index, isHostUp: random.chance(0.5))
+                world.crash(index, isMachineUp: random.chance(0.5))
             }
         }
     }
@@ -155,8 +155,8 @@ package struct Injector {
         case .sendErrors:
             world.nodes[index].cannotSend = true
             after(50...5_000, .letSend(index), in: world)
-        case .crash, .hostCrash, .move:
-            world.crash(index, isHostUp: kind != .hostCrash)
+        case .crash, .machineCrash, .move:
+            world.crash(index, isMachineUp: kind != .machineCrash)
             if kind == .move { world.move(index) }
             after(isOften ? 10...300 : 300...20_000, .restart(index), in: world)
         case .diskLoss:
@@ -245,11 +245,11 @@ package struct Injector {
     private mutating func cutPower(in world: inout World) {
         for index in world.nodes.indices where world.nodes[index].isAlive {
             guard world.nodes[index].isLaunched else {
-                world.crash(index, isHostUp: false)
+                world.crash(index, isMachineUp: false)
                 after(300...8_000, .restart(index), in: world)
                 continue
             }
-            world.abandon(index, isHostUp: false)
+            world.abandon(index, isMachineUp: false)
             // If a scaler takes part in the simulation, it replaces the servers itself.
             if world.controller == nil { after(1_000...12_000, .launch, in: world) }
         }

@@ -15,7 +15,7 @@ package struct Kill {
     package var violation: Violation?
 
     package init(
-        nodes count: Int, trials: Int, seed: UInt64, isHostUp: Bool = true, links: Bool = false
+        nodes count: Int, trials: Int, seed: UInt64, isMachineUp: Bool = true, links: Bool = false
     ) {
         var world = Scenario.cluster(of: count, seed: seed) { _ in
             links ? [LinkKeeper()] : []
@@ -26,7 +26,7 @@ package struct Kill {
             let victim = random.pick(0...count - 1)
             let id = world.nodes[victim].id
             world.run(for: random.duration(in: .zero...(.seconds(2))))
-            world.crash(victim, isHostUp: isHostUp)
+            world.crash(victim, isMachineUp: isMachineUp)
             let start = world.now
             Kill.measure(&world, &suspected, from: start) {
                 $0.all(see: victim) { $0 == .suspect || $0 == .failed }

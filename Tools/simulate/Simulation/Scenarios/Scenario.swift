@@ -3,7 +3,7 @@ package import Gossip
 /// The measurements of `hokmd-simulate --scenario NAME`, in simulated time.
 package enum Scenario: String, CaseIterable, Sendable {
     case kill
-    case killHost = "kill-host"
+    case killMachine = "kill-machine"
     case killLink = "kill-link"
     case start
     case leave
@@ -16,7 +16,7 @@ package enum Scenario: String, CaseIterable, Sendable {
     package var purpose: String {
         switch self {
         case .kill: "one of N is killed: until the last survivor marks it as failed"
-        case .killHost: "the same, and its machine no longer answers at all"
+        case .killMachine: "the same, and its machine no longer answers at all"
         case .killLink: "the same, with links open: until it is suspected, until the view changes"
         case .start: "N nodes start at once: until all see all"
         case .leave: "one of N leaves: until all know, and how often that was seen as a failure"

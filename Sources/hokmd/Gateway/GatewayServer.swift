@@ -41,11 +41,7 @@ public struct GatewayServer {
     }
 
     /// Handles a new link: frames to this server arrive from now on.
-    public mutating func linkUp(
-        _ node: NodeID, version: UInt16 = ProtocolRange.ours.newest, now: Instant
-    ) {
-        sessions.linkUp(node, version: version, now: now)
-    }
+    public mutating func linkUp(_ node: NodeID, now: Instant) { sessions.linkUp(node, now: now) }
 
     /// Handles the loss of a link. Frames that this server did not answer may be lost, and no more
     /// frames come from it before the next `linkUp`.

@@ -4,7 +4,7 @@ public import Gossip
 /// The part that the scaler assigns to a server during a rollout (docs/decisions/placement.md).
 ///
 /// A role changes only the server's weight and state in the view, and the codes of new rooms. So
-/// nodes of version 0.1.0 compute the same owners without support for roles.
+/// all nodes compute the same owners without knowing the roles.
 public enum ServerRole: Hashable, Sendable {
     case active
     /// The server holds no rooms and no copies while another server is serving.
@@ -26,7 +26,7 @@ public enum ServerRole: Hashable, Sendable {
 
     var takesNewRooms: Bool { self != .standby && canaryPercent != 0 }
 
-    /// The weight for load reports. Nodes of version 0.1.0 place new rooms by it alone.
+    /// The weight for load reports.
     public func reportedWeight(usual: UInt32) -> UInt32 {
         takesNewRooms ? max(1, UInt32(Int(usual) * (canaryPercent ?? 100) / 100)) : 0
     }
@@ -55,7 +55,7 @@ public enum ServerRole: Hashable, Sendable {
 
     // MARK: Encoding
 
-    /// The payload of a frame of type `weight`. Version 0.1.0 reads only the factor at its start.
+    /// The payload of a frame of type `weight`: a `ServerWeight`, followed by the role.
     public func encode() -> [UInt8] { ServerWeight.encode(takesNewRooms ? 1 : 0) + [code] }
 
     /// Reads a frame of type `weight`. Returns nil if it has no role that this version supports.
@@ -78,5 +78,22 @@ public enum ServerRole: Hashable, Sendable {
         let roles: [ServerRole] = [.canary(percent: Int(code)), .active, .standby, .preferred]
         guard let role = roles.first(where: { $0.code == code }) else { return nil }
         self = role
+    }
+}
+
+/// The weight that the scaler assigns to a server. A server receives new rooms in proportion to its
+/// weight.
+public enum ServerWeight {
+    public static let max: UInt32 = 1_000
+
+    public static func encode(_ weight: UInt32) -> [UInt8] {
+        var writer = WireWriter(reserving: 4)
+        writer.varint(UInt64(min(weight, Self.max)))
+        return writer.bytes
+    }
+
+    public static func decode(_ bytes: RawSpan) throws(WireError) -> UInt32 {
+        var reader = WireReader(bytes)
+        return UInt32(try reader.count(max: Int(Self.max)))
     }
 }

@@ -22,8 +22,8 @@ import Testing
             status: .init(connections: 1, memoryBytes: 2, figures: figures, cluster: cluster))
     }
 
-    /// All that version 0.1.0 reads of `report`.
-    private static let released: [UInt8] = [1, 97, 7, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 2, 0, 0]
+    /// The bytes of `report` before the supplement.
+    private static let head: [UInt8] = [1, 97, 7, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 2, 0, 0]
     private static let ofNode: [UInt8] = [
         7, 0, 0, 0, 0, 0, 0, 0, 172, 2, 3, 5, 0, 2, 2, 0, 3, 225, 93, 225, 167, 18, 4, 8, 100, 1,
         24, 81, 0,
@@ -37,16 +37,13 @@ import Testing
         func sized(_ bytes: [UInt8]) -> [UInt8] {
             [UInt8(bytes.count + extra.count)] + bytes + extra
         }
-        return released + sized([0, 0] + sized(ofNode) + sized(ofCluster + steering))
+        return head + sized([0, 0] + sized(ofNode) + sized(ofCluster + steering))
     }
 
-    @Test func `the figures follow the last field of version 0.1.0, in a fixed format`() throws {
+    @Test func `the figures are part of the supplement, in a fixed format`() throws {
         let golden = Self.golden()
         #expect(Self.report.encode() == golden)
         #expect(try NodeReport(decoding: golden.span.bytes) == Self.report)
-        let released = Self.released
-        let old = try NodeReport(decoding: released.span.bytes)
-        #expect(old.status == .init(connections: 1, memoryBytes: 2))
     }
 
     @Test func `fields and counts of a newer version are skipped`() throws {

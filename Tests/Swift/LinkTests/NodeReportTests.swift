@@ -29,31 +29,10 @@ import Testing
         let bytes = report.encode()
         let longer = bytes + [1, 2, 3]
         #expect(try NodeReport(decoding: longer.span.bytes) == report)
-        let older = bytes.count - supplementBytesCount
-        for count in bytes.indices where count != older {
+        for count in bytes.indices {
             let cut = Array(bytes.prefix(count))
             #expect(throws: WireError.self) { try NodeReport(decoding: cut.span.bytes) }
         }
-    }
-
-    /// The supplement's length, the number of alarms, an age of two bytes, an unknown age, no
-    /// policy, and no figures of the node or the cluster.
-    private let supplementBytesCount = 8
-
-    @Test func `reports and loads of version 0.1.0, which end before the supplement, are read`()
-        throws
-    {
-        var expected = report
-        expected.status.alarms[0].ageSeconds = nil
-        let older = Array(report.encode().dropLast(supplementBytesCount))
-        #expect(try NodeReport(decoding: older.span.bytes) == expected)
-
-        let node = NodeID(name: "s1")
-        let load = NodeReport.Load(
-            players: 7, capacity: 100, pausedRooms: 2, statuses: [node: report.status])
-        let olderLoad = Array(load.encode().dropLast(supplementBytesCount))
-        let read = try NodeReport.Load(decoding: olderLoad.span.bytes)
-        #expect(read.pausedRooms == 2 && read.statuses == [node: expected.status])
     }
 
     @Test func `what no node writes is refused`() {
@@ -75,8 +54,8 @@ import Testing
         #expect(
             !refused {
                 head(&$0, "a", 0)
-                // An empty digest.
-                $0.raw([0, 0, 0, 0, 0])
+                // An empty status, and its supplement.
+                $0.raw([0, 0, 0, 0, 0, 4, 0, 0, 0, 0])
             })
         #expect(refused { head(&$0, "", 0) })
         #expect(refused { head(&$0, String(repeating: "a", count: 64), 0) })

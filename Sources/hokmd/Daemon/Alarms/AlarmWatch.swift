@@ -56,7 +56,7 @@ final class AlarmWatch: Sendable {
 
     /// Updates the alarms.
     ///
-    /// - Parameter totals: the metrics of this node's rooms; nil if it hosts none.
+    /// - Parameter totals: the metrics of this node's rooms; nil if it runs none.
     func update(_ totals: RoomsTotals?) -> Alarms {
         let snapshot = gossip.snapshot
         let members = snapshot.participants

@@ -3,8 +3,7 @@ import Link
 
 /// Finds the alarms that follow from the figures in the nodes' reports.
 ///
-/// Each node detects them itself. So they are never sent to a node of version 0.1.0, which would
-/// show the severity `info` as a warning.
+/// Each node detects them itself, so no report contains them.
 struct ServiceCauses {
     /// The resumes of the last half minute.
     var resumes = (done: 0, failed: 0)

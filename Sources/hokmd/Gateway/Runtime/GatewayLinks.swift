@@ -62,8 +62,7 @@ public final class GatewayLinks: ServerPort {
     /// Sends this node's load report to one server, which forwards it to every scaler.
     private func sendReport() {
         guard let server = sessions?.reportReceiver, let report = reports.own else { return }
-        hub.send(
-            .nodeReport, report.encode().span.bytes, to: hub.reportForwarder(preferring: server))
+        hub.send(.nodeReport, report.encode().span.bytes, to: server)
     }
 
     package var reachableServers: Set<NodeID> { sessions?.reachableServers ?? [] }
@@ -106,7 +105,7 @@ public final class GatewayLinks: ServerPort {
         hub.informGossip(event, to: gossip)
         guard let sessions else { return }
         switch event {
-        case .up(let link): sessions.linkUp(link.node, version: link.version)
+        case .up(let link): sessions.linkUp(link.node)
         case .incompatible, .broken: break
         case .down(let link, _): sessions.linkDown(link.node)
         }

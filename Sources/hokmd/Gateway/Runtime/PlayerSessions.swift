@@ -150,8 +150,8 @@ extension PlayerSessions {
         performEffects()
     }
 
-    public func linkUp(_ node: NodeID, version: UInt16 = ProtocolRange.ours.newest) {
-        gateway.linkUp(node, version: version, now: loop.now)
+    public func linkUp(_ node: NodeID) {
+        gateway.linkUp(node, now: loop.now)
         performEffects()
     }
 

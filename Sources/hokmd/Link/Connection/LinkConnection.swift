@@ -1,6 +1,6 @@
 internal import Core
-import Gossip
-import NIOCore
+internal import Gossip
+internal import NIOCore
 internal import Sockets
 
 /// One link and its socket. It passes received frames to its `LinkMachine` and writes all frames of
@@ -230,4 +230,27 @@ extension LinkConnection: Flushable {
         let frames = (machine.queuedFrames - waitingFrames) * bytes / flushed
         machine.written(bytes: bytes, frames: frames, now: hub.now)
     }
+}
+
+/// Waits behind the TLS handler of a new link, and passes the socket to the link's connection when
+/// the handshake is done.
+final class LinkOpening: ChannelInboundHandler {
+    typealias InboundIn = ByteBuffer
+
+    private let connection: LinkConnection
+    private let channel: OpeningChannel
+
+    init(_ connection: LinkConnection, on channel: OpeningChannel) {
+        self.connection = connection
+        self.channel = channel
+    }
+
+    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        guard let done = event as? TLSHandshakeDone else { return }
+        channel.handOver { connection.secured($0, keyID: done.keyID) }
+    }
+
+    func channelInactive(context: ChannelHandlerContext) { connection.closed(nil) }
+
+    func errorCaught(context: ChannelHandlerContext, error: any Error) { connection.closed(error) }
 }

@@ -51,7 +51,10 @@ public enum LinkEnding: Error, Equatable, Sendable, CustomStringConvertible {
     public var isIntended: Bool {
         switch self {
         case .closed, .superseded: true
-        default: false
+        case .versions, .cluster, .wrongNode, .sameName, .formerInstance, .malformed, .frameTooLong,
+            .overflow, .silent, .keyRemoved, .unreachable, .tls, .noHello, .lost, .failed,
+            .closedByPeer:
+            false
         }
     }
 
@@ -60,7 +63,10 @@ public enum LinkEnding: Error, Equatable, Sendable, CustomStringConvertible {
         switch self {
         case .closed, .superseded, .versions, .cluster, .wrongNode, .sameName, .formerInstance:
             true
-        default: false
+        case .malformed, .frameTooLong, .overflow, .silent, .keyRemoved, .unreachable, .tls,
+            .noHello,
+            .lost, .failed, .closedByPeer:
+            false
         }
     }
 
@@ -86,6 +92,37 @@ public enum LinkEnding: Error, Equatable, Sendable, CustomStringConvertible {
         case .closed: "closed"
         case .closedByPeer(let closeReason):
             "closed by the peer: \(closeReason?.text ?? "unknown reason")"
+        }
+    }
+}
+
+/// The reason that one node sends to the other before it ends a link.
+public enum CloseReason: UInt8, Equatable, Sendable, CaseIterable {
+    case leaving = 1
+    case versions
+    case cluster
+    case wrongNode
+    case sameName
+    case formerInstance
+    case superseded
+    case overflow
+    case malformed
+    case silent
+    case keyRemoved
+
+    public var text: String {
+        switch self {
+        case .leaving: "it no longer needs the link"
+        case .versions: "no protocol version in common"
+        case .cluster: "it belongs to another cluster"
+        case .wrongNode: "it dialled another node"
+        case .sameName: "it has this node's name"
+        case .formerInstance: "it is linked to a newer instance of this node"
+        case .superseded: "replaced by a newer link"
+        case .overflow: "its send queue is full"
+        case .malformed: "it received invalid data"
+        case .silent: "it received nothing in time"
+        case .keyRemoved: "the link's key was removed"
         }
     }
 }

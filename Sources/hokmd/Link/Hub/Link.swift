@@ -1,4 +1,5 @@
 public import Core
+public import Gossip
 
 /// An established link.
 public struct Link: Equatable, Sendable {
@@ -20,3 +21,24 @@ public struct Link: Equatable, Sendable {
 /// A link, as reported in an event. In a module that imports this one, the name `Link` means the
 /// module.
 public typealias NodeLink = Link
+
+/// The events that a hub reports to its owner, on its event loop.
+public enum LinkEvent {
+    case up(Link)
+    /// An established link has ended, and the frames sent on it may not have arrived. Gossip should
+    /// probe the node, unless the ending is `closed` or `superseded`.
+    case down(Link, LinkEnding)
+    /// No link was established, because the peer has no protocol version in common with this node.
+    case incompatible(peer: String, ProtocolRange)
+    /// The servers to which this hub has no working link have changed to these.
+    case broken([BrokenLink])
+}
+
+/// Identifies one link of a hub. A hub never uses an ID twice.
+public struct LinkID: Hashable, Sendable {
+    public let rawValue: UInt64
+
+    public init(_ rawValue: UInt64) { self.rawValue = rawValue }
+
+    public func _rawHashValue(seed: Int) -> Int { rawValue.plainHash(seed: seed) }
+}

@@ -16,8 +16,6 @@ struct QueryRouter {
     struct Peer {
         var node: NodeID
         var isServer: Bool
-        /// False for release 0.1.0, which is never sent a query frame.
-        var answersQueries: Bool
     }
 
     enum Effect: Equatable {
@@ -57,9 +55,7 @@ struct QueryRouter {
         _ body: [UInt8], to target: NodeID, within time: Duration
     ) -> (id: UInt64, effects: [Effect]) {
         var relays: Set<NodeID> = [target]
-        let indirect = links.filter {
-            $0.peer.isServer && $0.peer.answersQueries && relays.insert($0.peer.node).inserted
-        }
+        let indirect = links.filter { $0.peer.isServer && relays.insert($0.peer.node).inserted }
         let routes = directRoutes(to: target) + indirect.map(\.route)
         let effects = start(Pending(target: target, body: body, routes: routes), within: time)
         return (lastID, effects)
@@ -91,14 +87,9 @@ struct QueryRouter {
         lastID += 1
         let id = lastID
         pending[id] = request
-        let old = links.map(\.peer).filter { !$0.answersQueries }
-        if old.contains(where: { $0.node == request.target }) {
-            return end(id, .failure(.oldRelease))
-        }
         guard pending.count <= QueryLimits.pendingMax else { return end(id, .failure(.busy)) }
         if let effects = send(id) { return effects + [.startTimer(id: id, time)] }
-        let hasOldRelays = request.origin == nil && old.contains(where: \.isServer)
-        return end(id, .failure(hasOldRelays ? .oldRelays : .noRoute))
+        return end(id, .failure(.noRoute))
     }
 
     /// Returns nil if no route is left.

@@ -69,9 +69,7 @@ package final class QueryService: Sendable {
     func linkUp(_ link: Link, hub: Int) {
         guard !TemporaryLoops.contains(link.peer.loop) else { return }
         // Nodes dial servers only.
-        let peer = QueryRouter.Peer(
-            node: link.node, isServer: link.direction == .dialled,
-            answersQueries: link.version >= ProtocolRange.extended)
+        let peer = QueryRouter.Peer(node: link.node, isServer: link.direction == .dialled)
         state.withLock { $0.router.linkUp(.init(hub: hub, link: link.id), to: peer) }
     }
 
@@ -117,4 +115,19 @@ package final class QueryService: Sendable {
         }
         return await handler(request)
     }
+}
+
+/// Numbers for the event loops of gateways that exist for seconds only. Their links carry no
+/// queries, which would be lost when the links end.
+package enum TemporaryLoops {
+    /// No machine has so many loops for players.
+    private static let first: UInt16 = 0x8000
+    private static let counter = Atomic<UInt16>(0)
+
+    /// A link replaces an earlier one with the same number, so each gateway needs its own.
+    package static func next() -> UInt16 {
+        first | counter.wrappingAdd(1, ordering: .relaxed).newValue
+    }
+
+    static func contains(_ loop: UInt16) -> Bool { loop >= first }
 }

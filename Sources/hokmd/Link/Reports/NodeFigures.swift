@@ -1,6 +1,6 @@
 internal import Core
 
-/// The measurements of one node for the dashboard and the history. Version 0.1.0 sends none.
+/// The measurements of one node for the dashboard and the history.
 public struct NodeFigures: Equatable, Sendable {
     /// Bytes per second, as the mean of the last ten seconds.
     public struct Traffic: Equatable, Sendable {

@@ -5,7 +5,7 @@ extension NodeReport {
     /// A server's load report, which determines where new rooms are placed. Each server sends it once a
     /// second.
     public struct Load: Equatable, Sendable {
-        /// The number of people who have a seat on the server.
+        /// The number of players who have a seat on the server.
         public var players: Int
         /// The maximum number of seats.
         public var capacity: Int
@@ -91,8 +91,7 @@ extension NodeReport {
                 statuses[node] = try Status(from: &reader)
                 nodes.append(node)
             }
-            // Older nodes do not send this field.
-            if reader.remaining > 0 { pausedRooms = try reader.count(max: 1 << 31) }
+            pausedRooms = try reader.count(max: 1 << 31)
             for node in nodes { try statuses[node]?.readSupplement(from: &reader) }
             if reader.remaining > 0 { role = ServerRole(code: try reader.byte()) }
         }

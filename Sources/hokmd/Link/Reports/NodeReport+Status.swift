@@ -14,7 +14,7 @@ extension NodeReport {
         public var scaler: ScalerDigest?
         /// The current problems of the node.
         public var alarms: [AlarmDigest]
-        /// Nil if the node, or the server that forwarded its status, runs version 0.1.0.
+        /// Nil before the first measurement.
         public var figures: NodeFigures?
         /// Nil unless the node has the active scaler.
         public var cluster: ClusterFigures?
@@ -57,5 +57,83 @@ extension NodeReport {
                 alarms.append(try AlarmDigest(from: &reader))
             }
         }
+    }
+}
+
+/// The second part of an encoded status, which can get more fields.
+///
+/// It follows at the end of the message that contains the status, as one byte string per status.
+/// Add a new field at the end of the byte string, and read it only if bytes are left.
+extension NodeReport.Status {
+    /// The size of the fields of one status in bytes. It is larger than needed today, so that
+    /// fields can be added.
+    private static let supplementBytesMax = 16 << 10
+    /// About 34 years, longer than any process runs.
+    private static let ageSecondsMax = 1 << 30
+
+    func encodeSupplement(to writer: inout WireWriter) {
+        writer.run { writer in
+            writer.count(alarms.count)
+            for alarm in alarms {
+                writer.count(alarm.ageSeconds.map { min(max($0, 0), Self.ageSecondsMax) + 1 } ?? 0)
+            }
+            writer.byte(scaler?.policy == nil ? 0 : 1)
+            scaler?.policy?.encode(to: &writer)
+            // Each has its own length, so that it can get more fields. An absent one is empty.
+            writer.run { figures?.encode(to: &$0) }
+            writer.run { cluster?.encode(to: &$0) }
+        }
+    }
+
+    @_lifetime(reader: copy reader)
+    mutating func readSupplement(from reader: inout WireReader) throws(WireError) {
+        let bytes = try reader.bytes(max: Self.supplementBytesMax)
+        var fields = WireReader(bytes.span.bytes)
+        guard try fields.count(max: Self.alarmsMax) == alarms.count else { throw .badValue }
+        for index in alarms.indices {
+            let age = try fields.count(max: Self.ageSecondsMax + 1)
+            alarms[index].ageSeconds = age == 0 ? nil : age - 1
+        }
+        if try fields.count(max: 1) == 1 {
+            let policy = try PolicyDigest(from: &fields)
+            guard scaler != nil else { throw .badValue }
+            scaler?.policy = policy
+        }
+        let ofNode = try fields.bytes(max: Self.supplementBytesMax)
+        var nodeFields = WireReader(ofNode.span.bytes)
+        if !ofNode.isEmpty { figures = try NodeFigures(from: &nodeFields) }
+        let ofCluster = try fields.bytes(max: Self.supplementBytesMax)
+        var clusterFields = WireReader(ofCluster.span.bytes)
+        if !ofCluster.isEmpty { cluster = try ClusterFigures(from: &clusterFields) }
+    }
+}
+
+/// A problem on a node that an operator should look at.
+public struct AlarmDigest: Equatable, Sendable {
+    /// An identifier in lower case, such as `audit_not_writable`.
+    public var name: String
+    public var isCritical: Bool
+    public var text: String
+    /// How long the problem has existed; nil if that is unknown.
+    public var ageSeconds: Int?
+
+    public init(name: String, isCritical: Bool, text: String, ageSeconds: Int? = nil) {
+        self.name = name
+        self.isCritical = isCritical
+        self.text = text
+        self.ageSeconds = ageSeconds
+    }
+
+    func encode(to writer: inout WireWriter) {
+        writer.text(DigestText.cut(name))
+        writer.byte(isCritical ? 1 : 0)
+        writer.text(DigestText.cut(text))
+    }
+
+    @_lifetime(reader: copy reader)
+    init(from reader: inout WireReader) throws(WireError) {
+        name = try reader.text(maxBytes: DigestText.bytesMax)
+        isCritical = try reader.count(max: 1) == 1
+        text = try reader.text(maxBytes: DigestText.bytesMax)
     }
 }

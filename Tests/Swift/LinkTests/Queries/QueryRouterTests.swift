@@ -13,9 +13,8 @@ import Testing
         .init(hub: 1, link: LinkID(number))
     }
 
-    private mutating func link(_ number: UInt64, to name: String, isOld: Bool = false) {
-        let peer = QueryRouter.Peer(
-            node: NodeID(name: name), isServer: name.hasPrefix("server"), answersQueries: !isOld)
+    private mutating func link(_ number: UInt64, to name: String) {
+        let peer = QueryRouter.Peer(node: NodeID(name: name), isServer: name.hasPrefix("server"))
         router.linkUp(route(number), to: peer)
     }
 
@@ -71,13 +70,6 @@ import Testing
         #expect(receive(frame, on: 1).first == sent(on: 2))
         #expect(lose(2) == [.send(.reply(id: 40, .failure(.noAnswer)), on: route(1))])
         #expect(receive(frame, on: 1) == [.send(.reply(id: 40, .failure(.noRoute)), on: route(1))])
-    }
-
-    @Test mutating func `no frame goes to a node of the first release`() {
-        link(1, to: "server", isOld: true)
-        #expect(request() == [.finish(id: 1, .failure(.oldRelays))])
-        link(2, to: "target", isOld: true)
-        #expect(request() == [.finish(id: 2, .failure(.oldRelease))])
     }
 
     @Test mutating func `the number of waiting requests is limited`() {

@@ -8,11 +8,10 @@ import Testing
     /// Links a balancer and a scaler to one server, and gives the body a function that asks the
     /// scaler from the balancer.
     private func withScaler(
-        _ settings: Node.Settings = .init(), answer: @escaping QueryService.Handler,
+        answer: @escaping QueryService.Handler,
         _ body: (_ ask: @Sendable (Duration) async throws -> NodeAnswer) async throws -> Void
     ) async throws {
-        let server = Node.Settings(protocols: ProtocolRange(1...ProtocolRange.ours.newest))
-        try await withNodes([("server", server), ("balancer", .init()), ("scaler", settings)]) {
+        try await withNodes([("server", .init()), ("balancer", .init()), ("scaler", .init())]) {
             nodes in
             let services = nodes.map { _ in QueryService() }
             for (node, service) in zip(nodes, services) { try await node.on { $0.carry(service) } }
@@ -43,14 +42,6 @@ import Testing
             return .json([])
         } _: { ask in
             await #expect(throws: QueryFailure.noAnswer) { try await ask(.milliseconds(20)) }
-        }
-    }
-
-    @Test func `a server reports that the target speaks only the first protocol`() async throws {
-        try await withScaler(.init(protocols: ProtocolRange(1...1))) { _ in
-            .json([])
-        } _: { ask in
-            await #expect(throws: QueryFailure.oldRelease) { try await ask(.seconds(60)) }
         }
     }
 }

@@ -6,22 +6,23 @@ systemd unit, and are ready when they notify the service manager.
 """
 
 import asyncio
-import json
 import os
 import re
 import shutil
-import signal
 import socket
 import subprocess
 import sys
 import time
-import urllib.error
-import urllib.request
+from pathlib import Path
 
-sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from player import Player
+sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/System"))
+from support.admin import Admin
+from support.keys import certify, write_secret
+from support.player import connect_to_package
+from support.processes import Process
+from support.waiting import PATIENCE, wait
 
-PATIENCE = 60
+STOP_SECONDS = 90
 work = sys.argv[1]
 root = f"{work}/root"
 
@@ -31,9 +32,10 @@ def run(*words):
     assert done.returncode == 0, f"{words}: {done.stdout}"
 
 
-class Node:
+class Node(Admin):
     def __init__(self, name, address, mode, changes):
-        self.name, self.address = name, address
+        super().__init__(f"{address}:7801")
+        self.name = name
         self.folder = f"{work}/{name}"
         self.manager = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
         self.manager.bind(f"\0hokmd-check-{name}")
@@ -67,38 +69,21 @@ class Node:
             for part, target in (("etc", "etc/hokmd"), ("state", "var/lib/hokmd"), ("run", "run/hokmd")))
         os.makedirs(f"{root}/run/hokmd", exist_ok=True)
         identity = "--reuid hokmd --regid hokmd --init-groups --no-new-privs"
-        self.log = open(f"{self.folder}/log", "ab")
-        self.process = subprocess.Popen(
+        self.process = Process(
+            Path(f"{self.folder}/{self.name}.log"),
             ["unshare", "--mount", "sh", "-c",
              f"{mounts} && exec chroot {root} setpriv {identity} {command}"],
             env={"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "XDG_RUNTIME_DIR": "/run/hokmd",
-                 "SWIFT_BACKTRACE": "enable=no", "NOTIFY_SOCKET": f"@hokmd-check-{self.name}"},
-            stdout=self.log, stderr=self.log)
+                 "SWIFT_BACKTRACE": "enable=no", "NOTIFY_SOCKET": f"@hokmd-check-{self.name}"})
 
     def hears(self, word):
         while True:
             try:
                 message = self.manager.recv(4096).decode()
             except TimeoutError:
-                raise AssertionError(f"{self.name} does not say {word}; its log:\n{self.text()}")
+                raise AssertionError(f"{self.name} does not say {word}; its log:\n{self.process.text()}")
             if word in message:
                 return message
-
-    def text(self):
-        return open(f"{self.folder}/log").read()
-
-    def get(self, path):
-        with urllib.request.urlopen(f"http://{self.address}:7801{path}", timeout=PATIENCE) as answer:
-            return json.load(answer)
-
-    def kill(self):
-        self.process.send_signal(signal.SIGKILL)
-        self.process.wait(PATIENCE)
-
-    def stop(self):
-        self.process.send_signal(signal.SIGTERM)
-        code = self.process.wait(90)
-        assert code == 0, f"{self.name} ended with {code}:\n{self.text()}"
 
     def resident(self):
         status = open(f"/proc/{self.process.pid}/status").read()
@@ -116,39 +101,30 @@ def owner():
 def secrets():
     """A key and a certificate, as an operator makes them."""
     os.makedirs(f"{work}/secrets")
-    key = subprocess.run(["chroot", root, "hokmd", "keygen"], check=True, stdout=subprocess.PIPE).stdout
-    with open(f"{work}/secrets/cluster.key", "wb", opener=lambda p, f: os.open(p, f, 0o600)) as file:
-        file.write(key)
-    run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-        "-days", "30", "-subj", "/CN=localhost", "-addext", "subjectAltName=IP:127.0.0.1",
-        "-keyout", f"{work}/secrets/key.pem", "-out", f"{work}/secrets/cert.pem")
+    write_secret(f"{work}/secrets/cluster.key", subprocess.check_output(["chroot", root, "hokmd", "keygen"], text=True))
+    certify(f"{work}/secrets/cert.pem", f"{work}/secrets/key.pem")
 
 
 async def owner_of(room, servers):
     """Returns the room's owner, once a successor has a copy: then the owner may fail."""
-    deadline = time.monotonic() + PATIENCE
-    while time.monotonic() < deadline:
-        reports = []
-        for server in servers.values():
-            try:
-                reports.append(server.get(f"/v1/rooms/{room}"))
-            except urllib.error.HTTPError:
-                pass  # It has nothing of this room yet.
-        if len(reports) == len(servers) and all(
-                report["epoch"] == reports[0]["epoch"] and report["successors"] for report in reports):
-            return reports[0]["owner"]
-        await asyncio.sleep(0.1)
-    raise AssertionError(f"room {room} has no copy: {reports}")
+    def reports():
+        return [server.get(f"/v1/rooms/{room}") for server in servers.values()]
+
+    def agreed():
+        found = reports()
+        return all(found) and all(
+            report["epoch"] == found[0]["epoch"] and report["successors"] for report in found) and found[0]["owner"]
+    return await asyncio.to_thread(wait, f"room {room} has a copy", agreed, pause=0.1, details=reports)
 
 
 async def match(servers):
-    player = await Player.connect("wss://127.0.0.1:8443/v1/play", f"{work}/secrets/cert.pem")
-    await player.begin(target=7)
+    player = await connect_to_package("wss://127.0.0.1:8443/v1/play", f"{work}/secrets/cert.pem")
+    await player.begin(target=7, turn_seconds=0)
     await player.play(until=5)
     for _ in range(2):
-        victim = servers[await owner_of(player.room, servers)]
+        victim = servers[await owner_of(player.entered["room"], servers)]
         began = time.monotonic()
-        victim.kill()
+        victim.process.end()
         await player.play(until=player.plays + 3)
         assert player.winner is None, "the match was too short for this"
         print(f"cluster: {victim.name} killed, three cards later after "
@@ -179,12 +155,11 @@ def main():
             print(f"cluster: {node.name} has {node.resident()} KiB resident", flush=True)
             assert node.resident() <= 40_000, f"{node.name} grew"
         for node in nodes.values():
-            node.stop()
+            node.process.stop(STOP_SECONDS)
         idle()
     finally:
         for node in nodes.values():
-            if node.process.poll() is None:
-                node.kill()
+            node.process.end()
 
 
 def idle():
@@ -194,15 +169,13 @@ def idle():
         node.start()
         try:
             node.hears("READY=1")
-            with urllib.request.urlopen(f"http://{node.address}:7801/metrics", timeout=PATIENCE) as answer:
-                answer.read()
+            node.read("/metrics")
             time.sleep(2)
             print(f"cluster: {mode} idle, {node.resident()} KiB resident", flush=True)
             assert node.resident() * 1024 <= 30_000_000, f"{mode} is larger than 30 MB"
-            node.stop()
+            node.process.stop(STOP_SECONDS)
         finally:
-            if node.process.poll() is None:
-                node.kill()
+            node.process.end()
 
 
 main()

@@ -12,6 +12,7 @@ The exit status is 0 for success, 1 for a fault, and 77 if this machine can't bo
 import asyncio
 import contextlib
 import ctypes
+import functools
 import json
 import os
 import re
@@ -20,28 +21,23 @@ import subprocess
 import sys
 import time
 from collections.abc import Iterator
+from pathlib import Path
 
-sys.path.insert(0, os.path.dirname(os.path.abspath(__file__)))
-from player import Player
+sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/System"))
+from support import waiting
+from support.admin import ready_members
+from support.keys import certify
+from support.player import connect_to_package
+from support.waiting import PATIENCE
 
-PATIENCE = 60
 WATCHDOG_SECONDS = 5
 CLONE_NEWNET = 0x40000000
 root, package, following = sys.argv[1:4]
+wait = functools.partial(waiting.wait, pause=0.1)
 
 
 def say(text):
     print(f"service: {text}", flush=True)
-
-
-def wait(what, is_so):
-    deadline = time.monotonic() + PATIENCE
-    while time.monotonic() < deadline:
-        found = is_so()
-        if found:
-            return found
-        time.sleep(0.1)
-    raise AssertionError(f"not in time: {what}")
 
 
 class Machine:
@@ -160,11 +156,7 @@ def installed(machine):
 
 def clustered(machine):
     """Sets up a balancer and two servers on one machine, as docs/joining.md describes."""
-    subprocess.run(
-        ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-         "-days", "30", "-subj", "/CN=localhost", "-addext", "subjectAltName=IP:127.0.0.1",
-         "-keyout", f"{root}/etc/hokmd/key.pem", "-out", f"{root}/etc/hokmd/cert.pem"],
-        check=True, stderr=subprocess.DEVNULL)
+    certify(f"{root}/etc/hokmd/cert.pem", f"{root}/etc/hokmd/key.pem")
     machine.run("chown", "root:hokmd", "/etc/hokmd/key.pem")
     machine.run("chmod", "640", "/etc/hokmd/key.pem")
     key = machine.run("hokmd", "keygen")
@@ -189,9 +181,7 @@ def clustered(machine):
 
 
 def members(machine):
-    report = json.loads(machine.run("hokmd", "members", "--json"))
-    return [member["node"] for member in report["members"]
-            if member["status"] == "alive" and member["state"] == "ready"]
+    return ready_members(json.loads(machine.run("hokmd", "members", "--json")))
 
 
 @contextlib.contextmanager
@@ -205,9 +195,9 @@ def handing_over(machine: Machine) -> Iterator[None]:
 
 async def played(machine):
     """Plays a match over wss while nodes are reloaded, killed, suspended and stopped."""
-    player = await Player.connect("wss://127.0.0.1:8443/v1/play", f"{root}/etc/hokmd/cert.pem")
+    player = await connect_to_package("wss://127.0.0.1:8443/v1/play", f"{root}/etc/hokmd/cert.pem")
     # At least two hands, and a kot is worth two points.
-    await player.begin(target=3)
+    await player.begin(target=3, turn_seconds=0)
     await player.play(until=3)
 
     before = machine.show("hokmd", "MainPID")
@@ -220,7 +210,7 @@ async def played(machine):
         await player.play(until=player.plays + 1)
     say("systemctl reload: a new process, the same socket")
 
-    unit = f"hokmd-server@{holder(machine, player.room)}"
+    unit = f"hokmd-server@{holder(machine, player.entered['room'])}"
     restarts = int(machine.show(unit, "NRestarts")["NRestarts"])
     machine.run("systemctl", "kill", "--signal=KILL", unit)
     began = time.monotonic()
@@ -241,7 +231,7 @@ async def played(machine):
     say(f"{unit} hung: the watchdog ended it, and it is back")
 
     wait("three members", lambda: len(members(machine)) == 3)
-    unit = f"hokmd-server@{holder(machine, player.room)}"
+    unit = f"hokmd-server@{holder(machine, player.entered['room'])}"
     began = time.monotonic()
     machine.run("systemctl", "stop", unit)
     took = time.monotonic() - began

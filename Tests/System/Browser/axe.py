@@ -7,9 +7,10 @@ import sys
 from pathlib import Path
 
 from selenium.webdriver import Chrome
+from support.paths import ROOT
 
 REQUIREMENTS = Path(__file__).resolve().with_name("requirements.txt")
-TOOLS = REQUIREMENTS.parents[3] / ".build" / "axe"
+TOOLS = ROOT / ".build" / "axe"
 # A large page takes long on a busy machine.
 CHECK_SECONDS = 120
 

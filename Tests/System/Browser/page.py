@@ -12,9 +12,10 @@ from selenium import webdriver
 from selenium.webdriver.chrome.service import Service
 from selenium.webdriver.common.action_chains import ActionChains
 from selenium.webdriver.common.by import By
+from support.paths import ROOT
 
 HERE = Path(__file__).resolve().parent
-ARTIFACTS = HERE.parents[2] / "artifacts" / "browser"
+ARTIFACTS = ROOT / "artifacts" / "browser"
 PATIENCE = float(os.environ.get("PATIENCE", "60"))
 DESKTOP = (1280, 800, False)
 PHONE = (360, 640, True)

@@ -1,56 +1,34 @@
 """The server under test: the built binary on ports of its own choice, or one that runs already."""
 
 import os
-import re
 import signal
 import subprocess
 import tempfile
-import threading
 import urllib.request
-from collections.abc import Sequence
-from pathlib import Path
 
 from sources import serve_sources
+from support.nodes import BareNode
 
-ROOT = Path(__file__).resolve().parents[3]
-DEBUG_BINARY = str(ROOT / ".build" / "debug" / "hokmd")
-START_SECONDS = 60
 STOP_SECONDS = 10
-ADDRESS = re.compile(r" (\w+)=(127\.0\.0\.1:\d+)")
+BOT_THINK = ["--bot-think", os.environ.get("BOT_THINK", "0")]
+
+
+def page_url(node: BareNode) -> str:
+    url = f"http://{node.address('players')}"
+    return serve_sources(url) if os.environ.get("SOURCES") else url
 
 
 class Server:
-    def __init__(self, binary: str, mode: str = "all", options: Sequence[str] = ("--dry-run",)) -> None:
+    def __init__(self, binary: str) -> None:
         self.binary = os.path.abspath(binary)
-        self.ports = {"gossip", "admin"} | (set() if mode == "server" else {"players"})
-        self.addresses: dict[str, str] = {}
         self.process = None
-        self.lines = []
-        self.url = os.environ.get("HOKM_URL") if mode == "all" else None
+        self.url = os.environ.get("HOKM_URL")
         if self.url:
             return
         self.folder = tempfile.TemporaryDirectory(prefix="hokmd-browser-")
-        self.ready = threading.Event()
-        self.process = subprocess.Popen(
-            [self.binary, "--mode", mode, "--bot-think", os.environ.get("BOT_THINK", "0"), *options,
-             *(word for port in self.ports | {"link"} for word in (f"--{port}", "127.0.0.1:0"))],
-            cwd=self.folder.name, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-        threading.Thread(target=self.read, daemon=True).start()
-        if not self.ready.wait(START_SECONDS) or not self.ports <= self.addresses.keys():
-            self.stop()
-            raise SystemExit("the server did not start:\n" + "".join(self.lines))
-        if "players" in self.ports:
-            url = f"http://{self.addresses['players']}"
-            self.url = serve_sources(url) if os.environ.get("SOURCES") else url
-
-    def read(self):
-        for line in self.process.stdout:
-            self.lines.append(line)
-            if " listening " in line:
-                self.addresses.update(ADDRESS.findall(line))
-            if self.ports <= self.addresses.keys():
-                self.ready.set()
-        self.ready.set()
+        node = BareNode(self.folder.name, "node", "all", flags=["--dry-run", *BOT_THINK])
+        self.process = node.start(self.binary)
+        self.url = page_url(node)
 
     def get(self, path, headers=None):
         """Status, headers and body; errors of HTTP are answers too."""
@@ -61,10 +39,6 @@ class Server:
         except urllib.error.HTTPError as error:
             return error.code, error.headers, error.read()
 
-    def kill(self) -> None:
-        self.process.kill()
-        self.process.wait()
-
     def stop(self):
         """Ends the process that was started here; its exit code, None where there is none."""
         if self.process is None:
@@ -73,5 +47,5 @@ class Server:
         try:
             self.process.wait(STOP_SECONDS)
         except subprocess.TimeoutExpired:
-            self.kill()
+            self.process.end()
         return self.process.returncode

@@ -2,11 +2,11 @@
 
 import mimetypes
 import threading
-from pathlib import Path
 
 from relay import Relay
+from support.paths import ROOT
 
-CLIENT = Path(__file__).resolve().parents[3] / "Sources" / "hokmd" / "WebClient"
+CLIENT = ROOT / "Sources" / "hokmd" / "WebClient"
 
 
 def source_file(path: str) -> bytes | None:

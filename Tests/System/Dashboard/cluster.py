@@ -1,22 +1,20 @@
 """A cluster of real processes on loopback, with players, for the dashboard to show."""
 
 import contextlib
-import json
+import functools
 import os
-import re
 import signal
 import subprocess
 import sys
 import tempfile
-import time
-import urllib.error
-import urllib.request
-from collections.abc import Callable
 from pathlib import Path
 from typing import Any, Self
 
-ROOT = Path(__file__).resolve().parents[3]
-BINARY = Path(os.environ.get("BINARY", ROOT / ".build" / "debug" / "hokmd")).resolve()
+from support import paths, waiting
+from support.keys import make_cluster_key
+from support.nodes import BareNode
+
+BINARY = Path(paths.BINARY).resolve()
 PATIENCE = float(os.environ.get("PATIENCE", "120"))
 MODES = {"b": "balancer", "s": "server", "sc": "scaler"}
 NEW_COST_KEYS = ", currency: EUR, revenuePerMatch: 0.0065, fixedPerHour: 0.6"
@@ -38,58 +36,23 @@ policies:
 provisioner: {{type: process, program: {program}{more_keys}}}
 """
 
-
-def wait(what: str, condition: Callable[[], Any]) -> Any:
-    """Returns the first true value of `condition`."""
-    deadline = time.monotonic() + PATIENCE
-    while not (value := condition()):
-        assert time.monotonic() < deadline, f"not within {PATIENCE:.0f} s: {what}"
-        time.sleep(0.1)
-    return value
+wait = functools.partial(waiting.wait, seconds=PATIENCE, pause=0.1)
 
 
-class Node:
+class Node(BareNode):
     """A node whose name tells its mode: b1, s1, sc1. It keeps its ports and state over a restart."""
 
-    def __init__(self, folder: Path, name: str, flags: list[str]) -> None:
-        self.name, self.flags, self.folder = name, flags, folder
-        self.mode = MODES[name.rstrip("0123456789")]
-        self.log = folder / f"{name}.log"
-        ports = ["gossip", "link", "admin"] + ["players"] * (self.mode == "balancer")
-        self.addresses = dict.fromkeys(ports, "127.0.0.1:0")
+    def __init__(self, folder: Path, name: str, seed: BareNode | None, flags: list[str]) -> None:
+        super().__init__(folder, name, MODES[name.rstrip("0123456789")], seed, [
+            *flags, "--key-file", folder / "cluster.key", "--state-dir", folder / name,
+            "--audit-log", folder / f"{name}.audit"], patience=PATIENCE)
 
-    def start(self) -> None:
-        words = [str(self.folder / "hokmd"), "--mode", self.mode, "--name", self.name, *self.flags]
-        words += ["--state-dir", str(self.folder / self.name), "--audit-log", str(self.folder / f"{self.name}.audit")]
-        words += [f"--{port}={address}" for port, address in self.addresses.items()]
-        with self.log.open("w") as log:
-            self.process = subprocess.Popen(words, stdout=log, stderr=log, env={"PATH": os.environ["PATH"]})
-        wait(f"{self.name} listens", self._listens)
-        self.url = f"http://{self.addresses['admin']}"
-
-    def _listens(self) -> bool:
-        assert self.process.poll() is None, f"{self.name} ended:\n{self.log.read_text()}"
-        lines = "".join(re.findall(r" listening .*\n", self.log.read_text()))
-        found = dict(re.findall(r" (gossip|link|admin|players)=(127\.0\.0\.1:\d+)", lines))
-        self.addresses |= found
-        return self.addresses.keys() - {"link"} <= found.keys()
-
-    def ask(self, path: str, body: dict[str, str] | None = None) -> dict[str, Any]:
-        """The JSON of an answer or a refusal. A request with a body is a POST."""
-        data = json.dumps(body).encode() if body else None
-        request = urllib.request.Request(self.url + path, data, {"Content-Type": "application/json"})
-        try:
-            with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
-                return json.load(answer)
-        except urllib.error.HTTPError as refusal:
-            return json.load(refusal)
+    @property
+    def url(self) -> str:
+        return f"http://{self.admin_address}"
 
     def audit_lines(self) -> list[str]:
         return (self.folder / f"{self.name}.audit").read_text().splitlines()
-
-    def stop(self, how: signal.Signals = signal.SIGKILL) -> None:
-        self.process.send_signal(how)
-        self.process.wait(PATIENCE)
 
 
 class Cluster:
@@ -102,7 +65,7 @@ class Cluster:
         self.nodes: dict[str, Node] = {}
         self.loads: list[subprocess.Popen[bytes]] = []
         self.install(binary)
-        self.key_file = self.write("cluster.key", subprocess.check_output([binary, "keygen"], text=True))
+        make_cluster_key(binary, self.folder)
         self.write_policy()
 
     def __enter__(self) -> Self:
@@ -145,20 +108,19 @@ class Cluster:
         self.write("policy.yaml", text + (rollout and f"rollout: {rollout}\n"))
 
     def generate_history(self, scaler: str, days: int, peak: float = 1800) -> None:
-        subprocess.run([sys.executable, ROOT / "Tests" / "Fixtures" / "History" / "generate.py", self.folder / scaler,
+        subprocess.run([sys.executable, paths.FIXTURES / "History" / "generate.py", self.folder / scaler,
                         f"--days={days}", f"--peak={peak}", f"--seats={self.seats}"], check=True)
 
     def start(self, names: str, *flags: str) -> None:
         """Starts the nodes, and waits until they are ready."""
         for name in names.split():
-            words = [*flags, "--key-file", self.key_file, "--zone", "abc"[len(self.nodes) % 3]]
-            words += ["--join", self.entry.addresses["gossip"]] if self.nodes else []
+            words = [*flags, "--zone", "abc"[len(self.nodes) % 3]]
             if name.startswith("sc"):
                 words += ["--policy", str(self.folder / "policy.yaml")]
                 # A scaler that found no server would launch one.
                 wait("the servers are ready", lambda: self.nodes.keys() <= self.ready().keys())
-            self.nodes[name] = Node(self.folder, name, words)
-            self.nodes[name].start()
+            self.nodes[name] = Node(self.folder, name, self.entry if self.nodes else None, words)
+            self.nodes[name].start(self.folder / "hokmd")
         wait(f"{names} are ready", lambda: set(names.split()) <= self.ready().keys())
 
     def status(self) -> dict[str, Any]:
@@ -174,7 +136,7 @@ class Cluster:
 
     def play(self, players: int, think: str = "1s", ramp: str = "1s") -> subprocess.Popen[bytes]:
         self.loads.append(subprocess.Popen(
-            [BINARY, "load", "ramp", "--url", f"ws://{self.entry.addresses['players']}", "--players", f"1-{players}",
+            [BINARY, "load", "ramp", "--url", f"ws://{self.entry.address('players')}", "--players", f"1-{players}",
              "--duration", ramp, "--plateau", "30m", "--think", think], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
         return self.loads[-1]
 

@@ -9,7 +9,8 @@ from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
-from cluster import PATIENCE, ROOT
+from cluster import PATIENCE
+from support.paths import ROOT
 
 SOURCES = ROOT / "Sources" / "hokmd" / "Dashboard"
 Change = Callable[[str, Any], Any]

@@ -6,8 +6,9 @@ import sys
 from collections.abc import Callable
 from typing import Self
 
-from cluster import ROOT, wait
+from cluster import wait
 from selenium.webdriver import Chrome, Keys
+from support.paths import ROOT
 
 sys.path.append(str(ROOT / "Tests" / "System" / "Browser"))
 

@@ -4,21 +4,25 @@ ecs/run and nomad/run use it, inside with-docker.
 """
 
 import contextlib
-import http.client
+import functools
 import json
 import select
 import socket
 import socketserver
 import subprocess
 import threading
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from typing import Any, Protocol
 
 from rollouts import switch_and_go_back
+from support import waiting
+from support.admin import Admin
 
 PLAYERS = 40
 WAIT_SECONDS = 300
+
+# A failed command counts as "not yet": containers come and go.
+wait = functools.partial(waiting.wait, seconds=WAIT_SECONDS, pause=0.5, tolerated=(ChildProcessError,))
 
 
 class Orchestrator(Protocol):
@@ -45,19 +49,6 @@ def run(*command: str) -> str:
     return result.stdout.strip()
 
 
-def wait(what: str, condition: Callable[[], object]) -> None:
-    """A failed command counts as "not yet": containers come and go."""
-    deadline, failure = time.monotonic() + WAIT_SECONDS, None
-    while time.monotonic() < deadline:
-        try:
-            if condition():
-                return
-        except ChildProcessError as error:
-            failure = error
-        time.sleep(0.5)
-    raise TimeoutError(f"waited in vain for {what}") from failure
-
-
 def load_image(path: str) -> str:
     return run("docker", "load", "--quiet", "--input", path).split()[-1]
 
@@ -72,9 +63,7 @@ def status(container: str) -> Any:
 
 def is_ready(address: tuple[str, int]) -> bool:
     try:
-        with contextlib.closing(http.client.HTTPConnection(*address, timeout=5)) as connection:
-            connection.request("GET", "/readyz")
-            return connection.getresponse().status == 200
+        return Admin(f"{address[0]}:{address[1]}", patience=5).is_ready()
     except OSError:
         return False
 

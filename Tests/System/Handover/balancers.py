@@ -11,8 +11,9 @@ import subprocess
 from collections.abc import Iterator
 from typing import Any
 
-from client import Client
-from nodes import PATIENCE, Node, wait
+from support.nodes import Node
+from support.waiting import PATIENCE, wait
+from support.wire import Client
 
 PR_SET_CHILD_SUBREAPER = 36
 

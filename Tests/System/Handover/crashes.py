@@ -7,9 +7,9 @@ import signal
 import socket
 
 from balancers import exit_code, upgrade
-from client import BINARY, Client, frame
-from nodes import PATIENCE, wait
 from single import Single
+from support.waiting import PATIENCE, wait
+from support.wire import BINARY, Client
 
 # The kinds of the messages are numbered in the order of docs/decisions/handover.md.
 HELLO, COMMIT, PROMOTE, RUNNING = 1, 9, 10, 11
@@ -24,7 +24,7 @@ class Faulty(Single):
         self.manager.bind(f"{self.link}.manager")
         os.symlink(program, self.link)
         super().__init__(self.link, folder, ["env", f"NOTIFY_SOCKET={self.link}.manager"])
-        self.client = Client(self.port("players"), None, "/v1/echo")
+        self.client = Client(self.ports["players"], None, "/v1/echo")
         os.unlink(self.link)
         os.symlink(pathlib.Path(__file__).with_name("faulty"), self.link)
 
@@ -47,8 +47,7 @@ class Faulty(Single):
             pass
 
     def expect_echo(self) -> None:
-        self.client.write(frame(BINARY, b"still here"))
-        assert self.client.payload() == b"still here"
+        self.client.echo(b"still here", BINARY)
 
 
 def check_crashes(program: str, folder: str, is_full: bool) -> str:

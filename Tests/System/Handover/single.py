@@ -8,8 +8,11 @@ import subprocess
 from collections.abc import Sequence
 
 from balancers import upgrade
-from client import BINARY, Client, frame
-from nodes import PATIENCE, wait
+from support.nodes import BareNode
+from support.paths import FIXTURES
+from support.processes import Process
+from support.waiting import PATIENCE, wait
+from support.wire import BINARY, Client, frame
 
 NOBODY = 65534
 
@@ -18,27 +21,25 @@ def listening_sockets() -> str:
     return "\n".join(re.findall(r"(?m)^.* 00010000 .*$", pathlib.Path("/proc/net/unix").read_text(errors="replace")))
 
 
-class Single:
+class Single(BareNode):
     """`prefix` is a command that runs the program."""
 
     def __init__(self, program: str, folder: str, prefix: Sequence[str] = ()) -> None:
-        self.name = f"single-{os.urandom(6).hex()}"
-        self.configuration, self.log = (pathlib.Path(f"{folder}/{self.name}.{end}") for end in ("yaml", "log"))
+        name, self.prefix = f"single-{os.urandom(6).hex()}", prefix
+        self.configuration = pathlib.Path(f"{folder}/{name}.yaml")
         self.configuration.write_text("echo: true")
-        ports = [word for port in ("gossip", "admin", "players") for word in (f"--{port}", "127.0.0.1:0")]
-        with self.log.open("ab") as output:
-            self.process = subprocess.Popen(
-                [*prefix, program, "--mode", "balancer", "--name", self.name, "--config", self.configuration,
-                 "--key-file", f"{folder}/cluster.key", *ports], stdout=output, stderr=output)
+        super().__init__(folder, name, "balancer",
+                         flags=["--config", self.configuration, "--key-file", f"{folder}/cluster.key"])
+        self.start(program)
 
-    def port(self, name: str) -> int:
-        return int(wait("it listens", lambda: re.search(rf"{name}=127.0.0.1:(\d+)\s", self.log.read_text()))[1])
+    def launch(self, words: Sequence[object]) -> Process:
+        return super().launch([*self.prefix, *words])
 
 
 def check_plain(program: str, folder: str, count: int) -> str:
     """Plain sockets go on under a new configuration, even one that would not admit them."""
     old = Single(program, folder)
-    port = old.port("players")
+    port = old.ports["players"]
     clients = [Client(port, None, "/v1/echo") for _ in range(count)]
     frames = [frame(BINARY, b"%d is this client" % index) for index in range(count)]
     for client, wire in zip(clients, frames):
@@ -55,11 +56,10 @@ def check_plain(program: str, folder: str, count: int) -> str:
 
 def check_preloaded(program: str, folder: str) -> str:
     """Only a program with a static Swift runtime, as in the package, can lose its arguments."""
-    source, library = pathlib.Path(__file__).parents[2] / "Fixtures/Faults/surroundings.c", f"{folder}/faults.so"
+    source, library = FIXTURES / "Faults/surroundings.c", f"{folder}/faults.so"
     subprocess.run(["clang", "-shared", "-fPIC", "-o", library, source], check=True)
     pathlib.Path(f"{folder}/setenv").touch()
     old = Single(program, folder, ["env", f"LD_PRELOAD={library}", f"FAULTS={folder}", "HOKMD_PLAYERS=127.0.0.1:0"])
-    old.port("players")
     code, answer = upgrade(program, "--name", old.name, "--timeout", f"{PATIENCE}s")
     assert code == 0 and old.log.read_text().count(f"starting mode=balancer node={old.name}") == 2, answer
     return "both processes had their arguments, although a preloaded library called setenv"
@@ -70,7 +70,6 @@ def check_refusals(program: str, folder: str) -> str:
     if os.geteuid() != 0 or subprocess.run([*isolated, "true"], check=False).returncode != 0:
         return "not root: the refusals of process 1 and of another user were not checked"
     first = Single(program, folder, isolated)
-    first.port("players")
     done = subprocess.run(
         ["nsenter", f"--pid=/proc/{first.process.pid}/ns/pid_for_children", program, "upgrade", "--name", first.name],
         capture_output=True, text=True, check=False, timeout=PATIENCE)

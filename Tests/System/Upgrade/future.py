@@ -16,7 +16,7 @@ import threading
 from collections.abc import Iterator
 from pathlib import Path
 
-from nodes import PATIENCE
+from support.waiting import PATIENCE
 
 CLUSTER = b"hokm"
 SODIUM = ctypes.CDLL("libsodium.so.23")

@@ -6,9 +6,11 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
-from nodes import Node, cluster, wait
+from support.nodes import Node, cluster
+from support.paths import ROOT
+from support.waiting import wait
 
-SCHEMA = Path(__file__).parents[3] / "config/policy.schema.json"
+SCHEMA = ROOT / "config/policy.schema.json"
 PROVISIONER = """#!/bin/sh
 cd FOLDER
 case $2 in

@@ -1,15 +1,10 @@
 """Checks tables of level 2 while the servers of a cluster go back to the previous release and are upgraded again."""
 
 import asyncio
-import json
 from collections.abc import Callable
 from typing import Any
 
-import websockets
-
-from nodes import PATIENCE
-
-Message = dict[str, Any]
+from support.player import Player
 
 # New rooms go to the emptiest server, so this many reach both servers.
 TABLES = 4
@@ -17,45 +12,19 @@ FRIENDS = {"hosted": True, "stand_in": True, "turn_seconds": 0}
 HOUSE_RULES = {**FRIENDS, "players": 3, "public": True}
 
 
-class Client:
-    """One connection. `entered` is the answer to its request for a place, and `token` its newest token."""
-
-    def __init__(self, socket: Any) -> None:
-        self.socket = socket
-        self.number = 0
-        self.entered: Message = {}
-        self.token = ""
-
-    async def receive(self) -> Message:
-        message: Message = json.loads(await asyncio.wait_for(self.socket.recv(), PATIENCE))
-        self.token = message.get("token") or self.token
-        return message
-
-    async def ask(self, kind: str, **fields: Any) -> Message:
-        self.number += 1
-        await self.socket.send(json.dumps({"type": kind, "id": self.number, **fields}))
-        while (message := await self.receive()).get("re") != self.number:
-            pass
-        return message
-
-    async def expect(self, outcome: str, kind: str, **fields: Any) -> None:
-        reply = await self.ask(kind, **fields)
-        assert reply.get("code", reply["type"]) == outcome, (kind, reply)
-
-
 class Balancer:
     """The player port of a node."""
 
     def __init__(self, address: str) -> None:
         self.url = f"ws://{address}/v1/play"
-        self.clients: list[Client] = []
+        self.clients: list[Player] = []
 
-    async def connect(self) -> Client:
-        client = Client(await websockets.connect(self.url, open_timeout=PATIENCE, ping_interval=None, max_queue=None))
+    async def connect(self) -> Player:
+        client = await Player(self.url).connect()
         self.clients.append(client)
         return client
 
-    async def enter(self, outcome: int | str, kind: str, **fields: Any) -> Client:
+    async def enter(self, outcome: int | str, kind: str, **fields: Any) -> Player:
         """Asks for a place at level 2. `outcome` is the level that must be granted, or the error."""
         client = await self.connect()
         reply = await client.ask(kind, **{"name": "Ana", "level": 2, **fields})
@@ -66,7 +35,7 @@ class Balancer:
         return client
 
 
-async def running_match(new: Balancer) -> Client:
+async def running_match(new: Balancer) -> Player:
     """A friend who came as a watcher, took a seat and was moved to seat 2 before the match began."""
     host = await new.enter(2, "create", options=FRIENDS)
     friend = await new.enter(2, "watch", room=host.entered["room"])
@@ -76,7 +45,7 @@ async def running_match(new: Balancer) -> Client:
     return friend
 
 
-async def match_with_latecomers(new: Balancer) -> tuple[Client, Client]:
+async def match_with_latecomers(new: Balancer) -> tuple[Player, Player]:
     """The host and an admitted friend of a match whose record also has a watcher in line."""
     host = await new.enter(2, "create", options=FRIENDS)
     await host.expect("ok", "start")

@@ -74,7 +74,7 @@ class Callgrind:
 
 
 def is_running(process: Process) -> bool:
-    for thread in Path(f"/proc/{process.child.pid}/task").iterdir():
+    for thread in Path(f"/proc/{process.pid}/task").iterdir():
         with contextlib.suppress(FileNotFoundError, ProcessLookupError):
             if b") R " in (thread / "stat").read_bytes():
                 return True

@@ -1,35 +1,34 @@
 """A cluster of hokmd processes on free ports of loopback."""
 
-import contextlib
-import http.client
-import json
-import re
-import subprocess
+import ssl
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
 from pathlib import Path
 
 from cluster.processes import PATIENCE_SECONDS, Process, Workspace
+from support.keys import make_cluster_key
+from support.nodes import BareNode
+from support.wire import Client
 
 
-@dataclass
-class Node:
-    process: Process
+def connect(scheme: str, port: int, path: str) -> Client:
+    context = None
+    if scheme == "wss":
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+        # Some systems prefer P-384, which is slow under valgrind.
+        context.set_ecdh_curve("prime256v1")
+    return Client(port, context, path, patience=PATIENCE_SECONDS)
 
-    def port(self, name: str) -> int:
-        pattern = re.compile(rf" listening .*\b{name}=127\.0\.0\.1:(\d+)\s")
-        match = self.process.wait_until(f"it opened '{name}'", lambda: pattern.search(self.process.log.read_text()))
-        return int(match[1])
 
-    def get(self, path: str) -> str | None:
-        """Returns the admin port's answer, or None if its status is not 200."""
-        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port("admin"), PATIENCE_SECONDS)) as admin:
-            admin.request("GET", path)
-            response = admin.getresponse()
-            return response.read().decode() if response.status == 200 else None
+class Node(BareNode):
+    def __init__(self, cluster: "Cluster", name: str, mode: str, flags: Sequence[object]) -> None:
+        super().__init__(cluster.workspace.folder, name, mode, cluster.servers[0] if cluster.servers else None,
+                         ["--key-file", "cluster.key", "--echo", *flags, *cluster.flags], patience=PATIENCE_SECONDS)
+        self.cluster = cluster
+        self.start(cluster.program)
 
-    def metric(self, name: str) -> float:
-        return sum(map(float, re.findall(rf"^{name}(?:{{.*}})? (\S+)$", self.get("/metrics") or "", re.MULTILINE)))
+    def launch(self, words: Sequence[object]) -> Process:
+        return self.cluster.start(self.name, words, env={"HOKMD_TESTING": "1", "SWIFT_BACKTRACE": "enable=no"})
 
 
 class Cluster:
@@ -40,26 +39,18 @@ class Cluster:
         self.start = start or workspace.start
         self.servers: list[Node] = []
         self.balancers: list[Node] = []
-        subprocess.run([program, "keygen", "--out", "key"], cwd=workspace.folder, check=True, capture_output=True)
+        make_cluster_key(program, workspace.folder)
 
     def add_server(self) -> Node:
-        self.servers.append(self.start_node(f"server-{len(self.servers) + 1}", "--mode", "server", "--capacity", 30000))
+        self.servers.append(Node(self, f"server-{len(self.servers) + 1}", "server", ["--capacity", 30000]))
         return self.servers[-1]
 
     def add_balancer(self, scheme: str) -> Node:
-        flags: list[object] = ["--mode", "balancer", "--players", "127.0.0.1:0"]
+        flags: list[object] = []
         if scheme == "wss":
             flags += ["--tls-cert", self.workspace.certificate, "--tls-key", f"{self.workspace.certificate}.key"]
-        self.balancers.append(self.start_node(f"balancer-{scheme}", *flags))
+        self.balancers.append(Node(self, f"balancer-{scheme}", "balancer", flags))
         return self.balancers[-1]
-
-    def start_node(self, name: str, *flags: object) -> Node:
-        words = [self.program, "--name", name, "--key-file", "key", "--echo", *flags, *self.flags]
-        for port in ("gossip", "link", "admin"):
-            words += [f"--{port}", "127.0.0.1:0"]
-        if self.servers:
-            words += ["--join", f"127.0.0.1:{self.servers[0].port('gossip')}"]
-        return Node(self.start(name, words, env={"HOKMD_TESTING": "1", "SWIFT_BACKTRACE": "enable=no"}))
 
     def wait_until_ready(self) -> None:
         """Waits until every node has a view in which all servers take rooms."""
@@ -67,11 +58,11 @@ class Cluster:
             node.process.wait_until("it was ready", lambda: self.is_ready(node))
 
     def is_ready(self, node: Node) -> bool:
-        status = json.loads(node.get("/v1/status") or "{}")
+        status = node.get("/v1/status") or {}
         return bool(status.get("ready")) and len(status["view"]["serving"]) == len(self.servers)
 
     def start_players(self, balancer: Node, scheme: str, *flags: object) -> Process:
         """Starts `hokmd load burst` with these flags."""
-        url = f"{scheme}://127.0.0.1:{balancer.port('players')}"
+        url = f"{scheme}://{balancer.address('players')}"
         trust = ["--insecure"] if scheme == "wss" else []
         return self.workspace.start("players", [self.program, "load", "burst", "--url", url, *trust, *flags])

@@ -17,44 +17,24 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 
+from support import processes
+from support.keys import certify
+from support.waiting import Failure
+
 PATIENCE_SECONDS = 180
 
 
-class Failure(Exception):
-    """Ends a benchmark with a message."""
-
-
-class Process:
-    """A process with a log file. Its figures include its descendants, such as the workers of nginx."""
+class Process(processes.Process):
+    """A process whose figures include its descendants, such as the workers of nginx."""
 
     def __init__(self, log: Path, words: Sequence[object], **options: Any) -> None:
-        self.name, self.log = log.stem, log
-        with log.open("wb") as output:
-            self.child = subprocess.Popen(
-                map(str, words), stdout=output, stderr=output, process_group=0,
-                **{"stdin": subprocess.DEVNULL, **options})
-
-    def wait_until(self, what: str, condition: Callable[[], Any]) -> Any:
-        """Returns the first true value of `condition`."""
-        deadline = time.monotonic() + PATIENCE_SECONDS
-        while not (value := condition()):
-            if self.child.poll() is not None or time.monotonic() > deadline:
-                raise Failure(f"{self.name} ended or timed out before {what}:\n{self.log_end()}")
-            time.sleep(0.05)
-        return value
-
-    def wait_for_success(self) -> None:
-        if code := self.child.wait(PATIENCE_SECONDS):
-            raise Failure(f"{self.name} ended with {code}:\n{self.log_end()}")
-
-    def log_end(self) -> str:
-        return self.log.read_text(errors="replace")[-3000:]
+        super().__init__(log, words, PATIENCE_SECONDS, process_group=0, **options)
 
     def pids(self) -> list[int]:
         members = []
         for pid in map(int, filter(str.isdigit, os.listdir("/proc"))):
             with contextlib.suppress(ProcessLookupError):
-                if os.getpgid(pid) == self.child.pid:
+                if os.getpgid(pid) == self.pid:
                     members.append(pid)
         return members
 
@@ -76,10 +56,10 @@ class Process:
         statuses = "".join(Path(f"/proc/{pid}/status").read_text() for pid in self.pids())
         return 1024 * sum(map(int, re.findall(r"RssAnon:\s*(\d+)", statuses)))
 
-    def kill(self) -> None:
-        if self.child.returncode is None:
-            os.killpg(self.child.pid, signal.SIGKILL)
-        self.child.wait()
+    def end(self) -> None:
+        if self.returncode is None:
+            os.killpg(self.pid, signal.SIGKILL)
+        self.wait()
 
 
 class Workspace(contextlib.ExitStack):
@@ -91,7 +71,7 @@ class Workspace(contextlib.ExitStack):
 
     def start(self, name: str, words: Sequence[object], **options: Any) -> Process:
         process = Process(self.folder / f"{name}.log", words, cwd=self.folder, **options)
-        self.callback(process.kill)
+        self.callback(process.end)
         return process
 
     def compile(self, source: Path, *flags: str) -> Path:
@@ -103,10 +83,7 @@ class Workspace(contextlib.ExitStack):
     def certificate(self) -> Path:
         """A self-signed P-256 certificate. Its key has the same path with `.key` added."""
         path = self.folder / "localhost.crt"
-        subprocess.run(
-            ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "90",
-             "-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost,IP:127.0.0.1",
-             "-keyout", f"{path}.key", "-out", path], check=True, capture_output=True)
+        certify(path, f"{path}.key", days=90)
         return path
 
 

@@ -3,8 +3,8 @@
 import json
 from typing import Any
 
-from cluster.client import Client
-from cluster.processes import Failure
+from support.waiting import Failure
+from support.wire import TEXT, Client, frame
 
 
 class Table:
@@ -49,10 +49,11 @@ class Table:
 
     def send(self, seat: int, /, **message: object) -> None:
         self.last_id += 1
-        self.players[seat].send(json.dumps({**message, "id": self.last_id}, separators=(",", ":")).encode())
+        text = json.dumps({**message, "id": self.last_id}, separators=(",", ":"))
+        self.players[seat].write(frame(TEXT, text.encode()))
 
     def receive(self, seat: int) -> dict[str, Any]:
-        message = json.loads(self.players[seat].receive())
+        message = json.loads(self.players[seat].payload(opcode=TEXT))
         if message["type"] == "error":
             raise Failure(f"seat {seat} received {message}")
         for event in message.get("events", []):

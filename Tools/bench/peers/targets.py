@@ -6,8 +6,7 @@ import string
 from dataclasses import dataclass
 from pathlib import Path
 
-from cluster.client import Client
-from cluster.nodes import Cluster
+from cluster.nodes import Cluster, connect
 from cluster.processes import Process, Workspace, find_program
 
 HERE = Path(__file__).parent
@@ -24,7 +23,7 @@ class Target:
         """Waits for a first echo, so that one-time setup does not count as the cost of connections."""
         def echoes() -> bool:
             try:
-                with Client(self.scheme, self.port, "/v1/echo?room=000000") as client:
+                with connect(self.scheme, self.port, "/v1/echo?room=000000") as client:
                     client.echo()
                 return True
             except ConnectionRefusedError:
@@ -36,7 +35,7 @@ def start_hokmd(program: Path, workspace: Workspace, scheme: str) -> Target:
     cluster = Cluster(workspace, program)
     server, balancer = cluster.add_server(), cluster.add_balancer(scheme)
     cluster.wait_until_ready()
-    return Target(scheme, balancer.port("players"), balancer.process, server.process)
+    return Target(scheme, balancer.ports["players"], balancer.process, server.process)
 
 
 def start_proxy(name: str, wsecho: Path, workspace: Workspace, scheme: str) -> Target:

@@ -4,8 +4,9 @@ import re
 
 from page import DESKTOP, HERE, PHONE, Page, expect
 from sources import CLIENT
+from support.paths import ROOT
 
-SOURCES = HERE.parents[2] / "Sources"
+SOURCES = ROOT / "Sources"
 TYPES = {
     ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml",
     ".webmanifest": "application/manifest+json", ".png": "image/png", ".jpg": "image/jpeg",

@@ -30,9 +30,9 @@ STOPWATCH = """const seat = arguments[0];
 
 
 def evening(server: Server, driver: Chrome, draw: Random) -> str:
-    with cluster_of(server.binary) as cluster, relay_to(cluster.balancer.url) as laptop:
+    with cluster_of(server.binary) as cluster, relay_to(cluster.url) as laptop:
         def arrive(name: str, language: str, view: tuple[int, int, bool], room: str | None = None) -> Friend:
-            friend = Friend(laptop if name == "امید" else cluster.balancer, driver, draw, name, language, view, room)
+            friend = Friend(laptop if name == "امید" else cluster, driver, draw, name, language, view, room)
             friend.patience = CLUSTER_PATIENCE
             return friend
 

@@ -39,7 +39,7 @@ def check_phone(tab: Tab) -> None:
 
 
 def both_tabs_have_contrast_and_fit_a_phone(cluster: Cluster, driver: Chrome) -> None:
-    with Proxy(cluster.entry.addresses["admin"], with_everything) as proxy, Tab(driver, proxy.url + "/#overview?node=s1") as tab:
+    with Proxy(cluster.entry.address("admin"), with_everything) as proxy, Tab(driver, proxy.url + "/#overview?node=s1") as tab:
         for part in ("#suggestion", "#fold", ".details", "#plot .past"):
             tab.has(part)
         tab.check_access()

@@ -60,7 +60,7 @@ def markup_in_every_text_stays_text(cluster: Cluster, driver: Chrome) -> None:
     def change(path: str, answer: Any) -> Any:
         return marked(with_rare_texts(path, answer), is_total=False)
 
-    with Proxy(cluster.entry.addresses["admin"], change) as proxy, Tab(driver, proxy.url) as tab:
+    with Proxy(cluster.entry.address("admin"), change) as proxy, Tab(driver, proxy.url) as tab:
         tab.click("#nodes [value^=s1]")
         # The node refuses the changed names, so its reasons get onto the page too.
         check_text(tab, "#bar", "#headline", "#alarms", "#empty", "#events", "#nodes", ".details .foot", "#suggestion")
@@ -87,7 +87,7 @@ def markup_in_numbers_times_and_states_does_no_harm(cluster: Cluster, driver: Ch
         return marked(with_rare_texts(path, answer), is_total=True)
 
     routes = {name for file in SOURCES.rglob("*.js") for name in re.findall(r"resource\(./v1/(\w+)", file.read_text())}
-    with Proxy(cluster.entry.addresses["admin"], change) as proxy, Tab(driver, proxy.url) as tab:
+    with Proxy(cluster.entry.address("admin"), change) as proxy, Tab(driver, proxy.url) as tab:
         tab.click("#nodes [value^=s1]")
         wait("the page has asked for all routes of this tab", lambda: changed >= routes - {"scaling"})
         check_text(tab, "#alarms", "#nodes", "#suggestion")

@@ -47,7 +47,7 @@ def a_reload_keeps_the_history_and_the_view(cluster: Cluster, driver: Chrome) ->
 
 def policies_and_decisions_can_be_compared(cluster: Cluster, driver: Chrome) -> None:
     # From the sources, which also shows that they work as separate modules.
-    with Proxy(cluster.entry.addresses["admin"], with_backtest, serves_sources=True) as proxy, Tab(driver, proxy.url) as tab:
+    with Proxy(cluster.entry.address("admin"), with_backtest, serves_sources=True) as proxy, Tab(driver, proxy.url) as tab:
         tab.shows("#suggestion", "target would have cost 20 % less last week, €120.00 instead of €150.00.* 1 % off")
         tab.click("#suggestion a")
         tab.shows("#policies", "€150.00 .* in force target €120.00 −20 % 0 min 5 % 186 28 Switch")
@@ -76,7 +76,7 @@ def loading_names_the_node_and_gaps_stay_gaps(cluster: Cluster, driver: Chrome) 
             replace(answer, alarms=[{"name": "note", "severity": "info", "text": "only a note"}])
         return answer
 
-    with Proxy(cluster.entry.addresses["admin"], change) as proxy, Tab(driver, proxy.url) as tab:
+    with Proxy(cluster.entry.address("admin"), change) as proxy, Tab(driver, proxy.url) as tab:
         tab.shows(".figures", "Players – Waiting for a seat –")
         tab.skip(2)
         tab.shows("#headline", "Waiting for 127.0.0.1")
@@ -100,8 +100,8 @@ def losses_and_what_really_decides_are_named(cluster: Cluster, driver: Chrome) -
             replace(answer["totals"], rooms_moved=7, rooms_move_failed=80)
         return answer
 
-    with Proxy(cluster.entry.addresses["admin"], change) as proxy, Tab(driver, proxy.url) as tab:
-        tab.shows("#empty", rf"Players connect to {cluster.entry.addresses['players']} \(b1\)\.$")
+    with Proxy(cluster.entry.address("admin"), change) as proxy, Tab(driver, proxy.url) as tab:
+        tab.shows("#empty", rf"Players connect to {cluster.entry.address('players')} \(b1\)\.$")
         tab.shows("#matches-number", "0 of 119 today; 80 lost")
         tab.shows("#moves", "Rooms lost 80 Moved without a loss 8 %")
         tab.shows("#availability .warn", "99.89 %, 101 missed")

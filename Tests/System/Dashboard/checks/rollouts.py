@@ -1,12 +1,12 @@
 """A blue-green release on real servers, directed from the page and by the commands."""
 
 import subprocess
-import urllib.request
 from pathlib import Path
 
 from cluster import BINARY, PATIENCE, Cluster, wait
 from samples import with_rollout
 from selenium.webdriver import Chrome
+from support.admin import Admin
 from tab import Tab
 
 from .actions import expect_record
@@ -24,15 +24,14 @@ def start(cluster: Cluster) -> None:
 
 
 def command(cluster: Cluster, words: str, code: int = 0) -> str:
-    done = subprocess.run([BINARY, "rollout", *words.split(), "--admin", cluster.entry.addresses["admin"]],
+    done = subprocess.run([BINARY, "rollout", *words.split(), "--admin", cluster.entry.address("admin")],
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=PATIENCE, check=False)
     assert done.returncode == code, done.stdout
     return done.stdout
 
 
 def metrics(admin: str) -> str:
-    with urllib.request.urlopen(f"http://{admin}/metrics", timeout=PATIENCE) as answer:
-        return answer.read().decode()
+    return Admin(admin, patience=PATIENCE).read("/metrics")
 
 
 def a_rollout_needs_its_synthetic_match_and_follows_the_operator(cluster: Cluster, driver: Chrome) -> None:
@@ -58,7 +57,7 @@ def a_rollout_needs_its_synthetic_match_and_follows_the_operator(cluster: Cluste
         tab.has("#rollout-resume")
         assert "observing, paused" in command(cluster, "status")
         wait("the metric shows the pause",
-             lambda: "\nhokmd_rollout_paused 1\n" in metrics(cluster.nodes["sc1"].addresses["admin"]))
+             lambda: "\nhokmd_rollout_paused 1\n" in metrics(cluster.nodes["sc1"].address("admin")))
         command(cluster, "resume")
         tab.has("#rollout-pause")
         tab.click("#rollout-undo")

@@ -12,10 +12,10 @@ def a_node_fails_and_then_the_one_that_serves_the_page(cluster: Cluster, driver:
     wait("all three vote", lambda: len((cluster.status()["view"] or {}).get("voters", [])) == 3)
     with Tab(driver, cluster.entry.url) as tab:
         tab.shows("h1", "Everything works")
-        tab.shows("#empty", f"Players connect to {cluster.entry.addresses['players']}")
+        tab.shows("#empty", f"Players connect to {cluster.entry.address('players')}")
         tab.shows("#no-scaler", "No scaler runs in this cluster")
         tab.has(".range [value=live][aria-pressed=true]")
-        cluster.nodes["s2"].stop()
+        cluster.nodes["s2"].kill()
         tab.shows("h1", "Needs attention")
         tab.shows("#alarms", r"Warning .*s2.* since .*\d\d:\d\d.* node_failed")
         tab.shows("#nodes tbody", "^1 node does not answer s2 c no answer")
@@ -29,13 +29,13 @@ def a_node_fails_and_then_the_one_that_serves_the_page(cluster: Cluster, driver:
         tab.lacks("#nodes [value=s2]")
         tab.shows("h1", "Everything works")
 
-        cluster.entry.stop()
+        cluster.entry.kill()
         tab.skip(10)
         tab.shows("#old", r"b1 has not answered for .* from \d\d:\d\d:\d\d. Try another node: s1")
         tab.shows(".stale #servers-number", "Servers 1")
         tab.has("#announce:disabled")
         tab.check_access()
-        tab.has(f"#old a[href='//{cluster.nodes['s1'].addresses['admin']}/']")
+        tab.has(f"#old a[href='//{cluster.nodes['s1'].address('admin')}/']")
 
 
 def without_a_majority_the_page_names_the_missing_voters(cluster: Cluster, driver: Chrome) -> None:

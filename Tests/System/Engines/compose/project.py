@@ -10,7 +10,9 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-ROOT = Path(__file__).resolve().parents[4]
+from support.paths import ROOT
+from support.waiting import wait
+
 SECONDS_MAX = 240
 
 
@@ -36,16 +38,9 @@ def documented(name: str) -> str:
 
 def wait_until(what: str, holds: Callable[[], object]) -> None:
     """A command that fails counts as "not yet", because the container that it asks may be starting."""
-    start, failure = time.monotonic(), None
-    while time.monotonic() < start + SECONDS_MAX:
-        try:
-            if holds():
-                print(f"compose: {what} ({time.monotonic() - start:.0f} s)")
-                return
-        except Failed as error:
-            failure = error
-        time.sleep(0.5)
-    raise TimeoutError(f"waited in vain until {what}") from failure
+    start = time.monotonic()
+    wait(what, holds, SECONDS_MAX, pause=0.5, tolerated=(Failed,))
+    print(f"compose: {what} ({time.monotonic() - start:.0f} s)")
 
 
 def prepare(work: Path, archive: str, tools: Path) -> str:

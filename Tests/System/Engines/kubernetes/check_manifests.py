@@ -9,7 +9,8 @@ import tempfile
 from pathlib import Path
 
 import yaml
-from support import BINARY, CHART, KUSTOMIZE, ROOT, Objects, kustomize, parse, passed, refusal, run
+from common import CHART, KUSTOMIZE, Objects, kustomize, parse, passed, refusal, run
+from support.paths import BINARY, ROOT
 
 # A folder with components, and the flags that make the chart equal to it.
 VARIANTS = {

@@ -9,7 +9,8 @@ from pathlib import Path
 from typing import Any
 
 from rollouts import switch_and_go_back
-from support import BINARY, CHART, KUSTOMIZE, metric, passed, playing, refusal, run, wait
+from common import CHART, KUSTOMIZE, metric, passed, playing, refusal, run, wait
+from support.paths import BINARY
 
 SERVERS = "app.kubernetes.io/component=server"
 

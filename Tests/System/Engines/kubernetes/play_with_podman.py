@@ -7,7 +7,7 @@ from pathlib import Path
 
 import yaml
 from podman_pod import NETWORK, SUBNET, Pod
-from support import KUSTOMIZE, kustomize, metric, parse, passed, playing, run, wait
+from common import KUSTOMIZE, kustomize, metric, parse, passed, playing, run, wait
 
 
 def value(pod: Pod, name: str) -> float:

@@ -9,7 +9,7 @@ import uuid
 from pathlib import Path
 from typing import Any
 
-from support import Objects, run
+from common import Objects, run
 
 NETWORK = "hokmd"
 SUBNET = "10.89.7"

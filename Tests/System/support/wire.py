@@ -1,4 +1,8 @@
-"""A WebSocket client that can stop in the middle of a frame or a TLS record."""
+"""A blocking WebSocket client for tests that control single bytes.
+
+It can stop in the middle of a frame or a TLS record. It sends each message with one write, and nothing on its
+own but the pong for a ping that it reads, so equal calls cause equal work in the balancer.
+"""
 
 import contextlib
 import json
@@ -7,16 +11,18 @@ import socket
 import ssl
 import struct
 from collections.abc import Callable
-from typing import Any
+from typing import Any, Self
 
-from nodes import PATIENCE
+from support.waiting import PATIENCE, Failure
 
 Message = dict[str, Any]
 TEXT, BINARY, CLOSE, PING, PONG = 1, 2, 8, 9, 10
 
 
-class Closed(Exception):
-    """The server has closed the connection. The argument is the close code, or None."""
+class Closed(Failure):
+    def __init__(self, code: int | None) -> None:
+        super().__init__(f"the balancer closed a connection, with the close code {code}")
+        self.code = code
 
 
 def frame(opcode: int, payload: bytes) -> bytes:
@@ -30,8 +36,8 @@ class Client:
     """A connection on loopback. `seen` has every message of the game that it has read."""
 
     def __init__(self, port: int, context: ssl.SSLContext | None, path: str | None = "/v1/play",
-                 session: ssl.SSLSession | None = None) -> None:
-        self.socket = socket.create_connection(("127.0.0.1", port), PATIENCE)
+                 session: ssl.SSLSession | None = None, patience: float = PATIENCE) -> None:
+        self.socket = socket.create_connection(("127.0.0.1", port), patience)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         self.incoming, self.outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
         self.tls = context and context.wrap_bio(
@@ -42,6 +48,12 @@ class Client:
             self.pump(self.tls.do_handshake)
         if path:
             self.open(path)
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.socket.close()
 
     def open(self, path: str) -> None:
         self.write(f"GET {path} HTTP/1.1\r\nHost: 127.0.0.1\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
@@ -82,7 +94,8 @@ class Client:
             data += part
         return data
 
-    def payload(self, answers_pings: bool = True) -> bytes:
+    def payload(self, answers_pings: bool = True, opcode: int | None = None) -> bytes:
+        """The payload of the next frame that is no ping. With `opcode`, it must be a whole message of that kind."""
         while True:
             first, size = self.read(2)
             data = self.read(int.from_bytes(self.read(2)) if size == 126 else size)
@@ -90,9 +103,16 @@ class Client:
                 self.socket.close()
                 raise Closed(int.from_bytes(data[:2]))
             if first & 15 != PING:
+                assert opcode is None or first == 0x80 | opcode, f"unexpected frame {first:#x}: {data!r}"
                 return data
             if answers_pings:
                 self.write(frame(PONG, data))
+
+    def echo(self, message: bytes = b"0123456789abcdef" * 4, opcode: int = TEXT) -> None:
+        """Expects the message back from /v1/echo."""
+        self.write(frame(opcode, message))
+        answer = self.payload(opcode=opcode)
+        assert answer == message, f"wrong echo {answer!r}"
 
     def until(self, is_wanted: Callable[[Message], bool]) -> Message:
         while True:
@@ -118,4 +138,4 @@ class Client:
             while True:
                 self.payload()
         except Closed as closed:
-            return closed.args[0]
+            return closed.code

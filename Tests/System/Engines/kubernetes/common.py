@@ -12,11 +12,11 @@ from pathlib import Path
 from typing import Any
 
 import yaml
+from support import waiting
+from support.paths import BINARY, ROOT
 
-ROOT = Path(__file__).resolve().parents[4]
 CHART = ROOT / "packaging/helm"
 KUSTOMIZE = ROOT / "packaging/kubernetes"
-BINARY = os.environ.get("BINARY", str(ROOT / ".build/debug/hokmd"))
 SECONDS_MAX = 300
 BEGAN = time.monotonic()
 
@@ -50,15 +50,8 @@ def passed(what: str) -> None:
 
 def wait(what: str, condition: Callable[[], object]) -> None:
     """Polls until the condition holds. A command that fails counts as "not yet"."""
-    deadline, last = time.monotonic() + SECONDS_MAX, ""
-    while time.monotonic() < deadline:
-        try:
-            if condition():
-                return passed(what)
-        except CommandError as error:
-            last = str(error)
-        time.sleep(0.5)
-    raise AssertionError(f"not within {SECONDS_MAX} s: {what}\n{last}")
+    waiting.wait(what, condition, SECONDS_MAX, pause=0.5, tolerated=(CommandError,))
+    passed(what)
 
 
 def parse(text: str) -> Objects:

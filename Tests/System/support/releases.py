@@ -1,0 +1,25 @@
+"""The packages of earlier releases."""
+
+import subprocess
+from collections.abc import Sequence
+
+
+def unpack(package: str, folder: str) -> str:
+    """Extracts a release's package, and returns the path of its program."""
+    subprocess.run(["dpkg-deb", "-x", package, folder], check=True)
+    return f"{folder}/usr/bin/hokmd"
+
+
+def release(program: str) -> str:
+    return subprocess.check_output([program, "--version"], text=True).strip()
+
+
+def compatible(program: str, packages: Sequence[str]) -> list[str]:
+    """The packages whose nodes form a cluster with the program's: those of its minor release and the one before."""
+    def numbers(version: str) -> list[int]:
+        return [int(part) for part in version.split(".")[:2]]
+
+    major, minor = numbers(release(program))
+    return [package for package in packages
+            if numbers(subprocess.check_output(["dpkg-deb", "--field", package, "Version"], text=True))
+            in ([major, minor], [major, minor - 1])]

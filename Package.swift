@@ -105,23 +105,23 @@ let sources: [Target] = [
     .module("Platform", "Sources/System/Platform", ["CKernel", "Core", "SystemPackage"]),
     .module("Gossip", "Sources/Gossip", ["CSodium", "Core", "Platform"] + io),
 
-    // These three embed files in the program: the web client, the default policy, the dashboard.
-    .target(name: "CWebClient", path: "Sources/hokmd/Gateway/Web"),
-    .target(name: "CPolicy", path: "Sources/hokmd/Scaler/Default"),
-    .target(name: "CDashboard", path: "Sources/hokmd/Admin/Dashboard"),
+    .plugin(
+        name: "EmbedFiles", capability: .buildTool(), path: "Tools/embed",
+        exclude: ["write-literals"]),
+    .target(
+        name: "EmbeddedFiles", path: "Sources/hokmd/EmbeddedFiles", swiftSettings: commonSettings,
+        plugins: ["EmbedFiles"]),
     .module(
         "Sockets", "Sources/hokmd/Sockets", ["CEpoll", "COpenSSL", "Gossip", "HeapModule"] + io),
     .module("Link", "Sources/hokmd/Link", ["PlayerProtocol", "Sockets"] + io),
     .module("Rooms", "Sources/hokmd/Rooms", ["CLZ4", "Link", "DequeModule", "HeapModule"] + io),
     .module(
         "Gateway", "Sources/hokmd/Gateway",
-        ["CWebClient", "CZlib", "Link", "DequeModule", "NIOHTTP1"] + io, exclude: ["Web"]),
+        ["CZlib", "EmbeddedFiles", "Link", "DequeModule", "NIOHTTP1"] + io),
     .module(
         "Scaler", "Sources/hokmd/Scaler",
-        ["CPolicy", "CSodium", "Link", "Policy", "NIOHTTP1"] + io, exclude: ["Default"]),
-    .module(
-        "Admin", "Sources/hokmd/Admin",
-        ["CDashboard", "Gateway", "Rooms", "Text"] + io, exclude: ["Dashboard"]),
+        ["CSodium", "EmbeddedFiles", "Link", "Policy", "NIOHTTP1"] + io),
+    .module("Admin", "Sources/hokmd/Admin", ["EmbeddedFiles", "Gateway", "Rooms", "Text"] + io),
     .module("Referee", "Sources/hokmd/Referee", ["JSON"]),
     .module("Load", "Sources/hokmd/Load", ["Platform", "Referee", "SVG", "Histogram"] + io),
     // The folders `Command`, `Daemon` and `Settings`.
@@ -132,8 +132,8 @@ let sources: [Target] = [
             "UnixSignals",
         ],
         exclude: [
-            "Admin", "Dashboard", "Gateway", "Link", "Load", "Referee", "Rooms", "Scaler",
-            "Sockets", "WebClient",
+            "Admin", "Dashboard", "EmbeddedFiles", "Gateway", "Link", "Load", "Referee", "Rooms",
+            "Scaler", "Sockets", "WebClient",
         ]),
 ]
 
@@ -169,6 +169,11 @@ if Context.environment["HOKMD_RELEASE"] != nil {
     ]
     for target in sources where inlined.contains(target.name) {
         target.swiftSettings?.append(.unsafeFlags(["-cross-module-optimization"]))
+    }
+    // The path of the generated source contains the name of the checkout's folder. In debug
+    // information it would make the build differ from folder to folder.
+    for target in sources where target.name == "EmbeddedFiles" {
+        target.swiftSettings?.append(.unsafeFlags(["-Xfrontend", "-gnone"]))
     }
     for target in tools where ["Simulation", "ClusterSimulation"].contains(target.name) {
         target.swiftSettings?.append(.unsafeFlags(["-enforce-exclusivity=unchecked"]))

@@ -1,5 +1,8 @@
+import EmbeddedFiles
+import FoundationEssentials
 import NIOCore
 import NIOHTTP1
+import TestSupport
 import Testing
 
 @testable import Gateway
@@ -32,6 +35,20 @@ import Testing
         #expect(header("Content-Encoding", response) == (isGzip ? "gzip" : nil))
         #expect(response.body.readableBytesView.starts(with: [0x1F, 0x8B]) == isGzip)
         #expect(header("Vary", response) == "Accept-Encoding")
+    }
+
+    @Test func `each file of the client has a known content type`() {
+        let unknown = WebFile.client.filter { $0.value.contentType == "application/octet-stream" }
+        #expect(unknown.isEmpty, "add the ending of \(unknown.keys) to WebFile+Client.swift")
+    }
+
+    @Test func `each file of the client is embedded byte for byte`() throws {
+        #expect(Embedded.webClient.count > 80)
+        for (path, bytes) in Embedded.webClient {
+            let source = "\(Checkout.root)/Sources/hokmd/WebClient\(path)"
+            #expect(
+                FileManager.default.contents(atPath: source).map(Array.init) == bytes, "\(path)")
+        }
     }
 
     @Test func `each representation of the page has its own entity tag`() throws {

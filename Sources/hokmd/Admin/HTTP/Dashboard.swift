@@ -1,15 +1,17 @@
-internal import CDashboard
-internal import CSodium
+internal import EmbeddedFiles
+internal import Gateway
 
 /// The HTML dashboard. Its style sheets and modules are joined into the page, so that it loads
 /// with one request and two hashes cover all of its code.
 enum Dashboard {
     static let response: AdminResponse = {
-        let style = String(cString: dashboard_styles())
-        // The joined modules share one scope, so their imports, one line each, are dropped.
-        let script = lines(dashboard_modules()).filter { !$0.hasPrefix("import ") }
-            .joined(separator: "\n")
-        let page = lines(dashboard_page()).map { line in
+        let files = Embedded.dashboard.mapValues { String(decoding: $0, as: UTF8.self) }
+        // Later rules override earlier ones, so the names of the style sheets begin with a number.
+        let style = files.filter { $0.key.hasSuffix(".css") }.sorted { $0.key < $1.key }
+            .map(\.value).joined()
+        var joined: Set<String> = []
+        let script = code(of: "/js/main.js", in: files, joined: &joined).joined(separator: "\n")
+        let page = lines(files["/dashboard.html"]).map { line in
             switch line {
             case "<style></style>": "<style>\(style)</style>"
             case "<script type=\"module\"></script>": "<script type=\"module\">\(script)</script>"
@@ -19,8 +21,8 @@ enum Dashboard {
         // The page may run only its own script, may not parse strings as markup, and may connect
         // only to this port. No other page may embed it in a frame.
         let policy = [
-            "default-src 'none'", "style-src \(hashSource(style))",
-            "script-src \(hashSource(script))", "require-trusted-types-for 'script'",
+            "default-src 'none'", "style-src \(ContentHash(style).policySource)",
+            "script-src \(ContentHash(script).policySource)", "require-trusted-types-for 'script'",
             "trusted-types 'none'", "connect-src 'self'", "img-src data:", "base-uri 'none'",
             "form-action 'none'", "frame-ancestors 'none'",
         ]
@@ -34,17 +36,22 @@ enum Dashboard {
             ])
     }()
 
-    private static func lines(_ text: UnsafePointer<UInt8>) -> [Substring] {
-        String(cString: text).utf8.split(separator: UInt8(ascii: "\n")).map(Substring.init)
+    /// The lines of a module, after those of the modules that it imports and that are not in
+    /// `joined` yet. All modules share one scope, so the imports, one line each, are dropped.
+    private static func code(
+        of path: String, in files: [String: String], joined: inout Set<String>
+    ) -> [Substring] {
+        guard joined.insert(path).inserted else { return [] }
+        let source = lines(files[path])
+        let imported = source.filter { $0.hasPrefix("import ") }.flatMap { line in
+            let module = ScriptLinker.resolve(line.split(separator: "\"")[1], from: path)
+            return code(of: module, in: files, joined: &joined)
+        }
+        return imported + source.filter { !$0.hasPrefix("import ") }
     }
 
-    /// The `hash-source` of Content Security Policy that allows an element with this content.
-    private static func hashSource(_ content: String) -> String {
-        var digest = [UInt8](repeating: 0, count: crypto_hash_sha256_bytes())
-        crypto_hash_sha256(&digest, Array(content.utf8), UInt64(content.utf8.count))
-        let variant = sodium_base64_VARIANT_ORIGINAL
-        var text = [CChar](repeating: 0, count: sodium_base64_encoded_len(digest.count, variant))
-        sodium_bin2base64(&text, text.count, digest, digest.count, variant)
-        return "'sha256-\(String(decoding: text.dropLast().map { UInt8($0) }, as: UTF8.self))'"
+    private static func lines(_ file: String?) -> [Substring] {
+        guard let file else { preconditionFailure("the dashboard names a file that it lacks") }
+        return file.utf8.split(separator: UInt8(ascii: "\n")).map(Substring.init)
     }
 }

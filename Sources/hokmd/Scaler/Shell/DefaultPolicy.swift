@@ -1,4 +1,4 @@
-internal import CPolicy
+internal import EmbeddedFiles
 
 /// The default scaling policy, which is embedded in the program. A scaler uses it if no file is
 /// given.
@@ -6,7 +6,5 @@ package enum DefaultPolicy {
     /// Its name in reports and error messages.
     package static let name = "built-in policy"
 
-    package static var bytes: [UInt8] {
-        Array(UnsafeBufferPointer(start: default_policy(), count: default_policy_length()))
-    }
+    package static var bytes: [UInt8] { Embedded.policy }
 }

@@ -3,6 +3,8 @@ internal import JSON
 
 extension ClientMessage {
     /// Parses one text frame. It allocates only the strings that the message holds.
+    ///
+    /// - Throws: the error that a server would send back for this frame.
     public init(json bytes: RawSpan) throws(ClientMessageError) {
         let scanner: JSONScanner
         do throws(JSONError) {
@@ -20,14 +22,10 @@ extension ClientMessage {
     private static func message(_ head: MessageHead, _ scanner: JSONScanner)
         throws(ClientMessageError) -> Self
     {
-        guard let type = head.type, let kind = ClientMessageKind(word: type) else {
-            throw ClientMessageError(code: .unknownType)
-        }
-        var fields = MessageFields()
+        guard let kind = head.kind else { throw ClientMessageError(code: .unknownType) }
         let profile = kind.entersRoom ? try ClientProfile(scanner) : ClientProfile()
-        fields.level = profile.level
-        try fields.read(scanner, for: kind)
-        return Self(id: head.id, body: try fields.body(kind), profile: profile)
+        let fields = try MessageFields(scanner, of: kind, level: profile.level)
+        return Self(id: head.id, body: try fields.body(), profile: profile)
     }
 }
 
@@ -39,15 +37,29 @@ extension JSONScanner {
             try enterObject()
         } catch { throw .wrong("type", "is missing: a message must be a JSON object") }
     }
+
+    /// Reads the next value, a string, and returns the choice of that name, if there is one. A name
+    /// may have any length. Up to 15 bytes need no allocation.
+    @_lifetime(self: copy self)
+    mutating func choice<Choice: RawRepresentable<String>>(among choices: [Choice])
+        throws(JSONError) -> Choice?
+    {
+        do throws(JSONError) {
+            let name = try string()
+            return choices.first { $0.rawValue == name }
+        } catch {
+            guard case .loneSurrogate = error else { throw error }
+            return nil
+        }
+    }
 }
 
 /// The fields that every message has. They are read first, since a client may write `type` after
 /// the fields whose meaning depends on it.
 private struct MessageHead {
     var id: Int64?
-    /// The type's name as `JSONScanner.shortASCII` returns it; `nil` if it is longer than any known
-    /// type.
-    var type: UInt64?
+    /// `nil` if the type is unknown.
+    var kind: ClientMessageKind?
 
     mutating func read(_ scanner: borrowing JSONScanner) throws(ClientMessageError) {
         var scanner = copy scanner
@@ -60,7 +72,7 @@ private struct MessageHead {
             do throws(JSONError) {
                 if scanner.key(is: "type") {
                     hasType = true
-                    type = try scanner.shortASCII()
+                    kind = try scanner.choice(among: ClientMessageKind.allCases)
                 } else if scanner.key(is: "id"), !scanner.null() {
                     let number = try scanner.int()
                     guard number > 0 else { throw .outOfRange(at: 0) }

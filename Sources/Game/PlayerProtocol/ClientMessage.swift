@@ -2,14 +2,23 @@ public import Game
 
 /// A message from a client. Its fields are valid, but the table may still refuse it.
 public struct ClientMessage: Equatable, Sendable {
+    /// The request, with the fields of its type.
     public enum Body: Equatable, Sendable {
+        /// Opens a room and takes a seat in it.
         case create(name: String, TableOptions)
+        /// Takes a seat in a room; any free one without a `Seat`.
         case join(RoomCode, name: String, Seat?)
+        /// Asks the lobby for a seat at any table.
         case quick(name: String)
+        /// Returns to the seat of a token.
+        ///
         /// - Parameter version: the last version that the client received.
         case resume(token: String, version: UInt64)
+        /// Enters a room as a spectator.
         case watch(RoomCode)
+        /// A message for the room that the client is in.
         case input(PlayerInput)
+        /// Asks for a `pong` with the gateway's time.
         case ping
         /// A browser opened the page. The gateway counts its visitors.
         case visit(id: String, daysSinceLast: Int?)
@@ -17,13 +26,35 @@ public struct ClientMessage: Equatable, Sendable {
 
     /// The number that the reply repeats; `nil` if the client expects no reply.
     public var id: Int64?
+    /// What the client asks for.
     public var body: Body
-    /// Only the messages that enter a room set it.
+    /// What the client sent about itself. Only the messages that enter a room set it.
     public var profile: ClientProfile
 
+    /// Creates a message without checking its fields.
     public init(id: Int64?, body: Body, profile: ClientProfile = ClientProfile()) {
         self.id = id
         self.body = body
         self.profile = profile
     }
+}
+
+/// What a player in a room can send: moves, chat, and requests to add bots or to leave.
+public enum PlayerInput: Equatable, Sendable {
+    /// A request of level 2.
+    case table(TableRequest)
+    /// Fills the free seats with bots.
+    case bots
+    /// The hakem names the trump suit.
+    case trump(Suit)
+    /// Plays a card. With a mark, the move is refused as stale in any other turn.
+    case play(Card, TurnMark?)
+    /// A move that only house rules allow. The mark is that of `play`.
+    case house(HouseMove, TurnMark?)
+    /// A line of chat.
+    case say(String)
+    /// A reaction, by its name.
+    case emote(String)
+    /// Leaves the room, or the queue of the lobby.
+    case leave
 }

@@ -4,8 +4,9 @@ internal import JSON
 public struct ClientMessageError: Error, Equatable, Sendable {
     /// The id of the message, if it could be read.
     public var id: Int64?
+    /// The kind of error.
     public var code: ErrorCode
-    /// Set for `badMessage`.
+    /// The field that is wrong; set only for ``ErrorCode/badMessage``.
     public var field: WrongField?
 
     /// Compares what a client acts on. `field` only explains the error to the client's author.
@@ -26,6 +27,7 @@ public struct WrongField: Equatable, Sendable {
     /// What is wrong, as the end of a sentence about the field: "is missing".
     public let problem: String
 
+    /// Describes the problem of the field at `path`.
     public init(_ path: String, _ problem: String) {
         self.path = path
         self.problem = problem

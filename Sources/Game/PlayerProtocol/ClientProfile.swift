@@ -5,22 +5,26 @@ internal import Game
 public struct ClientProfile: Equatable, Sendable {
     /// The level of the protocol that the client understands: 1 or 2.
     public var level: Int
+    /// The number of the player's picture.
     public var picture: UInt8?
-    /// A random number above 0 that the client keeps, by which a room recognises its person.
+    /// A random number above 0 that the client keeps, by which a room recognises its player.
     public var key: UInt64?
 
+    /// Creates a profile; by default that of a client of level 1.
     public init(level: Int = 1, picture: UInt8? = nil, key: UInt64? = nil) {
         self.level = level
         self.picture = picture
         self.key = key
     }
 
+    /// Writes the profile in the binary form that nodes exchange.
     public func encode(into writer: inout WireWriter) {
         writer.flags([level > 1, picture != nil, key != nil])
         if let picture { writer.byte(picture) }
         if let key { writer.fixed(key) }
     }
 
+    /// Reads what ``encode(into:)`` wrote.
     public init(from reader: inout WireReader) throws(WireError) {
         let flags = try reader.flags(count: 3)
         level = flags[0] ? 2 : 1

@@ -3,6 +3,7 @@
 public enum CloseCode: UInt16, Sendable {
     /// The player left, or the room ended.
     case left = 1000
+    /// The gateway ends the connection, for example because the client is silent.
     case goingAway = 1001
     /// The gateway is restarting. The client should reconnect and resume.
     case restart = 1012
@@ -12,6 +13,7 @@ public enum CloseCode: UInt16, Sendable {
     case takenOver = 4001
     /// The client did not join a room within 10 s.
     case idle = 4003
+    /// The client went on sending above the rate limit.
     case tooManyMessages = 4008
 
     /// The text in the close frame.

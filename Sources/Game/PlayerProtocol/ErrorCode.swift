@@ -1,6 +1,6 @@
 public import Game
 
-/// The `code` of an `error` message. docs/protocol.md lists them.
+/// The `code` of an `error` message. ``text`` explains each, and docs/protocol.md lists them.
 public enum ErrorCode: String, Error, CaseIterable, Sendable {
     case badJSON = "bad_json"
     case badMessage = "bad_message"
@@ -79,6 +79,7 @@ public enum ErrorCode: String, Error, CaseIterable, Sendable {
         }
     }
 
+    /// The code that a client receives when the table refuses its action.
     public init(_ violation: RuleViolation) {
         self =
             switch violation {

@@ -3,9 +3,15 @@ internal import JSON
 
 /// Writes the `events` message, which tells a viewer the events of one action.
 public enum EventFrame {
+    /// Returns the message as UTF-8.
+    ///
     /// - Parameters:
+    ///   - events: all events of the action, also those that the viewer may not see.
+    ///   - version: the table's version after the action.
+    ///   - viewer: the seat or spectator that receives the message.
     ///   - remaining: the time left for the current turn. A `turn` event shows it instead of the
     ///     whole limit.
+    ///   - level: the level of the viewer's client.
     ///   - startsIn: the time until the rematch, for a `ready` event.
     /// - Returns: `nil` if the viewer may see none of the events.
     public static func json(
@@ -23,8 +29,7 @@ public enum EventFrame {
         for event in events {
             guard let shown = event.visible(to: viewer) else { continue }
             if level == 1, case .company(let change) = shown {
-                for plain in change.plainEvents { writer.event(plain, remaining) }
-                count += change.plainEvents.count
+                count += writer.eventsAtLevel1(change, remaining)
             } else {
                 writer.event(shown, remaining, startsIn: startsIn)
                 count += 1
@@ -160,5 +165,25 @@ extension JSONWriter {
         key("hand")
         int(result.hand)
         endObject()
+    }
+}
+
+/// The current turn with the time that is left for it.
+public struct RunningTurn: Sendable {
+    /// Identifies the turn.
+    public var mark: TurnMark
+    /// The action that the turn requires.
+    public var kind: Turn.Kind
+    /// The time that is left; `nil` if the turn has no limit.
+    public var milliseconds: Milliseconds?
+
+    /// Takes the table's current turn.
+    ///
+    /// - Returns: `nil` if no player has to act.
+    public init?(_ table: Table, at now: Milliseconds) {
+        guard let turn = table.turn else { return nil }
+        mark = turn.mark
+        kind = turn.kind
+        milliseconds = table.remaining(at: now)
     }
 }

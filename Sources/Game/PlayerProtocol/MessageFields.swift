@@ -1,163 +1,175 @@
 internal import Game
 internal import JSON
 
+/// The types of a client's messages. The raw value is the `type` in JSON.
+///
+/// A new case leads the compiler to every other place that a new message needs. Types are looked
+/// up in this order, so the most frequent one is first.
+enum ClientMessageKind: String, CaseIterable {
+    case play, ping, trump, bots, say, emote, leave, visit
+    case create, join, quick, resume, watch
+    case noTrump = "no_trump"
+    case redeal, discard, draw
+    case sit, arrange, remove, options, start, again, back, replay, report, admit
+
+    /// Whether the message carries a `ClientProfile`.
+    var entersRoom: Bool {
+        switch self {
+        case .create, .join, .quick, .resume, .watch: true
+        case .play, .ping, .trump, .bots, .say, .emote, .leave, .visit, .noTrump, .redeal, .discard,
+            .draw, .sit, .arrange, .remove, .options, .start, .again, .back, .replay, .report,
+            .admit:
+            false
+        }
+    }
+}
+
 /// The raw fields of a message of any type. `body` checks their values and builds the message.
 struct MessageFields {
-    /// The client's level, which decides whether `create` has the options of level 2.
-    var level = 1
-    private var request = TableRequestFields()
-    private var visit = VisitFields()
-    private var hasOptions = false
+    private let kind: ClientMessageKind
+    private let level: Int
     /// Whether the scanner stands at a member of `options`.
     private var isInOptions = false
-    private var name: String?
-    private var room: String?
-    private var seat: Int?
-    private var token: String?
-    private var version: Int64?
-    private var text: String?
-    private var emote: String?
-    /// A card or suit as `JSONScanner.shortASCII` returns it; `nil` if the text is too long for
-    /// one.
+
+    /// A card or suit as `JSONScanner.shortASCII` returns it; 0 if the text is too long for one.
     private var symbol: UInt64?
-    private var hasSymbol = false
-    private var hand: Int?
-    private var ply: Int?
-    private var house = HouseMoveFields()
-    private var options = TableOptions()
+    private var name, room, token, text, call, card: String?
+    private var seat, hand, ply, ticket, days: Int?
+    private var version: Int64?
+    private var keep, isReady: Bool?
+    private var picture: UInt8 = 0
+    private var seats: [Int]?
+    private var options: TableOptions?
+
+    private static let handRange = 0...Int(Int32.max)
+    private static let visitorLengthRange = 16...64
+    /// Up to a hundred years.
+    private static let daysRange = 0...36_500
 
     /// Reads the fields that belong to this message type and skips all others.
-    mutating func read(
-        _ scanner: consuming JSONScanner, for kind: ClientMessageKind
-    ) throws(ClientMessageError) {
-        var scanner = scanner
+    ///
+    /// - Parameter level: the level in the message's profile.
+    init(_ scanner: borrowing JSONScanner, of kind: ClientMessageKind, level: Int)
+        throws(ClientMessageError)
+    {
+        self.kind = kind
+        self.level = level
+        var scanner = copy scanner
         try scanner.enterMessage()
         do throws(JSONError) {
-            try readMembers(&scanner, for: kind)
+            while scanner.nextMember() {
+                if !scanner.null() { try readMember(&scanner) }
+            }
         } catch { throw .unreadable((isInOptions ? "options." : "") + scanner.key(), error) }
     }
 
-    private mutating func readMembers(
-        _ scanner: inout JSONScanner, for kind: ClientMessageKind
-    ) throws(JSONError) {
-        while scanner.nextMember() {
-            if scanner.null() { continue }
-            switch kind {
-            case .create, .join, .quick, .watch: try readJoinFields(&scanner, kind)
-            case .sit, .remove, .report, .options:
-                try request.read(&scanner, for: kind)
-                try readJoinFields(&scanner, kind)
-            case .arrange, .again, .replay, .start, .back, .admit:
-                try request.read(&scanner, for: kind)
-            case .visit: try visit.read(&scanner)
-            case .resume:
-                if scanner.key(is: "token") { token = try scanner.string() }
-                if scanner.key(is: "version") { version = try scanner.int() }
-            case .trump:
-                if scanner.key(is: "suit") { try readSymbol(&scanner) }
-            case .play:
-                if scanner.key(is: "card") { try readSymbol(&scanner) }
-                try readMark(&scanner)
-            case .noTrump, .redeal, .discard, .draw:
-                try house.read(&scanner)
-                try readMark(&scanner)
-            case .say:
-                if scanner.key(is: "text") { text = try scanner.string() }
-            case .emote:
-                if scanner.key(is: "emote") { emote = try scanner.string() }
-            case .bots, .leave, .ping: break
+    private mutating func readMember(_ scanner: inout JSONScanner) throws(JSONError) {
+        switch kind {
+        case .play:
+            if scanner.key(is: "card") { symbol = try scanner.shortASCII() ?? 0 }
+            try readMark(&scanner)
+        case .trump:
+            if scanner.key(is: "suit") { symbol = try scanner.shortASCII() ?? 0 }
+        case .noTrump, .redeal, .discard, .draw:
+            if scanner.key(is: "call") { call = try scanner.string() }
+            if scanner.key(is: "card") { card = try scanner.string() }
+            if scanner.key(is: "keep") { keep = try scanner.bool() }
+            try readMark(&scanner)
+        case .say:
+            if scanner.key(is: "text") { text = try scanner.string() }
+        case .emote:
+            if scanner.key(is: "emote") { text = try scanner.string() }
+        case .visit:
+            if scanner.key(is: "visitor") { text = try scanner.string() }
+            if scanner.key(is: "days") { days = try scanner.int(in: Self.daysRange) }
+        case .resume:
+            if scanner.key(is: "token") { token = try scanner.string() }
+            if scanner.key(is: "version") { version = try scanner.int() }
+        case .join, .quick, .watch, .remove, .report: try readPlace(&scanner)
+        case .create, .options:
+            try readPlace(&scanner)
+            if scanner.key(is: "options") { try readOptions(&scanner) }
+        case .sit:
+            try readPlace(&scanner)
+            if scanner.key(is: "picture") {
+                picture = UInt8(try scanner.int(in: Occupant.pictureRange))
             }
-        }
-    }
-
-    private mutating func readJoinFields(
-        _ scanner: inout JSONScanner, _ kind: ClientMessageKind
-    ) throws(JSONError) {
-        if scanner.key(is: "name") { name = try scanner.string() }
-        if scanner.key(is: "room") { room = try scanner.string() }
-        if scanner.key(is: "seat") { seat = try scanner.int(in: 0...3) }
-        if scanner.key(is: "options"), kind == .create || kind == .options {
-            hasOptions = true
-            try readOptions(&scanner)
+        case .arrange:
+            guard scanner.key(is: "seats") else { return }
+            try scanner.enterArray()
+            seats = []
+            while scanner.nextElement() { seats?.append(try scanner.int(in: 0...3)) }
+        case .again:
+            if scanner.key(is: "ready") { isReady = try scanner.bool() }
+        case .replay:
+            guard scanner.key(is: "hand") else { return }
+            hand = min(try scanner.int(in: Self.handRange), TableRequest.firstTicket - 1)
+        case .admit:
+            if scanner.key(is: "ticket") { ticket = try scanner.int(in: Latecomers.ticketRange) }
+        case .ping, .bots, .leave, .start, .back: break
         }
     }
 
     private mutating func readMark(_ scanner: inout JSONScanner) throws(JSONError) {
-        if scanner.key(is: "hand") { hand = try scanner.int(in: 0...Int(Int32.max)) }
+        if scanner.key(is: "hand") { hand = try scanner.int(in: Self.handRange) }
         if scanner.key(is: "ply") { ply = try scanner.int(in: 0...51) }
     }
 
-    private mutating func readSymbol(_ scanner: inout JSONScanner) throws(JSONError) {
-        hasSymbol = true
-        symbol = try scanner.shortASCII()
+    private mutating func readPlace(_ scanner: inout JSONScanner) throws(JSONError) {
+        if scanner.key(is: "name") { name = try scanner.string() }
+        if scanner.key(is: "room") { room = try scanner.string() }
+        if scanner.key(is: "seat") { seat = try scanner.int(in: 0...3) }
     }
 
     private mutating func readOptions(_ scanner: inout JSONScanner) throws(JSONError) {
+        var read = options ?? TableOptions()
         try scanner.enterObject()
         isInOptions = true
         while scanner.nextMember() {
-            if scanner.null() { continue }
-            if scanner.key(is: "target") {
-                options.target = try scanner.int(in: TableOptions.targetRange)
-            } else if level > 1, scanner.key(is: "hosted") {
-                options.isHosted = try scanner.bool()
-            } else if level > 1, scanner.key(is: "stand_in") {
-                options.hasStandIn = try scanner.bool()
-            } else if scanner.key(is: "turn_seconds") {
-                options.turnSeconds = try scanner.int(in: TableOptions.turnSecondsRange)
-            } else if scanner.key(is: "bots_after") {
-                options.botsAfterSeconds = try scanner.int(
-                    in: TableOptions.botsAfterSecondsRange)
-            } else if scanner.key(is: "public") {
-                options.isPublic = try scanner.bool()
-            } else {
-                try options.houseRules.read(&scanner)
-            }
+            if !scanner.null() { try read.readMember(&scanner, level: level) }
         }
         isInOptions = false
+        options = read
     }
 
     /// Builds the message from its fields.
-    consuming func body(_ kind: ClientMessageKind) throws(ClientMessageError) -> ClientMessage.Body
-    {
+    func body() throws(ClientMessageError) -> ClientMessage.Body {
         switch kind {
-        case .create: .create(name: try checkedName(), options)
-        case .join: .join(try checkedRoom(), name: try checkedName(), seat.flatMap { Seat($0) })
-        case .quick: .quick(name: try checkedName())
-        case .watch: .watch(try checkedRoom())
-        case .resume: try resume()
-        case .sit: .input(.table(try sit()))
-        case .arrange: .input(.table(.arrange(try request.checkedOrder())))
-        case .remove: .input(.table(.remove(try required(seat.flatMap { Seat($0) }, "seat"))))
-        case .options: .input(.table(.options(try required(hasOptions ? options : nil, "options"))))
-        case .start: .input(.table(.start))
-        case .again: .input(.table(.again(isReady: request.isReady)))
-        case .back: .input(.table(.back))
-        case .replay: .input(.table(.replay(hand: try required(request.hand, "hand"))))
-        case .admit: .input(.table(.admit(ticket: try required(request.ticket, "ticket"))))
-        case .report: .input(.table(.report(try required(seat.flatMap { Seat($0) }, "seat"))))
-        case .visit: try visit.body()
-        case .bots: .input(.bots)
-        case .trump: .input(.trump(try suit()))
-        case .play: .input(try play())
-        case .noTrump: .input(.house(try house.noTrump(), try mark()))
-        case .redeal: .input(.house(.redeal, try mark()))
-        case .discard: .input(.house(try house.discard(), try mark()))
-        case .draw: .input(.house(try house.draw(), try mark()))
-        case .say: .input(.say(try chat(text)))
-        case .emote: .input(.emote(try checkedEmote()))
-        case .leave: .input(.leave)
+        case .play: .input(.play(try playedCard(), try mark()))
         case .ping: .ping
+        case .trump: .input(.trump(try suit()))
+        case .bots: .input(.bots)
+        case .say: .input(.say(try chat()))
+        case .emote: .input(.emote(try emote()))
+        case .leave: .input(.leave)
+        case .visit: .visit(id: try visitor(), daysSinceLast: days)
+        case .create: .create(name: try checkedName(), options ?? TableOptions())
+        case .join: .join(try checkedRoom(), name: try checkedName(), namedSeat)
+        case .quick: .quick(name: try checkedName())
+        case .resume: .resume(token: try required(token, "token"), version: try checkedVersion())
+        case .watch: .watch(try checkedRoom())
+        case .noTrump: .input(.house(.noTrump(try checkedCall()), try mark()))
+        case .redeal: .input(.house(.redeal, try mark()))
+        case .discard:
+            .input(.house(.discard(try valid(Card(required(card, "card")), .badCard)), try mark()))
+        case .draw: .input(.house(.draw(keep: try required(keep, "keep")), try mark()))
+        case .sit:
+            table(.sit(namedSeat, name: name == nil ? nil : try checkedName(), picture: picture))
+        case .arrange: table(.arrange(try order()))
+        case .remove: table(.remove(try required(namedSeat, "seat")))
+        case .options: table(.options(try required(options, "options")))
+        case .start: table(.start)
+        case .again: table(.again(isReady: isReady ?? true))
+        case .back: table(.back)
+        case .replay: table(.replay(hand: try required(hand, "hand")))
+        case .report: table(.report(try required(namedSeat, "seat")))
+        case .admit: table(.admit(ticket: try required(ticket, "ticket")))
         }
     }
 
-    private func checkedName() throws(ClientMessageError) -> String {
-        guard let name else { throw .missing("name") }
-        guard let checked = PlayerText.checkedName(name) else {
-            throw ClientMessageError(code: .badName)
-        }
-        return checked
-    }
+    private func table(_ request: TableRequest) -> ClientMessage.Body { .input(.table(request)) }
+
+    private var namedSeat: Seat? { seat.flatMap { Seat($0) } }
 
     private func required<Value>(_ field: Value?, _ name: String) throws(ClientMessageError)
         -> Value
@@ -166,39 +178,37 @@ struct MessageFields {
         return field
     }
 
-    private func sit() throws(ClientMessageError) -> TableRequest {
-        .sit(
-            seat.flatMap { Seat($0) }, name: name == nil ? nil : try checkedName(),
-            picture: request.picture)
+    private func valid<Value>(_ value: Value?, _ code: ErrorCode) throws(ClientMessageError)
+        -> Value
+    {
+        guard let value else { throw ClientMessageError(code: code) }
+        return value
+    }
+
+    private func checkedName() throws(ClientMessageError) -> String {
+        try valid(PlayerText.checkedName(required(name, "name")), .badName)
     }
 
     private func checkedRoom() throws(ClientMessageError) -> RoomCode {
-        guard let room else { throw .missing("room") }
-        guard let code = RoomCode(room) else { throw ClientMessageError(code: .badRoom) }
-        return code
+        try valid(RoomCode(required(room, "room")), .badRoom)
     }
 
-    private func resume() throws(ClientMessageError) -> ClientMessage.Body {
-        guard let token else { throw .missing("token") }
-        guard let version else { throw .missing("version") }
-        guard version >= 0 else { throw .wrong("version", "must not be negative") }
-        return .resume(token: token, version: UInt64(version))
+    private func checkedVersion() throws(ClientMessageError) -> UInt64 {
+        guard let version = UInt64(exactly: try required(version, "version")) else {
+            throw .wrong("version", "must not be negative")
+        }
+        return version
     }
 
     private func suit() throws(ClientMessageError) -> Suit {
-        guard hasSymbol else { throw .missing("suit") }
-        guard let symbol, symbol < 0x80, let suit = Suit(letter: UInt8(symbol)) else {
-            throw ClientMessageError(code: .badSuit)
-        }
-        return suit
+        let symbol = try required(symbol, "suit")
+        return try valid(symbol < 0x80 ? Suit(letter: UInt8(symbol)) : nil, .badSuit)
     }
 
-    private func play() throws(ClientMessageError) -> PlayerInput {
-        guard hasSymbol else { throw .missing("card") }
-        guard let symbol, symbol <= 0x7F7F,
-            let card = Card(rank: UInt8(symbol & 0xFF), suit: UInt8(symbol >> 8))
-        else { throw ClientMessageError(code: .badCard) }
-        return .play(card, try mark())
+    private func playedCard() throws(ClientMessageError) -> Card {
+        let symbol = try required(symbol, "card")
+        guard symbol <= 0x7F7F else { throw ClientMessageError(code: .badCard) }
+        return try valid(Card(rank: UInt8(symbol & 0xFF), suit: UInt8(symbol >> 8)), .badCard)
     }
 
     /// `hand` and `ply` identify the turn only together.
@@ -211,17 +221,62 @@ struct MessageFields {
         }
     }
 
-    private func chat(_ text: String?) throws(ClientMessageError) -> String {
+    private func checkedCall() throws(ClientMessageError) -> NoTrumpCall {
+        guard let known = NoTrumpCall.allCases.first(where: { $0.name == call }) else {
+            let names = NoTrumpCall.allCases.map(\.name).joined(separator: ", ")
+            throw .wrong("call", "must be one of \(names)")
+        }
+        return known
+    }
+
+    private func order() throws(ClientMessageError) -> SeatOrder {
+        guard let order = SeatOrder(try required(seats, "seats")) else {
+            throw .wrong("seats", "must have each seat once")
+        }
+        return order
+    }
+
+    private func chat() throws(ClientMessageError) -> String {
         guard let checked = PlayerText.checkedChat(try required(text, "text")) else {
             throw .wrong("text", "must have 1 to 200 characters and no control characters")
         }
         return checked
     }
 
-    private func checkedEmote() throws(ClientMessageError) -> String {
-        guard let checked = PlayerText.checkedName(try required(emote, "emote")) else {
+    private func emote() throws(ClientMessageError) -> String {
+        guard let checked = PlayerText.checkedName(try required(text, "emote")) else {
             throw .wrong("emote", "must have 1 to 24 characters and no control characters")
         }
         return checked
+    }
+
+    private func visitor() throws(ClientMessageError) -> String {
+        guard let text, Self.visitorLengthRange.contains(text.utf8.count),
+            text.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "_-".contains($0)) })
+        else { throw .wrong("visitor", "must have 16 to 64 letters, digits, _ and -") }
+        return text
+    }
+}
+
+extension TableOptions {
+    /// Reads the member of `options` at which the scanner stands. Only a `create` of level 2 can
+    /// set `hosted` and `stand_in`.
+    fileprivate mutating func readMember(_ scanner: inout JSONScanner, level: Int) throws(JSONError)
+    {
+        if scanner.key(is: "target") { target = try scanner.int(in: Self.targetRange) }
+        if scanner.key(is: "turn_seconds") {
+            turnSeconds = try scanner.int(in: Self.turnSecondsRange)
+        }
+        if scanner.key(is: "bots_after") {
+            botsAfterSeconds = try scanner.int(in: Self.botsAfterSecondsRange)
+        }
+        if scanner.key(is: "public") { isPublic = try scanner.bool() }
+        if level > 1, scanner.key(is: "hosted") { isHosted = try scanner.bool() }
+        if level > 1, scanner.key(is: "stand_in") { hasStandIn = try scanner.bool() }
+        if scanner.key(is: "players") {
+            houseRules.players = try scanner.int(in: HouseRules.playersRange)
+        }
+        if scanner.key(is: "no_trump") { houseRules.allowsNoTrump = try scanner.bool() }
+        if scanner.key(is: "redeal") { houseRules.allowsRedeal = try scanner.bool() }
     }
 }

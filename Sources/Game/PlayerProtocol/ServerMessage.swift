@@ -11,6 +11,8 @@ public enum ServerMessage {
         }
     }
 
+    /// The reply to a message that was refused.
+    ///
     /// - Parameter id: `nil` if the client's message had no id that could be read.
     public static func error(re id: Int64?, _ code: ErrorCode) -> [UInt8] {
         message("error", re: id) { writer in
@@ -33,6 +35,8 @@ public enum ServerMessage {
         }
     }
 
+    /// The reply to `ping`.
+    ///
     /// - Parameter time: milliseconds since 1970.
     public static func pong(re id: Int64?, time: Int64) -> [UInt8] {
         message("pong", re: id) { writer in
@@ -41,6 +45,8 @@ public enum ServerMessage {
         }
     }
 
+    /// Tells a client its place in the lobby's queue.
+    ///
     /// - Parameters:
     ///   - id: the id of the `quick` request in the first reply; `nil` when only the position has
     ///     changed.
@@ -65,6 +71,8 @@ public enum ServerMessage {
         message("running", re: nil) { _ in }
     }
 
+    /// A text for the player that answers no request.
+    ///
     /// - Parameter code: identifies notices that clients show in their own words or language.
     public static func notice(_ text: String, code: StaticString? = nil) -> [UInt8] {
         message("notice", re: nil) { writer in

@@ -1,23 +1,32 @@
 public import Core
 public import Game
 
-/// A message of level 2 from a player or a watcher to the room (docs/protocol-tables.md).
+/// A message of level 2 from a player or a spectator to the room.
 public enum TableRequest: Equatable, Sendable {
-    /// A watcher must send a name, and a player must send a seat.
+    /// Takes a seat. A spectator must send a name, and a player must send a seat.
     case sit(Seat?, name: String?, picture: UInt8)
+    /// The host changes who sits where.
     case arrange(SeatOrder)
+    /// The host removes the player of a seat.
     case remove(Seat)
+    /// The host changes the table's options.
     case options(TableOptions)
+    /// The host starts the match.
     case start
+    /// Asks for a rematch, or takes that back.
     case again(isReady: Bool)
+    /// Takes over from the bot that stands in.
     case back
+    /// Asks for one hand of the finished match.
     case replay(hand: Int)
+    /// Reports the name of a seat's player to the operator.
     case report(Seat)
     /// From the gateway: the socket is open, but the client answers no ping.
     case silent
 }
 
 extension TableRequest {
+    /// The raw values are sent between nodes, so a new kind goes at the end.
     private enum Kind: UInt8 {
         case sit, arrange, remove, options, start, again, back, replay, report, silent
     }
@@ -27,7 +36,7 @@ extension TableRequest {
     /// close the link on it.
     static let firstTicket = Latecomers.ticketRange.count
 
-    /// The host lets a watcher in line take a seat before the next deal.
+    /// The host lets a spectator in line take a seat before the next deal.
     public static func admit(ticket: Int) -> Self { .replay(hand: firstTicket + ticket) }
 
     /// The ticket of `admit`; nil for every other request.
@@ -36,6 +45,7 @@ extension TableRequest {
         return hand - Self.firstTicket
     }
 
+    /// Writes the request in the binary form that nodes exchange.
     public func encode(into writer: inout WireWriter) {
         switch self {
         case .sit(let seat, let name, let picture):
@@ -64,6 +74,7 @@ extension TableRequest {
         }
     }
 
+    /// Reads what ``encode(into:)`` wrote.
     public init(from reader: inout WireReader) throws(WireError) {
         guard let kind = Kind(rawValue: try reader.byte()) else { throw .badValue }
         switch kind {

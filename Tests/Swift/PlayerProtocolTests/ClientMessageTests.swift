@@ -1,5 +1,6 @@
 import Core
 import Game
+import JSON
 import Testing
 
 @testable import PlayerProtocol
@@ -67,6 +68,31 @@ import Testing
     @Test(arguments: good)
     func `a valid message is parsed`(text: String, body: ClientMessage.Body) throws {
         #expect(try parse(text) == ClientMessage(id: nil, body: body))
+    }
+
+    private enum LongKind: String, CaseIterable {
+        case surrender
+        case surrenderNow = "surrender_now"
+        case long = "a_type_that_is_longer_than_any_small_string"
+    }
+
+    @Test(arguments: [
+        "surrender", "surrender_now", "a_type_that_is_longer_than_any_small_string", "surrende",
+        "surrenders",
+    ])
+    func `a type may have any length, and all of its letters count`(name: String) throws {
+        let bytes = Array("\"\(name)\"".utf8)
+        var scanner = try JSONScanner(bytes.span.bytes)
+        let kind = try scanner.choice(among: LongKind.allCases)
+        #expect(kind == LongKind(rawValue: name))
+    }
+
+    @Test(arguments: ClientMessageKind.allCases.map(\.rawValue))
+    func `each type is known by its name in snake case`(name: String) {
+        #expect(name.allSatisfy { $0.isLowercase || $0 == "_" })
+        do throws(ClientMessageError) {
+            _ = try parse(#"{"type":"\#(name)"}"#)
+        } catch { #expect(error.code == .badMessage) }
     }
 
     private static let bad: [(String, ErrorCode)] = [

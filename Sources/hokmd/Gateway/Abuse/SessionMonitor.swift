@@ -81,7 +81,13 @@ struct SessionMonitor {
                 $0.count(id, daysSinceLast: days, now: now)
             }
             for event in events { counters.count(event) }
-        case .input, .ping: break
+        // These have no text for the word filter and no quota. They are listed, so that a new
+        // message cannot pass unchecked.
+        case .ping, .input(.bots), .input(.trump), .input(.play), .input(.house),
+            .input(.table(.sit(_, nil, _))), .input(.table(.arrange)), .input(.table(.remove)),
+            .input(.table(.options)), .input(.table(.start)), .input(.table(.again)),
+            .input(.table(.back)), .input(.table(.replay)), .input(.table(.silent)):
+            break
         }
         return nil
     }

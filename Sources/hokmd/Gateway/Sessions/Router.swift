@@ -31,8 +31,6 @@ public struct Router {
     private var pinnedRoomCount = 0
     private var placement = RoomPlacement()
     private(set) var reachable: Set<NodeID> = []
-    /// The reachable servers that read only level 1 of the player protocol.
-    private var levelOneServers: Set<NodeID> = []
 
     private static let lobbyKey = PlacementKey(name: "lobby")
 
@@ -56,17 +54,9 @@ public struct Router {
         return true
     }
 
-    public mutating func linkUp(_ node: NodeID, version: UInt16 = ProtocolRange.ours.newest) {
-        if version < ProtocolRange.extended { levelOneServers.insert(node) }
-        reachable.insert(node)
-    }
+    public mutating func linkUp(_ node: NodeID) { reachable.insert(node) }
 
-    public mutating func linkDown(_ node: NodeID) {
-        reachable.remove(node)
-        levelOneServers.remove(node)
-    }
-
-    func readsLevel2(_ node: NodeID) -> Bool { !levelOneServers.contains(node) }
+    public mutating func linkDown(_ node: NodeID) { reachable.remove(node) }
 
     public func isReachable(_ node: NodeID) -> Bool { reachable.contains(node) }
 

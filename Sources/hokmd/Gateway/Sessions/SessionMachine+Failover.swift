@@ -18,7 +18,7 @@ extension SessionMachine {
         state = .attaching(
             AttachRequest(
                 room: room, attach: attach, reply: reply, attempt: ConnectAttempt(since: now),
-                host: router.route(to: room).node, position: position))
+                firstOwner: router.route(to: room).node, position: position))
         rerouted(router, now: now, effects: &effects)
     }
 
@@ -47,7 +47,9 @@ extension SessionMachine {
         switch state {
         case .attaching(var attaching):
             let route = router.route(to: attaching.room)
-            if case .quick(let name, isNew: true) = attaching.attach, route.node != attaching.host {
+            if case .quick(let name, isNew: true) = attaching.attach,
+                route.node != attaching.firstOwner
+            {
                 // The owner has changed since the lobby assigned this new room. Another player of
                 // the same match may have created it on the earlier owner, so this one must join
                 // and not create it.
@@ -62,7 +64,9 @@ extension SessionMachine {
             }
             state = .attaching(attaching)
             guard let node else { return }
-            send(attaching, to: node, router, now: now, effects: &effects)
+            let frame = GatewayFrame.attach(
+                id, id: attaching.reply.id, attaching.room, attaching.attach, profile)
+            effects.append(.toServer(node, frame))
         case .queued(var queued):
             queued.reroute(id, router, isNewView: isNewView, now: now, effects: &effects)
             state = .queued(queued)
@@ -74,20 +78,6 @@ extension SessionMachine {
             requestRejoin(rejoining, router, isNewView: isNewView, now: now, effects: &effects)
         case .fresh, .closed: return
         }
-    }
-
-    /// Sends the request for a place, in the form that this server can read.
-    private mutating func send(
-        _ attaching: AttachRequest, to node: NodeID, _ router: Router, now: Instant,
-        effects: inout [SessionEffect]
-    ) {
-        let readsLevel2 = router.readsLevel2(node)
-        guard let attach = readsLevel2 ? attaching.attach : attaching.attach.atLevel1 else {
-            return refused(.notSupported, attaching, now: now, router: router, effects: &effects)
-        }
-        let profile = readsLevel2 ? profile : ClientProfile()
-        effects.append(
-            .toServer(node, .attach(id, id: attaching.reply.id, attaching.room, attach, profile)))
     }
 
     /// Asks for another new room if the server that was asked first is out of reach.
@@ -142,12 +132,8 @@ extension SessionMachine {
         let route = router.route(to: rejoining.membership.room)
         let node = rejoining.attempt.follow(route, isNewView: isNewView, now: now)
         if let node {
-            guard rejoining.membership.level == 1 || router.readsLevel2(node) else {
-                // The room continues at level 1. The client learns that when it resumes.
-                return close(.restart, effects: &effects)
-            }
             rejoining.membership.sendRejoin(
-                as: profile, to: node, router, reading: &reading, effects: &effects)
+                as: profile, to: node, reading: &reading, effects: &effects)
         }
         state = .rejoining(rejoining)
     }

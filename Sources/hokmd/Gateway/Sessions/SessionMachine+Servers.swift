@@ -58,8 +58,8 @@ extension SessionMachine {
             effects.append(.countAnswer(refusal: nil))
             if attached.level > 1 { effects.append(.watchPresence) }
             if let message { effects.append(.send(message)) }
-            var membership = RoomMembership(attached, session: id, pending: attaching.pending)
-            membership.sendPendingInputs(to: node, router, reading: &reading, effects: &effects)
+            let membership = RoomMembership(attached, session: id, pending: attaching.pending)
+            membership.sendPendingInputs(to: node, reading: &reading, effects: &effects)
             state = .joined(SessionState.Joined(membership: membership, node: node))
         case .refused(_, let code):
             guard code == .overloaded, case .create = attaching.attach else {
@@ -124,11 +124,7 @@ extension SessionMachine {
     ) {
         var rejoining = rejoining
         switch frame {
-        case .attached(_, let attached, _):
-            // The level drops if a server of release 0.1.0 ran the room in between.
-            guard attached.level == rejoining.membership.level else {
-                return close(.restart, effects: &effects)
-            }
+        case .attached:
             if let notice = rejoining.membership.pause.attached() { effects.append(.send(notice)) }
             state = .joined(
                 SessionState.Joined(membership: rejoining.membership, node: node))

@@ -219,7 +219,7 @@ extension SessionTable {
         // If a new link replaces one whose end was not reported, frames on the old link may be
         // lost.
         if router.isReachable(node) { linkDown(node, now: now) }
-        router.linkUp(node, version: version)
+        router.linkUp(node)
         reroute(now: now)
     }
 

@@ -97,7 +97,7 @@ extension GatewayFrame: BatchedFrame {
 extension Attach {
     private enum Kind: UInt8 {
         case create, join, quick, resume, watch, rejoin, quickNew
-        /// `create` with options that version 1 of the link protocol does not have.
+        /// `create` with options that the short form has no room for.
         case createExtended
     }
 
@@ -105,7 +105,7 @@ extension Attach {
     ///   is not repeated.
     fileprivate func write(room: RoomCode, to writer: inout WireWriter) {
         switch self {
-        case .create(let name, let options) where self != atLevel1:
+        case .create(let name, let options) where options.needsWholeForm:
             writer.byte(Kind.createExtended.rawValue)
             writer.text(name)
             options.encodeWhole(into: &writer)
@@ -141,8 +141,9 @@ extension Attach {
         switch kind {
         case .create: self = .create(name: try reader.name(), try reader.options())
         case .createExtended:
-            self = .create(name: try reader.name(), try TableOptions(whole: &reader))
-            guard self != atLevel1 else { throw .badValue }
+            let (name, options) = (try reader.name(), try TableOptions(whole: &reader))
+            guard options.needsWholeForm else { throw .badValue }
+            self = .create(name: name, options)
         case .join: self = .join(name: try reader.name(), try reader.seat())
         case .quick, .quickNew: self = .quick(name: try reader.name(), isNew: kind == .quickNew)
         case .resume:
@@ -155,6 +156,10 @@ extension Attach {
                     version: try reader.varint()))
         }
     }
+}
+
+extension TableOptions {
+    fileprivate var needsWholeForm: Bool { isHosted || hasStandIn || !houseRules.isStandard }
 }
 
 extension TurnMark {

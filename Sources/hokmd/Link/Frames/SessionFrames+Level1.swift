@@ -1,5 +1,5 @@
 internal import Game
-public import PlayerProtocol
+internal import PlayerProtocol
 
 // What a node with version 1 of the link protocol can read. It closes a link on anything else.
 
@@ -11,15 +11,6 @@ extension Attach {
         options.isHosted = false
         options.hasStandIn = false
         return .create(name: name, options)
-    }
-}
-
-extension PlayerInput {
-    public var isOfLevel1: Bool {
-        switch self {
-        case .bots, .trump, .play, .say, .emote, .leave: true
-        case .house, .table: false
-        }
     }
 }
 

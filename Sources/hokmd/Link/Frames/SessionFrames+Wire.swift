@@ -113,7 +113,7 @@ extension WireReader {
 
     @_lifetime(self: copy self)
     mutating func error() throws(WireError) -> ErrorCode {
-        let name = try text(maxBytes: SessionLimits.errorBytesMax)
+        let name = try text(maxBytes: SessionLimits.messageBytesMax)
         guard let code = ErrorCode(rawValue: name) else { throw .badValue }
         return code
     }

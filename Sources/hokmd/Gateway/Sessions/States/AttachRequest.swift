@@ -10,7 +10,7 @@ struct AttachRequest {
     var reply: SessionState.Reply
     var attempt: ConnectAttempt
     /// The owner of the room when the session first asked for it.
-    var host: NodeID?
+    var firstOwner: NodeID?
     /// The servers that had no free seat for a new room.
     var full: Set<NodeID> = []
     /// The last queue position that the player received, if the lobby assigned this room.

@@ -56,6 +56,14 @@ struct PendingInputs {
 }
 
 extension PlayerInput {
+    /// Whether the time until its answer counts in the figures of moves.
+    var isMove: Bool {
+        switch self {
+        case .trump, .play, .house: true
+        case .say, .emote, .bots, .leave, .table: false
+        }
+    }
+
     /// The approximate memory in bytes that the input takes while it is pending.
     fileprivate var cost: Int {
         switch self {

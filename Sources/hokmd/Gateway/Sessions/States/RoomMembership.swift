@@ -19,8 +19,6 @@ struct RoomMembership {
     /// Whether the room has acknowledged the player's leave. Only the socket remains to be
     /// closed.
     var hasLeft = false
-    /// Whether the server that was asked last reads the inputs of level 2.
-    private var serverReadsLevel2 = true
 
     init(_ attached: Attached, session: SessionID, pending: PendingInputs) {
         self.session = session
@@ -50,33 +48,25 @@ struct RoomMembership {
     }
 
     /// Asks a server for the events after `version`, and resends the unacknowledged inputs.
-    mutating func sendRejoin(
-        as profile: ClientProfile, to node: NodeID, _ router: Router, reading: inout ReadGate,
+    func sendRejoin(
+        as profile: ClientProfile, to node: NodeID, reading: inout ReadGate,
         effects: inout [SessionEffect]
     ) {
         let rejoin = Rejoin(viewer: viewer, roomInstance: roomInstance, version: version)
         let profile = level > 1 ? profile : ClientProfile()
         effects.append(.toServer(node, .attach(session, id: nil, room, .rejoin(rejoin), profile)))
-        sendPendingInputs(to: node, router, reading: &reading, effects: &effects)
+        sendPendingInputs(to: node, reading: &reading, effects: &effects)
     }
 
-    mutating func sendPendingInputs(
-        to node: NodeID, _ router: Router, reading: inout ReadGate, effects: inout [SessionEffect]
+    func sendPendingInputs(
+        to node: NodeID, reading: inout ReadGate, effects: inout [SessionEffect]
     ) {
-        serverReadsLevel2 = router.readsLevel2(node)
         for input in pending.inputs { send(input, to: node, effects: &effects) }
         if pending.mayResumeReading { reading.resume(effects: &effects) }
     }
 
-    /// Sends an input, or refuses it if the server would close the link because of it.
-    private mutating func send(
-        _ input: PendingInputs.Input, to node: NodeID, effects: inout [SessionEffect]
-    ) {
-        guard serverReadsLevel2 || input.input.isOfLevel1 else {
-            _ = pending.acknowledge(input.index)
-            if input.input.isMove { effects.append(.measure(.moveAnswered(index: input.index))) }
-            return effects.append(.send(ServerMessage.error(re: input.id, .needsLevel2)))
-        }
+    private func send(_ input: PendingInputs.Input, to node: NodeID, effects: inout [SessionEffect])
+    {
         effects.append(
             .toServer(node, .input(session, id: input.id, room, index: input.index, input.input)))
     }
@@ -111,14 +101,5 @@ struct RoomMembership {
             return true
         }
         return true
-    }
-}
-
-extension PlayerInput {
-    fileprivate var isMove: Bool {
-        switch self {
-        case .trump, .play, .house: true
-        case .say, .emote, .bots, .leave, .table: false
-        }
     }
 }

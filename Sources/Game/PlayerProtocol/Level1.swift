@@ -1,6 +1,8 @@
 internal import Game
 internal import JSON
 
+// The translation for clients of level 1: they send no profile, and receive no `CompanyEvent`.
+
 extension ClientProfile {
     /// The largest integer that JavaScript represents exactly.
     private static let keyMax = (1 << 53) - 1
@@ -25,5 +27,16 @@ extension ClientProfile {
                 }
             } catch { throw .unreadable(second.key(), error) }
         }
+    }
+}
+
+extension JSONWriter {
+    /// Writes the events that a client of level 1 gets in place of `event`.
+    ///
+    /// - Returns: their number, which may be 0.
+    mutating func eventsAtLevel1(_ event: CompanyEvent, _ running: RunningTurn?) -> Int {
+        let plain = event.plainEvents
+        for each in plain { self.event(each, running) }
+        return plain.count
     }
 }

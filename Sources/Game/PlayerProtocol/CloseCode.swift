@@ -3,7 +3,7 @@
 public enum CloseCode: UInt16, Sendable {
     /// The player left, or the room ended.
     case left = 1000
-    /// The gateway ends the connection, for example because the client is silent.
+    /// The server is going away.
     case goingAway = 1001
     /// The gateway is restarting. The client should reconnect and resume.
     case restart = 1012

@@ -24,6 +24,9 @@ struct Setting: Sendable {
 
     /// The key in the file, such as `log-level`. The flag is the same with `--` before it.
     let name: String
+    /// The property that the option sets. Code refers to an option by it, so that the compiler
+    /// checks the spelling.
+    let path: any PartialKeyPath<Settings> & Sendable
     let arity: Arity
     /// The form of a value, such as `HOST:PORT`.
     let placeholder: String
@@ -57,6 +60,8 @@ struct Setting: Sendable {
         return arity == .list ? try node.sequence() : [node]
     }
 
+    func sets(_ property: PartialKeyPath<Settings>) -> Bool { path == property }
+
     var flag: String { "--\(name)" }
     var variable: String { "HOKMD_" + name.uppercased().map { $0 == "-" ? "_" : "\($0)" }.joined() }
 }
@@ -68,7 +73,7 @@ extension Setting {
         inherited: Inheritance, _ help: String
     ) {
         self.init(
-            name: name, arity: Value.self == Bool.self ? .boolean : .one,
+            name: name, path: path, arity: Value.self == Bool.self ? .boolean : .one,
             placeholder: Value.placeholder, defaultText: Settings()[keyPath: path].text,
             absent: nil, help: help, inFile: true, inherited: inherited,
             texts: { [$0[keyPath: path].text] }
@@ -84,7 +89,7 @@ extension Setting {
     ) {
         let bounds = "From \(range.lowerBound.text) to \(range.upperBound.text)"
         self.init(
-            name: name, arity: .one, placeholder: Value.placeholder,
+            name: name, path: path, arity: .one, placeholder: Value.placeholder,
             defaultText: Settings()[keyPath: path].text, absent: nil,
             help: "\(help) \(bounds).", inFile: true, inherited: inherited,
             texts: { [$0[keyPath: path].text] }
@@ -106,7 +111,7 @@ extension Setting {
         inFile: Bool = true, inherited: Inheritance, _ help: String
     ) {
         self.init(
-            name: name, arity: .one, placeholder: Value.placeholder, defaultText: nil,
+            name: name, path: path, arity: .one, placeholder: Value.placeholder, defaultText: nil,
             absent: absent, help: help, inFile: inFile, inherited: inherited,
             texts: { $0[keyPath: path].map { [$0.text] } ?? [] }
         ) { settings, values throws(InvalidValue) in
@@ -121,7 +126,7 @@ extension Setting {
         _ help: String
     ) {
         self.init(
-            name: name, arity: .list, placeholder: Value.placeholder, defaultText: nil,
+            name: name, path: path, arity: .list, placeholder: Value.placeholder, defaultText: nil,
             absent: absent, help: help, inFile: true, inherited: inherited,
             texts: { $0[keyPath: path].map(\.text) }
         ) { settings, values throws(InvalidValue) in
@@ -140,5 +145,31 @@ extension Setting {
     private static func single(_ values: [String]) throws(InvalidValue) -> String {
         guard values.count == 1 else { throw InvalidValue("expected one value, not a list") }
         return values[0]
+    }
+}
+
+extension Settings {
+    /// The options for `hokmd --help`.
+    static var help: String {
+        table.map { setting in
+            let usage =
+                setting.arity == .boolean ? setting.flag : "\(setting.flag) \(setting.placeholder)"
+            let value = setting.defaultText ?? setting.absent ?? ""
+            let lines = wrapped("\(setting.help) (default: \(value))", width: 72)
+            return "  \(usage)\n" + lines.map { "      \($0)\n" }.joined()
+        }.joined()
+    }
+
+    /// Breaks text into lines at spaces. A word that is longer than a line gets a line of its own.
+    static func wrapped(_ text: String, width: Int) -> [String] {
+        var lines: [String] = []
+        for word in text.split(separator: " ") {
+            if let last = lines.last, last.count + 1 + word.count <= width {
+                lines[lines.count - 1] = "\(last) \(word)"
+            } else {
+                lines.append(String(word))
+            }
+        }
+        return lines
     }
 }

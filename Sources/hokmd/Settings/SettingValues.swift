@@ -1,5 +1,6 @@
 import Game
 import Gateway
+import Gossip
 import YAML
 
 /// The role of a node in its cluster.
@@ -27,6 +28,8 @@ enum LogLevel: String, SettingValue, CaseIterable {
 extension BotStrength: SettingValue {}
 
 extension ProxyProtocolUse: SettingValue {}
+
+extension NodeLocation.Copies: SettingValue {}
 
 extension Duration: SettingValue {
     static var placeholder: String { "TIME" }
@@ -107,6 +110,14 @@ struct ZoneName: SettingValue, Equatable {
         }
         self.text = name.text
     }
+}
+
+/// The name of a region. It has the same syntax as that of a zone.
+struct RegionName: SettingValue, Equatable {
+    static let placeholder = "REGION"
+    let text: String
+
+    init(text: String) throws(InvalidValue) { self.text = try ZoneName(text: text).text }
 }
 
 /// A host name or IP address, without a port.
@@ -196,5 +207,53 @@ struct Origin: SettingValue, Equatable {
             throw InvalidValue(text, expected: "an origin such as https://play.example.org")
         }
         self.text = text
+    }
+}
+
+/// How often one address may do something in a minute.
+struct QuotaSetting: SettingValue, Equatable {
+    /// 0 for no limit; nil if the gateway derives it from the limit of connections.
+    let perMinute: Int?
+
+    static let placeholder = "N|auto|off"
+
+    init(perMinute: Int?) { self.perMinute = perMinute }
+
+    init(text: String) throws(InvalidValue) {
+        switch text.lowercased() {
+        case "auto": perMinute = nil
+        // Tools that read YAML 1.1 write `off` back as `false`.
+        case "off", "false": perMinute = 0
+        default:
+            guard let number = Int(text), (1...1_000_000).contains(number) else {
+                throw InvalidValue(text, expected: "auto, off or a number from 1 to 1000000")
+            }
+            perMinute = number
+        }
+    }
+
+    var text: String { perMinute.map { $0 == 0 ? "off" : String($0) } ?? "auto" }
+}
+
+// These let a row of `Settings.table` set a property whose type is no `SettingValue`.
+
+extension Optional<Int> {
+    var quota: QuotaSetting {
+        get { QuotaSetting(perMinute: self) }
+        set { self = newValue.perMinute }
+    }
+}
+
+extension UInt32 {
+    var number: Int {
+        get { Int(self) }
+        set { self = UInt32(clamping: newValue) }
+    }
+}
+
+extension ClosedRange<Milliseconds> {
+    var durations: DurationRange {
+        get { DurationRange(.milliseconds(lowerBound), .milliseconds(upperBound)) }
+        set { self = newValue.milliseconds }
     }
 }

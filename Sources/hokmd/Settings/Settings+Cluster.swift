@@ -20,6 +20,22 @@ extension Settings {
         return options
     }
 
+    var location: NodeLocation {
+        NodeLocation(region: region?.text ?? "", zone: zone?.text ?? "", copies: regionCopies)
+    }
+
+    /// Checks the options for region and zone against each other.
+    func checkLocation() throws(SettingsError) {
+        guard region != nil || regionCopies == .same else {
+            throw .flag("region-copies is other, but this node has no region: set region too")
+        }
+        guard location.label.utf8.count <= GossipLimits.zoneBytesMax else {
+            throw .flag(
+                "region and zone may have \(GossipLimits.zoneBytesMax - 1) characters together: "
+                    + "shorten \(location.name)")
+        }
+    }
+
     /// How this node identifies itself on links, with its current instance number.
     func linkIdentity(_ purpose: LinkPurpose, of gossip: GossipService) -> LinkIdentity {
         let own = gossip.snapshot.own

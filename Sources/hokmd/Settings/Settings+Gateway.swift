@@ -42,30 +42,12 @@ extension Settings {
         mode == .all ? .milliseconds(4_500) : playersSpread + roomsDrainTime + .seconds(5)
     }
 
-    /// The limits of the player port.
-    var gatewayLimits: GatewayLimits {
-        var limits = GatewayLimits()
-        limits.connectionsMax = connectionsMax
-        limits.connectionsPerAddressMax = connectionsPerAddressMax
-        limits.roomsPerAddressMax = roomsPerAddressMax.perMinute
-        limits.wrongCodesPerAddressMax = wrongCodesPerAddressMax.perMinute
-        limits.holdTimeMax = hold
-        limits.proxies = proxyProtocolFrom
-        limits.proxyProtocol = proxyProtocol
-        return limits
-    }
-
     var originPolicy: OriginPolicy { OriginPolicy(allowed: origins.map(\.text)) }
 
-    /// The settings for the rooms service.
-    var rooms: RoomSettings {
-        var rooms = RoomSettings()
-        rooms.capacity = capacity
-        rooms.replicas = replicas
-        rooms.weight = UInt32(clamping: weight)
-        rooms.startsOnStandby = standby
-        rooms.botStrength = botStrength
-        rooms.botThinkMilliseconds = botThink.milliseconds
-        return rooms
+    var connectionsMax: Int {
+        get { gatewayLimits.connectionsMax }
+        set { gatewayLimits.connectionsMax = newValue }
     }
+    var capacity: Int { rooms.capacity }
+    var weight: UInt32 { rooms.weight }
 }

@@ -1,4 +1,5 @@
 import Glibc
+import Rooms
 
 /// Passes the options of a scaler to the servers that it launches, by `Setting.inherited`.
 ///
@@ -10,22 +11,26 @@ extension Settings {
 
     /// The value of `inheritedVariable`; empty if all options have their defaults.
     var inheritedText: String {
-        changed { $0 == .always }.map { "\($0.name)=\(Self.escaped($0.text))" }
-            .joined(separator: ",")
+        Self.table.filter { $0.inherited == .always && !hasDefault($0) }
+            .map { "\($0.name)=\(Self.escaped(text(of: $0)))" }.joined(separator: ",")
     }
-
-    /// These are flags even with their default values. Scripts that wrap the program rely on them.
-    private static let constantFlags: Set = [
-        "cluster", "capacity", "replicas", "bots", "bot-think", "log-level", "log-format",
-    ]
 
     /// The flags for a server on this machine. They also reach a server of an older release.
     var inheritedFlags: [(name: String, text: String)] {
-        changed(or: Self.constantFlags) { $0 == .always || $0 == .onThisMachine }.filter {
-            name, text in
+        // These are flags even with their default values. Scripts that wrap the program rely on
+        // them.
+        let constant: [PartialKeyPath<Settings>] = [
+            \.cluster, \.rooms.capacity, \.rooms.replicas, \.rooms.botStrength,
+            \.rooms.botThinkMilliseconds.durations, \.logLevel, \.logFormat,
+        ]
+        return Self.table.filter { setting in
+            if constant.contains(where: setting.sets) { return true }
+            guard [.always, .onThisMachine].contains(setting.inherited), !hasDefault(setting)
+            else { return false }
             // An audit log has one writer, and a pipe with tokens can be read only once.
-            name != "audit-log" && (name != "admin-token-file" || Self.isReadableFile(text))
-        }
+            return !setting.sets(\.auditLog)
+                && (!setting.sets(\.adminTokenFile) || Self.isReadableFile(text(of: setting)))
+        }.map { ($0.name, text(of: $0)) }
     }
 
     /// Takes the scaler's values for the options that have their defaults. The variables and flags
@@ -38,26 +43,24 @@ extension Settings {
         for pair in text.split(separator: ",").map({ $0.split(separator: "=", maxSplits: 1) }) {
             // The scaler may be of a newer release, with other options and values.
             guard pair.count == 2, let setting = Self.table.first(where: { $0.name == pair[0] }),
-                setting.inherited == .always, setting.texts(self) == setting.texts(Settings())
+                setting.inherited == .always, hasDefault(setting)
             else { continue }
             let value = Self.unescaped(pair[1])
-            switch setting.name {
-            case "audit-log": auditsAtScaler = true
-            case "admin-token-file" where !Self.isReadableFile(value): isAdminLocked = true
-            default: try? setting.apply(&self, setting.values(in: value))
+            if setting.sets(\.auditLog) {
+                auditsAtScaler = true
+            } else if setting.sets(\.adminTokenFile), !Self.isReadableFile(value) {
+                isAdminLocked = true
+            } else {
+                try? setting.apply(&self, setting.values(in: value))
             }
         }
     }
 
-    private func changed(or names: Set<String> = [], _ isIncluded: (Setting.Inheritance) -> Bool)
-        -> [(name: String, text: String)]
-    {
-        Self.table.filter {
-            names.contains($0.name)
-                || isIncluded($0.inherited) && $0.texts(self) != $0.texts(Settings())
-        }
-        .map { ($0.name, $0.texts(self).joined(separator: ",")) }
+    private func hasDefault(_ setting: Setting) -> Bool {
+        setting.texts(self) == setting.texts(Settings())
     }
+
+    private func text(of setting: Setting) -> String { setting.texts(self).joined(separator: ",") }
 
     private static func isReadableFile(_ path: String) -> Bool {
         var about = stat()

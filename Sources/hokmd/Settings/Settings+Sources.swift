@@ -82,3 +82,49 @@ extension Settings {
         }
     }
 }
+
+/// Resolves a conflict between the variables and the configuration file about the admin port.
+///
+/// `HOKMD_ADMIN` and `HOKMD_ADMIN_TOKEN_FILE` have two uses: a node takes the address of its own
+/// admin port from them, and commands such as `hokmd status` the address of the node to ask. If an
+/// operator exports them for the commands, a node that starts in the same shell would try to listen
+/// on another node's port.
+///
+/// So for these two options the configuration file takes precedence over the variables, with two
+/// exceptions. If the file contains only the default, as the shipped file does, the variables win.
+/// They also win if `HOKMD_ADMIN` has port 0 or stands for all addresses: no command could use
+/// that, so it is meant for the node.
+extension Settings {
+    /// Restores the file's values for the admin port after the variables were applied.
+    fileprivate mutating func keepAdminPort(of file: Settings) {
+        guard admin.port != 0, !["0.0.0.0", "::"].contains(admin.host) else { return }
+        if file.admin != Settings().admin, file.admin != admin {
+            admin = file.admin
+            unusedVariables.append("HOKMD_ADMIN")
+        }
+        if let ownFile = file.adminTokenFile, ownFile != adminTokenFile {
+            adminTokenFile = ownFile
+            unusedVariables.append("HOKMD_ADMIN_TOKEN_FILE")
+        }
+    }
+}
+
+/// An error in the configuration, as one line for the user.
+enum SettingsError: Error, Equatable, CustomStringConvertible {
+    /// A flag is unknown, lacks its value or has an invalid one.
+    case flag(String)
+    /// A `HOKMD_…` variable has an invalid value.
+    case variable(String)
+    /// The file can't be read.
+    case unreadable(file: String, reason: String)
+    /// The file contains an error.
+    case file(YAMLError)
+
+    var description: String {
+        switch self {
+        case .flag(let reason), .variable(let reason): reason
+        case .unreadable(let file, let reason): "\(file): \(reason)"
+        case .file(let error): error.description
+        }
+    }
+}

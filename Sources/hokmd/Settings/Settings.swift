@@ -1,10 +1,11 @@
 import Game
 import Gateway
 import Gossip
+import Rooms
 
 /// The configuration of a node: every option with its default value. `Settings.table` contains the
 /// options' names and descriptions, and `Settings.testTable` those for tests only.
-struct Settings: Sendable, Equatable {
+struct Settings: Sendable {
     var mode = Mode.all
     var config: FilePath?
     var name: NodeName?
@@ -33,22 +34,12 @@ struct Settings: Sendable, Equatable {
     var policy: FilePath?
     var dryRun = false
     var loops = 0
-    var capacity = 5_000
-    var replicas = 2
-    var weight = 100
-    var standby = false
-    var connectionsMax = 20_000
-    var connectionsPerAddressMax = 256
-    var roomsPerAddressMax = QuotaSetting.auto
-    var wrongCodesPerAddressMax = QuotaSetting.auto
+    /// Rows point directly into this and the next property, so their defaults exist only once.
+    var rooms = RoomSettings()
+    var gatewayLimits = GatewayLimits()
     var wordFilter: FilePath?
     var origins: [Origin] = []
-    var proxyProtocolFrom: [AddressNetwork] = []
-    var proxyProtocol = ProxyProtocolUse.optional
-    var hold = Duration.seconds(30)
     var drainSpread = Duration.seconds(10)
-    var botStrength = BotStrength.normal
-    var botThink = DurationRange(.milliseconds(500), .milliseconds(1400))
     var echo = false
     var logLevel = LogLevel.info
     var logFormat = LogFormat.logfmt
@@ -61,9 +52,9 @@ struct Settings: Sendable, Equatable {
     var auditsAtScaler = false
 
     /// Every option, in the order of the documentation. To add an option, add a property with its
-    /// default value above and a row here. The flag, the variable, the key in the file, `--help`,
-    /// `config/hokmd.yaml`, `docs/configuration.md` and what launched servers inherit are all made
-    /// from that row.
+    /// default value above, or to `RoomSettings` or `GatewayLimits`, and a row here. The flag, the
+    /// variable, the key in the file, `--help`, `config/hokmd.yaml`, `docs/configuration.md` and
+    /// what launched servers inherit are all made from that row.
     static let table: [Setting] = [
         Setting(
             "mode", \.mode, inherited: .assigned,
@@ -180,11 +171,11 @@ struct Settings: Sendable, Equatable {
             "The number of event loops for players' connections, each with a thread. 0: one for each core that the process may use, in a container as many as its CPU limit allows."
         ),
         Setting(
-            "capacity", \.capacity, in: 1...1_000_000, inherited: .always,
+            "capacity", \.rooms.capacity, in: 1...1_000_000, inherited: .always,
             "The maximum number of players on this server who are connected or have just lost their connection. Further players get no seat on it. While this many seats are held, each new player ends the longest-deserted room."
         ),
         Setting(
-            "replicas", \.replicas, in: 2...3, inherited: .always,
+            "replicas", \.rooms.replicas, in: 2...3, inherited: .always,
             """
             How many servers hold each room, including its owner. With 3, acknowledged moves \
             survive the failure of two servers at once, and each move waits for both copies. Only \
@@ -192,27 +183,29 @@ struct Settings: Sendable, Equatable {
             same on all servers.
             """),
         Setting(
-            "weight", \.weight, in: 1...1_000, inherited: .never,
+            "weight", \.rooms.weight.number, in: 1...1_000, inherited: .never,
             "This server's share of new rooms, in percent of a normal server's share: 10 for a canary that tests a new version. It also applies to rooms that move when servers join or leave."
         ),
         Setting(
-            "standby", \.standby, inherited: .assigned,
+            "standby", \.rooms.startsOnStandby, inherited: .assigned,
             "Join without taking rooms, until the scaler assigns some or no other server is left. The scaler sets this for the servers that it launches in a rollout."
         ),
         Setting(
-            "connections-max", \.connectionsMax, in: 1...1_000_000, inherited: .never,
+            "connections-max", \.gatewayLimits.connectionsMax, in: 1...1_000_000, inherited: .never,
             "The maximum number of player connections; more are refused with 503."),
         Setting(
-            "connections-per-address-max", \.connectionsPerAddressMax, in: 1...1_000_000,
+            "connections-per-address-max", \.gatewayLimits.connectionsPerAddressMax,
+            in: 1...1_000_000,
             inherited: .never,
             "The maximum number of player connections from one IPv4 address or one IPv6 /64; an IPv6 /48 may have four times as many. Loopback is not counted. Behind a proxy that `proxy-protocol-from` does not name, all players have the proxy's address."
         ),
         Setting(
-            "rooms-per-address-max", \.roomsPerAddressMax, inherited: .never,
+            "rooms-per-address-max", \.gatewayLimits.roomsPerAddressMax.quota, inherited: .never,
             "How many rooms one address may open in a minute, with `create` or `quick`; one that its player leaves is not counted. `auto`: 256, or `connections-per-address-max` if that is higher."
         ),
         Setting(
-            "wrong-codes-per-address-max", \.wrongCodesPerAddressMax, inherited: .never,
+            "wrong-codes-per-address-max", \.gatewayLimits.wrongCodesPerAddressMax.quota,
+            inherited: .never,
             "How many invitations to rooms that do not exist one address may try in a minute. `auto`: 64, or a quarter of `connections-per-address-max` if that is higher."
         ),
         Setting(
@@ -224,15 +217,16 @@ struct Settings: Sendable, Equatable {
             "An origin whose web pages may open game connections, besides the built-in client: scheme, host and port, as in https://play.example.org. `*` allows every page. Needed if a proxy does not forward `Host`."
         ),
         Setting(
-            "proxy-protocol-from", list: \.proxyProtocolFrom, absent: "none", inherited: .never,
+            "proxy-protocol-from", list: \.gatewayLimits.proxies, absent: "none", inherited: .never,
             "A network whose proxies are trusted to report the player's address, as in 10.0.0.0/8: by PROXY protocol version 1 or 2 in front of the connection's bytes, or by `X-Forwarded-For`. From anywhere else a PROXY protocol header is refused, and `X-Forwarded-For` is ignored."
         ),
         Setting(
-            "proxy-protocol", \.proxyProtocol, inherited: .never,
+            "proxy-protocol", \.gatewayLimits.proxyProtocol, inherited: .never,
             "Whether connections from `proxy-protocol-from` begin with a PROXY protocol header. `required`: those without one are refused. `never`: those with one are refused, and `X-Forwarded-For` names the player. `optional`: the first bytes decide, so a client behind a proxy that only forwards TCP can name any address."
         ),
         Setting(
-            "hold", \.hold, in: .seconds(1)...(.seconds(600)), inherited: .never,
+            "hold", \.gatewayLimits.holdTimeMax, in: .seconds(1)...(.seconds(600)),
+            inherited: .never,
             "How long a player's connection stays open while the room is unreachable. Then it is closed with code 1013 (try again later)."
         ),
         Setting(
@@ -240,10 +234,10 @@ struct Settings: Sendable, Equatable {
             "The time over which a stopping node closes the players' sockets, so that they do not all reconnect at once. At most 1s in mode `all`."
         ),
         Setting(
-            "bots", \.botStrength, inherited: .always,
+            "bots", \.rooms.botStrength, inherited: .always,
             "The strength of the bots that fill free seats."),
         Setting(
-            "bot-think", \.botThink, inherited: .always,
+            "bot-think", \.rooms.botThinkMilliseconds.durations, inherited: .always,
             "How long a bot waits before a move: a random time in this range. Use `0` in tests."),
         Setting(
             "echo", \.echo, inherited: .never,

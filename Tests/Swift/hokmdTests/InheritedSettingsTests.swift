@@ -1,3 +1,4 @@
+import Rooms
 import Testing
 
 @testable import hokmd
@@ -25,8 +26,9 @@ import Testing
         ]
         let server = try server(of: scaler, variables: variables)
         #expect(
-            server.loops == 3 && !server.tlsOwnRecords && server.botThink != Settings().botThink)
-        #expect(server.zone == nil && server.keyFile == nil && server.weight == 100)
+            server.loops == 3 && !server.tlsOwnRecords
+                && server.rooms.botThinkMilliseconds != Settings().rooms.botThinkMilliseconds)
+        #expect(server.zone == nil && server.keyFile == nil && server.rooms.weight == 100)
     }
 
     @Test func `the server's own values take precedence, except the defaults in its file`() throws {
@@ -34,7 +36,7 @@ import Testing
             of: ["--loops", "3", "--capacity", "7", "--replicas", "3", "--tls-own-records=false"],
             ["--loops", "0"], variables: ["HOKMD_REPLICAS": "2"],
             file: "capacity: 9\ntls-own-records: true")
-        #expect(server.loops == 0 && server.replicas == 2 && server.capacity == 9)
+        #expect(server.loops == 0 && server.rooms.replicas == 2 && server.rooms.capacity == 9)
         #expect(!server.tlsOwnRecords)
     }
 

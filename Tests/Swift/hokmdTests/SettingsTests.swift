@@ -1,9 +1,11 @@
+import FoundationEssentials
 import Game
 import Gateway
 import Gossip
 import Policy
 import Rooms
 import Scaler
+import TestSupport
 import Testing
 import YAML
 
@@ -48,7 +50,7 @@ import YAML
         let variables = ["HOKMD_LOOPS": "2", "HOKMD_BOTS": "strong"]
         let all = try settings(["--loops", "3"], variables: variables, file: file)
         #expect(all.loops == 3)
-        #expect(all.botStrength == .strong)
+        #expect(all.rooms.botStrength == .strong)
         #expect(all.logLevel == .error)
     }
 
@@ -173,7 +175,8 @@ import YAML
         ("loops: 1\nloops: 2", "f:2:1: key 'loops' is already set in line 1"),
         (
             "config: x",
-            "f:1:1: unknown key 'config'; known here: mode, name, cluster, join, gossip, link, advertise, advertise-gossip-port, advertise-link-port, zone, region, region-copies, key-file, state-dir, bootstrap-expect, players, admin, admin-token-file, audit-log, audit-files, policy, dry-run, tls-cert, tls-key, players-tls, tls-own-records, loops, capacity, replicas, weight, standby, connections-max, connections-per-address-max, rooms-per-address-max, wrong-codes-per-address-max, word-filter, allow-origin, proxy-protocol-from, proxy-protocol, hold, drain-spread, bots, bot-think, echo, log-level, log-format"
+            "f:1:1: unknown key 'config'; known here: "
+                + Settings.table.filter(\.inFile).map(\.name).joined(separator: ", ")
         ),
         ("- loops", "f:1:1: a list where keys with values is expected"),
         (
@@ -207,6 +210,20 @@ import YAML
         #expect(try settings([setting.flag + "=" + text]) == Settings())
     }
 
+    @Test func `each option of earlier releases still exists`() {
+        let released = """
+            mode config name cluster join gossip link advertise advertise-gossip-port
+            advertise-link-port zone region region-copies key-file state-dir bootstrap-expect players
+            admin admin-token-file audit-log audit-files policy dry-run tls-cert tls-key players-tls
+            tls-own-records loops capacity replicas weight standby connections-max
+            connections-per-address-max rooms-per-address-max wrong-codes-per-address-max word-filter
+            allow-origin proxy-protocol-from proxy-protocol hold drain-spread bots bot-think echo
+            log-level log-format
+            """
+        let names = Set(released.split(whereSeparator: \.isWhitespace).map(String.init))
+        #expect(names.subtracting(Settings.table.map(\.name)) == [])
+    }
+
     @Test func `proxies and times reach the player port`() throws {
         let settings = try settings([
             "--proxy-protocol-from", "10.0.0.0/8", "--proxy-protocol-from", "::1", "--hold", "5s",
@@ -227,8 +244,9 @@ import YAML
     }
 
     @Test func `the commented default file says what the defaults are`() throws {
-        #expect(try settings(file: Settings.defaultFile) == (try settings(file: "{}")))
-        #expect(Settings.defaultFile.split(separator: "\n").allSatisfy { $0.count <= 100 })
+        #expect(Settings.shippedFile.contains("\nmode: all\n"))
+        #expect(try settings(file: Settings.shippedFile) == (try settings(file: "{}")))
+        #expect(Settings.shippedFile.split(separator: "\n").allSatisfy { $0.count <= 100 })
     }
 
     @Test func `a canary's weight is its part of the new rooms, and of those that move`() throws {
@@ -238,9 +256,19 @@ import YAML
             settings.gossip(name: "s1", keyring: keyring, version: "1").metadata.capacity
         }
         #expect(settings.rooms.weight == 100 && rooms() == 1_250)
-        settings.weight = 10
+        settings.rooms.weight = 10
         #expect(settings.rooms.weight == 10 && rooms() == 125)
-        settings.capacity = 4
+        settings.rooms.capacity = 4
         #expect(rooms() == 1)
     }
+}
+
+extension Settings: Equatable {
+    /// A description contains every stored property, also those of `rooms` and `gatewayLimits`.
+    static func == (left: Self, right: Self) -> Bool { "\(left)" == "\(right)" }
+
+    static let shippedFile = String(
+        decoding: FileManager.default.contents(atPath: Checkout.root + "/config/hokmd.yaml")
+            ?? Data(),
+        as: UTF8.self)
 }

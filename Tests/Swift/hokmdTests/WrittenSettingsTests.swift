@@ -1,5 +1,6 @@
 import Game
 import Gateway
+import Rooms
 import Testing
 
 @testable import hokmd
@@ -38,7 +39,7 @@ import Testing
         let settings = try settings(file: file)
         #expect(settings.players == HostPort(host: "::1", port: 80))
         #expect(settings.join.map(\.text) == ["[::1]:1", "a:2"])
-        #expect(settings.proxyProtocolFrom.map(\.description) == ["::1/128", "::/0"])
+        #expect(settings.gatewayLimits.proxies.map(\.description) == ["::1/128", "::/0"])
     }
 
     @Test(arguments: ["TRUE", "Yes", "on", "'true'"])
@@ -53,7 +54,7 @@ import Testing
         let settings = try settings(
             ["--mode", "Server"], variables: variables, file: "log-level: WARNING")
         #expect(settings.mode == .server && settings.logLevel == .warning)
-        #expect(settings.botStrength == .easy && settings.keyFile?.text == "/k")
+        #expect(settings.rooms.botStrength == .easy && settings.keyFile?.text == "/k")
     }
 
     @Test func `a node keeps the admin port of its file where HOKMD_ADMIN is for commands`() throws
@@ -68,7 +69,7 @@ import Testing
         #expect(told.admin.port == 1)
     }
 
-    @Test(arguments: ["", "admin: 127.0.0.1:7801", Settings.defaultFile])
+    @Test(arguments: ["", "admin: 127.0.0.1:7801", Settings.shippedFile])
     func `HOKMD_ADMIN sets a node's port where the file only has the default`(file: String) throws {
         let variables = ["HOKMD_ADMIN": "127.0.0.1:7802", "HOKMD_ADMIN_TOKEN_FILE": "/t"]
         let settings = try settings(variables: variables, file: file)

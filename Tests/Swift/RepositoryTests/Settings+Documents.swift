@@ -1,3 +1,5 @@
+@testable import hokmd
+
 extension Settings {
     /// The text of `config/hokmd.yaml`: every option of the file with its default and its meaning.
     static var defaultFile: String {
@@ -24,10 +26,10 @@ extension Settings {
         var text = """
             # Configuration
 
-            Every option can be given in three ways: as a flag, as an environment variable, or as a
-            line of a YAML file that `--config FILE` (or `HOKMD_CONFIG`) names. Flags override
-            variables, and variables override the file. [config/hokmd.yaml](../config/hokmd.yaml) is such a file, with
-            every default.
+            The option `log-level` can be given as the flag `--log-level`, as the variable `HOKMD_LOG_LEVEL`, or as
+            the key `log-level` in the YAML file that `config` names, and so can every other option. Flags override
+            variables, and variables override the file. [config/hokmd.yaml](../config/hokmd.yaml) is such a file,
+            with every default.
 
             An unknown option or invalid value is refused at start, in one line on standard error: for a file
             with its line and column. `hokmd check --config FILE` reports the same without starting.
@@ -38,35 +40,33 @@ extension Settings {
             with a warning in the log. The variables still count where the file has only the default, and where
             `HOKMD_ADMIN` has port 0 or all addresses (`0.0.0.0`, `[::]`).
 
-            The column *inherited* states whether [launched servers](provisioners.md#what-servers-inherit) get the
-            scaler's value.
-
             A time is written with its unit: `250us`, `500ms`, `1.5s`, `10m`, `2h`, `7d`; only `0`
-            needs none. `true` may also be `yes`, `on` or `1`, and `false` the opposite, in any case. A list is
-            text with commas (`a:1, b:2`), a repeated flag, or a YAML list. IPv6 addresses need no quotation
-            marks: `players: [::1]:8080`.
+            needs none. `true` may also be `yes`, `on` or `1`, and `false` the opposite, in any case; a flag alone means
+            `true`. A list, marked with `…` below, is text with commas (`a:1, b:2`), a repeated flag, or a YAML list.
+            IPv6 addresses need no quotation marks: `players: [::1]:8080`.
 
             Files may be saved as UTF-8 or UTF-16, with any line ends; this holds for keys, tokens, policies and
             traces too. An error names the line and the byte where a file has another encoding, and a
             non-breaking space that looks like a plain one.
 
+            ## Options
+
+            The column *inherited* states whether [launched servers](provisioners.md#what-servers-inherit) get the
+            scaler's value.
+
+            | option | meaning | default | inherited |
+            |---|---|---|---|
+
             """
         for setting in table {
-            text +=
-                "\n## `\(setting.name)`\n\n\(wrapped(setting.help, width: 100).joined(separator: "\n"))\n\n"
-            text +=
-                "| flag | variable | in the file | default | inherited |\n|---|---|---|---|---|\n"
-            let placeholder = setting.placeholder.split(separator: "|").joined(separator: "\\|")
-            let key =
-                switch (setting.inFile, setting.arity) {
-                case (false, _): "–"
-                case (true, .list): "`\(setting.name): [\(placeholder)]`"
-                default: "`\(setting.name): \(placeholder)`"
-                }
-            let flag = setting.arity == .boolean ? setting.flag : "\(setting.flag) \(placeholder)"
-            let value = setting.defaultText.map { "`\($0)`" } ?? setting.absent ?? ""
-            text += "| `\(flag)` | `\(setting.variable)` | \(key) | \(value) "
-            text += "| \(setting.inherited.rawValue) |\n"
+            let form = setting.placeholder.replacing("|", with: "\\|")
+            let cells = [
+                "`\(setting.name)` `\(form)\(setting.arity == .list ? ",…" : "")`",
+                setting.help + (setting.inFile ? "" : " It has no key in the file."),
+                setting.defaultText.map { "`\($0)`" } ?? setting.absent ?? "",
+                setting.inherited.rawValue,
+            ]
+            text += "| \(cells.joined(separator: " | ")) |\n"
         }
         return text + """
 
@@ -89,29 +89,5 @@ extension Settings {
             | 143 | a second SIGTERM ended it at once |
 
             """
-    }
-
-    /// The options for `hokmd --help`.
-    static var help: String {
-        table.map { setting in
-            let usage =
-                setting.arity == .boolean ? setting.flag : "\(setting.flag) \(setting.placeholder)"
-            let value = setting.defaultText ?? setting.absent ?? ""
-            let lines = wrapped("\(setting.help) (default: \(value))", width: 72)
-            return "  \(usage)\n" + lines.map { "      \($0)\n" }.joined()
-        }.joined()
-    }
-
-    /// Breaks text into lines at spaces. A word that is longer than a line gets a line of its own.
-    private static func wrapped(_ text: String, width: Int) -> [String] {
-        var lines: [String] = []
-        for word in text.split(separator: " ") {
-            if let last = lines.last, last.count + 1 + word.count <= width {
-                lines[lines.count - 1] = "\(last) \(word)"
-            } else {
-                lines.append(String(word))
-            }
-        }
-        return lines
     }
 }

@@ -1,3 +1,5 @@
+@testable import hokmd
+
 extension Settings {
     /// The text of `docs/man/hokmd.yaml.5`, the file's manual page, in mdoc(7).
     static var manual: String {

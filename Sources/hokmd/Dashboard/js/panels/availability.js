@@ -7,6 +7,7 @@ import { state } from "../store.js";
 import { icon, pairs, panel, soft } from "../widgets.js";
 
 /** @typedef {{time: number, good: number, missed: number}} AnswerDay */
+/** @typedef {{requests_in_time?: number, requests_missed?: number}} Answers */
 
 const OBJECTIVE = 0.999;
 const DAYS_SHOWN = 35;
@@ -22,8 +23,10 @@ const shareOf = (day) => h("span", { class: isBelow(day) && "warn" }, isBelow(da
 /** @returns {AnswerDay[]} Oldest first. Today comes from the status, which needs no scaler. */
 function answerDays() {
   const today = midnight(statusTime());
-  const stored = new Map(costs().data?.days?.map((line) => [parseTime(line.day), line]));
-  stored.set(today, state.status?.availability_today);
+  /** @type {Map<number, Answers | undefined>} */
+  const stored = new Map();
+  for (const line of costs().data?.days ?? []) stored.set(parseTime(line.day), line);
+  stored.set(today, /** @type {{availability_today?: Answers}?} */ (state.status)?.availability_today);
   return Array.from({ length: DAYS_SHOWN }, (_, index) => {
     const time = today - (DAYS_SHOWN - 1 - index) * DAY;
     return { time, good: stored.get(time)?.requests_in_time ?? 0, missed: stored.get(time)?.requests_missed ?? 0 };
@@ -38,6 +41,7 @@ function dayMark(day) {
 
 export function availabilityPanel() {
   const days = answerDays();
+  /** @param {"good" | "missed"} part */
   const sum = (part) => days.reduce((total, day) => total + day[part], 0);
   const measuredDays = days.filter((day) => day.good + day.missed > 0).length;
   const below = days.filter(isBelow).length;
@@ -45,7 +49,7 @@ export function availabilityPanel() {
     h("div.strip", { role: "img", "aria-label": `${plural(below, "day")} below 99.9 %` }, days.map(dayMark)),
     h("div.row.foot", date(days[0].time), h("span.end", `${below} of ${plural(measuredDays, "day")} below 99.9\u00a0%`)),
     pairs([
-      ["Today", shareOf(days.at(-1))],
+      ["Today", shareOf(days[DAYS_SHOWN - 1])],
       ...days.slice(0, -1).filter(isBelow).slice(-BAD_DAYS_LISTED).reverse().map((day) => [fullDate(day.time), shareOf(day)]),
       measuredDays > 1 && [`All ${measuredDays} days`, shareOf({ time: 0, good: sum("good"), missed: sum("missed") })],
     ]));

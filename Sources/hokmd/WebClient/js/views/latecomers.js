@@ -5,6 +5,9 @@ import { h, keyed } from "../dom.js";
 import { isolate, t } from "../i18n.js";
 import { admitsLatecomers, isHost } from "../state.js";
 
+/** @typedef {{ticket: number, name: string, seat: number | null}} Waiting */
+/** @typedef {{name: string, hand: number, admitted: boolean}} Seated */
+
 // More requests would push the table off a phone's screen. The others follow when these are seated.
 const REQUESTS_SHOWN = 2;
 
@@ -15,7 +18,7 @@ export class LatecomerLine {
     this.element = h("div", { class: "latecomers", role: "status" });
   }
 
-  /** @param {{state: object}} model */
+  /** @param {{state: {latecomers: {waiting: Waiting[], seated: Seated[]}}}} model */
   update({ state }) {
     const { seated, waiting } = state.latecomers;
     const requests = isHost(state) && admitsLatecomers(state)

@@ -213,9 +213,7 @@ extension SessionTable {
         finish(id)
     }
 
-    public mutating func linkUp(
-        _ node: NodeID, version: UInt16 = ProtocolRange.ours.newest, now: Instant
-    ) {
+    public mutating func linkUp(_ node: NodeID, now: Instant) {
         // If a new link replaces one whose end was not reported, frames on the old link may be
         // lost.
         if router.isReachable(node) { linkDown(node, now: now) }

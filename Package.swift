@@ -81,6 +81,12 @@ extension Target {
 
 // MARK: The program
 
+/// The folders in `Sources/hokmd` that are not part of the target `hokmd`.
+let otherFolders = [
+    "Admin", "Dashboard", "EmbeddedFiles", "Gateway", "Link", "Load", "Referee", "Rooms",
+    "Scaler", "Sockets", "WebClient",
+]
+
 /// A target imports only targets above it. docs/architecture.md describes each.
 let sources: [Target] = [
     .system("CSodium", pkgConfig: "libsodium", apt: "libsodium-dev"),
@@ -131,10 +137,7 @@ let sources: [Target] = [
             "Admin", "CKernel", "Load", "Scaler", "ArgumentParser", "ServiceLifecycle",
             "UnixSignals",
         ],
-        exclude: [
-            "Admin", "Dashboard", "EmbeddedFiles", "Gateway", "Link", "Load", "Referee", "Rooms",
-            "Scaler", "Sockets", "WebClient",
-        ]),
+        exclude: otherFolders),
 ]
 
 // MARK: Tools, which are not in the Debian package
@@ -165,7 +168,7 @@ var tools: [Target] = [
 if Context.environment["HOKMD_RELEASE"] != nil {
     let inlined = [
         "Core", "JSON", "Game", "PlayerProtocol", "Gossip", "Sockets", "Link", "Rooms", "Gateway",
-        "Referee",
+        "Referee", "Platform",
     ]
     for target in sources where inlined.contains(target.name) {
         target.swiftSettings?.append(.unsafeFlags(["-cross-module-optimization"]))
@@ -213,7 +216,7 @@ let tests: [Target] = [
     .tests("ClusterSimulationTests", ["ClusterSimulation"]),
     .tests("FuzzTests", ["FuzzTargets"]),
     .tests("RepositoryTests", ["hokmd"]),
-    .tests("EndToEnd", ["Load", "NIOHTTP1", "NIOWebSocket"]),
+    .tests("EndToEnd", ["Load", "hokmd-bench", "NIOHTTP1", "NIOWebSocket"]),
 ]
 
 let package = Package(

@@ -115,7 +115,7 @@ IMAGE = $(ARTIFACT).image.tar
 image: image-dependencies deb
 	packaging/make-image $(ARTIFACT).deb
 
-# Tests with real container engines; docs/deploying.md lists them. `make -o image …` uses the last image.
+# Tests with real container engines; CONTRIBUTING.md lists them. `make -o image …` uses the last image.
 ENGINE_CHECKS := check-image check-image-reproducible check-compose check-kubernetes check-kubernetes-cluster \
 	check-ecs check-nomad
 .PHONY: check-engines $(ENGINE_CHECKS)

@@ -1,3 +1,5 @@
+package import Link
+
 /// The node behind the admin port: provides its reports and carries out operators' actions.
 ///
 /// Every function MUST return within seconds: the port stops waiting after
@@ -5,19 +7,55 @@
 package protocol AdminSource: Sendable {
     /// Why this node is not ready to do its work; nil if it is ready.
     func notReadyReason() async -> String?
-    func status() async -> StatusReport
-    func members() async -> MembersReport
-    /// The rooms in the order of their codes, at most `limit` of them.
-    func rooms(limit: Int) async -> RoomsReport
-    /// The room with this code, on any server of the cluster.
-    func room(_ code: String) async -> RoomReport?
-    func scaling() async -> ScalingReport
+    func report(_ report: AdminReport) async throws(AdminRefusal) -> any Encodable & Sendable
     /// The load that the scaler has recorded, one line a minute, as CSV; nil if this node runs no
     /// scaler.
     func scalingTrace() async -> String?
-    func keys() async -> KeysReport
-    func logLevel() async -> String
     /// Carries out an action and returns one line that describes what was done. An action that
-    /// takes longer than a few seconds is only started; `status` shows its progress.
-    func perform(_ action: AdminAction) async throws(AdminRefusal) -> String
+    /// takes longer than a few seconds is only started; the status shows its progress.
+    ///
+    /// - Parameter name: the operator's name, if it is known.
+    func perform(_ action: AdminAction, by name: String?) async throws(AdminRefusal) -> String
+}
+
+/// The other nodes behind the admin port: the scalers, which store the cluster's past, and each
+/// node, which stores its own.
+package protocol ClusterSource: Sendable {
+    /// Returns the answer as a JSON object, with the name of the node that it is from.
+    ///
+    /// - Parameter name: the node to ask; nil for a query about the whole cluster.
+    func answer(
+        _ query: NodeQuery, about name: String?
+    ) async throws(AdminRefusal) -> (json: [UInt8], node: String)
+
+    /// Adds an action that was carried out to the timeline, with the fields of its audit entry.
+    func recordAction(_ fields: [String: String]) async
+}
+
+/// Why an action was refused, in one line for people.
+package struct AdminRefusal: Error, Equatable, Sendable {
+    package enum Code: String, Equatable, Sendable {
+        /// The request is malformed.
+        case invalid
+        /// The named node, key or room does not exist.
+        case notFound = "not_found"
+        /// The present state does not allow it.
+        case conflict
+        /// Temporarily impossible: there is no quorum, or the node is not ready.
+        case unavailable
+        /// No scaler runs in the cluster.
+        case noScaler = "no_scaler"
+        /// This mode or version does not support it.
+        case unsupported
+        /// The audit log can't be written, so no action is allowed.
+        case unaudited
+    }
+
+    package var code: Code
+    package var reason: String
+
+    package init(_ code: Code, _ reason: String) {
+        self.code = code
+        self.reason = reason
+    }
 }

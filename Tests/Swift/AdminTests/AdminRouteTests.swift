@@ -14,11 +14,14 @@ import Testing
         arguments: [
             ("/", .dashboard), ("/metrics", .metrics), ("/healthz", .health),
             ("/readyz", .readiness),
-            ("/v1/status", .status), ("/v1/members", .members), ("/v1/members?x=1", .members),
-            ("/v1/rooms", .rooms(limit: 10_000)), ("/v1/rooms?limit=5", .rooms(limit: 5)),
-            ("/v1/rooms/0A1B2C", .room("0A1B2C")), ("/v1/scaling", .query(NodeQuery(.scaling))),
-            ("/v1/scaling/trace", .scalingTrace), ("/v1/keys", .keys),
-            ("/v1/log-level", .logLevel),
+            ("/v1/status", .report(.status)), ("/v1/members", .report(.members)),
+            ("/v1/members?x=1", .report(.members)),
+            ("/v1/rooms", .report(.rooms(limit: 10_000))),
+            ("/v1/rooms?limit=5", .report(.rooms(limit: 5))),
+            ("/v1/rooms/0A1B2C", .report(.room("0A1B2C"))),
+            ("/v1/scaling", .query(NodeQuery(.scaling))),
+            ("/v1/scaling/trace", .scalingTrace), ("/v1/keys", .report(.keys)),
+            ("/v1/log-level", .report(.logLevel)),
         ] as [(String, AdminRoute)])
     func `reports are routed by GET`(target: String, expected: AdminRoute) throws {
         #expect(try route(.get, target) == expected)
@@ -47,6 +50,17 @@ import Testing
     func `other paths are not found`(target: String) {
         #expect(throws: AdminRequestError.self) { _ = try route(.get, target) }
         #expect(throws: AdminRequestError.self) { _ = try route(.post, target) }
+    }
+
+    @Test(arguments: AdminPath.allCases)
+    func `only the path for removing a key removes one`(path: AdminPath) {
+        let route = try? route(.post, path.text(name: "x"), #"{"id":"01"}"#)
+        #expect((route == .perform(.removeKey(id: "01"))) == (path == .removeKey))
+    }
+
+    @Test(arguments: ["/v1/nodes/history", "/v1/nodes/a/b/history", "/v1/rollout/"])
+    func `a name is one part of a path`(target: String) {
+        #expect(throws: AdminRequestError.notFound) { _ = try route(.get, target) }
     }
 
     @Test func `the wrong method is refused`() {

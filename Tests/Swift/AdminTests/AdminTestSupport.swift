@@ -5,6 +5,7 @@ import NIOPosix
 import Synchronization
 
 @testable import Admin
+@testable import hokmd
 
 /// A source whose answers a test sets, and that remembers what was asked of it.
 final class FakeSource: AdminSource {
@@ -19,6 +20,7 @@ final class FakeSource: AdminSource {
         var logLevel = "info"
         var refusal: AdminRefusal?
         var actions: [AdminAction] = []
+        var operators: [String?] = []
         var limits: [Int] = []
     }
 
@@ -26,29 +28,35 @@ final class FakeSource: AdminSource {
 
     func set(_ change: (inout State) -> Void) { state.withLock { change(&$0) } }
     var actions: [AdminAction] { state.withLock { $0.actions } }
+    var operators: [String?] { state.withLock { $0.operators } }
     var limits: [Int] { state.withLock { $0.limits } }
 
     func notReadyReason() async -> String? { state.withLock { $0.notReadyReason } }
-    func status() async -> StatusReport { state.withLock { $0.status } }
-    func members() async -> MembersReport { state.withLock { $0.members } }
-    func rooms(limit: Int) async -> RoomsReport {
-        state.withLock { state in
-            state.limits.append(limit)
-            return RoomsReport(
-                here: state.rooms.here, rooms: Array(state.rooms.rooms.prefix(limit)))
+    func scalingTrace() async -> String? { state.withLock { $0.trace } }
+
+    func report(_ report: AdminReport) async throws(AdminRefusal) -> any Encodable & Sendable {
+        let now = state.withLock { $0 }
+        switch report {
+        case .status: return now.status
+        case .members: return now.members
+        case .rooms(let limit):
+            set { $0.limits.append(limit) }
+            return now.rooms
+        case .room(let code):
+            guard let room = now.rooms.rooms.first(where: { $0.room == code }) else {
+                throw AdminRefusal(.notFound, "there is no room \(code)")
+            }
+            return room
+        case .keys: return now.keys
+        case .logLevel: return LogLevelReport(level: now.logLevel)
+        case .scaling: return now.scaling
         }
     }
-    func room(_ code: String) async -> RoomReport? {
-        state.withLock { $0.rooms.rooms.first { $0.code == code } }
-    }
-    func scaling() async -> ScalingReport { state.withLock { $0.scaling } }
-    func scalingTrace() async -> String? { state.withLock { $0.trace } }
-    func keys() async -> KeysReport { state.withLock { $0.keys } }
-    func logLevel() async -> String { state.withLock { $0.logLevel } }
 
-    func perform(_ action: AdminAction) async throws(AdminRefusal) -> String {
+    func perform(_ action: AdminAction, by name: String?) async throws(AdminRefusal) -> String {
         let refusal = state.withLock { state in
             state.actions.append(action)
+            state.operators.append(name)
             return state.refusal
         }
         if let refusal { throw refusal }
@@ -60,30 +68,30 @@ final class FakeSource: AdminSource {
 enum Sample {
     static var status: StatusReport {
         var status = StatusReport(
-            cluster: "hokm", node: "b1", version: "0.4.0", mode: "balancer", uptimeSeconds: 11_525,
-            notReadyReason: nil, hasQuorum: true,
-            addresses: Addresses(
+            cluster: "hokm", ownName: "b1", version: "0.4.0", mode: "balancer",
+            uptimeSeconds: 11_525,
+            ready: true, quorum: true, nodes: [],
+            rooms: .init(total: 120, replicated: 118, unreplicated: 2, paused: 1), players: 431,
+            capacity: 10_000, connections: 440, queue: 3,
+            addresses: .init(
                 players: "0.0.0.0:8080", gossip: "0.0.0.0:7946", link: "0.0.0.0:7947",
-                admin: "127.0.0.1:7801"))
-        status.view = ViewSummary(number: 12, serving: ["s1", "s2"], voters: ["b1", "s1", "s2"])
+                admin: "127.0.0.1:7801"), alarms: [])
+        status.view = .init(
+            number: 12, serving: ["s1", "s2"], draining: [], voters: ["b1", "s1", "s2"])
         status.nodes = [
             NodeSummary(
-                node: "b1", status: .alive, state: .ready, modes: ["balancer", "scaler"], zone: "a",
+                node: "b1", status: .alive, state: "ready", modes: ["balancer", "scaler"],
+                zone: "a",
                 version: "0.4.0", rooms: 0, players: 0, connections: 431, cpu: 0.123,
                 memoryBytes: 24 << 20),
             NodeSummary(
-                node: "s1", status: .alive, state: .ready, modes: ["server"], zone: "a",
+                node: "s1", status: .alive, state: "ready", modes: ["server"], zone: "a",
                 version: "0.4.0", rooms: 80, players: 290, connections: 0, cpu: 0.4,
                 memoryBytes: 31 << 20),
             NodeSummary(
-                node: "s2", status: .suspect, state: .draining, modes: ["server"], zone: "",
+                node: "s2", status: .suspect, state: "draining", modes: ["server"], zone: "",
                 version: "0.3.9", rooms: 40, players: 141, connections: 0),
         ]
-        status.rooms = RoomsSummary(total: 120, replicated: 118, unreplicated: 2, paused: 1)
-        status.players = 431
-        status.capacity = 10_000
-        status.connections = 440
-        status.queue = 3
         status.scaler = ScalerSummary(
             acting: "b1", policy: scaling.policy, instances: 2, lastDecision: decision)
         status.alarms = [
@@ -96,38 +104,40 @@ enum Sample {
     static let decision = DecisionReport(
         at: "2026-11-25T13:00:00.000Z", ageSeconds: 12, action: "add", count: 1,
         rule: "busy-servers", reason: "players 431 above 400",
-        metrics: [DecisionReport.Metric("players", 431)])
+        figures: .init(values: [("players", 431)]))
 
     static let members = MembersReport(
-        cluster: "hokm", node: "b1", hasQuorum: true,
+        cluster: "hokm", ownName: "b1", quorum: true,
         members: [
-            MemberReport(
-                node: "b1", status: .alive, modes: ["balancer", "scaler"], state: .ready, zone: "a",
+            MembersReport.Member(
+                node: "b1", status: .alive, modes: ["balancer", "scaler"], state: "ready",
+                zone: "a",
                 version: "0.4.0", gossip: "10.0.0.1:7946", link: "10.0.0.1:7947",
                 players: "10.0.0.1:8080", admin: "127.0.0.1:7801", rooms: 0, connections: 431),
-            MemberReport(
-                node: "s2", status: .failed, modes: ["server"], state: .warming, zone: "",
+            MembersReport.Member(
+                node: "s2", status: .failed, modes: ["server"], state: "joining", zone: "",
                 version: "0.3.9", gossip: "10.0.0.3:7946", link: "10.0.0.3:7947", rooms: 40,
                 connections: 0),
         ])
 
     static let rooms = RoomsReport(
-        here: 2,
+        total: 3, here: 2,
         rooms: [
             RoomReport(
-                code: "0A1B2C", owner: "s1", successors: ["s2"], epoch: 12, version: 345,
-                phase: .choosingTrump, players: 3, bots: 1, spectators: 2),
+                room: "0A1B2C", owner: "s1", successor: "s2", successors: ["s2"], epoch: 12,
+                version: 345,
+                phase: "choosing_trump", players: 3, bots: 1, spectators: 2),
             RoomReport(
-                code: "ZZZZZZ", owner: "s2", successors: [], epoch: 9, version: 1, phase: .waiting,
+                room: "ZZZZZZ", owner: "s2", successors: [], epoch: 9, version: 1, phase: "waiting",
                 players: 1, bots: 0, spectators: 0, paused: "s1 is out of reach"),
         ], elsewhere: [.init(node: "s3", rooms: 1)])
 
     static let scaling = ScalingReport(
-        isActive: true, acting: "b1",
+        active: true, acting: "b1",
         policy: PolicySummary(
             name: "predictive", file: "/etc/hokmd/policy.yaml",
             loadedAt: "2026-11-25T12:00:00.000Z"),
-        instances: [InstanceReport(instance: "i1", node: "s1", state: "ready", ageSeconds: 60)],
+        instances: [.init(instance: "i1", node: "s1", state: "ready", ageSeconds: 60)],
         decisions: [decision])
 }
 

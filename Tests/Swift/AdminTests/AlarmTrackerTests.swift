@@ -40,10 +40,11 @@ import Testing
 
     @Test func `an alarm's report has its age and its start time`() throws {
         let report = Alarm("no_quorum", .critical, "text", ageSeconds: 60)
-        let value = try JSONValue.parse(report.json)
+        let value = try JSONValue.parse(report.reported(at: 61_000_000_000).encodedJSON)
         #expect(value["name"] == "no_quorum" && value["severity"] == "critical")
-        #expect(value["age_seconds"] == 60 && value["since"]?.string?.hasSuffix("Z") == true)
-        let ageless = try JSONValue.parse(Alarm("new", .warning, "text").json)
+        #expect(value["age_seconds"] == 60 && value["since"] == "1970-01-01T00:00:01.000Z")
+        let ageless = try JSONValue.parse(
+            Alarm("new", .warning, "text").reported(at: 0).encodedJSON)
         #expect(ageless["since"] == .null && ageless["age_seconds"] == .null)
     }
 

@@ -19,10 +19,10 @@ import Testing
     }
 
     private static func member(
-        _ name: String, _ status: MemberStatus = .alive, instance: UInt64 = 1, version: String = "2"
+        _ name: String, _ status: MemberStatus = .alive, instance: UInt64 = 1
     ) -> ClusterMember {
         var metadata = Metadata()
-        metadata.version = version
+        metadata.version = "2"
         return ClusterMember(
             Member(
                 name: name, address: Address(ipv4: 0x7F00_0001, port: 1),
@@ -43,13 +43,12 @@ import Testing
         return observer.outbox.batch(for: scaler)?.events.map(\.key) ?? []
     }
 
-    @Test mutating func `a failure and a changed version are events, old news is none`() {
+    @Test mutating func `a failure is an event, old news is none`() {
         see(Self.member("gone", .failed))
         for status in [MemberStatus.suspect, .failed, .failed] { see(Self.member("s1", status)) }
         see(Self.member("s1", instance: 2))
         see(Self.member("s1", .left, instance: 2))
-        see(Self.member("s1", instance: 3, version: "1"))
-        #expect(keys == ["started:own:1", "failed:s1:1", "started:s1:3"])
+        #expect(keys == ["started:own:1", "failed:s1:1"])
     }
 
     @Test mutating func `a refuted failure is withdrawn`() {

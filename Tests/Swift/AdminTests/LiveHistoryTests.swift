@@ -45,8 +45,7 @@ import Testing
     @Test func `a node's day fits into 80 KB, and its answer into 256 KiB`() throws {
         var node = Sample.status.nodes[0]
         (node.cpu, node.memoryBytes) = (1 / 3, 3 << 30)
-        node.figures = NodeFigures(instance: 1, uptimeSeconds: 1)
-        node.figures?.network = .init(read: 1 << 30, written: 1 << 30)
+        (node.networkIn, node.networkOut) = (1 << 30, 1 << 30)
         var history = NodeHistory()
         for minute in 0..<2_000 { history.add(node, uptime: .seconds(minute * 60)) }
         let bytes = try #require(history.json(range: "24h", source: "s1", startedAt: 0))

@@ -4,6 +4,7 @@ import Rooms
 import Testing
 
 @testable import Admin
+@testable import hokmd
 
 @Suite struct MetricsTests {
     private func text(_ registry: MetricsRegistry) async -> String {
@@ -111,7 +112,7 @@ import Testing
         registry.collect {
             Collectors.gateway([GatewayCounters(), GatewayCounters()], connections: 3)
                 + Collectors.rooms(RoomsTotals(unreplicatedRooms: 3, pausedRooms: 4, capacity: 5))
-                + Collectors.gossip(GossipCounters()) + Collectors.cluster(Sample.status)
+                + Collectors.gossip(GossipCounters()) + Sample.status.families(roomsLostToday: 0)
                 + ProcessMetrics.current.families
         }
         let parsed = try ExpositionParser(await text(registry))

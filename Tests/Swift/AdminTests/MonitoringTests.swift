@@ -54,7 +54,7 @@ import Testing
         registry.collect {
             Collectors.gateway([GatewayCounters()], connections: 0)
                 + Collectors.rooms(RoomsTotals(capacity: 1))
-                + Collectors.gossip(GossipCounters()) + Collectors.cluster(Sample.status)
+                + Collectors.gossip(GossipCounters()) + Sample.status.families(roomsLostToday: 0)
                 + ProcessMetrics.current.families + Self.scaler + Self.traffic.families
         }
         let folder = try TemporaryFolder()
@@ -76,7 +76,8 @@ import Testing
         let collected =
             Collectors.gateway([GatewayCounters()], connections: 0)
             + Collectors.rooms(RoomsTotals(capacity: 1)) + Collectors.gossip(GossipCounters())
-            + Collectors.cluster(Sample.status) + ProcessMetrics.current.families + Self.scaler
+            + Sample.status.families(roomsLostToday: 0) + ProcessMetrics.current.families
+            + Self.scaler
         let names = collected.map(\.name)
         #expect(Set(names).count == names.count)
         #expect(Set(names).isDisjoint(with: counted))

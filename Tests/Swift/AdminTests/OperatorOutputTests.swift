@@ -11,13 +11,14 @@ import Testing
 @Suite struct OperatorOutputTests {
     private let plain = TerminalStyle(hasColour: false)
 
-    private func value(_ report: some AdminReport) throws -> JSONValue {
-        try JSONValue.parse(report.json)
+    /// The report as a command receives it.
+    private func value<Report: Codable>(_ report: Report) throws -> Report {
+        try Report(json: report.encodedJSON)
     }
 
     @Test func `status fits on one screen`() throws {
         var status = Sample.status
-        status.overview.seats = 600
+        status.seats = 600
         let lines = StatusScreen(status: try value(status), style: plain).lines
         #expect(
             lines.joined(separator: "\n") == """
@@ -44,8 +45,8 @@ import Testing
 
     @Test func `the status screen shows problems`() throws {
         var status = Sample.status
-        status.notReadyReason = "no quorum"
-        status.hasQuorum = false
+        (status.ready, status.unreadyReason) = (false, "no quorum")
+        status.quorum = false
         status.view = nil
         status.scaler = nil
         status.alarms = []
@@ -58,9 +59,19 @@ import Testing
         #expect(lines.last?.hasPrefix("s2 ") == true)
     }
 
-    @Test func `a daemon of another version is shown as far as it is understood`() {
-        let lines = StatusScreen(status: ["self": "s1", "new": [1]], style: plain).lines
-        #expect(lines.first?.hasPrefix("node     s1,") == true)
+    @Test func `an unknown field is ignored, and a missing or changed one is named`() throws {
+        func read(_ json: JSONValue) throws -> StatusReport {
+            try AdminClient.Report(value: json, text: json.description).decoded()
+        }
+        var json = try JSONValue.parse(Sample.status.encodedJSON)
+        json["new"] = [1]
+        #expect(try read(json).ownName == "b1")
+        json["nodes"] = [["node": 1]]
+        let changed = #expect(throws: Failure.self) { try read(json) }
+        #expect(changed?.reason.contains("nodes[0].node is invalid") == true)
+        json["uptime_seconds"] = JSONValue?.none
+        let missing = #expect(throws: Failure.self) { try read(json) }
+        #expect(missing?.reason.contains("uptime_seconds is missing") == true)
     }
 
     @Test func `members line up`() throws {
@@ -73,7 +84,7 @@ import Testing
     }
 
     @Test func `rooms line up, and say how many are not shown`() throws {
-        let rooms = try #require(try value(Sample.rooms)["rooms"]?.array)
+        let rooms = try value(Sample.rooms).rooms
         #expect(
             RoomsCommand.lines(rooms, here: 7, plain).joined(separator: "\n") == """
                 ROOM    PHASE           OWNER  COPY  EPOCH  VERSION  PLAYERS  BOTS  SPECTATORS  PAUSED
@@ -87,14 +98,13 @@ import Testing
     @Test func `rooms of other servers are counted, and one of them is where placement says`()
         throws
     {
-        let report = try value(Sample.rooms)
-        #expect(report["total"] == 3 && report["here"] == 2)
-        let others = try #require(report["elsewhere"]?.array)
+        let others = try value(Sample.rooms).elsewhere
         #expect(
             RoomsCommand.lines([], here: 0, elsewhere: others, plain) == ["1 room on s3: ask there"]
         )
-        let placed = try value(RoomReport(placed: "0A1B2C", owner: "s3", successors: ["s1"]))
-        #expect(placed["epoch"] == .null && placed["phase"] == .null)
+        let placed = try value(RoomReport(room: "0A1B2C", owner: "s3", successors: ["s1"]))
+        let json = try JSONValue.parse(placed.encodedJSON)
+        #expect(json["epoch"] == .null && json["phase"] == .null)
         #expect(
             RoomsCommand.lines([placed], here: 1, plain).last
                 == "0A1B2C  ask the owner  s3     s1        -        -        -     -           -")
@@ -103,8 +113,8 @@ import Testing
     @Test func `keys line up`() throws {
         let report = KeysReport(
             keys: [
-                .init(id: "01ab23cd", isPrimary: true), .init(id: "99887766", isPrimary: false),
-            ], retired: [.init(id: "00000001", expires: 1_700_000_000)])
+                .init(id: "01ab23cd", primary: true), .init(id: "99887766", primary: false),
+            ], retired: [.init(id: "00000001", expires: "2023-11-14T22:13:20.000Z")])
         #expect(
             KeysCommand.lines(try value(report), plain) == [
                 "KEY       USE", "01ab23cd  seals", "99887766  accepted",

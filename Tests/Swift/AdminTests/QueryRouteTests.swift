@@ -3,6 +3,7 @@ import Synchronization
 import Testing
 
 @testable import Admin
+@testable import hokmd
 
 @Suite struct QueryRouteTests {
     @Test func `only known parameters are forwarded, decoded and with defaults`() throws {
@@ -48,7 +49,8 @@ import Testing
             #expect(both.text.hasSuffix(#"{"number":1,"answered_by":"sc1"}"# + "\n"))
             let body = #"{"policy":"calm","by":"night shift"}"#
             _ = try await request("POST", "/v1/policy/switch", body: body, port: port)
-            #expect(source.actions == [.switchPolicy("calm", by: "night shift")])
+            #expect(
+                source.actions == [.switchPolicy("calm")] && source.operators == ["night shift"])
             #expect(try await get("/v1/costs", port: port).body.hasPrefix(#"{"number":2,"#))
         }
         let recorded = cluster.actions.withLock { $0 }

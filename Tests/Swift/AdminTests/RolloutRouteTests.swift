@@ -23,8 +23,8 @@ import Testing
             let body = #"{"version":"2","strategy":"canary","by":"ops"}"#
             _ = try await request("POST", "/v1/rollout/start", body: body, port: port)
             #expect(try await get("/v1/rollout/undo", port: port).status == 405)
-            let order = RolloutOrder(verb: .start, version: "2", strategy: "canary", by: "ops")
-            #expect(source.actions == [.rollout(order)])
+            #expect(source.actions == [.rollout(.start, version: "2", strategy: "canary")])
+            #expect(source.operators == ["ops"])
         }
         let recorded = cluster.actions.withLock { $0.first }
         #expect(

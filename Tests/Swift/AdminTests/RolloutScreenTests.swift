@@ -1,4 +1,4 @@
-import JSON
+import Scaler
 import Testing
 
 @testable import hokmd
@@ -6,14 +6,15 @@ import Testing
 @Suite struct RolloutScreenTests {
     @Test func `a running rollout shows its step and both versions`() throws {
         let answer = """
-            {"rollout":{"version":"0.3.0","from":null,"strategy":"canary","phase":"observing",
+            {"strategy":"rolling","rollout":{"id":1,"version":"0.3.0","from":null,"strategy":"canary","phase":"observing",
              "active":true,"paused":true,"text":"compares","by":"ops","started_at":"2027-03-01T12:00:00Z",
-             "step":1,"steps":3,"share":0.05,"unmanaged":["s1"],
-             "old":{"servers":4,"rooms":57,"requests":9000,"response_seconds":0.00123},
-             "new":{"servers":1,"starting":1,"rooms":3,"errors":2,"response_seconds":null}}}
+             "step":1,"steps":3,"share":0.05,"unmanaged":["s1"],"failed":false,"since":"2027-03-01T12:01:00Z",
+             "old":{"servers":4,"starting":0,"rooms":57,"requests":9000,"errors":0,"crashes":0,"response_seconds":0.00123},
+             "new":{"servers":1,"starting":1,"rooms":3,"requests":0,"errors":2,"crashes":0,"response_seconds":null}}}
             """
         let screen = RolloutScreen(
-            answer: try JSONValue.parse(Array(answer.utf8)), style: TerminalStyle(hasColour: false))
+            report: try RolloutReport(json: Array(answer.utf8)),
+            style: TerminalStyle(hasColour: false))
         let expected = """
             Rollout from the default version to 0.3.0, canary, started 2027-03-01T12:00:00Z by ops
             observing, paused: compares

@@ -1,3 +1,4 @@
+import JSON
 import Link
 import Testing
 
@@ -67,6 +68,7 @@ import Testing
         let (info, warning) = (Alarm("i", .info, ""), Alarm("w", .warning, "", ageSeconds: 4))
         #expect(EndedAlarm(before: [info, warning], after: [warning], now: 0) == nil)
         let ended = EndedAlarm(before: [info, warning], after: [], now: 5_000_000_000)
-        #expect(ended?.name == "w" && ended?.seconds == 4 && ended?.since == 1_000_000_000)
+        let expected = #"{"name":"w","since":"1970-01-01T00:00:01.000Z","seconds":4}"#
+        #expect(String(decoding: ended.encodedJSON, as: UTF8.self) == expected)
     }
 }

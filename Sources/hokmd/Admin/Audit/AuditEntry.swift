@@ -31,15 +31,15 @@ extension AuditEntry {
     private var body: [UInt8] {
         var writer = JSONWriter(reserving: 256)
         writer.beginObject()
-        writer.member("seq", sequence)
-        writer.member("time", time)
-        writer.member("node", node)
-        writer.member("event", event.name)
+        writer.member("seq", encoding: sequence)
+        writer.member("time", encoding: time)
+        writer.member("node", encoding: node)
+        writer.member("event", encoding: event.name)
         for field in event.fields where !Self.own.contains(field.key) {
             writer.key(text: field.key)
             writer.string(field.value)
         }
-        writer.member("prev", previous.description)
+        writer.member("prev", encoding: previous.description)
         return writer.bytes
     }
 
@@ -71,5 +71,22 @@ extension AuditEntry {
         self.init(
             sequence: UInt64(sequence), time: time, node: node, event: AuditEvent(name, fields),
             previous: previous, mac: mac)
+    }
+}
+
+/// An event for the audit log: a name and a few fields.
+package struct AuditEvent: Equatable, Sendable {
+    /// Lower-case words: `action`, `member failed`, `view`.
+    package var name: String
+    /// In the order in which they are written. The keys that every entry has are reserved.
+    package var fields: [(key: String, value: String)]
+
+    package init(_ name: String, _ fields: [(key: String, value: String)] = []) {
+        self.name = name
+        self.fields = fields
+    }
+
+    package static func == (one: AuditEvent, other: AuditEvent) -> Bool {
+        one.name == other.name && one.fields.elementsEqual(other.fields) { $0 == $1 }
     }
 }

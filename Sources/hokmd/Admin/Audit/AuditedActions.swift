@@ -29,7 +29,7 @@ final class AuditedActions: Sendable {
         }
         log.notice("admin action", metadata: metadata(fields))
         do throws(AdminRefusal) {
-            let done = try await source.perform(action)
+            let done = try await source.perform(action, by: requester.name ?? requester.claimed)
             await conclude(fields + [("outcome", "done")])
             return done
         } catch {
@@ -91,5 +91,40 @@ private final class RefusalThrottle: Sendable {
             }
             return state.suppressed
         }
+    }
+}
+
+/// Limits the logins in the audit log. Browsers and scrapers open new connections all the time, and
+/// an entry for each would push the actions out of the log.
+struct LoginThrottle {
+    /// How long further logins of an operator from the same address are not recorded.
+    static let interval = Duration.seconds(600)
+    /// How many senders are stored. The logins of further ones are always recorded.
+    private static let sendersMax = 1_024
+
+    private var recorded: [Requester: ContinuousClock.Instant] = [:]
+
+    /// Whether this login is to be recorded.
+    mutating func admit(_ requester: Requester, at now: ContinuousClock.Instant) -> Bool {
+        if let last = recorded[requester], now - last < Self.interval { return false }
+        recorded = recorded.filter { now - $0.value < Self.interval }
+        if recorded.count < Self.sendersMax { recorded[requester] = now }
+        return true
+    }
+}
+
+/// The sender of a request, as the audit log records it.
+struct Requester: Hashable, Sendable {
+    /// The client's IP address.
+    var address: String
+    /// The name of the client's token.
+    var name: String?
+    /// The name that the client gave itself. It counts only if the token has none.
+    var claimed: String?
+
+    var fields: [(key: String, value: String)] {
+        if let name { return [("from", address), ("by", name)] }
+        if let claimed { return [("from", address), ("claimed", claimed)] }
+        return [("from", address)]
     }
 }

@@ -6,13 +6,14 @@ struct ActionFields {
     private let value: JSONValue
 
     /// An empty body means `{}`.
-    init(_ body: [UInt8]) throws(AdminRequestError) {
-        guard !body.isEmpty else {
+    init(_ request: AdminRequest) throws(AdminRequestError) {
+        guard request.method == .post else { throw .method("POST") }
+        guard !request.body.isEmpty else {
             value = .object([])
             return
         }
         do {
-            value = try JSONValue.parse(body, depthMax: 4)
+            value = try JSONValue.parse(request.body, depthMax: 4)
         } catch {
             throw .invalid("\(error)")
         }
@@ -39,9 +40,6 @@ struct ActionFields {
         return text
     }
 
-    /// Whether the body has this field, even if it is null.
-    func contains(_ key: StaticString) -> Bool { value["\(key)"] != nil }
-
     /// A field with one line of visible text; nil if it is missing.
     ///
     /// - Parameter what: what the text is, for the error.
@@ -57,5 +55,39 @@ struct ActionFields {
                 "\(what) must have 1 to \(bytesMax) bytes, visible text and no line break")
         }
         return text
+    }
+
+    /// A field with names that commas separate.
+    func names(_ key: StaticString) throws(AdminRequestError) -> [String] {
+        let names = try line(key, "the list of names", bytesMax: AdminLimits.announcementBytesMax)
+        return names?.split(separator: ",").map(String.init) ?? []
+    }
+
+    func announcement() throws(AdminRequestError) -> String {
+        let text = try line("text", "an announcement", bytesMax: AdminLimits.announcementBytesMax)
+        guard let text else { throw .invalid("needs \"text\"") }
+        return text
+    }
+
+    func policySwitch() throws(AdminRequestError) -> AdminAction {
+        // A misspelled key must not end a switch.
+        guard value.members?.contains(where: { $0.key == "policy" }) == true else {
+            throw .invalid("needs \"policy\": a name, or null to go back to the file")
+        }
+        let policy = try line("policy", "a policy's name", bytesMax: AdminLimits.parameterBytesMax)
+        let until = try line("until", "a time", bytesMax: AdminLimits.parameterBytesMax)
+        guard policy != nil || until == nil else { throw .invalid("\"until\" needs a policy") }
+        return .switchPolicy(policy, until: until)
+    }
+
+    func rollout(_ verb: AdminAction.RolloutVerb) throws(AdminRequestError) -> AdminAction {
+        let version = try line("version", "a version", bytesMax: AdminLimits.versionBytesMax)
+        let strategy = try line("strategy", "a strategy", bytesMax: AdminLimits.parameterBytesMax)
+        guard verb != .start || version != nil else { throw .invalid("needs \"version\"") }
+        // An undo must not seem to go back to a chosen version.
+        guard verb == .start || version == nil && strategy == nil else {
+            throw .invalid("only start takes \"version\" and \"strategy\"")
+        }
+        return .rollout(verb, version: version, strategy: strategy)
     }
 }

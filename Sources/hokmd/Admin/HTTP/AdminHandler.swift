@@ -1,3 +1,4 @@
+internal import Gateway
 internal import NIOCore
 internal import NIOHTTP1
 
@@ -214,4 +215,20 @@ extension HTTPRequestHead {
     /// Whether the client offers another protocol, as Java's does with HTTP/2. The port declines
     /// (RFC 9110 section 7.8). NIO's decoder reads no further request, so the connection must end.
     fileprivate var offersUpgrade: Bool { method == .CONNECT || headers.contains(name: "upgrade") }
+}
+
+/// Adds `Date` to every response, including the ones that NIO itself sends after invalid HTTP.
+final class DateHandler: ChannelOutboundHandler {
+    typealias OutboundIn = HTTPServerResponsePart
+    typealias OutboundOut = HTTPServerResponsePart
+
+    func write(
+        context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?
+    ) {
+        guard case .head(var head) = unwrapOutboundIn(data), head.status != .continue else {
+            return context.write(data, promise: promise)
+        }
+        head.headers.add(name: "Date", value: HTTPDate.now)
+        context.write(wrapOutboundOut(.head(head)), promise: promise)
+    }
 }

@@ -1,3 +1,4 @@
+internal import Link
 internal import NIOHTTP1
 
 /// An HTTP request in the form that the routes use.
@@ -10,7 +11,7 @@ struct AdminRequest: Equatable, Sendable {
     /// Without the query.
     var path: String
     /// As sent, without the question mark.
-    var query: String
+    private var queryText: String
     /// Header fields by lower-case name, in the order in which they arrived.
     var headers: [String: [String]]
     var body: [UInt8]
@@ -21,7 +22,7 @@ struct AdminRequest: Equatable, Sendable {
         self.method = method
         let parts = target.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
         path = String(parts[0])
-        query = parts.count > 1 ? String(parts[1]) : ""
+        queryText = parts.count > 1 ? String(parts[1]) : ""
         self.headers = headers
         self.body = body
     }
@@ -60,11 +61,41 @@ struct AdminRequest: Equatable, Sendable {
 
     /// The value of a query parameter. A `+` stays what it is, because times contain it.
     func parameter(_ name: String) -> String? {
-        for pair in query.split(separator: "&") {
+        for pair in queryText.split(separator: "&") {
             let parts = pair.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
             if parts[0] == name { return parts.count > 1 ? Self.decoded(parts[1]) : "" }
         }
         return nil
+    }
+
+    /// A query with these parameters of the request. Others are ignored, so that they do not make
+    /// equal queries differ in the cache.
+    func query(_ topic: NodeQuery.Topic, _ names: String...) throws(AdminRequestError) -> NodeQuery
+    {
+        var query = NodeQuery(topic)
+        for name in names {
+            guard let value = parameter(name), !value.isEmpty else { continue }
+            guard value.utf8.count <= AdminLimits.parameterBytesMax else {
+                throw .invalid("\(name) may have at most \(AdminLimits.parameterBytesMax) bytes")
+            }
+            query.parameters[name] = value
+        }
+        guard names.contains("range") else { return query }
+        let ranges = topic == .nodeHistory ? ["live", "24h"] : ["live", "24h", "7d", "35d"]
+        let range = query.parameters["range"] ?? "24h"
+        guard ranges.contains(range) else {
+            throw .invalid("range must be one of \(ranges.joined(separator: ", "))")
+        }
+        query.parameters["range"] = range
+        return query
+    }
+
+    func roomsLimit() throws(AdminRequestError) -> Int {
+        guard let text = parameter("limit") else { return AdminLimits.roomsMax }
+        guard let limit = Int(text), (1...AdminLimits.roomsMax).contains(limit) else {
+            throw .invalid("limit must be from 1 to \(AdminLimits.roomsMax)")
+        }
+        return limit
     }
 
     /// Decodes percent encoding (RFC 3986 section 2.1). A `%` without two hex digits is kept.
@@ -82,5 +113,24 @@ struct AdminRequest: Equatable, Sendable {
             rest.removeFirst(2)
         }
         return String(decoding: bytes, as: UTF8.self)
+    }
+}
+
+/// Why a request has no route.
+enum AdminRequestError: Error, Equatable, Sendable {
+    case notFound
+    /// The path exists, but only for these methods.
+    case method(String)
+    case invalid(String)
+
+    var response: AdminResponse {
+        switch self {
+        case .notFound: AdminResponse(404, error: "not_found", reason: "no such path")
+        case .method(let methods):
+            AdminResponse(
+                405, error: "invalid", reason: "only \(methods)",
+                headers: [AdminResponse.Header("Allow", methods)])
+        case .invalid(let reason): AdminResponse(400, error: "invalid", reason: reason)
+        }
     }
 }

@@ -41,7 +41,7 @@ struct AdminResponder: Sendable {
             do throws(AdminRequestError) {
                 let route = try AdminRoute(request)
                 let reply = reply(for: route, to: requester, isFirst: isFirst)
-                guard route == .status else { return reply }
+                guard route == .report(.status) else { return reply }
                 let json = (owner ?? Operator()).json(hasTokens: tokens != nil)
                 return reply.map { $0.adding("operator", json) }
             } catch {
@@ -64,11 +64,11 @@ struct AdminResponder: Sendable {
         switch route {
         // Commands and scripts connect for each request, and act on the present state. Dashboards
         // keep their connections.
-        case .status, .query(NodeQuery(.scaling), _), .query(NodeQuery(.rollout), _):
+        case .report(.status), .query(NodeQuery(.scaling), _), .query(NodeQuery(.rollout), _):
             isFirst ? nil : .seconds(1)
         // The live figures get a new point every 5 seconds.
         case .query(let query, _): query.isLive ? .seconds(5) : .seconds(10)
-        default: nil
+        case .dashboard, .metrics, .health, .readiness, .scalingTrace, .report, .perform: nil
         }
     }
 
@@ -84,14 +84,7 @@ struct AdminResponder: Sendable {
                 return AdminResponse(200, text: "ready")
             }
             return AdminResponse(503, text: reason)
-        case .status: return AdminResponse(await source.status())
-        case .members: return AdminResponse(await source.members())
-        case .rooms(let limit): return AdminResponse(await source.rooms(limit: limit))
-        case .room(let code):
-            guard let room = await source.room(code) else {
-                return AdminResponse(404, error: "not_found", reason: "there is no room \(code)")
-            }
-            return AdminResponse(room)
+        case .report(let report): return await answer(report: report)
         case .query(let query, let node): return await answer(query, about: node)
         case .scalingTrace:
             guard let trace = await source.scalingTrace() else {
@@ -99,13 +92,17 @@ struct AdminResponder: Sendable {
             }
             return AdminResponse(
                 200, contentType: "text/csv; charset=utf-8", body: Array(trace.utf8))
-        case .keys: return AdminResponse(await source.keys())
-        case .logLevel: return AdminResponse(LogLevelReport(level: await source.logLevel()))
         case .perform(let action, let claimed):
             var requester = requester
             requester.claimed = claimed
             return await perform(action, for: requester)
         }
+    }
+
+    private func answer(report: AdminReport) async -> AdminResponse {
+        do throws(AdminRefusal) {
+            return AdminResponse(object: try await source.report(report).encodedJSON)
+        } catch { return AdminResponse(error) }
     }
 
     private func answer(_ query: NodeQuery, about node: String?) async -> AdminResponse {
@@ -116,19 +113,17 @@ struct AdminResponder: Sendable {
             guard query.topic == .scaling, error.code != .invalid else {
                 return AdminResponse(error)
             }
-            // Every node has a summary from the load reports.
-            return AdminResponse(await source.scaling())
+            return await answer(report: .scaling)
         }
     }
 
     private func perform(_ action: AdminAction, for requester: Requester) async -> AdminResponse {
-        let action = action.attributed(to: requester.name ?? requester.claimed)
         do throws(AdminRefusal) {
             let done = try await actions.perform(action, on: source, for: requester)
             let fields = action.fields + requester.fields
             await cluster.recordAction(Dictionary(fields.map { ($0.key, $0.value) }) { $1 })
             cache.removeAll()
-            return AdminResponse(ActionReport(done: done))
+            return AdminResponse(report: ActionReport(done: done))
         } catch {
             return AdminResponse(error)
         }

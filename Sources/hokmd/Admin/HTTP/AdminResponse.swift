@@ -24,29 +24,20 @@ struct AdminResponse: Equatable, Sendable {
         self.headers = headers
     }
 
-    init(_ report: some AdminReport) { self.init(object: report.json) }
+    init(report: some Encodable) { self.init(object: report.encodedJSON) }
 
     /// A JSON object, with a line feed for people who use curl.
     init(object: [UInt8]) {
-        self.init(200, contentType: Self.json, body: object + [UInt8(ascii: "\n")])
+        self.init(200, contentType: "application/json", body: object + [UInt8(ascii: "\n")])
     }
 
     init(_ status: Int, text: String) {
         self.init(status, contentType: "text/plain; charset=utf-8", body: Array("\(text)\n".utf8))
     }
 
-    /// `{"error":CODE,"reason":TEXT}`.
     init(_ status: Int, error: String, reason: String, headers: [Header] = []) {
-        var writer = JSONWriter()
-        writer.beginObject()
-        writer.key("error")
-        writer.string(error)
-        writer.key("reason")
-        writer.string(reason)
-        writer.endObject()
-        self.init(
-            status, contentType: Self.json, body: writer.bytes + [UInt8(ascii: "\n")],
-            headers: headers)
+        self.init(report: ErrorReport(error: error, reason: reason))
+        (self.status, self.headers) = (status, headers)
     }
 
     init(_ refusal: AdminRefusal) {
@@ -70,6 +61,29 @@ struct AdminResponse: Equatable, Sendable {
         response.body.insert(contentsOf: (isEmpty ? [] : [UInt8(ascii: ",")]) + member, at: end)
         return response
     }
+}
 
-    private static let json = "application/json"
+/// A response that is ready, or a function that returns it. A ready response is written without a
+/// change of threads, which would cost more than all other work on the request.
+enum AdminReply: Sendable {
+    case ready(AdminResponse)
+    case later(@Sendable () async -> AdminResponse)
+
+    func map(_ change: @escaping @Sendable (AdminResponse) -> AdminResponse) -> AdminReply {
+        switch self {
+        case .ready(let response): .ready(change(response))
+        case .later(let response): .later { change(await response()) }
+        }
+    }
+}
+
+/// The body of the response to an action that was carried out.
+package struct ActionReport: Codable, Sendable {
+    package var done: String
+}
+
+/// The body of the response to a request that failed.
+package struct ErrorReport: Codable, Sendable {
+    package var error: String
+    package var reason: String
 }

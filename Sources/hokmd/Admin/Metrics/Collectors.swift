@@ -50,7 +50,7 @@ package enum Collectors {
         let counters = rooms.counters
         let gauges: [(String, String, Int)] = [
             ("hokmd_players", "Seated players who are or just were connected.", counters.players),
-            ("hokmd_spectators", "People who watch a room.", rooms.spectators),
+            ("hokmd_spectators", "Spectators in this node's rooms.", rooms.spectators),
             ("hokmd_players_max", "The player capacity of this server.", rooms.capacity),
             ("hokmd_queue_players", "Players who wait for a table.", rooms.queueLength),
             ("hokmd_rooms", "Rooms that this node owns.", rooms.rooms),
@@ -168,51 +168,5 @@ package enum Collectors {
                 "Items dropped because a queue was full.", by: "queue",
                 overflows.map { ($0.0, Double($0.1)) }),
         ]
-    }
-
-    /// Metrics of the cluster, as this node sees it.
-    package static func cluster(_ status: StatusReport) -> [MetricFamily] {
-        let members = MemberReport.Status.allCases.map { state in
-            (state.rawValue, Double(status.nodes.count { $0.status == state }))
-        }
-        let alarms = Alarm.Severity.allCases.map { severity in
-            (severity.rawValue, Double(status.alarms.count { $0.severity == severity }))
-        }
-        return [
-            MetricFamily(
-                "hokmd_ready", .gauge, "Whether the node is ready, as /readyz reports.",
-                status.notReadyReason == nil ? 1 : 0),
-            MetricFamily(
-                "hokmd_quorum", .gauge, "Whether the node sees a majority of the voters.",
-                status.hasQuorum ? 1 : 0),
-            MetricFamily(
-                "hokmd_view_number", .gauge, "The number of the node's view.",
-                Double(status.view?.number ?? 0)),
-            MetricFamily(
-                "hokmd_members", .gauge, "Members as this node sees them.", by: "status", members),
-            MetricFamily(
-                "hokmd_alarms", .gauge, "Active alarms, by severity.", by: "severity", alarms),
-            MetricFamily(
-                "hokmd_alarm_active", .gauge,
-                "Whether an alarm is active in the cluster, as this node sees it.",
-                samples: AlarmKind.allCases.map { kind in
-                    MetricFamily.Sample(
-                        status.alarms.contains { $0.name == kind.rawValue } ? 1 : 0,
-                        labels: [
-                            MetricFamily.Label("alarm", kind.rawValue),
-                            MetricFamily.Label("severity", kind.severity.rawValue),
-                        ])
-                }),
-            MetricFamily(
-                "hokmd_build_info", .gauge, "The version that runs; always 1.",
-                samples: [
-                    MetricFamily.Sample(
-                        1,
-                        labels: [
-                            MetricFamily.Label("version", status.version),
-                            MetricFamily.Label("mode", status.mode),
-                        ])
-                ]),
-        ] + UsageCollectors.cluster(status)
     }
 }

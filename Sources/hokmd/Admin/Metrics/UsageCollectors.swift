@@ -89,26 +89,4 @@ package enum UsageCollectors {
                     "hokmd_scaler_\(name)", .gauge, help, by: "currency", [(cost.currency, amount)])
             }
     }
-
-    /// Figures of the whole cluster. They include servers that Prometheus does not scrape.
-    static func cluster(_ status: StatusReport) -> [MetricFamily] {
-        let gauges: [(String, String, Int)] = [
-            ("players", "Players with a seat on all servers.", status.players),
-            ("seats", "Seats on all ready servers.", status.overview.seats),
-            ("waiting_players", "Players who wait for a seat.", status.queue),
-            ("ready_servers", "Servers that take players.", status.overview.readyServers),
-            ("rooms", "Rooms on all servers.", status.rooms.total),
-        ]
-        let today = status.overview.today
-        return gauges.map { MetricFamily("hokmd_cluster_\($0.0)", .gauge, $0.1, Double($0.2)) } + [
-            MetricFamily(
-                "hokmd_cluster_availability_ratio", .gauge,
-                "The share of today's moves and requests for a seat that were served within a second.",
-                today.availability ?? 1),
-            MetricFamily(
-                "hokmd_cluster_rooms_lost_today", .gauge,
-                "Rooms that were lost with their servers since midnight UTC.",
-                Double(today[.roomsLost])),
-        ]
-    }
 }

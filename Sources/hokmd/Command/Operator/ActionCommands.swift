@@ -1,20 +1,5 @@
+import Admin
 import ArgumentParser
-import JSON
-
-extension OperatorOptions {
-    /// Sends an action to the admin port, and prints what was done.
-    ///
-    /// - Parameter flags: fields of the request that are true.
-    func perform(_ path: String, _ fields: [(String, String?)], flags: [String] = []) throws {
-        let body = JSONValue.object(
-            (fields + [("by", operatorName)]).map { key, value in
-                JSONValue.Member(key, value.map { .string($0) } ?? .null)
-            } + flags.map { JSONValue.Member($0, .bool(true)) })
-        let report = try client(isAction: true).post(path, body)
-        guard !json else { return print(report.text) }
-        print(TerminalStyle.clean(report.value["done"]?.string ?? "done"))
-    }
-}
 
 /// `hokmd drain`: moves all rooms and players away from a node.
 struct DrainCommand: ParsableCommand {
@@ -29,7 +14,7 @@ struct DrainCommand: ParsableCommand {
 
     func run() throws {
         // An empty argument, as from an unset variable, must not select the default.
-        try options.perform("/v1/drain", [("node", NameList(node).field ?? node.first)])
+        try options.perform(.drain, [("node", NameList(node).field ?? node.first)])
     }
 }
 
@@ -42,7 +27,7 @@ struct ForgetCommand: ParsableCommand {
     var node: [String]
     @OptionGroup var options: OperatorOptions
 
-    func run() throws { try options.perform("/v1/forget", [("node", NameList(node).field)]) }
+    func run() throws { try options.perform(.forget, [("node", NameList(node).field)]) }
 }
 
 /// `hokmd announce`: shows a line of text to every player in a room.
@@ -58,7 +43,7 @@ struct AnnounceCommand: ParsableCommand {
         guard !text.isEmpty else { throw ValidationError("an announcement needs a text") }
     }
 
-    func run() throws { try options.perform("/v1/announce", [("text", text)]) }
+    func run() throws { try options.perform(.announce, [("text", text)]) }
 }
 
 /// `hokmd log-level`: shows or changes the log level of a running node.
@@ -78,9 +63,31 @@ struct LogLevelCommand: ParsableCommand {
 
     func run() throws {
         guard level == nil else {
-            return try options.perform("/v1/log-level", [("level", level?.lowercased())])
+            return try options.perform(.logLevel, [("level", level?.lowercased())])
         }
-        let report = try options.client().get("/v1/log-level")
-        print(options.json ? report.text : report.value["level"]?.string ?? "?")
+        try options.show(.logLevel) { (report: LogLevelReport, _) in [report.level] }
+    }
+}
+
+/// `hokmd recover`: continues a cluster that has lost the majority of its voters for good.
+struct RecoverCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "recover",
+        abstract: "Continues a cluster that has lost most of its voters for good.",
+        discussion: """
+            Without --lost it changes nothing and names the missing voters. First make sure that \
+            they are switched off: behind a cut network they continue the same rooms, and all \
+            that was played there is discarded when the network returns.
+            """)
+
+    @Option(
+        parsing: .upToNextOption,
+        help: ArgumentHelp(
+            "Every missing voter, separated by commas or spaces.", valueName: "names"))
+    var lost: [String] = []
+    @OptionGroup var options: OperatorOptions
+
+    func run() throws {
+        try options.perform(.recover, [("lost", NameList(lost).field)])
     }
 }

@@ -19,7 +19,6 @@ struct AdminClient {
     private static let secondsMax = 35
     /// The largest response in bytes. The longest list of rooms has 3 MB.
     private static let bytesMax = 16 << 20
-    private static let readinessPath = "/readyz"
 
     struct Answer: Equatable {
         var status: Int
@@ -28,13 +27,18 @@ struct AdminClient {
 
     /// Sends a GET request and returns the JSON response. Throws a `Failure` for any status but
     /// 200.
-    func get(_ path: String) throws(Failure) -> Report {
-        try report(of: try request("GET", path, body: nil))
+    func get(_ target: String) throws(Failure) -> Report {
+        try report(of: try request("GET", target, body: nil))
+    }
+
+    /// - Parameter query: the parameters, with their question mark.
+    func get(_ path: AdminPath, _ query: String = "") throws(Failure) -> Report {
+        try get(path.rawValue + query)
     }
 
     /// Sends a GET request whose response is plain text or CSV.
-    func getText(_ path: String) throws(Failure) -> String {
-        let answer = try request("GET", path, body: nil)
+    func getText(_ path: AdminPath) throws(Failure) -> String {
+        let answer = try request("GET", path.rawValue, body: nil)
         guard answer.status == 200 else {
             _ = try report(of: answer)
             throw notAnAdminPort
@@ -44,7 +48,7 @@ struct AdminClient {
 
     /// The reason why the node can't do its work; nil if it is ready.
     func notReadyReason() throws(Failure) -> String? {
-        let answer = try request("GET", Self.readinessPath, body: nil)
+        let answer = try request("GET", AdminPath.readiness.rawValue, body: nil)
         let line = String(decoding: answer.body.prefix { $0 != 0x0A }, as: UTF8.self)
         switch (answer.status, line) {
         case (200, "ready"): return nil
@@ -58,16 +62,31 @@ struct AdminClient {
         try report(of: try request("POST", path, body: body.bytes))
     }
 
-    /// A JSON response: parsed for display to people, and unchanged for programs.
+    /// A JSON response, as the node sent it.
     struct Report {
         var value: JSONValue
         var text: String
+
+        func decoded<Content: Decodable>(as type: Content.Type = Content.self) throws(Failure)
+            -> Content
+        {
+            do throws(ReportError) {
+                return try Content(json: Array(text.utf8))
+            } catch {
+                throw Failure(
+                    .failed,
+                    "this version cannot read the node's answer: \(error); use --json or the node's own hokmd"
+                )
+            }
+        }
     }
 
     private func report(of answer: Answer) throws(Failure) -> Report {
         guard let value = try? JSONValue.parse(answer.body) else { throw notAnAdminPort }
         guard answer.status == 200 else {
-            guard let reason = value["reason"]?.string else { throw notAnAdminPort }
+            guard let reason = try? ErrorReport(json: answer.body).reason else {
+                throw notAnAdminPort
+            }
             let isOld = answer.status == 404 && reason == "no such path"
             throw Failure(
                 .failed, isOld ? "the node at \(address.text) is too old for this command" : reason)
@@ -96,7 +115,7 @@ struct AdminClient {
         var bytes = isWildcard ? [] : try exchange(message)
         // A TLS port does not understand a plain HTTP request and closes the connection.
         if bytes.isEmpty {
-            guard Loopback.includes(host) || path == Self.readinessPath else {
+            guard Loopback.includes(host) || path == AdminPath.readiness.rawValue else {
                 throw Failure(
                     .unavailable,
                     "\(address.text) closed the connection: an admin port beyond loopback speaks TLS; "

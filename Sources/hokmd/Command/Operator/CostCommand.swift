@@ -1,5 +1,6 @@
 import ArgumentParser
-import JSON
+import Policy
+import Scaler
 
 /// `hokmd cost`: shows what the servers cost, and what other policies would have cost.
 struct CostCommand: ParsableCommand {
@@ -20,13 +21,104 @@ struct CostCommand: ParsableCommand {
 
     func run() throws {
         let client = try options.client()
-        let costs = try client.get("/v1/costs?days=\(days)")
-        let policies = try client.get("/v1/policies")
+        let costs = try client.get(.costs, "?days=\(days)")
+        let policies = try client.get(.policies)
         guard !options.json else {
             return print(#"{"costs":\#(costs.text),"policies":\#(policies.text)}"#)
         }
         let screen = CostScreen(
-            costs: costs.value, comparison: policies.value, style: .standardOutput)
+            costs: try costs.decoded(), comparison: try policies.decoded(), style: .standardOutput)
         print(screen.lines.joined(separator: "\n"))
     }
+}
+
+/// The output of `hokmd cost`.
+struct CostScreen {
+    let costs: CostsReport
+    let comparison: PoliciesReport
+    let style: TerminalStyle
+
+    var lines: [String] {
+        let parts = [
+            summary.map(TerminalStyle.clean), days, policies, verdict.map(TerminalStyle.clean),
+        ]
+        return Array(parts.filter { !$0.isEmpty }.joined(separator: [""]))
+    }
+
+    private var summary: [String] {
+        guard costs.today != nil else {
+            return ["The policy has no prices: add `cost` to the policy file."]
+        }
+        let rows: KeyValuePairs<String, String?> = [
+            "today    ": amounts(
+                (costs.today, "so far"), (costs.forecast, "by midnight UTC"),
+                (costs.budget, "budget")),
+            "7 days   ": amounts((costs.week, "spent"), (costs.weekBefore, "the week before")),
+            "per 1000 ": amounts(
+                (costs.per1000PlayerHours, "for player-hours"),
+                (costs.per1000Matches, "for matches")),
+            "revenue  ": amounts(
+                (costs.revenueWeek, "in 7 days"), (costs.revenuePer1000Matches, "per 1000 matches")),
+            "fixed    ": amounts((costs.fixedPerDay, "a day on top, for balancers and scalers"))
+                ?? "balancers and scalers are not included: set cost.fixedPerHour",
+        ]
+        return rows.compactMap { label, text in text.map { "\(label) \($0)" } }
+    }
+
+    /// The known amounts, each with its label; nil if none is known.
+    private func amounts(_ amounts: (Double?, String)...) -> String? {
+        let known = amounts.compactMap { amount, label in money(amount).map { "\($0) \(label)" } }
+        return known.isEmpty ? nil : known.joined(separator: ", ")
+    }
+
+    private var days: [String] {
+        var table = TextTable(
+            [.init("DAY")] + ["COST", "PLAYER-HOURS", "MATCHES"].map { .init($0, number: true) })
+        for day in costs.days {
+            let texts = [
+                day.day, money(day.cost), whole(day.playerHours), "\(day.matchesCompleted)",
+            ]
+            table.rows.append(texts.map { .init($0 ?? "-") })
+        }
+        return table.rows.isEmpty ? [] : table.lines(style)
+    }
+
+    private var policies: [String] {
+        let titles = ["7 DAYS", "MINUTES SHORT", "WAITED", "SCALINGS", "SERVERS NOW"]
+        var table = TextTable(
+            [.init("POLICY")] + titles.map { .init($0, number: true) } + [.init("")])
+        for policy in comparison.policies {
+            var texts = [policy.name, money(policy.cost), whole(policy.shortMinutes)]
+            texts += [policy.playersWaited, policy.scalings, policy.wantedNow].map {
+                $0?.description
+            }
+            texts.append(policy.inForce ? "in force" : "")
+            table.rows.append(texts.map { .init($0 ?? "-") })
+        }
+        return table.rows.isEmpty ? [] : table.lines(style)
+    }
+
+    private var verdict: [String] {
+        if let begin = comparison.beginsAt {
+            return ["The comparison needs nine days of history: it begins on \(begin.prefix(10))."]
+        }
+        guard comparison.computedAt != nil else {
+            return ["The scaler has not compared the policies yet."]
+        }
+        var lines: [String] = []
+        if let spent = money(comparison.spent), let deviation = comparison.deviation {
+            let percent = fixed(abs(deviation) * 100, 1)
+            lines.append("Really spent: \(spent). The backtest differs from that by \(percent) %.")
+        }
+        let suggestion = comparison.suggestion.map {
+            "Cheaper, and not short more often: hokmd policy switch \($0)"
+        }
+        return lines + [suggestion ?? "The scaler suggests no other policy."]
+    }
+
+    private func money(_ value: Double?) -> String? {
+        value.map { fixed($0, 2) + (costs.currency.map { " \($0)" } ?? "") }
+    }
+
+    private func whole(_ value: Double?) -> String? { value.map { fixed($0, 0) } }
 }

@@ -1,5 +1,5 @@
 import ArgumentParser
-import JSON
+import Glibc
 
 /// `hokmd keys`: lists and changes the cluster's keys, on all members at once.
 struct KeysCommand: ParsableCommand {
@@ -17,11 +17,7 @@ struct KeysCommand: ParsableCommand {
             commandName: "list", abstract: "Lists the keys by their ids.")
         @OptionGroup var options: OperatorOptions
 
-        func run() throws {
-            let report = try options.client().get("/v1/keys")
-            guard !options.json else { return print(report.text) }
-            print(KeysCommand.lines(report.value, .standardOutput).joined(separator: "\n"))
-        }
+        func run() throws { try options.show(.keys, KeysCommand.lines) }
     }
 
     struct Add: ParsableCommand {
@@ -39,7 +35,7 @@ struct KeysCommand: ParsableCommand {
             guard let key = KeysCommand.firstKey(in: bytes) else {
                 throw Failure(.badUsage, "\(file): the file contains no key")
             }
-            try options.perform("/v1/keys/add", [("key", key)])
+            try options.perform(.addKey, [("key", key)])
         }
     }
 
@@ -50,24 +46,20 @@ struct KeysCommand: ParsableCommand {
         var id: String
         @OptionGroup var options: OperatorOptions
 
-        func run() throws { try options.perform("/v1/keys/use", [("id", id)]) }
+        func run() throws { try options.perform(.useKey, [("id", id)]) }
     }
 
-    static func lines(_ report: JSONValue, _ style: TerminalStyle) -> [String] {
-        let keys = report["keys"]?.array ?? []
-        guard !keys.isEmpty else { return ["no keys"] }
+    static func lines(_ report: KeysReport, _ style: TerminalStyle) -> [String] {
+        guard !report.keys.isEmpty else { return ["no keys"] }
         var table = TextTable([.init("KEY"), .init("USE")])
-        for key in keys {
-            let isPrimary = key["primary"]?.bool == true
+        for key in report.keys {
             table.rows.append([
-                .init(key["id"]?.string ?? "?"),
-                isPrimary ? .init("seals", .good) : .init("accepted"),
+                .init(key.id), key.primary ? .init("seals", .good) : .init("accepted"),
             ])
         }
-        for key in report["retired"]?.array ?? [] {
+        for key in report.retired ?? [] {
             table.rows.append([
-                .init(key["id"]?.string ?? "?"),
-                .init("removed; opens seat tokens until \(key["expires"]?.string ?? "?")"),
+                .init(key.id), .init("removed; opens seat tokens until \(key.expires)"),
             ])
         }
         return table.lines(style)
@@ -77,5 +69,59 @@ struct KeysCommand: ParsableCommand {
     static func firstKey(in file: [UInt8]) -> String? {
         String(decoding: file, as: UTF8.self).split(whereSeparator: \.isNewline)
             .map { $0.filter { !$0.isWhitespace } }.first { !$0.isEmpty && !$0.hasPrefix("#") }
+    }
+}
+
+extension KeysCommand {
+    struct Remove: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "remove", abstract: "Stops accepting a key.",
+            discussion: """
+                Players who sat down while the key was in use can still come back to their seats: the \
+                nodes still accept seat tokens made with it until the last one has expired, a day later.
+
+                With a leaked key, an attacker can forge a token for any seat. `--now` revokes them too, \
+                and removes a key that is still in use elsewhere.
+                """)
+
+        @Argument(help: "The key's id, as `keys list` shows it.")
+        var id: String
+        @Flag(
+            help: "For a leaked key: also revoke its seat tokens. Asks for confirmation.")
+        var now = false
+        @Flag(help: "Do not ask for confirmation.")
+        var yes = false
+        @OptionGroup var options: OperatorOptions
+
+        func run() throws {
+            guard now else { return try options.perform(.removeKey, [("id", id)]) }
+            if !yes { try confirm() }
+            try options.perform(.removeKey, [("id", id)], flags: ["now"])
+        }
+
+        /// States the effect on players, and stops unless the operator agrees.
+        private func confirm() throws {
+            let players = try options.client().get(.status).decoded(as: StatusReport.self).players
+            let effect = """
+                Removing key \(id) at once ends every seat token that was made with it.
+                Players at tables now: \(players). Those who sat down, or last reconnected, before the \
+                cluster went over to its present key play on as long as their connection lasts. After \
+                that they can't return to their seats, and bots play their turns.
+
+                """
+            prompt(effect)
+            guard isatty(STDIN_FILENO) == 1 else {
+                throw Failure(.failed, "nothing was done: confirm with --yes")
+            }
+            prompt("Remove it now? [y/N] ")
+            guard ["y", "yes"].contains(readLine()?.lowercased() ?? "") else {
+                throw Failure(.failed, "nothing was done")
+            }
+        }
+
+        private func prompt(_ text: String) {
+            let bytes = Array(text.utf8)
+            write(STDERR_FILENO, bytes, bytes.count)
+        }
     }
 }

@@ -1,5 +1,4 @@
 import ArgumentParser
-import JSON
 
 /// `hokmd members`: lists the members of the cluster as gossip knows them.
 struct MembersCommand: ParsableCommand {
@@ -8,32 +7,50 @@ struct MembersCommand: ParsableCommand {
 
     @OptionGroup var options: OperatorOptions
 
-    func run() throws {
-        let report = try options.client().get("/v1/members")
-        guard !options.json else { return print(report.text) }
-        print(Self.lines(report.value, .standardOutput).joined(separator: "\n"))
-    }
+    func run() throws { try options.show(.members, Self.lines) }
 
-    static func lines(_ report: JSONValue, _ style: TerminalStyle) -> [String] {
-        var table = TextTable([
-            .init("NODE"), .init("STATUS"), .init("STATE"), .init("MODES"), .init("ZONE"),
-            .init("VERSION"), .init("GOSSIP"), .init("LINK"), .init("PLAYERS"), .init("ADMIN"),
-            .init("ROOMS", number: true), .init("CONNECTIONS", number: true),
-        ])
-        let own = report["self"]?.string
-        for member in report["members"]?.array ?? [] {
-            let name = member["node"]?.string ?? "?"
-            func address(_ key: String) -> TextTable.Cell { .init(member[key]?.string ?? "-") }
-            table.rows.append([
-                .init(name == own ? "\(name) *" : name), NodeTable.status(member),
-                NodeTable.state(member),
-                .init((member["modes"]?.array ?? []).compactMap(\.string).joined(separator: "+")),
-                .init(member["zone"]?.string.flatMap { $0.isEmpty ? nil : $0 } ?? "-"),
-                .init(member["version"]?.string ?? "?"), address("gossip"), address("link"),
-                address("players"), address("admin"), .init("\(member["rooms"]?.int ?? 0)"),
-                .init("\(member["connections"]?.int ?? 0)"),
+    static func lines(_ report: MembersReport, _ style: TerminalStyle) -> [String] {
+        var table = TextTable(
+            MemberCells.columns + [
+                .init("GOSSIP"), .init("LINK"), .init("PLAYERS"), .init("ADMIN"),
+                .init("ROOMS", number: true), .init("CONNECTIONS", number: true),
             ])
+        for member in report.members {
+            let first = MemberCells.cells(
+                member.node == report.ownName ? "\(member.node) *" : member.node, member.status,
+                state: member.state, modes: member.modes, zone: member.zone, version: member.version
+            )
+            let rest: [String?] = [
+                member.gossip, member.link, member.players, member.admin, "\(member.rooms)",
+                "\(member.connections)",
+            ]
+            table.rows.append(first + rest.map { .init($0 ?? "-") })
         }
         return table.lines(style)
+    }
+}
+
+/// The first columns of the tables of `hokmd members` and `hokmd status`.
+enum MemberCells {
+    static let columns = ["NODE", "STATUS", "STATE", "MODES", "ZONE", "VERSION"].map {
+        TextTable.Column($0)
+    }
+
+    static func cells(
+        _ name: String, _ status: ReportedStatus, state: String, modes: [String], zone: String,
+        version: String
+    ) -> [TextTable.Cell] {
+        let tone: TextStyle =
+            switch status {
+            case .alive: .good
+            case .suspect: .warning
+            case .failed: .bad
+            case .left: .faint
+            }
+        return [
+            .init(name), .init(status.rawValue, tone),
+            .init(state, state == "ready" ? .plain : .warning),
+            .init(modes.joined(separator: "+")), .init(zone.isEmpty ? "-" : zone), .init(version),
+        ]
     }
 }

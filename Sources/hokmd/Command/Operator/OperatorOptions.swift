@@ -1,6 +1,7 @@
 import Admin
 import ArgumentParser
 import Glibc
+import JSON
 
 /// Options that select the node for an operator's command, and the output format.
 struct OperatorOptions: ParsableArguments {
@@ -19,6 +20,31 @@ struct OperatorOptions: ParsableArguments {
 
     @Flag(help: "Print JSON.")
     var json = false
+
+    /// Requests a report and prints its lines, or with `--json` what the node sent.
+    func show<Content: Decodable>(
+        _ path: AdminPath, name: String = "", query: String = "",
+        _ lines: (Content, TerminalStyle) -> [String]
+    ) throws(Failure) {
+        let report = try client().get(path.text(name: name) + query)
+        guard !json else { return print(report.text) }
+        print(lines(try report.decoded(), .standardOutput).joined(separator: "\n"))
+    }
+
+    /// Sends an action to the admin port, and prints what was done.
+    ///
+    /// - Parameter flags: fields of the request that are true.
+    func perform(_ path: AdminPath, _ fields: [(String, String?)] = [], flags: [String] = [])
+        throws(Failure)
+    {
+        let body = JSONValue.object(
+            (fields + [("by", operatorName)]).map { key, value in
+                JSONValue.Member(key, value.map { .string($0) } ?? .null)
+            } + flags.map { JSONValue.Member($0, .bool(true)) })
+        let report = try client(isAction: true).post(path.rawValue, body)
+        guard !json else { return print(report.text) }
+        print(TerminalStyle.clean(try report.decoded(as: ActionReport.self).done))
+    }
 
     /// The client for the selected admin port. Throws a `Failure` if the address or the token file
     /// is invalid.

@@ -16,10 +16,11 @@ struct RolloutCommand: ParsableCommand {
         var wait = false
         @OptionGroup var options: OperatorOptions
 
-        func order(_ verb: RolloutOrder.Verb, _ fields: [(String, String?)] = []) async throws {
-            try options.perform("/v1/rollout/\(verb.rawValue)", fields)
+        func order(_ path: AdminPath, _ fields: [(String, String?)] = []) async throws {
+            try options.perform(path, fields)
             if wait {
-                try await RolloutWaiter(options: options).wait(acceptsRollBack: verb == .undo)
+                try await RolloutWaiter(options: options).wait(
+                    acceptsRollBack: path == .undoRollout)
             }
         }
     }
@@ -39,7 +40,7 @@ struct RolloutCommand: ParsableCommand {
         @OptionGroup var waiting: Waiting
 
         func run() async throws {
-            try await waiting.order(.start, [("version", version), ("strategy", strategy)])
+            try await waiting.order(.startRollout, [("version", version), ("strategy", strategy)])
         }
     }
 
@@ -55,9 +56,7 @@ struct RolloutCommand: ParsableCommand {
             if waiting.wait {
                 return try await RolloutWaiter(options: options).wait(acceptsRollBack: false)
             }
-            let report = try options.client().get("/v1/rollout")
-            let screen = RolloutScreen(answer: report.value, style: .standardOutput)
-            print(options.json ? report.text : screen.lines.joined(separator: "\n"))
+            try options.show(.rollout) { RolloutScreen(report: $0, style: $1).lines }
         }
     }
 
@@ -67,7 +66,7 @@ struct RolloutCommand: ParsableCommand {
 
         @OptionGroup var options: OperatorOptions
 
-        func run() throws { try options.perform("/v1/rollout/pause", []) }
+        func run() throws { try options.perform(.pauseRollout) }
     }
 
     struct Resume: AsyncParsableCommand {
@@ -76,7 +75,7 @@ struct RolloutCommand: ParsableCommand {
 
         @OptionGroup var waiting: Waiting
 
-        func run() async throws { try await waiting.order(.resume) }
+        func run() async throws { try await waiting.order(.resumeRollout) }
     }
 
     struct Undo: AsyncParsableCommand {
@@ -86,6 +85,6 @@ struct RolloutCommand: ParsableCommand {
 
         @OptionGroup var waiting: Waiting
 
-        func run() async throws { try await waiting.order(.undo) }
+        func run() async throws { try await waiting.order(.undoRollout) }
     }
 }

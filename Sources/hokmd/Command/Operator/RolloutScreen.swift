@@ -1,65 +1,56 @@
-import JSON
+import Scaler
 
-/// Formats the response of `/v1/rollout` for a terminal.
+/// Formats the state of a rollout for a terminal.
 struct RolloutScreen {
-    let answer: JSONValue
+    let report: RolloutReport
     let style: TerminalStyle
 
-    private var rollout: JSONValue { answer["rollout"] ?? .null }
-
     var lines: [String] {
-        let launches = "New servers get \(name(answer["version"]))."
-        guard !rollout.isNull else { return [progress, style.text(launches, .plain)] }
-        let isActive = rollout["active"]?.bool == true
-        let notes = [isActive ? share : launches, unmanaged].compactMap { $0 }
+        let launches = "New servers get \(name(report.version))."
+        guard let rollout = report.rollout else { return [progress, style.text(launches, .plain)] }
+        let title =
+            "Rollout from \(name(rollout.from)) to \(rollout.version), \(rollout.strategy), "
+            + "started \(rollout.startedAt)\(rollout.by.map { " by \($0)" } ?? "")"
+        let notes = [rollout.active ? share(rollout) : launches, unmanaged(rollout.unmanaged)]
+            .compactMap { $0 }
         return [style.text(title, .heading), progress] + notes.map { style.text($0, .plain) }
-            + (isActive ? [""] + comparison.lines(style) : [])
+            + (rollout.active ? [""] + comparison(rollout).lines(style) : [])
     }
 
     /// The phase, and what the scaler does in it.
     var progress: String {
-        guard let phase = rollout["phase"]?.string else { return "No rollout has been started." }
-        let isPaused = rollout["paused"]?.bool == true
-        let tone: TextStyle = rollout["failed"]?.bool == true ? .bad : isPaused ? .warning : .good
-        return style.text(isPaused ? "\(phase), paused" : phase, tone)
-            + style.text(": \(rollout["text"]?.string ?? "")", .plain)
+        guard let rollout = report.rollout else { return "No rollout has been started." }
+        let tone: TextStyle = rollout.failed ? .bad : rollout.paused ? .warning : .good
+        return style.text(rollout.paused ? "\(rollout.phase), paused" : rollout.phase, tone)
+            + style.text(": \(rollout.text)", .plain)
     }
 
-    private var title: String {
-        let by = rollout["by"]?.string.map { " by \($0)" } ?? ""
-        return "Rollout from \(name(rollout["from"])) to \(name(rollout["version"])), "
-            + "\(rollout["strategy"]?.string ?? "?"), started \(rollout["started_at"]?.string ?? "?")\(by)"
-    }
-
-    private var share: String? {
-        guard let share = rollout["share"]?.double, let steps = rollout["steps"]?.int, steps > 1
-        else { return nil }
-        return "Step \(rollout["step"]?.int ?? 0) of \(steps): "
+    private func share(_ rollout: RolloutReport.Progress) -> String? {
+        guard let share = rollout.share, rollout.steps > 1 else { return nil }
+        return "Step \(rollout.step) of \(rollout.steps): "
             + "\(Int((share * 100).rounded()))% of new rooms go to the new version."
     }
 
-    private var unmanaged: String? {
-        let names = (rollout["unmanaged"]?.array ?? []).compactMap(\.string)
+    private func unmanaged(_ names: [String]) -> String? {
         guard !names.isEmpty else { return nil }
         return "Not launched by the scaler, so not replaced: \(names.joined(separator: ", "))"
     }
 
-    private var comparison: TextTable {
-        let counts = ["servers", "starting", "rooms", "requests", "errors", "crashes"]
-        var table = TextTable(
-            [.init("VERSION")]
-                + (counts + ["response"]).map { .init($0.uppercased(), number: true) })
-        for (key, version) in [("old", "from"), ("new", "version")] {
-            let side = rollout[key]
-            let time = side?["response_seconds"]?.double.map {
-                "\(($0 * 10_000).rounded() / 10) ms"
-            }
-            let cells: [String] = counts.map { "\(side?[$0]?.int ?? 0)" } + [time ?? "-"]
-            table.rows.append(
-                [.init(rollout[version]?.string ?? "default")] + cells.map { .init($0) })
+    private func comparison(_ rollout: RolloutReport.Progress) -> TextTable {
+        let titles = ["SERVERS", "STARTING", "ROOMS", "REQUESTS", "ERRORS", "CRASHES", "RESPONSE"]
+        var table = TextTable([.init("VERSION")] + titles.map { .init($0, number: true) })
+        for (version, side) in [
+            (rollout.from ?? "default", rollout.old), (rollout.version, rollout.new),
+        ] {
+            let counts = [
+                side.servers, side.starting, side.rooms, side.requests, side.errors, side.crashes,
+            ]
+            let time = side.responseSeconds.map { "\(($0 * 10_000).rounded() / 10) ms" } ?? "-"
+            let texts: [String] = [version] + counts.map { "\($0)" } + [time]
+            table.rows.append(texts.map { .init($0) })
         }
         return table
     }
 
-    private func name(_ version: JSONValue?) -> String { version?.string ?? "the default version" }
+    private func name(_ version: String?) -> String { version ?? "the default version" }
 }

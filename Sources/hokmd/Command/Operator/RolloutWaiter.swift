@@ -1,7 +1,7 @@
 import Glibc
-import JSON
 import Load
 import NIOCore
+import Scaler
 
 /// Follows a rollout to its end, and prints each step. With `--json` it prints the last status.
 struct RolloutWaiter {
@@ -14,27 +14,27 @@ struct RolloutWaiter {
     /// Throws unless the rollout was completed, or `acceptsRollBack` is set.
     func wait(acceptsRollBack: Bool) async throws {
         let client = try options.client()
-        var report = try client.get("/v1/rollout")
-        var rollout = report.value["rollout"]
-        let id = rollout?["id"]
+        var report = try client.get(.rollout)
+        var state: RolloutReport = try report.decoded()
+        let id = state.rollout?.id
         var shown: String?
         while true {
-            let line = RolloutScreen(answer: report.value, style: .standardOutput).progress
+            let line = RolloutScreen(report: state, style: .standardOutput).progress
             if line != shown, !options.json { print(line) }
             shown = line
             // A deploy job's log should show each step when it happens.
             fflush(nil)
-            guard rollout?["active"]?.bool == true else { break }
+            guard state.rollout?.active == true else { break }
             report = try await next(from: client)
-            rollout = report.value["rollout"]
-            guard rollout?["id"] == id else {
+            state = try report.decoded()
+            guard state.rollout?.id == id else {
                 throw Failure(
                     .failed, "the scaler no longer has this rollout; see hokmd rollout status")
             }
         }
         if options.json { print(report.text) }
-        guard rollout?["phase"] == "rolled-back", !acceptsRollBack else { return }
-        let reason = rollout?["reason"]?.string.map { ": \($0)" } ?? ""
+        guard state.rollout?.phase == "rolled-back", !acceptsRollBack else { return }
+        let reason = state.rollout?.reason.map { ": \($0)" } ?? ""
         throw Failure(.failed, TerminalStyle.clean("the rollout was rolled back\(reason)"))
     }
 
@@ -43,7 +43,7 @@ struct RolloutWaiter {
         while true {
             try await pause(Self.interval)
             do {
-                return try client.get("/v1/rollout")
+                return try client.get(.rollout)
             } catch {
                 guard ContinuousClock.now < end else { throw error }
             }

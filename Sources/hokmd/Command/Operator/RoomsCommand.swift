@@ -1,6 +1,5 @@
 import ArgumentParser
 import Game
-import JSON
 
 /// `hokmd rooms`: lists the rooms with their servers and the state of their matches.
 struct RoomsCommand: ParsableCommand {
@@ -25,22 +24,22 @@ struct RoomsCommand: ParsableCommand {
     }
 
     func run() throws {
-        let path = code.map { "/v1/rooms/\($0.uppercased())" } ?? "/v1/rooms?limit=\(limit)"
-        let report = try options.client().get(path)
-        guard !options.json else { return print(report.text) }
-        let rooms = code == nil ? report.value["rooms"]?.array ?? [] : [report.value]
-        let here = report.value["here"]?.int ?? rooms.count
-        let elsewhere = report.value["elsewhere"]?.array ?? []
-        let lines = Self.lines(rooms, here: here, elsewhere: elsewhere, .standardOutput)
-        print(lines.joined(separator: "\n"))
+        if let code {
+            return try options.show(.room, name: code.uppercased()) {
+                Self.lines([$0], here: 1, $1)
+            }
+        }
+        try options.show(.rooms, query: "?limit=\(limit)") { (report: RoomsReport, style) in
+            Self.lines(report.rooms, here: report.here, elsewhere: report.elsewhere, style)
+        }
     }
 
     static func lines(
-        _ rooms: [JSONValue], here: Int, elsewhere: [JSONValue] = [], _ style: TerminalStyle
+        _ rooms: [RoomReport], here: Int, elsewhere: [RoomsReport.Elsewhere] = [],
+        _ style: TerminalStyle
     ) -> [String] {
-        let others = elsewhere.map { other in
-            let count = Quantities.counted(other["rooms"]?.int ?? 0, "room")
-            return style.text("\(count) on \(other["node"]?.string ?? "?"): ask there", .faint)
+        let others = elsewhere.map {
+            style.text("\(Quantities.counted($0.rooms, "room")) on \($0.node): ask there", .faint)
         }
         guard !rooms.isEmpty else { return others.isEmpty ? ["no rooms"] : others }
         var table = TextTable([
@@ -50,14 +49,12 @@ struct RoomsCommand: ParsableCommand {
             .init("SPECTATORS", number: true), .init("PAUSED"),
         ])
         for room in rooms {
-            let copies = (room["successors"]?.array ?? []).compactMap(\.string)
+            let copies = room.successors.joined(separator: " ")
             table.rows.append([
-                .init(room["room"]?.string ?? "?"), .init(room["phase"]?.string ?? "ask the owner"),
-                .init(room["owner"]?.string ?? "?"),
-                copies.isEmpty ? .init("none", .warning) : .init(copies.joined(separator: " ")),
-                number(room, "epoch"), number(room, "version"), number(room, "players"),
-                number(room, "bots"), number(room, "spectators"),
-                .init(room["paused"]?.string ?? "", .bad),
+                .init(room.room), .init(room.phase ?? "ask the owner"), .init(room.owner),
+                copies.isEmpty ? .init("none", .warning) : .init(copies),
+                number(room.epoch), number(room.version), number(room.players),
+                number(room.bots), number(room.spectators), .init(room.paused ?? "", .bad),
             ])
         }
         let rest = here - rooms.count
@@ -66,7 +63,7 @@ struct RoomsCommand: ParsableCommand {
             + others
     }
 
-    private static func number(_ room: JSONValue, _ key: String) -> TextTable.Cell {
-        .init(room[key]?.int.map { "\($0)" } ?? "-")
+    private static func number(_ value: (some BinaryInteger)?) -> TextTable.Cell {
+        .init(value.map { "\($0)" } ?? "-")
     }
 }

@@ -13,10 +13,7 @@ struct StatusCommand: ParsableCommand {
 
     func run() throws {
         guard !ready else { return try checkReadiness() }
-        let report = try options.client().get("/v1/status")
-        guard !options.json else { return print(report.text) }
-        let screen = StatusScreen(status: report.value, style: .standardOutput)
-        print(screen.lines.joined(separator: "\n"))
+        try options.show(.status) { StatusScreen(status: $0, style: $1).lines }
     }
 
     /// A node that does not answer also gives exit code 1: Docker defines no other code for a

@@ -1,131 +1,149 @@
-import JSON
+import Admin
 
-/// Formats the response of `/v1/status` as one screen of text. Leaves out fields that a node of
-/// another version does not send.
+/// Formats a node's status as one screen of text.
 struct StatusScreen {
-    let status: JSONValue
+    let status: StatusReport
     let style: TerminalStyle
 
-    var lines: [String] {
-        head + [""] + NodeTable(nodes: status["nodes"]?.array ?? []).lines(style) + alarms
-    }
+    var lines: [String] { head + [""] + nodes + alarms }
 
     private var head: [String] {
-        var table: [(String, String)] = []
-        let name = status["self"]?.string ?? "?"
-        let mode = status["mode"]?.string ?? "?"
-        let version = status["version"]?.string ?? "?"
-        let uptime = Quantities.time(seconds: status["uptime_seconds"]?.int ?? 0)
-        table.append(("node", plain("\(name), mode \(mode), version \(version), up \(uptime)")))
-        table.append(("cluster", plain(status["cluster"]?.string ?? "?")))
-        table.append(("ready", readiness))
-        table.append(("quorum", quorum))
-        if let view = view { table.append(("view", plain(view))) }
-        table.append(("rooms", rooms))
-        table.append(("players", plain(players)))
-        table.append(("queue", plain("\(status["queue"]?.int ?? 0) waiting for a table")))
-        if let availability { table.append(("answers", plain(availability))) }
-        table.append(("scaler", plain(scaler)))
-        table.append(("listens", plain(addresses)))
-        let width = table.map(\.0.count).max() ?? 0
-        return table.map { key, value in
-            style.text(key, .faint) + String(repeating: " ", count: width - key.count + 2) + value
+        let uptime = Quantities.time(seconds: status.uptimeSeconds)
+        let node = "\(status.ownName), mode \(status.mode), version \(status.version), up \(uptime)"
+        let table: KeyValuePairs<String, String?> = [
+            "node": plain(node), "cluster": plain(status.cluster), "ready": readiness,
+            "quorum": quorum, "view": view.map(plain), "rooms": rooms, "players": plain(players),
+            "queue": plain("\(status.queue) waiting for a table"),
+            "answers": availability.map(plain), "scaler": plain(scaler),
+            "listens": plain(addresses),
+        ]
+        let width = table.map(\.key.count).max() ?? 0
+        return table.compactMap { key, value in
+            let gap = String(repeating: " ", count: width - key.count + 2)
+            return value.map { style.text(key, .faint) + gap + $0 }
         }
     }
 
     private func plain(_ text: String) -> String { style.text(text, .plain) }
 
     private var readiness: String {
-        guard status["ready"]?.bool != true else { return style.text("yes", .good) }
-        return style.text("no: \(status["unready_reason"]?.string ?? "unknown")", .bad)
+        status.ready
+            ? style.text("yes", .good)
+            : style.text("no: \(status.unreadyReason ?? "unknown")", .bad)
     }
 
     private var quorum: String {
-        status["quorum"]?.bool == true
+        status.quorum
             ? style.text("yes", .good)
             : style.text("no: nothing is changed until a majority of voters is back", .bad)
     }
 
     private var view: String? {
-        guard let view = status["view"], let number = view["number"]?.int else { return nil }
-        func names(_ key: String) -> String {
-            (view[key]?.array ?? []).compactMap(\.string).joined(separator: " ")
-        }
-        let (serving, draining) = (names("serving"), names("draining"))
-        return "\(number), serving \(serving.isEmpty ? "none" : serving)"
-            + (draining.isEmpty ? "" : ", draining \(draining)") + ", voters \(names("voters"))"
+        guard let view = status.view else { return nil }
+        func names(_ list: [String]) -> String { list.joined(separator: " ") }
+        let draining = view.draining.isEmpty ? "" : ", draining \(names(view.draining))"
+        return "\(view.number), serving \(view.serving.isEmpty ? "none" : names(view.serving))"
+            + "\(draining), voters \(names(view.voters))"
     }
 
     private var rooms: String {
-        let rooms = status["rooms"]
-        func count(_ key: String) -> Int { rooms?[key]?.int ?? 0 }
-        let (bare, paused) = (count("unreplicated"), count("paused"))
-        var parts = [plain("\(count("total")), \(count("replicated")) with a copy")]
-        parts.append(style.text("\(bare) without", bare > 0 ? .warning : .plain))
-        parts.append(style.text("\(paused) paused", paused > 0 ? .bad : .plain))
-        return parts.joined(separator: ", ")
+        let rooms = status.rooms
+        return [
+            plain("\(rooms.total), \(rooms.replicated) with a copy"),
+            style.text("\(rooms.unreplicated) without", rooms.unreplicated > 0 ? .warning : .plain),
+            style.text("\(rooms.paused) paused", rooms.paused > 0 ? .bad : .plain),
+        ].joined(separator: ", ")
     }
 
     private var players: String {
-        let capacity = status["capacity"]?.int ?? 0
-        let seats = status["seats"]?.int ?? capacity
-        return "\(status["players"]?.int ?? 0) of \(seats) seats"
-            + (seats < capacity ? " (the servers take up to \(capacity) players), " : ", ")
-            + Quantities.counted(status["connections"]?.int ?? 0, "connection")
+        let seats = status.seats ?? status.capacity
+        return "\(status.players) of \(seats) seats"
+            + (seats < status.capacity
+                ? " (the servers take up to \(status.capacity) players), " : ", ")
+            + Quantities.counted(status.connections, "connection")
     }
 
     /// Nil until a player has sent a request.
     private var availability: String? {
-        guard let today = status["availability_today"], let good = today["requests_in_time"]?.int,
-            let missed = today["requests_missed"]?.int, good > 0 || missed > 0
-        else { return nil }
+        guard let today = status.availabilityToday else { return nil }
+        let (good, missed) = (Double(today.requestsInTime), Double(today.requestsMissed))
+        guard good + missed > 0 else { return nil }
         // Rounded down, so that 100 % means all.
-        let share = (Double(good) * 10_000 / (Double(good) + Double(missed))).rounded(.down) / 100
-        return "\(share) % within a second today, \(missed) missed"
+        let share = (good * 10_000 / (good + missed)).rounded(.down) / 100
+        return "\(share) % within a second today, \(today.requestsMissed) missed"
     }
 
     /// What keeps the selected policy from deciding, or its decisions from being carried out.
     private var steering: String {
-        let fallback = status["policy_fallback"]?.string.map {
-            "\($0) decides: \(status["policy_fallback_reason"]?.string ?? "?")"
+        let fallback = status.policyFallback.map {
+            "\($0) decides: \(status.policyFallbackReason ?? "?")"
         }
-        let mode = status["scaler_mode"]?.string.flatMap { $0 == "act" ? nil : "mode \($0)" }
+        let mode = status.scalerMode.flatMap { $0 == "act" ? nil : "mode \($0)" }
         let notes = [fallback, mode].compactMap { $0 }
         return notes.isEmpty ? "" : " (\(notes.joined(separator: "; ")))"
     }
 
     private var scaler: String {
-        guard let scaler = status["scaler"], !scaler.isNull else { return "none" }
-        let policy = scaler["policy"]?["name"]?.string.map { ", policy \($0)\(steering)" } ?? ""
-        let acting =
-            (scaler["acting"]?.string.map { "acts on \($0)" } ?? "does not act") + policy
-        let instances = Quantities.counted(scaler["instances"]?.int ?? 0, "instance")
-        guard let decision = scaler["last_decision"], !decision.isNull else {
+        guard let scaler = status.scaler else { return "none" }
+        let policy = scaler.policy?.name.map { ", policy \($0)\(steering)" } ?? ""
+        let acting = (scaler.acting.map { "acts on \($0)" } ?? "does not act") + policy
+        let instances = Quantities.counted(scaler.instances, "instance")
+        guard let decision = scaler.lastDecision else {
             return "\(acting), \(instances), no decision yet"
         }
-        let now = "\(acting), \(instances), last: \(DecisionLine(decision).text)"
-        guard decision["action"] == "none", let action = scaler["last_action"], !action.isNull
-        else { return now }
-        return "\(now); before that \(DecisionLine(action).text)"
+        let now = "\(acting), \(instances), last: \(text(of: decision))"
+        guard decision.action == "none", let action = scaler.lastAction else { return now }
+        return "\(now); before that \(text(of: action))"
+    }
+
+    private func text(of decision: DecisionReport) -> String {
+        let what = decision.action == "none" ? "nothing" : "\(decision.action) \(decision.count)"
+        let rule = decision.rule.map { " by \($0)" } ?? ""
+        return
+            "\(what)\(rule) \(Quantities.time(seconds: decision.ageSeconds)) ago (\(decision.reason))"
     }
 
     private var addresses: String {
-        let names = ["players", "gossip", "link", "admin"]
-        return names.compactMap { name in
-            status["addresses"]?[name]?.string.map { "\(name) \($0)" }
-        }.joined(separator: ", ")
+        let all = status.addresses
+        return [
+            ("players", all.players), ("gossip", all.gossip), ("link", all.link),
+            ("admin", all.admin),
+        ]
+        .compactMap { name, address in address.map { "\(name) \($0)" } }.joined(separator: ", ")
+    }
+
+    private var nodes: [String] {
+        var table = TextTable(
+            MemberCells.columns
+                + ["ROOMS", "PLAYERS", "CONNECTIONS", "CPU", "MEMORY"].map {
+                    .init($0, number: true)
+                })
+        for node in status.nodes {
+            let figures: [String?] = [
+                "\(node.rooms)", "\(node.players)", "\(node.connections)",
+                node.cpu.map { "\(Int(($0 * 100).rounded()))%" },
+                node.memoryBytes.map(Quantities.bytes),
+            ]
+            let first = MemberCells.cells(
+                node.node, node.status, state: node.state, modes: node.modes, zone: node.zone,
+                version: node.version)
+            table.rows.append(first + figures.map { .init($0 ?? "-") })
+        }
+        return table.lines(style)
     }
 
     private var alarms: [String] {
-        let alarms = status["alarms"]?.array ?? []
-        guard !alarms.isEmpty else { return [] }
+        guard !status.alarms.isEmpty else { return [] }
         return [""]
-            + alarms.map { alarm in
-                let severity = alarm["severity"]?.string ?? "warning"
-                let text = alarm["text"]?.string ?? alarm["name"]?.string ?? "?"
-                let age = alarm["age_seconds"]?.int.map { " (for \(Quantities.time(seconds: $0)))" }
-                let styles: [String: TextStyle] = ["critical": .bad, "info": .plain]
-                return style.text("\(severity): \(text)\(age ?? "")", styles[severity] ?? .warning)
+            + status.alarms.map { alarm in
+                let age = alarm.ageSeconds.map { " (for \(Quantities.time(seconds: $0)))" } ?? ""
+                let tone: TextStyle =
+                    switch alarm.severity {
+                    case .info: .plain
+                    case .warning: .warning
+                    case .critical: .bad
+                    }
+                return style.text("\(alarm.severity.rawValue): \(alarm.text)\(age)", tone)
             }
     }
 }

@@ -28,7 +28,7 @@ struct TopCommand: ParsableCommand {
     func run() throws {
         let client = try options.client()
         // The command fails if the first request does. Later failures are shown on the screen.
-        var latest = try client.get("/v1/status").value
+        var latest: StatusReport = try client.get(.status).decoded()
         let screen = LiveScreen()
         defer { screen.end() }
         var updates = 0
@@ -41,7 +41,7 @@ struct TopCommand: ParsableCommand {
             if let count, updates >= count { return }
             guard !screen.wait(seconds: interval) else { return }
             do throws(Failure) {
-                latest = try client.get("/v1/status").value
+                latest = try client.get(.status).decoded()
                 failure = nil
             } catch {
                 failure = "update failed: \(error.reason)"

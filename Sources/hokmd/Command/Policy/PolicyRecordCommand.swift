@@ -25,7 +25,7 @@ struct PolicyRecordCommand: ParsableCommand {
     func run() throws {
         let text =
             try stateDir.map { folder throws(Failure) in try Self.trace(in: folder) }
-            ?? options.client().getText("/v1/scaling/trace")
+            ?? options.client().getText(.scalingTrace)
         guard let out else { return print(text, terminator: "") }
         do throws(SettingsError) {
             try TextFile.write(text, to: out)

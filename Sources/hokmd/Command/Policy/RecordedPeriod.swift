@@ -32,10 +32,11 @@ struct RecordedPeriod {
     /// Requests the history of a running scaler through any node, newest minutes first.
     static func fetch(with client: AdminClient) throws(Failure) -> DemandHistory {
         var history = DemandHistory()
-        let route = "/v1/history?range=35d&minutes=1"
-        var path = route
-        while let end = history.prepend(page: try client.get(path).value) {
-            path = "\(route)&before=\(end.text)"
+        var before = ""
+        while let end = history.prepend(
+            page: try client.get(.history, "?range=35d&minutes=1\(before)").value)
+        {
+            before = "&before=\(end.text)"
         }
         return history
     }

@@ -14,14 +14,17 @@ struct KeyActions {
     func keys() async -> KeysReport {
         guard let report = try? await gossip.change(.list),
             let own = report.answers[gossip.snapshot.own.id]
-        else { return KeysReport(keys: []) }
+        else { return KeysReport(keys: [], retired: []) }
         let retired = (try? await gossip.keyring())?.retired ?? []
         return KeysReport(
             keys: own.keyIDs.enumerated().map { index, id in
-                KeysReport.Key(id: Key.text(of: id), isPrimary: index == 0)
+                KeysReport.Key(id: Key.text(of: id), primary: index == 0)
             },
             retired: retired.filter { !$0.isRevoked }.map {
-                KeysReport.RetiredKey(id: Key.text(of: $0.id), expires: $0.expires)
+                KeysReport.RetiredKey(
+                    id: Key.text(of: $0.id),
+                    expires: RFC3339.text(nanoseconds: Int64(clamping: $0.expires) &* 1_000_000_000)
+                )
             })
     }
 
@@ -39,14 +42,7 @@ struct KeyActions {
     func removeKey(_ id: String) async throws(AdminRefusal) -> String {
         let key = try number(id)
         try await requireRemovable(key, id, orRetired: false)
-        let report = try await report(of: .remove(key))
-        let done = try outcome(of: report, "key \(id) is removed")
-        let olderNodes = report.answers.filter { node, answer in
-            !answer.keyIDs.contains(key) && gossip.snapshot[node]?.playerAddress != nil
-        }
-        guard !olderNodes.isEmpty else { return done }
-        return "\(done); but earlier versions end the seat tokens made with it at once: "
-            + "players who come back to \(names(olderNodes.keys)) lose their seats"
+        return try await change(.remove(key), "key \(id) is removed")
     }
 
     func revokeKey(_ id: String) async throws(AdminRefusal) -> String {
@@ -152,4 +148,24 @@ extension KeyAnswer.Outcome {
             "the key-file cannot be written and lacks the key in use: write it there by hand and reload"
         }
     }
+}
+
+/// The answer to `/v1/keys`: the cluster's keys by their ids. It never contains a key itself.
+struct KeysReport: Codable {
+    struct Key: Codable {
+        /// Eight hexadecimal digits.
+        var id: String
+        /// Whether packets are encrypted with this key.
+        var primary: Bool
+    }
+
+    /// A removed key that is still accepted for seat tokens made with it.
+    struct RetiredKey: Codable {
+        var id: String
+        /// When the last of these tokens expires.
+        var expires: String
+    }
+
+    var keys: [Key]
+    var retired: [RetiredKey]?
 }

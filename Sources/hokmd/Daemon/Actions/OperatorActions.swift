@@ -1,7 +1,6 @@
 import Admin
 import Core
 import Gossip
-import JSON
 import Link
 import NIOCore
 import Policy
@@ -18,7 +17,9 @@ struct OperatorActions {
 
     private var keys: KeyActions { KeyActions(gossip: gossip) }
 
-    func perform(_ action: AdminAction) async throws(AdminRefusal) -> String {
+    func perform(_ action: AdminAction, by operatorName: String?) async throws(AdminRefusal)
+        -> String
+    {
         switch action {
         case .drain(let name): return try drain(name ?? node.name)
         case .forget(let name): return try forget(name)
@@ -30,10 +31,14 @@ struct OperatorActions {
         case .useKey(let id): return try await keys.useKey(id)
         case .removeKey(let id): return try await keys.removeKey(id)
         case .revokeKey(let id): return try await keys.revokeKey(id)
-        case .switchPolicy(let policy, let until, let name):
-            return try await switchPolicy(to: policy, until: until, by: name)
-        case .rollout(let order):
-            return try await orderScaler(NodeQuery(.changeRollout, order.parameters))
+        case .switchPolicy(let policy, let until):
+            return try await switchPolicy(to: policy, until: until, by: operatorName)
+        case .rollout(let verb, let version, let strategy):
+            let order = [
+                "action": verb.rawValue, "version": version, "strategy": strategy,
+                "by": operatorName,
+            ]
+            return try await orderScaler(NodeQuery(.changeRollout, order.compactMapValues { $0 }))
         case .setLogLevel(let text):
             guard let level = LogLevel(rawValue: text) else {
                 throw AdminRefusal(
@@ -62,7 +67,7 @@ struct OperatorActions {
                 throw AdminRefusal(.conflict, "\(name) is \(snapshot[id]?.status ?? .failed)")
             }
             guard member.modes.contains(.server) else {
-                throw AdminRefusal(.unsupported, "\(name) hosts no rooms: stop it with SIGTERM")
+                throw AdminRefusal(.unsupported, "\(name) runs no rooms: stop it with SIGTERM")
             }
             return member
         }
@@ -131,7 +136,7 @@ struct OperatorActions {
                 .unavailable, "too few voters are reachable: no scaler acts before they are back")
         }
         let answer = try await NodeQueries(node: node, gossip: gossip).askActingScaler(query)
-        return (try? JSONValue.parse(answer.json))?["done"]?.string ?? "done"
+        return (try? ActionReport(json: answer.json))?.done ?? "done"
     }
 
     private func announce(_ text: String) -> String {

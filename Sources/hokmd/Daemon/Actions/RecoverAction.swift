@@ -46,7 +46,7 @@ struct RecoverAction {
             "\(names([id])) does not agree: it reaches a missing node, or its state has just "
                 + "changed; see `hokmd status` there, and try again"
         case .unanswered(let ids):
-            "no answer from \(names(ids)): try again; upgrade or stop nodes of version 0.1.0 first"
+            "no answer from \(names(ids)): try again"
         }
     }
 }

@@ -1,4 +1,3 @@
-import Admin
 import Gossip
 import Link
 
@@ -30,7 +29,8 @@ struct LocalHistory {
         // Includes members that are gone: their last report may not be counted yet.
         for member in snapshot.members {
             let isOwn = member.id == snapshot.own.id
-            let figures = isOwn ? summary.figures : reports.status(of: member.id)?.figures
+            let figures =
+                isOwn ? reports.own?.status.figures : reports.status(of: member.id)?.figures
             guard let figures else { continue }
             sample.activity += meter.increase(figures, of: member.id, at: uptime)
             // The report of a member that is gone would be accounted for again and again.
@@ -45,15 +45,8 @@ struct LocalHistory {
         live.add(sample, uptime: uptime)
     }
 
-    func overview(_ reading: ClusterReading) -> OverviewSummary {
-        var overview = OverviewSummary()
-        overview.readyServers = reading.readyServers
-        overview.seats = reading.seats(perServer: seatsPerServer)
-        overview.spectators = reading.figures.reduce(0) { $0 + $1.spectators }
-        overview.pausedPlayers = reading.figures.reduce(0) { $0 + $1.pausedPlayers }
-        overview.commitP99Seconds = reading.slowest?.seconds
-        overview.scaling = reading.scaling
-        overview.today = overview.scaling?.today ?? activity.today
-        return overview
+    /// The cluster's seats and today's counts, also while no scaler acts.
+    func overview(_ reading: ClusterReading) -> (seats: Int, today: ActivityCounts) {
+        (reading.seats(perServer: seatsPerServer), reading.scaling?.today ?? activity.today)
     }
 }

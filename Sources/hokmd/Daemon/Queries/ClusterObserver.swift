@@ -41,8 +41,6 @@ struct ClusterObserver {
             node: member.name)
         if member.instance != before.instance {
             if let failure = unconfirmed.removeValue(forKey: member.id) { outbox.add(failure) }
-            // A node of release 0.1.0 does not report its own start.
-            if member.version != before.version { outbox.add(Self.start(of: member, at: time)) }
         } else if member.status == .failed, before.status.isPresent {
             if snapshot.seesMajority
                 || snapshot.present.contains(where: { $0.modes.contains(.scaler) })

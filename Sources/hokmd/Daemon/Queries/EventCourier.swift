@@ -70,14 +70,9 @@ final class EventCourier: Sendable {
 
     /// Returns false if the events must be sent again.
     private func send(_ events: [NodeEvent], to scaler: ClusterMember) async -> Bool {
-        do throws(QueryFailure) {
-            let answer = try await queries.send(
-                .record(events), to: scaler, within: Self.retryInterval)
-            if case .refused(.unavailable, _) = answer { return false }
-            return true
-        } catch {
-            // After its upgrade the scaler is a new instance, which gets all events.
-            return error == .oldRelease
+        switch try? await queries.send(.record(events), to: scaler, within: Self.retryInterval) {
+        case nil, .refused(.unavailable, _): false
+        case .json, .refused: true
         }
     }
 }

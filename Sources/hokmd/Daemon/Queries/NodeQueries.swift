@@ -122,14 +122,8 @@ extension AdminRefusal {
         switch failure {
         case .noRoute:
             self.init(.unavailable, "\(name) is out of reach: no server has a link to it")
-        case .oldRelease:
-            self.init(.unsupported, "\(name) runs version \(member.version): upgrade it")
-        case .oldRelays:
-            self.init(
-                .unsupported,
-                "\(name) is out of reach: the servers run version 0.1.0, which forwards no queries")
         case .busy: self.init(.unavailable, "too many queries are under way")
-        case .noAnswer: self.init(.unavailable, "\(name) did not answer")
+        default: self.init(.unavailable, "\(name) did not answer")
         }
     }
 }

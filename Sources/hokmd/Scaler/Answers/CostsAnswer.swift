@@ -2,7 +2,39 @@ internal import JSON
 internal import Link
 internal import Policy
 
-/// The answer to `/v1/costs`.
+/// The answer to `/v1/costs`. An amount is nil if the policy has no price for it.
+package struct CostsReport: Codable, Sendable {
+    package struct Day: Codable, Sendable {
+        package var day: String
+        package var cost: Double?
+        package var playerHours: Double?
+        package var matchesStarted: Int
+        package var matchesCompleted: Int
+        package var matchesAbandoned: Int
+        package var visitors: Int
+        package var returned1d: Int
+        package var returned7d: Int
+        package var matchesLost: Int?
+        package var requestsInTime: Int?
+        package var requestsMissed: Int?
+    }
+
+    package var source: String
+    package var currency: String?
+    package var budget: Double?
+    package var today: Double?
+    package var forecast: Double?
+    package var week: Double?
+    package var weekBefore: Double?
+    package var per1000PlayerHours: Double?
+    package var per1000Matches: Double?
+    package var revenuePer1000Matches: Double?
+    package var revenueWeek: Double?
+    package var fixedPerDay: Double?
+    package var days: [Day]
+}
+
+/// Computes a `CostsReport`.
 struct CostsAnswer {
     let snapshot: RecordsSnapshot
 
@@ -18,23 +50,37 @@ struct CostsAnswer {
         let matches = Double(week.counts[.matchesCompleted])
         // The days also contain what was spent while this scaler did not run.
         let daily = (now.day - 6...now.day).compactMap { history.days.steps[$0]?[.cost] }
-        // Version 0.1.0 counted no matches, so the cost of its time must not be divided by them.
+        // The stored minutes of 0.1.0 have no matches, so their cost must not be divided by them.
         let counted = history.week.window(at: now.minute).compactMap { history.week.steps[$0] }
             .filter { $0[.pauseMax] != nil }.compactMap { $0[.cost] }
-        return .object([
-            "source": .string(snapshot.source), "currency": .text(prices?.currency),
-            "budget": .money(prices?.budgetPerDay), "today": .money(today?.today),
-            "forecast": .money(today?.forecast),
-            "week": .money(week[.cost].map { max($0, daily.reduce(0, +)) }),
-            "week_before": .money(weekBefore),
-            "per_1000_player_hours": Self.perThousand(week[.cost], of: week[.playerHours] ?? 0),
-            "per_1000_matches": Self.perThousand(
+        let report = CostsReport(
+            source: snapshot.source, currency: prices?.currency,
+            budget: rounded(prices?.budgetPerDay),
+            today: rounded(today?.today), forecast: rounded(today?.forecast),
+            week: rounded(week[.cost].map { max($0, daily.reduce(0, +)) }),
+            weekBefore: rounded(weekBefore),
+            per1000PlayerHours: Self.perThousand(week[.cost], of: week[.playerHours] ?? 0),
+            per1000Matches: Self.perThousand(
                 counted.isEmpty ? nil : counted.reduce(0, +), of: matches),
-            "revenue_per_1000_matches": .money(prices?.revenuePerMatch.map { $0 * 1_000 }),
-            "revenue_week": .money(prices?.revenuePerMatch.map { $0 * matches }),
-            "fixed_per_day": .money(prices?.fixedPerHour.map { $0 * 24 }),
-            "days": .array(history.lines(of: now.day - days + 1...now.day)),
-        ])
+            revenuePer1000Matches: rounded(prices?.revenuePerMatch.map { $0 * 1_000 }),
+            revenueWeek: rounded(prices?.revenuePerMatch.map { $0 * matches }),
+            fixedPerDay: rounded(prices?.fixedPerHour.map { $0 * 24 }),
+            days: (now.day - days + 1...now.day).compactMap(day))
+        return .json(report.encodedJSON)
+    }
+
+    private func day(_ number: Int64) -> CostsReport.Day? {
+        guard let figures = history.days.steps[number] else { return nil }
+        let counts = figures.counts
+        return CostsReport.Day(
+            day: Moment(minute: number * history.days.stepMinutes).date,
+            cost: rounded(figures[.cost]),
+            playerHours: rounded(figures[.playerHours], digits: 2),
+            matchesStarted: counts[.matchesStarted], matchesCompleted: counts[.matchesCompleted],
+            matchesAbandoned: counts[.matchesAbandoned], visitors: counts[.visitors],
+            returned1d: counts[.returnedWithinDay], returned7d: counts[.returnedWithinWeek],
+            matchesLost: counts[.matchesLost], requestsInTime: counts[.answeredInTime],
+            requestsMissed: counts[.answersMissed])
     }
 
     /// Nil unless 95 % of that week were recorded, since a part can't be compared with a whole week.
@@ -44,7 +90,7 @@ struct CostsAnswer {
         return minutes.count >= length * 95 / 100 && minutes.cost > 0 ? minutes.cost : nil
     }
 
-    private static func perThousand(_ cost: Double?, of count: Double) -> JSONValue {
-        .money(count > 0 ? cost.map { $0 / count * 1_000 } : nil)
+    private static func perThousand(_ cost: Double?, of count: Double) -> Double? {
+        rounded(count > 0 ? cost.map { $0 / count * 1_000 } : nil)
     }
 }

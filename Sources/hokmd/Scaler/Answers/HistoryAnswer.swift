@@ -49,7 +49,7 @@ struct HistoryAnswer {
     }
 
     private static func refusedPerMinute(_ figures: PeriodFigures) -> Double? {
-        // Version 0.1.0 reports neither pauses nor counts.
+        // The stored minutes of 0.1.0 have neither pauses nor counts.
         guard figures[.pauseMax] != nil, let seconds = figures[.seconds] else { return nil }
         return Double(figures.counts[.refused]) * 60 / max(seconds, 60)
     }

@@ -3,7 +3,6 @@ internal import Link
 internal import Policy
 
 /// A copy of a scaler's records, from which a query is answered outside of the scaler's event loop.
-/// docs/history.md and docs/cost.md describe the answers.
 struct RecordsSnapshot: Sendable {
     /// The name of this node.
     var source: String
@@ -20,8 +19,14 @@ struct RecordsSnapshot: Sendable {
         case .history: HistoryAnswer(snapshot: snapshot).answer(query.parameters)
         case .events: EventsAnswer(snapshot: snapshot).answer(query.parameters)
         case .costs: CostsAnswer(snapshot: snapshot).answer(query.parameters)
-        case .policies: .object(PoliciesAnswer(snapshot: snapshot).json)
-        default: .refused(.unsupported, "the scaler's records do not answer this query")
+        case .policies: .json(PoliciesAnswer(snapshot: snapshot).report.encodedJSON)
+        case .scaling, .switchPolicy, .nodeHistory, .rollout, .changeRollout, .audit:
+            .refused(.unsupported, "the scaler's records do not answer this query")
         }
     }
+}
+
+/// A number as the scaler's answers show it. The default is for amounts of money.
+func rounded(_ value: Double?, digits: Int = 6) -> Double? {
+    JSONValue.figure(value, digits: digits).double
 }

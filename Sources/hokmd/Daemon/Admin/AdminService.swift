@@ -1,0 +1,204 @@
+import Admin
+internal import Core
+import Glibc
+import Gossip
+import Link
+import Logging
+import NIOCore
+import NIOPosix
+import ServiceLifecycle
+
+/// Runs a node's admin port, metrics and audit log. It starts before the game does and stops after
+/// it.
+actor AdminService: Service {
+    private let settings: Settings
+    private let node: LocalNode
+    private let keyring: Keyring
+    private let source: NodeAdminSource
+    private let log: Logger
+    /// Whether the port and the audit log are still the old process's when this one starts.
+    private let inherits: Bool
+    private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    /// A second descriptor of the port. While no process serves it, connections wait in the kernel.
+    private var port: CInt = -1
+    /// Set while this process serves the port.
+    private var stopServing: (@Sendable (_ grace: TimeAmount) async -> Void)?
+
+    /// How long requests in progress have when the port goes to a new process.
+    private static let handoverGrace = TimeAmount.milliseconds(250)
+
+    init(
+        settings: Settings, node: LocalNode, keyring: Keyring, source: NodeAdminSource,
+        inherits: Bool, log: Logger
+    ) {
+        self.settings = settings
+        self.node = node
+        self.keyring = keyring
+        self.source = source
+        self.inherits = inherits
+        self.log = log
+        let metrics = node.metrics
+        metrics.collect { await source.families() }
+        metrics.collect { ProcessMetrics.current.families }
+        metrics.collect { node.audit?.families() ?? [] }
+    }
+
+    var isServing: Bool { stopServing != nil }
+
+    func run() async throws {
+        node.loops.add(group)
+        if !inherits { try await open(adopting: nil) }
+        try? await gracefulShutdown()
+        close()
+        await stopServing.take()?(.zero)
+        node.loops.remove(group)
+        try await group.shutdownGracefully()
+    }
+
+    /// Opens the audit log, and serves on this listening socket or on a new one.
+    func open(adopting descriptor: CInt?) async throws {
+        let audit = try settings.auditLog.map { file in
+            try AuditLog(
+                path: file.text, node: node.name, log: log, filesMax: settings.auditFiles)
+        }
+        do {
+            try await serve(descriptor, audit)
+        } catch {
+            await audit?.close()
+            throw error
+        }
+    }
+
+    /// Stops serving and closes the audit log, which must have one writer only.
+    ///
+    /// - Returns: the listening socket, which stays open until `close`.
+    func suspend() async -> CInt {
+        await stopServing.take()?(Self.handoverGrace)
+        return port
+    }
+
+    /// Serves again if the service is suspended.
+    func resume() async {
+        guard !isServing, port >= 0 else { return }
+        do {
+            try await open(adopting: fcntl(port, F_DUPFD_CLOEXEC, 0))
+        } catch {
+            log.error("admin port not served", metadata: ["reason": "\(Failure.reason(of: error))"])
+        }
+    }
+
+    func close() {
+        if port >= 0 { Glibc.close(port) }
+        port = -1
+    }
+
+    private func serve(_ descriptor: CInt?, _ audit: AuditLog?) async throws {
+        let gossip = source.gossip
+        let isLocal = Loopback.includes(settings.admin.host)
+        let tls =
+            try isLocal
+            ? nil
+            : settings.certificate().map {
+                try PlayerTLS(
+                    $0, keyring: keyring, timeScale: gossip.timeScale, counted: node.counted,
+                    log: log)
+            }
+        if let tls { node.register(tls) }
+        let queries = NodeQueries(node: node, gossip: gossip)
+        node.reports.queries.onRequest { await queries.answerHere($0) }
+        let cluster = NodeClusterSource(queries: queries, courier: EventCourier(queries))
+        var configuration = AdminConfiguration(
+            host: settings.admin.host, port: settings.admin.port,
+            tokenFile: settings.adminTokenFile?.text, secure: tls?.secure)
+        configuration.descriptor = descriptor
+        configuration.isLocked = settings.isAdminLocked
+        configuration.unhealthyReason = { [node] in node.loops.hangReason }
+        if settings.auditsAtScaler { configuration.remoteAudit = ScalerAudit(queries: queries) }
+        let server = try await AdminServer.start(
+            configuration,
+            group: group, source: source, cluster: cluster, metrics: node.metrics, audit: audit,
+            log: log)
+        if port < 0 { port = fcntl(server.descriptor, F_DUPFD_CLOEXEC, 0) }
+        let address = HostPort(
+            host: server.address.ipAddress ?? settings.admin.host,
+            port: server.address.port ?? settings.admin.port)
+        let refreshing = tls?.startReloading(gossip, on: group.next())
+        node.admin = address
+        node.audit = audit
+        // Gossip announces the port only if other nodes can reach it: when it listens on the
+        // network, or when the whole cluster is on this machine.
+        if !isLocal || gossip.snapshot.own.address.isLoopback {
+            gossip.update { $0.adminPort = UInt16(clamping: address.port) }
+        }
+        log.info("listening", metadata: ["admin": "\(address.text)"])
+        audit?.note(AuditEvent("started", [("version", Hokmd.version)]))
+        let delivering = Task { await cluster.courier.run() }
+        let auditor = audit.map(ClusterAuditor.init)
+        let subscription = gossip.subscribe { auditor?.record($0) }
+        let measuring = try await NodeSampler.start(
+            node, gossip: gossip, alarms: source.alarms,
+            connectionsMax: source.settings.connectionsMax, on: group.next())
+        stopServing = { [node] grace in
+            await server.stop(grace: grace)
+            measuring.cancel()
+            subscription.cancel()
+            refreshing?.cancel()
+            audit?.note(AuditEvent("stopped"))
+            delivering.cancel()
+            await delivering.value
+            node.audit = nil
+            await audit?.close()
+        }
+    }
+}
+
+/// Records changes of the cluster in the audit log.
+private struct ClusterAuditor: Sendable {
+    let audit: AuditLog
+
+    init(_ audit: AuditLog) {
+        self.audit = audit
+    }
+
+    func record(_ update: ClusterUpdate) {
+        for event in update.events {
+            switch event {
+            case .member(let member, let was) where was != member.status:
+                note("member \(member.status)", [("member", member.name)])
+            case .member, .announcement: break
+            case .forgotten(let id):
+                note("member forgotten", [("member", update.snapshot.name(of: id))])
+            case .installed(let view):
+                note("view", [("number", "\(view.number)"), ("servers", "\(view.servers.count)")])
+            case .majority(let isThere): note(isThere ? "quorum" : "quorum lost", [])
+            case .isolated(let isIsolated): note(isIsolated ? "isolated" : "heard again", [])
+            }
+        }
+    }
+
+    private func note(_ name: String, _ fields: [(key: String, value: String)]) {
+        audit.note(AuditEvent(name, fields))
+    }
+}
+
+/// Connects the admin port of this node with the scalers and the other nodes.
+struct NodeClusterSource: ClusterSource {
+    let queries: NodeQueries
+    let courier: EventCourier
+
+    func answer(
+        _ query: NodeQuery, about name: String?
+    ) async throws(AdminRefusal) -> NodeQueries.Answer {
+        try await queries.answer(query, about: name)
+    }
+
+    func recordAction(_ fields: [String: String]) async {
+        var fields = fields
+        // Every operator can read the timeline. Addresses stay in the audit log.
+        fields["from"] = nil
+        if fields["action"] == AdminAction.drain(node: nil).name, fields["subject"] == nil {
+            fields["subject"] = queries.node.name
+        }
+        await courier.recordAction(fields)
+    }
+}

@@ -1,0 +1,196 @@
+import Admin
+internal import Core
+import Game
+import Gateway
+import Gossip
+import Link
+import NIOCore
+import Policy
+import Rooms
+import Scaler
+import Synchronization
+import YAML
+
+/// Provides the reports of the admin port about this node and its cluster.
+struct NodeAdminSource: AdminSource {
+    let settings: Settings
+    let node: LocalNode
+    let gossip: GossipService
+    let output: LogOutput
+    let alarms: AlarmWatch
+
+    func notReadyReason() async -> String? {
+        switch node.phase {
+        case .starting: gossip.snapshot.refusal ?? "starting"
+        case .stopping: "stopping"
+        case .running:
+            await UnlinkedServer(gossip.snapshot, ownTotals())?.reason
+                ?? gossip.snapshot.notReadyReason
+        }
+    }
+
+    func report(_ report: AdminReport) async throws(AdminRefusal) -> any Encodable & Sendable {
+        switch report {
+        case .status: return await status()
+        case .members: return await members()
+        case .rooms(let limit): return await rooms(limit: limit)
+        case .room(let code):
+            guard let room = await room(code) else {
+                throw AdminRefusal(.notFound, "there is no room \(code)")
+            }
+            return room
+        case .keys: return await KeyActions(gossip: gossip).keys()
+        case .logLevel: return LogLevelReport(level: output.level.text)
+        case .scaling:
+            return node.scaler?.status?.report(at: .now)
+                ?? ScalingReport(scaler(in: gossip.snapshot))
+        }
+    }
+
+    func scalingTrace() async -> String? { await node.scaler?.trace() }
+
+    func perform(_ action: AdminAction, by name: String?) async throws(AdminRefusal) -> String {
+        try await OperatorActions(node: node, gossip: gossip, output: output).perform(
+            action, by: name)
+    }
+
+    private func status() async -> StatusReport {
+        let (snapshot, unreadyReason) = (gossip.snapshot, await notReadyReason())
+        await refreshOwnLoad()
+        let reading = ClusterReading(snapshot, node.reports)
+        let (load, alarms) = (reading.load, alarms.update(await ownTotals()))
+        let connections = snapshot.participants.compactMap { reportedStatus(of: $0)?.connections }
+        let now = SystemClock.nanoseconds
+        var status = StatusReport(
+            cluster: snapshot.cluster, ownName: node.name, version: Hokmd.version,
+            mode: settings.mode.text, uptimeSeconds: Int(node.uptime / .seconds(1)),
+            ready: unreadyReason == nil, unreadyReason: unreadyReason,
+            quorum: snapshot.seesMajority,
+            view: snapshot.view.map { summary(of: $0, in: snapshot) },
+            nodes: snapshot.members.map { summary(of: $0) },
+            rooms: StatusReport.Rooms(
+                total: load.rooms, replicated: load.rooms - load.unreplicatedRooms,
+                unreplicated: load.unreplicatedRooms, paused: load.pausedRooms),
+            players: load.players, capacity: load.capacity, connections: connections.reduce(0, +),
+            queue: load.queue, scaler: scaler(in: snapshot), addresses: addresses,
+            alarms: alarms.all.map { $0.reported(at: now) }, lastAlarm: alarms.lastEnded,
+            now: RFC3339.text(nanoseconds: now))
+        let (seats, today) = node.history.withLock { $0.overview(reading) }
+        status.addOverview(reading, seats: seats, today: today)
+        return status
+    }
+
+    private func members() async -> MembersReport {
+        let snapshot = gossip.snapshot
+        await refreshOwnLoad()
+        return MembersReport(
+            cluster: snapshot.cluster, ownName: node.name, quorum: snapshot.seesMajority,
+            members: snapshot.members.map { MembersReport.Member($0, summary(of: $0)) })
+    }
+
+    /// The metrics of the game, the cluster and the scaler.
+    func families() async -> [MetricFamily] {
+        let reading = ClusterReading(gossip.snapshot, node.reports)
+        let today = node.history.withLock { $0.overview(reading).today }
+        var families = await status().families(roomsLostToday: today[.roomsLost])
+        families += Collectors.gossip(gossip.counters)
+        families += node.scaler?.status?.families ?? []
+        families += node.clusterFigures.map(UsageCollectors.scaler) ?? []
+        families += TrafficTotals.current.families
+        guard let game = node.game else { return families }
+        if let listener = game.listener {
+            families += Collectors.gateway(
+                listener.counters, connections: listener.connections)
+        }
+        if let totals = try? await game.rooms?.totals().get() {
+            families += Collectors.rooms(totals)
+        }
+        return families
+    }
+
+    /// Updates this node's own load report. Those of other servers may be up to a second old.
+    func refreshOwnLoad() async {
+        guard let totals = await ownTotals() else { return }
+        node.reports.store(
+            NodeReport.Load(
+                players: totals.counters.players, capacity: totals.capacity,
+                weight: UInt32(clamping: settings.weight), rooms: totals.rooms,
+                unreplicatedRooms: totals.unreplicatedRooms, pausedRooms: totals.pausedRooms,
+                queue: totals.queueLength), of: gossip.snapshot.own.id)
+    }
+
+    /// The metrics of this node's rooms; nil if it runs none.
+    private func ownTotals() async -> RoomsTotals? {
+        try? await node.game?.rooms?.totals().get()
+    }
+
+    // MARK: Parts of reports
+
+    private func summary(of view: View, in snapshot: ClusterSnapshot) -> StatusReport.View {
+        func names(_ state: View.Server.State) -> [String] {
+            view.servers.filter { $0.state == state }.map { snapshot.name(of: $0.id) }
+        }
+        return StatusReport.View(
+            number: view.number, serving: names(.serving), draining: names(.draining),
+            voters: view.voters.members.map { snapshot.name(of: $0.node) })
+    }
+
+    /// The latest load report of a member; nil if the member is gone, because other servers have
+    /// its rooms now.
+    private func load(of member: ClusterMember) -> NodeReport.Load? {
+        member.status.isPresent ? node.reports.load(of: member.id) : nil
+    }
+
+    /// The summary of a node. It is current for this node, and up to a second old for others.
+    private func reportedStatus(of member: ClusterMember) -> NodeReport.Status? {
+        guard member.name == node.name else {
+            return member.status.isPresent ? node.reports.status(of: member.id) : nil
+        }
+        var reportedStatus = node.reportedStatus(
+            cpu: nil, figures: node.reports.own?.status.figures)
+        reportedStatus.cpuPermille = node.reports.own?.status.cpuPermille
+        return reportedStatus
+    }
+
+    private func summary(of member: ClusterMember) -> NodeSummary {
+        var summary = NodeSummary(
+            member, load: load(of: member), status: reportedStatus(of: member))
+        if [.suspect, .failed].contains(member.status), let age = node.reports.age(of: member.id) {
+            let load = node.reports.load(of: member.id)
+            summary.silentSeconds = Int(age / .seconds(1))
+            summary.before = NodeSummary.LastReport(
+                rooms: load?.rooms ?? 0,
+                players: load?.players ?? 0,
+                connections: node.reports.status(of: member.id)?.connections ?? 0)
+        }
+        return summary
+    }
+
+    /// The state of the active scaler, on any node. If there is none, the state of this node's own
+    /// scaler.
+    private func scaler(in snapshot: ClusterSnapshot) -> ScalerSummary? {
+        let own = node.scaler?.status
+        guard own?.report.isActing != true else { return own?.summary(at: .now) }
+        for member in snapshot.present where member.name != node.name {
+            guard let acting = reportedStatus(of: member)?.scaler else { continue }
+            return ScalerSummary(
+                acting: member.name, policy: acting.policy.map { PolicySummary($0) },
+                instances: acting.instances,
+                lastDecision: acting.decision.map { DecisionReport($0, at: .now) },
+                lastAction: acting.action.map { DecisionReport($0, at: .now) })
+        }
+        return own?.summary(at: .now)
+    }
+
+    private var addresses: StatusReport.Addresses {
+        let own = gossip.snapshot.own
+        return StatusReport.Addresses(
+            players: node.game?.playerPort?.address.text, gossip: own.address.description,
+            link: own.linkAddress?.description, admin: node.admin?.text)
+    }
+}
+
+/// The least important level that is logged.
+struct LogLevelReport: Codable {
+    var level: String
+}

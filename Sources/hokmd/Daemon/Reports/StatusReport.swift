@@ -1,0 +1,135 @@
+import Admin
+import Link
+
+/// The answer to `/v1/status`: a node and its cluster as this node sees them.
+///
+/// In all reports, the names and the order of the properties are the released JSON format (see
+/// `JSONName`). A property that an earlier release lacks must be optional, because today's commands
+/// also read the reports of nodes that are not upgraded yet.
+struct StatusReport: Codable {
+    /// The current view: the servers that may own rooms, and the voters.
+    struct View: Codable {
+        var number: UInt64
+        var serving: [String]
+        var draining: [String]
+        var voters: [String]
+    }
+
+    /// The rooms of the whole cluster, counted by whether they have a copy on another server.
+    struct Rooms: Codable {
+        var total: Int
+        var replicated: Int
+        var unreplicated: Int
+        /// Rooms that can't continue because the server with their copy is unreachable.
+        var paused: Int
+    }
+
+    /// The addresses on which a node listens, with the actual ports; nil for ports that it does not
+    /// open.
+    struct Addresses: Codable {
+        var players: String?
+        var gossip: String?
+        var link: String?
+        var admin: String?
+    }
+
+    /// All numbers but `ready` are nil without an active scaler.
+    struct Servers: Codable {
+        var ready: Int
+        var wanted: Int?
+        var starting: Int?
+        var min: Int?
+        var max: Int?
+    }
+
+    struct Matches: Codable {
+        var started: Int
+        var completed: Int
+        var abandoned: Int
+        var lost: Int
+        var ended: Int
+    }
+
+    /// Players' requests, by whether they were answered within a second.
+    struct Availability: Codable {
+        var share: Double?
+        var requestsInTime: Int
+        var requestsMissed: Int
+    }
+
+    struct Cost: Codable {
+        var currency: String?
+        var today: Double?
+        var forecast: Double?
+        var budget: Double?
+    }
+
+    var cluster: String
+    var ownName: String
+    var version: String
+    var mode: String
+    var uptimeSeconds: Int
+    var ready: Bool
+    var unreadyReason: String?
+    /// Whether this node sees a majority of the voters.
+    var quorum: Bool
+    var view: View?
+    var nodes: [NodeSummary]
+    var rooms: Rooms
+    /// Players with a seat on all nodes, and how many the servers can take.
+    var players: Int
+    var capacity: Int
+    /// Players' connections to all nodes of the cluster.
+    var connections: Int
+    /// Players who are waiting for a table.
+    var queue: Int
+    var scaler: ScalerSummary?
+    var addresses: Addresses
+    var alarms: [Alarm]
+    var lastAlarm: EndedAlarm?
+    /// When the report was made. Like all times in reports, it is RFC 3339 in UTC.
+    var now: String?
+    var seats: Int?
+    var seatsPerServer: Int?
+    var spectators: Int?
+    var playersPaused: Int?
+    /// That of the slowest server; nil if there was no commit in the last ten seconds.
+    var commitP99Seconds: Double?
+    var commitAlarmSeconds: Double?
+    var servers: Servers?
+    var matchesToday: Matches?
+    var availabilityToday: Availability?
+    var scalerMode: String?
+    var policyFallback: String?
+    var policyFallbackReason: String?
+    var cost: Cost?
+
+    /// Sets the dashboard's headline numbers.
+    mutating func addOverview(_ reading: ClusterReading, seats: Int, today: ActivityCounts) {
+        let (scaling, ready) = (reading.scaling, reading.readyServers)
+        self.seats = seats
+        seatsPerServer = ready > 0 ? seats / ready : scaling?.seatsPerServer
+        spectators = reading.figures.reduce(0) { $0 + $1.spectators }
+        playersPaused = reading.figures.reduce(0) { $0 + $1.pausedPlayers }
+        commitP99Seconds = reading.slowest?.seconds
+        commitAlarmSeconds = AlarmKind.slowAnswerSeconds
+        servers = Servers(
+            ready: ready, wanted: scaling?.wanted, starting: scaling?.starting, min: scaling?.min,
+            max: scaling?.max)
+        matchesToday = Matches(
+            started: today[.matchesStarted], completed: today[.matchesCompleted],
+            abandoned: today[.matchesAbandoned], lost: today[.matchesLost],
+            ended: today.matchesEnded)
+        availabilityToday = Availability(
+            share: today.availability, requestsInTime: today[.answeredInTime],
+            requestsMissed: today[.answersMissed])
+        scalerMode = scaling?.steering?.mode
+        policyFallback = scaling?.steering?.fallback?.policy
+        policyFallbackReason = scaling?.steering?.fallback?.reason
+        cost = scaling?.cost.map {
+            Cost(
+                currency: $0.currency.isEmpty ? nil : $0.currency, today: $0.today,
+                forecast: $0.forecast, budget: $0.budget)
+        }
+    }
+}

@@ -1,0 +1,62 @@
+import JSON
+import Scaler
+import TestSupport
+import Testing
+
+@testable import Admin
+@testable import hokmd
+
+/// The files in `Tests/Fixtures/AdminReports` are answers of released nodes. They never change.
+@Suite struct ReleasedReportTests {
+    private static let types: [String: any (Codable & Sendable).Type] = [
+        "status": StatusReport.self, "members": MembersReport.self, "rooms": RoomsReport.self,
+        "keys": KeysReport.self, "log-level": LogLevelReport.self, "scaling": ScalingReport.self,
+        "action": ActionReport.self, "error": ErrorReport.self, "costs": CostsReport.self,
+        "policies": PoliciesReport.self, "rollout": RolloutReport.self,
+    ]
+    /// The admin port adds these members to a report.
+    private static let added = ["operator", "answered_by"]
+
+    /// The paths of the released values that today's answer lacks or has changed.
+    private func losses(_ released: JSONValue, _ today: JSONValue?, at path: String) -> [String] {
+        if let members = released.members {
+            return members.flatMap { losses($0.value, today?[$0.key], at: "\(path).\($0.key)") }
+        }
+        if let array = released.array, !array.isEmpty {
+            return array.indices.flatMap { losses(array[$0], today?[$0], at: "\(path)[\($0)]") }
+        }
+        return released == today || released.double != nil && released.double == today?.double
+            ? [] : [path]
+    }
+
+    @Test(arguments: [("0.1.0", 8), ("0.2.0", 11)])
+    func `each released field is read, and written again with its name and value`(
+        release: String, count: Int
+    ) throws {
+        let bytes = try #require(
+            AuditFiles.read("\(Checkout.root)/Tests/Fixtures/AdminReports/\(release).json"))
+        let answers = try #require(try JSONValue.parse(bytes).members)
+        #expect(answers.count == count)
+        for answer in answers {
+            let type = try #require(Self.types[answer.key])
+            var released = answer.value
+            let today = try JSONValue.parse(try type.init(json: released.bytes).encodedJSON)
+            for name in Self.added { released[name] = JSONValue?.none }
+            #expect(losses(released, today, at: answer.key) == [])
+        }
+    }
+
+    @Test func `a renamed field and a null that is left out are found`() {
+        let released: JSONValue = ["a": [["b": 1, "c": .null, "d": 1.0]]]
+        #expect(losses(released, ["a": [["x": 1, "d": 1]]], at: "") == [".a[0].b", ".a[0].c"])
+    }
+
+    @Test func `a decision without numbers of servers has no result`() throws {
+        var decision = Sample.decision
+        decision.figures.values = [("queueLength", 2), ("cpu", 0.5)]
+        #expect(
+            String(decoding: decision.encodedJSON, as: UTF8.self).hasSuffix(
+                #""figures":{"queueLength":2,"cpu":0.5}}"#))
+        #expect(try DecisionReport(json: decision.encodedJSON).figures["queueLength"] == 2)
+    }
+}

@@ -155,15 +155,6 @@ extension JSONScanner {
         return word
     }
 
-    /// The integer that `shortASCII` returns for this text, which has at most eight ASCII
-    /// characters.
-    public static func word(_ text: StaticString) -> UInt64 {
-        text.withUTF8Buffer { buffer in
-            precondition(buffer.count <= 8, "the text has more than eight characters")
-            return buffer.reversed().reduce(0) { $0 << 8 | UInt64($1) }
-        }
-    }
-
     /// Copies the string whose opening quote is just before `start`.
     ///
     /// - Returns: `nil` if it has half a surrogate pair.

@@ -118,3 +118,8 @@ extension JSONValue: ExpressibleByNilLiteral, ExpressibleByBooleanLiteral,
         self = .object(elements.map { Member($0.0, $0.1) })
     }
 }
+
+/// The type of a JSON value (RFC 8259 section 3).
+public enum JSONKind: String, Sendable, Hashable {
+    case null, bool, number, string, array, object
+}

@@ -163,9 +163,8 @@ import Testing
         }
         #expect(
             words == [
-                JSONScanner.word("AS"), JSONScanner.word("AS"), JSONScanner.word("eight888"), nil,
+                0x5341, 0x5341, 0x3838_3874_6867_6965, nil,
                 nil, nil, 0,
             ])
-        #expect(JSONScanner.word("AS") == 0x5341)
     }
 }

@@ -211,16 +211,16 @@ import Testing
         stage.attach(cleo, .quick(name: "Cleo", isNew: true))
         stage.input(ben, .leave)
         let promised = try #require(stage.host.rooms[stage.code]).room
-        #expect(promised.botFill.deadline == stage.now + 10_000)
+        #expect(promised.bots.fillAt == stage.now + 10_000)
         stage.input(cleo, .leave)
         let kept = try #require(stage.host.rooms[stage.code]).room
-        #expect(kept.botFill.deadline == nil)
+        #expect(kept.bots.fillAt == nil)
         let copy = try Room(
             record: promised.record(at: stage.now), revision: 1, settings: RoomSettings(),
             now: stage.now)
+        let awaiting = copy.state.players.seats(where: \.awaitsBots)
         #expect(
-            copy.botFill.quickSeats == promised.botFill.quickSeats
-                && copy.botFill.quickSeats.count == 1)
+            awaiting == promised.state.players.seats(where: \.awaitsBots) && awaiting.count == 1)
         stage.wait(3_600_000)
         #expect(!stage.table.position.isRunning)
     }

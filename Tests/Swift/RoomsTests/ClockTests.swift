@@ -39,13 +39,13 @@ import Testing
         while stage.table.turn?.seat == south { stage.playOne() }
         var room = try #require(stage.host.rooms[stage.code]).room
         room.postpone(by: 60_000, at: stage.now)
-        #expect(room.botTurn?.due == stage.now + 500)
+        #expect(room.bots.moveAt == stage.now + 500)
         stage.attach(stage.connect(), .create(name: "Ana", options(botsAfter: 20)), to: other)
         room = try #require(stage.host.rooms[other]).room
         room.postpone(by: 5_000, at: stage.now + 8_000)
-        #expect(room.botFill.deadline == stage.now + 25_000)
+        #expect(room.bots.fillAt == stage.now + 25_000)
         room.postpone(by: 60_000, at: stage.now + 8_000)
-        #expect(room.botFill.deadline == stage.now + 28_000)
+        #expect(room.bots.fillAt == stage.now + 28_000)
     }
 
     private let other = RoomCode("ZZZZZZ")!

@@ -1,3 +1,4 @@
+import Core
 import Game
 import Link
 import PlayerProtocol
@@ -45,14 +46,16 @@ extension Stage {
     @Test func `the successor gets a copy in which a closed page no longer counts`() throws {
         let stage = Stage()
         stage.detach(stage.playAlone(in: "ABC234"))
-        let revision = stage.host.rooms[stage.code]?.room.revision
+        let revision = stage.host.rooms[stage.code]?.room.state.audience.revision
         stage.wait(15_000)
         let room = try #require(stage.host.rooms[stage.code]?.room)
-        #expect(room.revision != revision)
+        #expect(room.state.audience.revision != revision)
         var copy = try Room(
-            record: room.record(at: stage.now), revision: 1, settings: room.settings, now: 0)
-        _ = copy.occupancy.update(copy.table.position, now: 0)
-        #expect(copy.occupancy.present == 0 && copy.nextDeadline == 600_000 - 15_000)
+            record: room.record(at: stage.now), revision: 1, settings: stage.host.settings, now: 0)
+        var (effects, generator) = ([RoomEffect](), SplitMix64(seed: 0))
+        copy.finish(using: &generator, effects: &effects)
+        #expect(copy.occupancy.present == 0)
+        #expect(copy.expiry.deadline(of: copy.table) == 600_000 - 15_000)
     }
 
     @Test func `a full server ends its longest-deserted room for each new player`() {

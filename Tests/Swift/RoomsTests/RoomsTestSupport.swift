@@ -185,7 +185,7 @@ final class Stage {
             }
         }
         // The counter always equals the number of players in the rooms.
-        let players = host.rooms.all.values.reduce(0) { $0 + $1.room.playerCount }
+        let players = host.rooms.all.values.reduce(0) { $0 + $1.room.state.players.count }
         #expect(host.counters.heldSeats == players && host.counters.players <= players)
     }
 
@@ -261,7 +261,7 @@ extension Stage {
 
     /// Checks that all sessions receive the same events of a version, at once or after a return.
     private func compare(_ frame: JSONValue, _ version: UInt64, of person: Person) {
-        guard let instance = host.rooms[person.room]?.room.instance else { return }
+        guard let instance = host.rooms[person.room]?.room.state.instance else { return }
         let events = frame.eventsWithoutClock
         let (own, all) = (events.filter(\.isCards), events.filter { !$0.isCards })
         var parts = [(nil as Seat?, all)]
@@ -325,4 +325,8 @@ extension RoomHost {
         defer { turn.effects = [] }
         return turn.effects
     }
+}
+
+extension Room {
+    var table: Table { state.table }
 }

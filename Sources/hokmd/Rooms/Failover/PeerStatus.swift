@@ -11,8 +11,6 @@ struct PeerStatus {
     /// Whether this node sees a majority of the voters. Without one, the other servers may have
     /// installed newer views.
     var seesMajority = true
-    /// The servers that read only level 1 of the player protocol, as far as their links showed.
-    var levelOne: Set<ServerInstance> = []
 
     func isConnected(_ server: ServerInstance) -> Bool { connected.contains(server) }
 

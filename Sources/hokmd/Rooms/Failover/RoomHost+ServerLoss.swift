@@ -22,10 +22,6 @@ extension RoomHost {
         _ peer: ServerInstance, version: UInt16 = ProtocolRange.ours.newest, now: Milliseconds
     ) {
         turn.advance(to: now)
-        if version < ProtocolRange.extended {
-            peers.levelOne.insert(peer)
-            endUnreadableRooms()
-        }
         if let lost = peers.connect(peer) { dropEndedRooms(since: lost, at: peer) }
         for code in rooms.sortedCodes {
             guard let running = rooms[code], running.replication.holders.contains(peer) else {

@@ -115,7 +115,6 @@ extension RoomHost {
         takeovers.pending[code] = nil
         rooms.takeOver(running, in: &turn)
         handle(takeover.waiting)
-        endIfUnreadable(code)
     }
 
     private mutating func handle(_ waiting: [Takeover.WaitingFrame]) {

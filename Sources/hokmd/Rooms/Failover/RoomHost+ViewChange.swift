@@ -23,8 +23,6 @@ extension RoomHost {
         peers.forgetOldLosses(now: turn.now)
         history.installed(map, after: before, now: turn.now)
         replicationState.forget(before: map.remembered.lowerBound)
-        peers.levelOne = peers.levelOne.filter { peers.isConnected($0) || map.contains($0) }
-        endUnreadableRooms()
         // A server that missed a view cannot know who held its rooms in it.
         let missedNone = wasInView && map.contains(instance) && previous + 1 == view.number
         for code in rooms.sortedCodes { reassignRoom(code, from: previous, missedNone) }
@@ -37,7 +35,7 @@ extension RoomHost {
         for each in deferred.takeGatewayFrames() {
             receive(
                 each.frame, from: each.gateway, view: each.view, now: turn.now,
-                wallClock: turn.wallClock)
+                wallClock: turn.tokens.wallClock)
         }
     }
 

@@ -6,9 +6,7 @@ internal import PlayerProtocol
 struct HostTurn {
     /// A monotonic clock in milliseconds.
     private(set) var now = Milliseconds.min
-    /// Seconds since 1970, as of the latest frame. Only the expiry of tokens depends on it.
-    var wallClock: UInt64 = 0
-    var tokens: SeatTokens
+    var tokens: TokenIssuer
     var effects: [RoomEffect] = []
     var counters = RoomCounters()
     private var failoverTimes: [Milliseconds] = []
@@ -16,7 +14,7 @@ struct HostTurn {
     private let failoverTimesMax: Int
 
     init(tokens: SeatTokens, failoverTimesMax: Int) {
-        self.tokens = tokens
+        self.tokens = TokenIssuer(sealer: tokens)
         self.failoverTimesMax = failoverTimesMax
     }
 

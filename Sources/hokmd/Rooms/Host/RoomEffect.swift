@@ -24,3 +24,18 @@ public enum RoomEffect: Equatable, Sendable {
     /// A player reported this name to the operator.
     case reported(RoomCode, name: String)
 }
+
+/// A turn for which a bot needs a move that takes too long for the event loop.
+public struct BotMoveRequest: Equatable, Sendable {
+    public var room: RoomCode
+    public var mark: TurnMark
+    public var view: TableView
+    public var strength: BotStrength
+    /// For the bot's random choices.
+    public var seed: UInt64
+
+    /// A room has one turn at a time, so its mark identifies the request.
+    public static func == (left: BotMoveRequest, right: BotMoveRequest) -> Bool {
+        left.room == right.room && left.mark == right.mark && left.seed == right.seed
+    }
+}

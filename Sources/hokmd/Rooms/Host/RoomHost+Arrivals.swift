@@ -4,88 +4,84 @@ internal import PlayerProtocol
 
 extension RoomHost {
     /// Handles a session that attaches to a room which this server owns.
-    mutating func handle(_ attach: Attach, of arrival: Room.Arrival, in code: RoomCode) {
-        let now = turn.now
+    mutating func handle(_ attach: Attach, of arrival: Arrival, in code: RoomCode) {
         do throws(ErrorCode) {
-            switch try supportedForm(of: attach, by: arrival.profile, in: code) {
-            case .create(let name, let options):
-                if let running = rooms[code] {
-                    // The session made the room already if the answer was lost with the previous
-                    // owner.
-                    guard running.room.hasSeat(arrival.session) else {
-                        return turn.send(.codeTaken(arrival.session), to: arrival.gateway)
-                    }
-                } else {
-                    try requireCapacity()
-                    open(code, options)
-                }
-                try join(arrival, code, name, nil)
-            case .quick(let name, let isNew):
-                let running = rooms[code]
-                if !(running?.room.hasSeat(arrival.session) ?? false) { try requireCapacity() }
-                if let running {
-                    // The lobby chose a code for a new room that a private room has already.
-                    guard running.room.table.identity.options.isPublic else { throw .roomFull }
-                } else {
-                    // The room was open on another server. Opening it here would make a second one.
-                    guard isNew else { throw .roomFull }
-                    var options = Self.quickOptions
-                    options.hasStandIn = arrival.profile.level > 1 && !hasLevelOneServers
-                    open(code, options)
-                }
-                try join(arrival, code, name, nil)
-                rooms.change(code, in: &turn) { room, _ in
-                    room.scheduleBots(for: arrival.session, now: now)
-                }
-                // The lobby learns of the room's free seats first. A refused player asks the lobby
-                // again.
-                turn.effects.append(.arrived(arrival.session))
-            case .join(let name, let seat):
-                guard let running = rooms[code] else {
-                    throw errorForMissingRoom(code, .noSuchRoom)
-                }
-                if !running.room.hasSeat(arrival.session) { try requireCapacity() }
-                try join(arrival, code, name, seat)
-            case .resume(let claim, let version):
-                let tokens = tokens
-                let missing = rooms[code] == nil ? errorForMissingRoom(code, .badToken) : .badToken
-                try rooms.change(code, orThrow: missing, in: &turn) { room throws(ErrorCode) in
-                    try room.resume(arrival, claim, version: version, sealing: tokens, now: now)
-                }
-            case .watch:
-                let missing =
-                    rooms[code] == nil ? errorForMissingRoom(code, .noSuchRoom) : .noSuchRoom
-                try rooms.change(code, orThrow: missing, in: &turn) { room throws(ErrorCode) in
-                    try room.watch(arrival, now: now)
-                }
-            case .rejoin(let rejoin):
-                guard rooms[code]?.room.instance == rejoin.roomInstance else {
-                    let isGone = rooms[code] != nil || canConfirmAbsence(code)
-                    if isGone { countVanished(code, roomInstance: rejoin.roomInstance) }
-                    return turn.send(
-                        isGone ? .lost(arrival.session) : .moved(arrival.session),
-                        to: arrival.gateway)
-                }
-                try rooms.change(code, orThrow: .noSuchRoom, in: &turn) { room throws(ErrorCode) in
-                    try room.rejoin(arrival, rejoin, now: now)
-                }
+            guard try prepare(for: attach, of: arrival, in: code) else { return }
+            try rooms.change(code, orThrow: .noSuchRoom, in: &turn) { room throws(ErrorCode) in
+                try room.handle(attach, of: arrival)
             }
         } catch {
             turn.counters.refusedArrivals += 1
-            refuse(arrival, error, in: code)
+            return refuse(arrival, error, in: code)
         }
+        switch attach {
+        case .create, .join, .quick:
+            // Only after a player got a seat, so that a refused request ends no room.
+            if counters.heldSeats > settings.capacity { rooms.endLongestAbandoned(in: &turn) }
+        case .resume, .watch, .rejoin: break
+        }
+        // The lobby learns of the room's free seats first. A refused player asks the lobby again.
+        if case .quick = attach { turn.effects.append(.arrived(arrival.session)) }
+    }
+
+    /// Checks what only the server can check, and opens the room if the request is for a new one.
+    ///
+    /// - Returns: false if the session has had its answer.
+    private mutating func prepare(for attach: Attach, of arrival: Arrival, in code: RoomCode)
+        throws(ErrorCode) -> Bool
+    {
+        let options = rooms[code]?.room.state.options
+        // The session has its seat already if the answer was lost with the previous owner.
+        let hasSeat = rooms[code]?.room.state.players.seat(of: arrival.session) != nil
+        switch attach {
+        case .create(_, let wanted):
+            try Level1.requireSupport(of: wanted, by: arrival)
+            if hasSeat { break }
+            guard options == nil else {
+                turn.send(.codeTaken(arrival.session), to: arrival.gateway)
+                return false
+            }
+            try requireCapacity()
+            open(code, wanted)
+        case .quick(_, let isNew):
+            guard options?.houseRules.isStandard ?? true else { throw .roomFull }
+            if !hasSeat { try requireCapacity() }
+            // The lobby may have chosen the code of a private room for a new one. Or the room was
+            // open on another server, and opening it here would make a second one.
+            guard options?.isPublic ?? isNew else { throw .roomFull }
+            guard options == nil else { break }
+            var quick = TableOptions()
+            (quick.isPublic, quick.hasStandIn) = (true, arrival.level > 1)
+            quick.botsAfterSeconds = RoomSettings.quickBotsAfterSeconds
+            open(code, quick)
+        case .join, .watch:
+            guard let options else { throw errorForMissingRoom(code, .noSuchRoom) }
+            try Level1.requireSupport(of: options, by: arrival)
+            if case .join = attach, !hasSeat { try requireCapacity() }
+        case .resume:
+            guard let options else { throw errorForMissingRoom(code, .badToken) }
+            try Level1.requireSupport(of: options, by: arrival)
+        case .rejoin(let rejoin):
+            guard rooms[code]?.room.state.instance != rejoin.roomInstance else { break }
+            let isGone = options != nil || canConfirmAbsence(code)
+            if isGone { countVanished(code, roomInstance: rejoin.roomInstance) }
+            turn.send(
+                isGone ? .lost(arrival.session) : .moved(arrival.session), to: arrival.gateway)
+            return false
+        }
+        return true
     }
 
     /// Refuses a session. The refusal depends on the room's state, so it is released only when the
     /// successor holds that state: an owner that missed its own removal refuses no session.
     private mutating func refuse(
-        _ arrival: Room.Arrival, _ error: ErrorCode, in code: RoomCode
+        _ arrival: Arrival, _ error: ErrorCode, in code: RoomCode
     ) {
         guard let running = rooms[code] else {
             return turn.send(.refused(arrival.session, error), to: arrival.gateway)
         }
-        running.room.isDirty = true
-        running.room.put(.refused(arrival.session, error), to: arrival.gateway)
+        running.room.state.audience.markChanged()
+        running.room.state.audience.put(.refused(arrival.session, error), to: arrival.gateway)
         rooms.markChanged(running)
     }
 
@@ -110,13 +106,6 @@ extension RoomHost {
             code, in: map, replicationState, at: instance, now: turn.now)
     }
 
-    private static let quickOptions: TableOptions = {
-        var options = TableOptions()
-        options.isPublic = true
-        options.botsAfterSeconds = RoomSettings.quickBotsAfterSeconds
-        return options
-    }()
-
     private func requireCapacity() throws(ErrorCode) {
         guard freeCapacity > 0 else { throw .overloaded }
     }
@@ -129,16 +118,5 @@ extension RoomHost {
                 epoch: map.number, holders: map.holders(of: code), committed: 0,
                 isConnected: { peers.isConnected($0) }))
         rooms.open(running, in: &turn)
-    }
-
-    private mutating func join(
-        _ arrival: Room.Arrival, _ code: RoomCode, _ name: String, _ seat: Seat?
-    ) throws(ErrorCode) {
-        let (tokens, now) = (tokens, turn.now)
-        try rooms.change(code, orThrow: .noSuchRoom, in: &turn) { room throws(ErrorCode) in
-            try room.join(arrival, name: name, seat: seat, sealing: tokens, now: now)
-        }
-        // Only after a player got a seat, so that a refused request ends no room.
-        if counters.heldSeats > settings.capacity { rooms.endLongestAbandoned(in: &turn) }
     }
 }

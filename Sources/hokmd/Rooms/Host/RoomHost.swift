@@ -12,7 +12,6 @@ public import PlayerProtocol
 /// newer views, and continues rooms from their copies.
 public struct RoomHost {
     let settings: RoomSettings
-    var tokens: SeatTokens { turn.tokens }
     let newSecret: @Sendable () -> Seed
     /// The time and the effects of the current turn.
     var turn: HostTurn
@@ -63,10 +62,10 @@ public struct RoomHost {
     }
     public var pausedCount: Int { rooms.all.values.count(where: \.isPauseAnnounced) }
     public var pausedPlayerCount: Int {
-        rooms.all.values.reduce(0) { $0 + ($1.isPauseAnnounced ? $1.room.playerCount : 0) }
+        rooms.all.values.reduce(0) { $0 + ($1.isPauseAnnounced ? $1.room.state.players.count : 0) }
     }
     public var spectatorCount: Int {
-        rooms.all.values.reduce(0) { $0 + $1.room.members.count { $0.seat == nil } }
+        rooms.all.values.reduce(0) { $0 + $1.room.state.audience.spectatorCount }
     }
     /// Whether this server can stop without taking a room or a copy along.
     public var holdsNothing: Bool { rooms.all.isEmpty && copies.isEmpty }
@@ -123,7 +122,7 @@ public struct RoomHost {
         now: Milliseconds, wallClock: UInt64
     ) {
         turn.advance(to: now)
-        turn.wallClock = wallClock
+        turn.tokens.wallClock = wallClock
         guard instance == nil || view <= map.number else {
             if !deferred.add(frame, from: gateway, view: view) {
                 turn.send(.moved(frame.session), to: gateway)
@@ -135,34 +134,27 @@ public struct RoomHost {
 
     /// Handles a frame that has just arrived, or that has waited for a view or for its room.
     mutating func handle(_ frame: GatewayFrame, from gateway: GatewayID) {
-        let now = turn.now
         switch frame {
         case .attach(let session, let id, let code, let attach, let profile):
             guard isOwner(of: code) else { return turn.send(.moved(session), to: gateway) }
             guard rooms[code] != nil || knowsAllCopies(of: code) else {
                 return waitForTakeover(frame, from: gateway, of: code)
             }
-            let arrival = Room.Arrival(
-                gateway: gateway, session: session, id: id, wallClock: turn.wallClock,
-                profile: profile)
+            let arrival = Arrival(gateway: gateway, session: session, id: id, profile: profile)
             handle(attach, of: arrival, in: code)
         case .input(let session, let id, let code, let index, let input):
-            guard let member = rooms[code]?.room.members.first(gateway, session) else {
-                return handleInputWithoutMember(frame, from: gateway)
+            guard let sender = rooms[code]?.room.state.audience.connection(gateway, session) else {
+                return handleInputWithoutConnection(frame, from: gateway)
             }
             turn.counters.inputs += 1
-            guard isSupported(input) else {
-                let error = ServerMessage.error(re: id, .notSupported)
-                return rooms.change(code, in: &turn) { room, _ in
-                    room.put(.acknowledged(session, index: index, message: error), to: gateway)
-                }
-            }
             rooms.change(code, in: &turn) { room, _ in
-                room.handle(input, id: id, index: index, of: member, now: now)
+                Inputs.handle(input, id: id, index: index, from: sender, in: &room.state)
             }
         case .detach(let session, let code):
             takeovers.removeWaiting(session, for: code)
-            rooms.change(code, in: &turn) { room, _ in room.detach(gateway, session, now: now) }
+            rooms.change(code, in: &turn) { room, _ in
+                Departures.detach(gateway, session, in: &room.state)
+            }
         case .withdraw(let session, let code):
             takeovers.removeWaiting(session, for: code)
             turn.effects.append(.arrived(session))
@@ -171,13 +163,14 @@ public struct RoomHost {
             guard rooms[code] != nil || knowsAllCopies(of: code) else {
                 return waitForTakeover(frame, from: gateway, of: code)
             }
-            rooms.change(code, in: &turn) { room, _ in room.withdraw(session, now: now) }
+            rooms.change(code, in: &turn) { room, _ in Departures.withdraw(session, in: &room.state)
+            }
         case .seek, .abandon, .echo:
             preconditionFailure("frames for the lobby must not be passed to RoomHost")
         }
     }
 
-    private mutating func handleInputWithoutMember(
+    private mutating func handleInputWithoutConnection(
         _ frame: GatewayFrame, from gateway: GatewayID
     ) {
         guard case .input(let session, let id, let code, let index, _) = frame else { return }
@@ -201,8 +194,9 @@ public struct RoomHost {
         takeovers.removeWaiting(of: gateway)
         let now = turn.now
         for code in rooms.sortedCodes
-        where rooms[code]?.room.members.contains(where: { $0.gateway == gateway }) ?? false {
-            rooms.change(code, in: &turn) { room, _ in room.lost(gateway, now: now) }
+        where rooms[code]?.room.state.audience.connections.contains(where: { $0.gateway == gateway }
+        ) ?? false {
+            rooms.change(code, in: &turn) { room, _ in room.state.audience.lose(gateway, now: now) }
         }
     }
 
@@ -210,7 +204,7 @@ public struct RoomHost {
 
     /// Uses the tokens of the cluster's new keys.
     public mutating func use(_ tokens: SeatTokens) {
-        turn.tokens = tokens
+        turn.tokens.sealer = tokens
     }
 
     /// Handles the move that a `findBotMove` effect asked for.
@@ -219,7 +213,7 @@ public struct RoomHost {
     ) {
         turn.advance(to: now)
         rooms.change(code, in: &turn) { room, _ in
-            room.botTurn?.finishSearch(with: action, at: mark)
+            room.botMoved(action, at: mark)
         }
     }
 
@@ -232,12 +226,14 @@ public struct RoomHost {
         }
     }
 
-    /// Sends a notice to every member of every room.
+    /// Sends a notice to every session in every room.
     public mutating func announce(_ text: String, now: Milliseconds) {
         turn.advance(to: now)
         let message = ServerMessage.notice(text)
         for code in rooms.sortedCodes {
-            rooms.change(code, in: &turn) { room, _ in room.send(message, to: room.members) }
+            rooms.change(code, in: &turn) { room, _ in
+                room.state.audience.send(message, to: room.state.audience.connections)
+            }
         }
     }
 }

@@ -1,7 +1,7 @@
 public import Game
 public import Link
 
-/// A room as operators see it: its progress and the number of people. It has no card and no name.
+/// A room as operators see it: its progress and the number of players. It has no card and no name.
 public struct RoomListing: Equatable, Sendable {
     public var code: RoomCode
     /// The owner first, then the successors; empty outside of a cluster.
@@ -10,7 +10,7 @@ public struct RoomListing: Equatable, Sendable {
     public var isPaused: Bool
     public var version: UInt64
     public var phase: TableView.Phase
-    /// People who hold a seat.
+    /// Humans who hold a seat.
     public var players: Int
     public var bots: Int
     public var spectators: Int
@@ -44,9 +44,9 @@ extension RoomListing {
         self.holders = holders
         self.epoch = epoch
         self.isPaused = isPaused
-        let position = room.table.position
-        code = room.code
-        version = room.table.version
+        let position = room.state.table.position
+        code = room.state.code
+        version = room.state.table.version
         phase =
             switch position.phase {
             case .waiting: .waiting
@@ -54,8 +54,8 @@ extension RoomListing {
             case .playing: .playing
             case .over: .over
             }
-        players = room.playerCount
+        players = room.state.players.count
         bots = Seat.all.count { position.seats[$0.index]?.isBot == true }
-        spectators = room.members.count { $0.seat == nil }
+        spectators = room.state.audience.spectatorCount
     }
 }

@@ -20,7 +20,7 @@ extension RoomHost {
         rooms.sortedCodes.compactMap { code in
             rooms[code].map { running in
                 RoomStatus(
-                    code: code, instance: running.room.instance,
+                    code: code, instance: running.room.state.instance,
                     version: running.room.metrics().version,
                     epoch: running.replication.epoch, holders: running.replication.holders,
                     isSafe: running.replication.isSafe)
@@ -29,7 +29,7 @@ extension RoomHost {
     }
 
     /// The full state of a room with all hands, to check what players are shown.
-    public func table(of code: RoomCode) -> Table? { rooms[code]?.room.table }
+    public func table(of code: RoomCode) -> Table? { rooms[code]?.room.state.table }
 
     /// Whether this server holds a copy of a room that it does not run.
     public func holdsCopy(of code: RoomCode) -> Bool { copies[code] != nil }

@@ -40,17 +40,18 @@ struct RunningRooms {
 
     /// Starts a new room.
     mutating func open(_ running: ReplicatedRoom, in turn: inout HostTurn) {
-        all[running.room.code] = running
-        ended.forget(running.room.code)
+        all[running.room.state.code] = running
+        ended.forget(running.room.state.code)
         turn.counters.roomsOpened += 1
     }
 
     /// Continues a room that another server ran before.
     mutating func takeOver(_ running: ReplicatedRoom, in turn: inout HostTurn) {
-        running.room.isDirty = true
-        all[running.room.code] = running
-        unreplicated.insert(running.room.code)
+        running.room.state.audience.markChanged()
+        all[running.room.state.code] = running
+        unreplicated.insert(running.room.state.code)
         turn.counters.roomsTakenOver += 1
+        running.room.begin(at: turn.now, tokens: turn.tokens)
         finishChange(of: running, since: nil, in: &turn)
     }
 
@@ -60,16 +61,18 @@ struct RunningRooms {
     mutating func stop(
         _ running: ReplicatedRoom, validated: UInt64, in turn: inout HostTurn
     ) -> HeldCopy {
-        let code = running.room.code
-        let revision = running.room.revision + (running.room.isDirty ? 1 : 0)
+        let code = running.room.state.code
+        let revision = running.room.state.audience.newestRevision
         let copy = HeldCopy(
             epoch: running.replication.epoch, revision: revision,
             holders: running.replication.holders, validated: validated,
             record: running.room.record(at: turn.now))
-        if running.room.botTurn?.isSearching ?? false { turn.effects.append(.cancelBotMove(code)) }
-        for member in running.room.members { turn.send(.moved(member.session), to: member.gateway) }
+        if running.room.bots.isSearching { turn.effects.append(.cancelBotMove(code)) }
+        for each in running.room.state.audience.connections {
+            turn.send(.moved(each.session), to: each.gateway)
+        }
         // The room's new owner decides again about the sessions that this server refused or closed.
-        for (session, gateway) in running.room.outbox.dismissed {
+        for (session, gateway) in running.room.state.audience.outbox.dismissed {
             turn.send(.moved(session), to: gateway)
         }
         turn.counters.players -= running.room.metrics().players
@@ -81,9 +84,9 @@ struct RunningRooms {
 
     /// Ends a room and tells its other holders to drop their copies.
     private mutating func end(_ running: ReplicatedRoom, in turn: inout HostTurn) {
-        let code = running.room.code
+        let code = running.room.state.code
         // The last frames of a room that is over need no successor's acknowledgement.
-        running.room.outbox.release(through: .max, into: &turn.effects)
+        running.room.state.audience.release(through: .max, into: &turn.effects)
         remove(code)
         turn.counters.roomsEnded += 1
         running.matches.commit(through: .max, into: &turn.counters)
@@ -130,7 +133,7 @@ struct RunningRooms {
     ) {
         guard let running = all[code] else { return }
         let before = running.room.metrics()
-        running.room.use(turn.tokens, wallClock: turn.wallClock)
+        running.room.begin(at: turn.now, tokens: turn.tokens)
         body(&running.room, &generator)
         finishChange(of: running, since: before, in: &turn)
     }
@@ -143,7 +146,7 @@ struct RunningRooms {
         guard let running = all[code] else { throw missing }
         let before = running.room.metrics()
         defer { finishChange(of: running, since: before, in: &turn) }
-        running.room.use(turn.tokens, wallClock: turn.wallClock)
+        running.room.begin(at: turn.now, tokens: turn.tokens)
         try body(&running.room)
     }
 
@@ -152,19 +155,20 @@ struct RunningRooms {
         of running: ReplicatedRoom, since before: RoomMetrics?, in turn: inout HostTurn
     ) {
         let wasInMatch = (before ?? running.room.metrics()).isInMatch
-        running.room.updateAfterChange(now: turn.now, using: &generator, effects: &turn.effects)
+        running.room.finish(using: &generator, effects: &turn.effects)
         let after = running.room.metrics()
         turn.counters.commits += before.map { after.version - $0.version } ?? 0
         turn.counters.players += after.players - (before?.players ?? 0)
         turn.counters.heldSeats += after.heldSeats - (before?.heldSeats ?? 0)
         if after.isInMatch != wasInMatch {
-            running.matches.record(isStart: after.isInMatch, in: running.room.revision + 1)
+            running.matches.record(
+                isStart: after.isInMatch, in: running.room.state.audience.revision + 1)
         }
         if running.room.hasEnded {
             end(running, in: &turn)
         } else {
             markChanged(running)
-            timers.schedule(running.room.code, at: running.nextDeadline)
+            timers.schedule(running.room.state.code, at: running.nextDeadline)
         }
     }
 
@@ -183,7 +187,7 @@ struct RunningRooms {
                 timers.schedule(code, at: running.plannedDeadline)
             } else {
                 change(code, in: &turn) { room, generator in
-                    room.advance(to: now, using: &generator)
+                    room.advance(using: &generator)
                 }
             }
         }
@@ -203,7 +207,7 @@ struct RunningRooms {
         guard !changed.isEmpty else { return }
         for running in changed {
             running.isMarkedChanged = false
-            let code = running.room.code
+            let code = running.room.state.code
             guard !running.room.hasEnded, all[code] === running else { continue }
             running.replicate(compressedBy: codec, in: &turn)
             if running.replication.isSafe, !unreplicated.isEmpty { unreplicated.remove(code) }
@@ -217,9 +221,9 @@ struct RunningRooms {
     /// Gives a room other holders, or the same holders under a newer epoch.
     mutating func replace(_ replication: RoomReplication, of running: ReplicatedRoom) {
         running.replication = replication
-        unreplicated.insert(running.room.code)
+        unreplicated.insert(running.room.state.code)
         // The same state is a new revision under the new epoch.
-        running.room.isDirty = true
+        running.room.state.audience.markChanged()
         markChanged(running)
     }
 

@@ -37,17 +37,14 @@ final class ReplicatedRoom {
     /// Sends the newest state to the successors that lack it, and releases the frames of every
     /// state that all successors hold.
     func replicate(compressedBy codec: CopyCodec, in turn: inout HostTurn) {
-        if room.isDirty {
-            room.isDirty = false
-            room.revision += 1
-        }
+        room.state.audience.closeRevision()
         let now = turn.now
-        if let pause = replication.commitWithoutSuccessor(room.revision, now: now) {
+        if let pause = replication.commitWithoutSuccessor(room.state.audience.revision, now: now) {
             if isPauseAnnounced { turn.effects.append(.committed(after: pause, endsPause: true)) }
             endPause(after: pause, in: &turn)
         }
         while let (target, sent, base) = replication.sendNextCopy(
-            of: room.revision, now: now, record: { room.ownRecord(at: now) })
+            of: room.state.audience.revision, now: now, record: { room.ownRecord(at: now) })
         {
             let compressed = codec.compress(sent.record, against: base?.record ?? [])
             turn.counters.copiesSent += 1
@@ -56,7 +53,7 @@ final class ReplicatedRoom {
             turn.send(
                 .copy(
                     RoomCopy(
-                        room: room.code, epoch: replication.epoch, revision: sent.revision,
+                        room: room.state.code, epoch: replication.epoch, revision: sent.revision,
                         base: base?.revision, byteCount: sent.record.count,
                         compressed: compressed)), to: target)
         }
@@ -66,7 +63,7 @@ final class ReplicatedRoom {
     /// Releases the frames of committed states. Once a state is committed under this epoch, the
     /// former holders are told to drop their copies.
     private func releaseCommitted(in turn: inout HostTurn) {
-        room.outbox.release(through: replication.committed, into: &turn.effects)
+        room.state.audience.release(through: replication.committed, into: &turn.effects)
         matches.commit(through: replication.committed, into: &turn.counters)
         guard replication.isSafe else { return }
         if let lost = ownerLostAt {
@@ -75,14 +72,14 @@ final class ReplicatedRoom {
         }
         guard !replication.formerHolders.isEmpty else { return }
         for holder in replication.takeFormerHolders().sorted() {
-            turn.send(.drop(room.code, epoch: replication.epoch), to: holder)
+            turn.send(.drop(room.state.code, epoch: replication.epoch), to: holder)
         }
     }
 
     /// Handles a successor's acknowledgement of a copy.
     func acknowledged(by successor: ServerInstance, revision: UInt64, in turn: inout HostTurn) {
         let pause = replication.acknowledged(
-            by: successor, revision: revision, newest: room.revision, now: turn.now)
+            by: successor, revision: revision, newest: room.state.audience.revision, now: turn.now)
         guard let pause else { return }
         turn.effects.append(.committed(after: pause, endsPause: isPauseAnnounced))
         endPause(after: pause, in: &turn)
@@ -107,7 +104,7 @@ final class ReplicatedRoom {
     }
 
     private func announcePause(_ isPaused: Bool, in turn: inout HostTurn) {
-        room.members.forEachGateway { gateway, sessions in
+        room.state.audience.connections.forEachGateway { gateway, sessions in
             turn.send(.paused(sessions, isPaused), to: gateway)
         }
     }
@@ -127,7 +124,7 @@ extension Room {
     mutating func metrics() -> RoomMetrics {
         RoomMetrics(
             players: hasEnded ? 0 : occupancy.present, heldSeats: hasEnded ? 0 : occupancy.seats,
-            version: table.version, isInMatch: table.position.isRunning)
+            version: state.table.version, isInMatch: state.position.isRunning)
     }
 
     fileprivate mutating func ownDeadline() -> Milliseconds? { nextDeadline }

@@ -31,10 +31,7 @@ extension RoomHost {
                 turn.effects.append(.closeMisbehavingLink(peer))
             }
         case .viewsRequested(let first, let last):
-            // Version 0.1.0 would close the link on a regional view.
-            let views = map.views(from: first, through: last)
-                .filter { !$0.isRegional || !peers.levelOne.contains(peer) }
-                .prefix(PeerFrame.viewsMax)
+            let views = map.views(from: first, through: last).prefix(PeerFrame.viewsMax)
             guard !views.isEmpty else { return }
             // Sent first, so that the peer never has a view without knowing whether it was
             // replicated.
@@ -78,7 +75,7 @@ extension RoomHost {
     /// the room meanwhile. This server missed none, or it would have stopped the room.
     private mutating func renewEpoch(of running: ReplicatedRoom) {
         let current = running.replication
-        guard map.holders(of: running.room.code) == current.holders else {
+        guard map.holders(of: running.room.state.code) == current.holders else {
             return rooms.markChanged(running)
         }
         rooms.replace(

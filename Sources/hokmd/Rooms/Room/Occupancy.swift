@@ -1,15 +1,15 @@
 internal import Game
 
-/// Counts the persons of a room: all who hold a seat, and those among them who are *present*, that
+/// Counts the players of a room: all who hold a seat, and those among them who are *present*, that
 /// is, connected or disconnected for less than `RoomSettings.presenceLasts`.
 ///
-/// Only present persons are load. Most of the others have closed their page for good.
+/// Only present players are load. Most of the others have closed their page for good.
 struct Occupancy {
     private(set) var seats = 0
     private(set) var present = 0
-    /// When the next disconnected person stops being present.
+    /// When the next disconnected player stops being present.
     private(set) var deadline: Milliseconds?
-    /// By seat: when its person lost the connection.
+    /// By seat: when its player lost the connection.
     private var offlineSince = InlineArray<4, Milliseconds?>(repeating: nil)
 
     init() {}
@@ -23,21 +23,21 @@ struct Occupancy {
         }
     }
 
-    /// When the last person lost the connection, if the room has persons and none is present.
+    /// When the last player lost the connection, if the room has players and none is present.
     var abandonedSince: Milliseconds? {
         present == 0 ? offlineSince.indices.compactMap { offlineSince[$0] }.max() : nil
     }
 
-    /// - Returns: whether a disconnected person has stopped being present.
+    /// - Returns: whether a disconnected player has stopped being present.
     mutating func update(_ position: borrowing Position, now: Milliseconds) -> Bool {
         let isDue = deadline ?? .max <= now
         (seats, present, deadline) = (0, 0, nil)
         for index in offlineSince.indices {
-            let isPerson = position.seats[index]?.isBot == false
-            if isPerson { seats += 1 }
-            guard isPerson, position.seats[index]?.isOnline == false else {
+            let isPlayer = position.seats[index]?.isBot == false
+            if isPlayer { seats += 1 }
+            guard isPlayer, position.seats[index]?.isOnline == false else {
                 offlineSince[index] = nil
-                if isPerson { present += 1 }
+                if isPlayer { present += 1 }
                 continue
             }
             let since = offlineSince[index] ?? now

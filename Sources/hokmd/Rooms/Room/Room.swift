@@ -1,159 +1,159 @@
-public import Game
+internal import Game
 internal import Link
 internal import PlayerProtocol
 
 /// One table with its players and spectators, as a state machine without I/O.
 ///
-/// Every frame for players goes through the outbox with the revision that it shows, and is released
-/// when that revision is committed.
+/// A change has three steps: `begin`, one event (a session attaches, an input arrives, a timer
+/// expires), and `finish`, which does everything that follows from the event.
+///
+/// - `State` has what the room stores. `RoomState` keeps its parts in step.
+/// - `Rules` has what each event does to that state. These types store nothing.
+/// - `Compatibility` has the formats, and all that is special about level 1 of the protocol.
 struct Room {
-    let code: RoomCode
-    let settings: RoomSettings
-    /// Distinguishes this room from a later one with the same code.
-    let instance: UInt64
-    var table: Table
-    var members: [RoomMember] = []
-    var tokens = InlineArray<4, SeatTokensIssued>(repeating: SeatTokensIssued())
-    /// The session that has each seat, or had it last.
-    var seatSessions = InlineArray<4, SeatSession?>(repeating: nil)
-    /// Sessions with a seat whose connection was lost, and for which the room still waits.
-    var absent: [AbsentSession] = []
-    var outbox = Outbox()
-    /// Counts the states that are sent to successors.
-    var revision: UInt64 = 0
-    /// Whether the state has changed since this revision in a way that successors need.
-    var isDirty = false
-    var botTurn: BotTurn?
-    var botFill: BotFillTimer
-    var expiry: RoomExpiry
+    var state: RoomState
+    private(set) var bots: Bots
+    private(set) var expiry: RoomExpiry
     /// As of the end of the latest change.
-    var occupancy = Occupancy()
-    var hasEnded = false
-    /// The free seats that the lobby was told last; nil if this server has told it nothing yet.
-    var announcedVacancy: Int?
-    /// Set at level 2.
-    var attendance: Attendance?
-    /// Set at level 2, where a timer or another player's input can cause a new token.
-    private(set) var guestTokens: GuestTokens?
+    private(set) var occupancy: Occupancy
+    private(set) var hasEnded = false
+    /// The free seats that were last reported to the lobby; nil before this server's first report.
+    private(set) var announcedVacancy: Int?
+
+    init(state: RoomState, bots: Bots, expiry: RoomExpiry, occupancy: Occupancy) {
+        (self.state, self.bots, self.expiry, self.occupancy) = (state, bots, expiry, occupancy)
+    }
 
     init(_ identity: TableIdentity, settings: RoomSettings, now: Milliseconds) {
-        self.init(Table(identity: identity), settings: settings, now: now)
+        let fillAt = identity.options.botsAfterSeconds.map { now + Milliseconds($0) * 1_000 }
+        self.init(
+            state: RoomState(Table(identity: identity), now: now),
+            bots: Bots(settings, fillAt: fillAt), expiry: RoomExpiry(desertedSince: now),
+            occupancy: Occupancy())
     }
 
-    init(_ table: Table, settings: RoomSettings, now: Milliseconds) {
-        code = table.identity.room
-        self.settings = settings
-        instance = table.instance
-        self.table = table
-        attendance = table.position.company == nil ? nil : Attendance()
-        botFill = BotFillTimer(table.identity.options, now: now)
-        expiry = RoomExpiry(desertedSince: now)
+    // MARK: Events
+
+    /// Begins a change with the server's present time and keys.
+    mutating func begin(at now: Milliseconds, tokens: TokenIssuer) {
+        state.begin(at: now, tokens: tokens)
     }
 
-    /// Passes the server's present keys and time. Called before each change.
-    mutating func use(_ sealer: SeatTokens, wallClock: UInt64) {
-        if attendance != nil { guestTokens = GuestTokens(sealer: sealer, wallClock: wallClock) }
-    }
-
-    /// The time until the rematch, while its countdown runs.
-    func startsIn(at now: Milliseconds) -> Milliseconds? {
-        attendance?.rematchAt.map { max(0, $0 - now) }
-    }
-
-    /// People who hold a seat, connected or not.
-    var playerCount: Int {
-        table.position.seats.indices.count { table.position.seats[$0]?.isBot == false }
-    }
-
-    /// The member with this session.
-    func member(_ gateway: GatewayID, _ session: SessionID) -> RoomMember? {
-        members.first(gateway, session)
-    }
-
-    mutating func put(_ frame: RoomFrame, to gateway: GatewayID) {
-        outbox.put(frame, to: gateway, at: isDirty ? revision + 1 : revision)
-    }
-
-    /// Applies an action and sends each member the events that he may see.
-    mutating func commit(
-        _ action: Action, by seat: Seat, now: Milliseconds
-    ) throws(RuleViolation) {
-        let events = try table.apply(action, by: seat, at: now)
-        isDirty = true
-        guard attendance != nil else { return broadcast(events, level: 1, startsIn: nil) }
-        attendance?.observe(table.position, now: now)
-        for case .deal in events { attendance?.late.beginHand() }
-        if case .change(let change) = action { announceSeats(after: change) }
-        for level in 1...2 where members.contains(where: { $0.level == level }) {
-            broadcast(events, level: level, startsIn: startsIn(at: now))
+    mutating func handle(_ attach: Attach, of arrival: Arrival) throws(ErrorCode) {
+        let arrival = arrival.limited(toLevel: state.options.level)
+        switch attach {
+        case .create(let name, _): try Arrivals.join(arrival, name: name, seat: nil, in: &state)
+        case .join(let name, let seat):
+            try Arrivals.join(arrival, name: name, seat: seat, in: &state)
+        case .quick(let name, _):
+            try Arrivals.join(arrival, name: name, seat: nil, in: &state)
+            bots.promise(to: arrival.session, in: &state)
+        case .resume(let claim, let version):
+            try Arrivals.resume(arrival, with: claim, from: version, in: &state)
+        case .rejoin(let rejoin): try Arrivals.rejoin(arrival, rejoin, in: &state)
+        case .watch: try Arrivals.watch(arrival, in: &state)
         }
     }
 
-    /// Encodes the events once for each distinct audience, with one frame for each gateway.
-    private mutating func broadcast(_ events: [Event], level: Int, startsIn: Milliseconds?) {
-        let version = table.version
-        let privateSeats = events.compactMap { $0.privateSeat }
-        // Usually no member is removed, and then the array is not copied.
-        var publicAudience = members
-        for member in members {
-            let isPrivate = member.seat.map { privateSeats.contains($0) } ?? false
-            guard isPrivate || member.level != level else { continue }
-            publicAudience.removeAll { $0 == member }
-            if member.level == level,
-                let message = EventFrame.json(
-                    events, version: version, for: member.viewer, level: level)
-            {
-                put(
-                    .output([member.session], version: version, message: message),
-                    to: member.gateway)
-            }
-        }
-        guard !publicAudience.isEmpty,
-            let message = EventFrame.json(
-                events, version: version, for: .spectator, level: level, startsIn: startsIn)
-        else { return }
-        send(message, version: version, to: publicAudience)
+    /// Takes the result of a `findBotMove` effect.
+    mutating func botMoved(_ action: Action, at mark: TurnMark) {
+        bots.finishSearch(with: action, at: mark)
     }
 
-    /// Sends a message to these members, with one frame for each gateway.
-    ///
-    /// - Parameter version: the table's version after the events in the message.
-    mutating func send(_ message: [UInt8], version: UInt64? = nil, to members: [RoomMember]) {
-        members.forEachGateway { gateway, sessions in
-            put(.output(sessions, version: version, message: message), to: gateway)
-        }
-    }
-
-    /// Ends the room: its members receive a notice and their sockets close.
+    /// Ends the room: all sessions receive a notice and their sockets close.
     mutating func end(_ notice: String) {
-        dismiss(ServerMessage.notice(notice)) { _ in true }
+        state.audience.dismiss(ServerMessage.notice(notice)) { _ in true }
         hasEnded = true
     }
 
-    /// Sends some members a last message and closes their sockets.
-    mutating func dismiss(_ message: [UInt8], where isDismissed: (RoomMember) -> Bool) {
-        // The frames wait for the commit of the change that causes them.
-        isDirty = true
-        let dismissed = members.filter(isDismissed)
-        send(message, to: dismissed)
-        for member in dismissed { put(.close(member.session, .left), to: member.gateway) }
-        members.removeAll(where: isDismissed)
-    }
-}
+    // MARK: Timers
 
-extension Table {
-    /// The instance number of the table's first match, which identifies the room.
-    public var instance: UInt64 {
-        (position.company?.playing(match: 1).identity ?? identity).instance
-    }
-}
-
-extension TableIdentity {
-    /// A number that identifies this table and reveals nothing about its secret.
-    public var instance: UInt64 {
-        secret.subkey(Self.instanceSubkey).bytes.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
+    /// The next time at which something happens without an input.
+    var nextDeadline: Milliseconds? {
+        guard !hasEnded else { return nil }
+        var next = expiry.deadline(of: state.table)
+        func consider(_ time: Milliseconds?) {
+            if let time { next = min(next ?? time, time) }
+        }
+        consider(state.table.deadline)
+        consider(bots.fillAt)
+        consider(bots.moveAt)
+        consider(occupancy.deadline)
+        consider(state.audience.awaited.first?.until)
+        consider(Absences.nextTimeout(in: state)?.at)
+        return next
     }
 
-    /// Far above the number of any hand: hands use the subkeys of their numbers.
-    private static let instanceSubkey = 1 << 20
+    /// Does one thing that is due.
+    mutating func advance(using generator: inout some RandomNumberGenerator) {
+        let now = state.now
+        func isDue(_ time: Milliseconds?) -> Bool { time ?? .max <= now }
+        if isDue(bots.fillAt) {
+            bots.fill(&state)
+        } else if isDue(bots.moveAt) {
+            bots.move(in: &state, using: &generator)
+        } else if isDue(state.table.deadline), let turn = state.table.turn {
+            Bots.play(turn, .normal, in: &state, using: &generator)
+            Absences.missedTurn(on: turn.seat, in: &state)
+        } else if let awaited = state.audience.awaited.first, isDue(awaited.until) {
+            Departures.giveUp(awaited.session, in: &state)
+        } else if let timeout = Absences.nextTimeout(in: state), isDue(timeout.at) {
+            Absences.handle(timeout.what, in: &state)
+        } else if isDue(expiry.deadline(of: state.table)) {
+            end("this room has ended")
+        }
+    }
+
+    /// Extends the deadlines that players see by a pause that ends now, in which no player could
+    /// play. A deadline that was set during the pause gets its full time again, and not more.
+    mutating func postpone(by pause: Milliseconds, at now: Milliseconds) {
+        state.postpone(by: pause, at: now)
+        bots.postpone(by: pause, at: now, state.options)
+    }
+
+    // MARK: The end of a change
+
+    /// Does everything that follows from the event.
+    mutating func finish(
+        using generator: inout some RandomNumberGenerator, effects: inout [RoomEffect]
+    ) {
+        while let name = state.players.takeReport() {
+            effects.append(.reported(state.code, name: name))
+        }
+        if !hasEnded {
+            Level1.endStandIns(in: &state)
+            Matches.startRematchIfAllAreReady(in: &state)
+            WaitingLine.seatAll(in: &state)
+            Hosts.update(in: &state)
+        }
+        Matches.startIfFull(in: &state)
+        WaitingLine.announce(in: &state)
+        if canEnd() { hasEnded = true } else { expiry.update(state) }
+        // A successor must not count the player again after a failover.
+        if occupancy.update(state.table.position, now: state.now) { state.audience.markChanged() }
+        bots.plan(in: state, hasEnded: hasEnded, using: &generator, effects: &effects)
+        announceVacancy(effects: &effects)
+    }
+
+    /// Whether the room is empty and no player holds a token with which to return.
+    ///
+    /// The end releases all frames. So it waits for those that show an uncommitted state, from which
+    /// a new owner would not continue. `mutating` avoids a copy of the room.
+    mutating func canEnd() -> Bool {
+        state.audience.isEmpty && state.players.count == 0 && state.players.lapsed.isEmpty
+            && state.spectators.all.isEmpty && !state.audience.outbox.holdsTableState
+    }
+
+    private mutating func announceVacancy(effects: inout [RoomEffect]) {
+        guard state.options.isPublic else { return }
+        // A player might wait forever at a deserted table. With house rules or bans, the room would
+        // refuse some of the lobby's players, and the lobby would send them again.
+        let isOpen =
+            state.position.isWaiting && !hasEnded && expiry.desertedSince == nil
+            && state.options.houseRules.isStandard && state.bans.removed.isEmpty
+        let free = isOpen ? state.position.freeSeats.count : 0
+        guard free != announcedVacancy else { return }
+        announcedVacancy = free
+        effects.append(.vacancy(state.code, freeSeats: free))
+    }
 }

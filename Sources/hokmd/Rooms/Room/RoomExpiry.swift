@@ -1,21 +1,33 @@
 internal import Game
 
-/// Decides when a room ends because it is deserted or its match is over.
+/// Decides when a room ends because it is deserted or its last match is over.
 struct RoomExpiry {
-    /// When the last person left the room; nil while one is connected.
-    var desertedSince: Milliseconds?
-    /// Whether the last person left before the end of the room's first hand.
-    var wasBarelyPlayed = false
-    /// When the match ended.
-    var overSince: Milliseconds?
+    /// When the last session left the room; nil while one is connected.
+    private(set) var desertedSince: Milliseconds?
+    /// Whether the last session left before the end of the room's first hand.
+    private(set) var wasBarelyPlayed = false
+    /// When the match ended, if no rematch can follow.
+    private(set) var overSince: Milliseconds?
 
-    func deadline(hasMatchBegun: Bool) -> Milliseconds? {
-        let timeout =
-            hasMatchBegun && !wasBarelyPlayed
-            ? RoomSettings.endAfterDesertion : RoomSettings.endUnstartedAfterDesertion
+    mutating func update(_ room: borrowing RoomState) {
+        if room.position.isOver, !room.options.hasRematch { overSince = overSince ?? room.now }
+        if !room.audience.isEmpty {
+            (desertedSince, wasBarelyPlayed) = (nil, false)
+        } else if desertedSince == nil {
+            desertedSince = room.now
+            // Decided now, because bots may play on for the absent players.
+            wasBarelyPlayed =
+                room.position.handNumber <= 1 && room.position.company?.match ?? 1 == 1
+        }
+    }
+
+    func deadline(of table: borrowing Table) -> Milliseconds? {
         let afterMatch = overSince.map { $0 + RoomSettings.endAfterMatch }
-        let afterDesertion = desertedSince.map { $0 + timeout }
-        guard let afterMatch, let afterDesertion else { return afterMatch ?? afterDesertion }
-        return min(afterMatch, afterDesertion)
+        guard let desertedSince else { return afterMatch }
+        let hasMatch = table.position.isRunning || overSince != nil
+        let timeout =
+            hasMatch && !wasBarelyPlayed
+            ? RoomSettings.endAfterDesertion : RoomSettings.endUnstartedAfterDesertion
+        return min(afterMatch ?? .max, desertedSince + timeout)
     }
 }

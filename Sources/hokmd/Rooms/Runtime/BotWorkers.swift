@@ -31,7 +31,7 @@ public final class BotWorkers: Sendable {
             var generator = SplitMix64(seed: request.seed)
             // While the pool shuts down, the job only has to end soon.
             let isActive = state == .active
-            let move = Bot(isActive ? .strong : .normal).choose(
+            let move = Bot(isActive ? request.strength : .easy).choose(
                 request.view, using: &generator,
                 isCancelled: { job.isCancelled.load(ordering: .relaxed) })
             jobs.withLock { if $0[request.room] === job { $0[request.room] = nil } }

@@ -43,8 +43,8 @@ import Testing
         let position = room.table.position
         #expect(position.company?.match == 2 && position.hostSeat == south)
         #expect(position.seats[1]?.name == "P2" && position.seats[3]?.guest?.absence == .standIn)
-        #expect(room.attendance?.bans.removed == [10_003])
-        #expect(room.attendance?.watchers.all.first?.request?.name == "P5")
+        #expect(room.state.bans.removed == [10_003])
+        #expect(room.state.spectators.all.first?.request?.name == "P5")
     }
 
     @Test func `a reader that skips the new fields continues the match`() throws {
@@ -61,7 +61,7 @@ import Testing
         writer.raw(record.dropFirst(3 + snapshot.count))
         stage.room = try Room(
             record: writer.bytes, revision: 1, settings: RoomSettings(), now: stage.now)
-        #expect(stage.room.attendance == nil)
+        #expect(stage.room.state.options.level == 1)
         #expect(stage.room.table.version == table.version && stage.room.table.turn == table.turn)
         let outdated = stage[1].messages.filter { $0["token"] != nil }.dropLast()
         #expect(
@@ -93,9 +93,10 @@ import Testing
                 _ = ServerMessage.replay(re: 1, hand: 1, of: room.table.log)
                 var (effects, now) = ([RoomEffect](), Milliseconds(0))
                 for _ in 0..<1_000 where !room.hasEnded {
-                    room.updateAfterChange(now: now, using: &generator, effects: &effects)
+                    room.finish(using: &generator, effects: &effects)
                     now = max(now, room.nextDeadline ?? now)
-                    room.advance(to: now, using: &generator)
+                    room.begin(at: now, tokens: TokenIssuer(sealer: stage.sealer))
+                    room.advance(using: &generator)
                 }
                 #expect(room.hasEnded, "SEED=\(testSeed)")
             }

@@ -70,8 +70,10 @@ import Testing
 
     @Test func `no number of resumes reaches the tokens of the next person`() {
         let stage = TableStage(persons: 2)
-        stage.room.tokens[0] = SeatTokensIssued(current: stage.room.tokens[1].current - 110)
-        var client = stage.resume(stage[0], token: stage.room.newestToken(for: south))
+        for serial in UInt32(1)...3_986 {
+            _ = stage.room.state.players.connect(stage[0].session, to: south, tokenSerial: serial)
+        }
+        var client = stage.resume(stage[0], token: stage.room.state.token(for: south))
         for _ in 0..<120 { client = stage.resume(client) }
         #expect(client.seat == south && stage[1].isIn)
     }
@@ -92,10 +94,10 @@ import Testing
         let stage = TableStage(persons: 1)
         stage.disconnect(stage[0])
         stage.wait(119_999)
-        #expect(stage.room.playerCount == 1)
+        #expect(stage.room.state.players.count == 1)
         stage.wait(1)
         try stage.takeOver()
-        #expect(stage.room.playerCount == 0 && !stage.room.hasEnded)
+        #expect(stage.room.state.players.count == 0 && !stage.room.hasEnded)
         if isTaken { stage.join() }
         let back = stage.resume(stage[0])
         #expect(isTaken ? back.refusal == .badToken : back.seat == south && back.state["host"] == 0)
@@ -110,13 +112,13 @@ import Testing
         #expect(stage.ask(stage[0], .options(small)) == "room_full")
         small.houseRules.players = 3
         let old = stage.watch(level: 1)
-        #expect(!Room.needsLevel2(record: stage.room.record(at: 0)))
+        #expect(!Table.hasHouseRules(snapshot: stage.room.table.snapshot(at: 0)))
         #expect(stage.ask(stage[0], .options(small)) == "ok")
         #expect(stage[1].names == ["P0", "P1", "P2"] && old.closeCode == .left)
         #expect(
             stage[1].state["options"]?["target"] == 3
                 && stage[1].state["options"]?["hosted"] == true)
-        #expect(Room.needsLevel2(record: stage.room.record(at: 0)))
+        #expect(Table.hasHouseRules(snapshot: stage.room.table.snapshot(at: 0)))
     }
 
     @Test func `house rules or a removal take a table out of the lobby`() {

@@ -10,7 +10,7 @@ extension TableStage {
     /// Sends `admit` for a watcher, by default as the first client.
     @discardableResult
     func admit(_ watcher: TableClient, by host: TableClient? = nil) -> String {
-        let ticket = room.attendance?.watchers[watcher.session]?.ticket ?? 0
+        let ticket = room.state.spectators[watcher.session]?.ticket ?? 0
         return ask(host ?? self[0], .admit(ticket: ticket))
     }
 
@@ -144,7 +144,7 @@ extension TableClient {
         let friend = stage.watch()
         stage.sit(friend, on: west)
         let record = stage.room.record(at: stage.now)
-        stage.room.attendance?.late = LateSeats()
+        stage.room.state.spectators = Spectators(all: stage.room.state.spectators.all)
         let earlier = stage.room.record(at: stage.now)
         #expect(record == earlier + [1, 0, 3])
         try stage.takeOver()

@@ -35,12 +35,11 @@ import Testing
 
     /// The client's picture, built from events, must be the state that it would get now.
     private func check(_ client: TableClient, in stage: TableStage, _ place: Comment) throws {
-        let seat = stage.room.seat(of: client.session)
+        let seat = stage.room.state.players.seat(of: client.session)
         let fresh = TableClient(session: client.session, profile: client.profile)
         fresh.receive(
-            stage.room.joinedMessage(
-                re: nil, level: client.profile.level, seat, nil, now: stage.now
-            ).json())
+            Arrivals.joined(re: nil, seat: seat, level: client.profile.level, in: stage.room.state)
+                .json())
         try #require(client.seat == seat && client.unanswered == nil, place)
         try #require(client.seats == fresh.seats, place)
         try #require(client.cards == fresh.cards, place)

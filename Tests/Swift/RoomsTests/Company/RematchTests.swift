@@ -83,7 +83,7 @@ import Testing
             #expect(reply["hands"]?.int == hands && reply["match"] == 2)
             #expect(Set(reply.events.filter(\.isCards).map { $0["seat"]?.int }).count == players)
             let seed = Seed(bytes: Hex.decode(reply.event("hand")!["reveal"]!["seed"]!.string!)!)!
-            let commitment = Commitment(seed: seed, room: stage.room.code, hand: hand)
+            let commitment = Commitment(seed: seed, room: stage.room.state.code, hand: hand)
             #expect(reply.event("deal")?["commitment"]?.string == Hex.encode(commitment.bytes))
             let summary = watcher.state["hands"]?[hand - 1]
             #expect(summary?["trump"] == reply.event("trump")?["suit"])

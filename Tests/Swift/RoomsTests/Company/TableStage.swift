@@ -16,6 +16,7 @@ final class TableStage {
     /// How many more frames arrive before the owner dies.
     var framesLeft = Int.max
     let sealer = SeatTokens(key: [UInt8](repeating: 7, count: 32))
+    private var settings = RoomSettings()
     private let gateway = GatewayID(1)
 
     /// Seats persons with the names "P0", "P1" and so on.
@@ -26,7 +27,6 @@ final class TableStage {
         var options = options(target: 1, turnSeconds: 0)
         (options.isHosted, options.hasStandIn) = (true, true)
         configure(&options)
-        var settings = RoomSettings()
         settings.botThinkMilliseconds = thinking...thinking
         let identity = TableIdentity(
             room: RoomCode("ABC234")!, options: options, secret: Seed(bytes: Array(1...32))!)
@@ -40,14 +40,12 @@ final class TableStage {
     @discardableResult
     func join(level: Int = 2, key: UInt64? = nil) -> TableClient {
         let name = "P\(clients.count)"
-        return attach(connect(level, key)) {
-            try room.join($0, name: name, seat: nil, sealing: sealer, now: now)
-        }
+        return attach(connect(level, key), .join(name: name, nil))
     }
 
     @discardableResult
     func watch(level: Int = 2, key: UInt64? = nil) -> TableClient {
-        attach(connect(level, key)) { try room.watch($0, now: now) }
+        attach(connect(level, key), .watch)
     }
 
     @discardableResult
@@ -55,14 +53,12 @@ final class TableStage {
         let client = connect(level ?? earlier.profile.level, earlier.profile.key)
         client.inherit(from: earlier)
         let claim = sealer.open(token ?? earlier.token!)!
-        return attach(client) {
-            try room.resume($0, claim, version: earlier.version, sealing: sealer, now: now)
-        }
+        return attach(client, .resume(claim, version: earlier.version))
     }
 
     func disconnect(_ client: TableClient) {
         client.isIn = false
-        change { room.detach(gateway, client.session, now: now) }
+        change { Departures.detach(gateway, client.session, in: &room.state) }
     }
 
     /// - Returns: the code of an error, or else the type of the reply.
@@ -90,7 +86,7 @@ final class TableStage {
         while let next = room.nextDeadline, next <= end {
             now = max(now, next)
             var generator = SplitMix64(seed: room.table.version)
-            change { room.advance(to: now, using: &generator) }
+            change { room.advance(using: &generator) }
         }
         now = end
     }
@@ -128,23 +124,26 @@ final class TableStage {
     func takeOver() throws {
         let record = room.record(at: now)
         now += 1_000_000  // Each server has its own clock.
-        room = try Room(record: record, revision: 0, settings: room.settings, now: now)
+        room = try Room(record: record, revision: 0, settings: settings, now: now)
         #expect(room.record(at: now) == record)
         framesLeft = .max
         change {}
         for client in clients where client.isIn {
             let rejoin = Rejoin(
-                viewer: Viewer(client.attachedSeat), roomInstance: room.instance,
+                viewer: Viewer(client.attachedSeat), roomInstance: room.state.instance,
                 version: client.version)
-            attach(client) { try room.rejoin($0, rejoin, now: now) }
+            attach(client, .rejoin(rejoin))
             sendUnanswered(client)
         }
     }
 
     private func sendUnanswered(_ client: TableClient) {
-        guard let input = client.unanswered, let member = room.member(gateway, client.session)
+        guard let input = client.unanswered,
+            let sender = room.state.audience.connection(gateway, client.session)
         else { return }
-        change { room.handle(input, id: 1, index: client.inputCount, of: member, now: now) }
+        change {
+            Inputs.handle(input, id: 1, index: client.inputCount, from: sender, in: &room.state)
+        }
     }
 
     private func connect(_ level: Int, _ key: UInt64?) -> TableClient {
@@ -157,25 +156,23 @@ final class TableStage {
     }
 
     @discardableResult
-    private func attach(_ client: TableClient, _ body: (Room.Arrival) throws -> Void) -> TableClient
-    {
+    private func attach(_ client: TableClient, _ attach: Attach) -> TableClient {
+        let arrival = Arrival(
+            gateway: gateway, session: client.session, id: 1, profile: client.profile)
         change {
             do {
-                try body(
-                    Room.Arrival(
-                        gateway: gateway, session: client.session, id: 1, wallClock: 0,
-                        profile: client.profile))
+                try room.handle(attach, of: arrival)
             } catch { (client.refusal, client.isIn) = (error as? ErrorCode, false) }
         }
         return client
     }
 
     private func change(_ body: () -> Void) {
-        room.use(sealer, wallClock: 0)
+        room.begin(at: now, tokens: TokenIssuer(sealer: sealer))
         body()
         var (effects, generator) = ([RoomEffect](), SplitMix64(seed: 0))
-        room.updateAfterChange(now: now, using: &generator, effects: &effects)
-        room.outbox.release(through: .max, into: &effects)
+        room.finish(using: &generator, effects: &effects)
+        room.state.audience.release(through: .max, into: &effects)
         for case .reported(_, let name) in effects { reports.append(name) }
         for case .send(_, let frame) in effects where framesLeft > 0 {
             framesLeft -= 1

@@ -265,9 +265,9 @@ import Testing
                 .attach(SessionID(90), id: 1, code, .watch), from: stage.gateway, view: number,
                 now: stage.now, wallClock: 1)
         }
-        #expect(stage.servers[owner]?.host.rooms[code]?.room.members.count == 2)
+        #expect(stage.servers[owner]?.host.rooms[code]?.room.state.audience.connections.count == 2)
         for instance in stage.instances { stage.install(at: instance) }
-        #expect(stage.servers[owner]?.host.rooms[code]?.room.members.count == 3)
+        #expect(stage.servers[owner]?.host.rooms[code]?.room.state.audience.connections.count == 3)
     }
 
     private func record(of code: RoomCode) -> [UInt8] {

@@ -55,7 +55,7 @@ enum InjectedBug: CaseIterable {
         case .toldBeforeTheCommit:
             var effects = server.host.turn.effects
             for code in server.host.rooms.sortedCodes {
-                server.host.rooms[code]?.room.outbox.release(through: .max, into: &effects)
+                server.host.rooms[code]?.room.state.audience.release(through: .max, into: &effects)
             }
             server.host.turn.effects = effects
         case .committedAlone:
@@ -141,10 +141,14 @@ enum InjectedBug: CaseIterable {
 
     private func forgetInputs(of rooms: [ReplicatedRoom]) {
         for running in rooms {
-            for seat in Seat.all {
-                running.room.seatSessions[seat.index]?.lastIndex = 0
-                running.room.seatSessions[seat.index]?.refusals = 0
+            let old = running.room.state.players
+            var places = old.places
+            for index in places.indices {
+                places[index].inputs = places[index].inputs.map { InputLog(session: $0.session) }
             }
+            running.room.state.players = Players(
+                places: places, lapsed: old.lapsed, latestNumber: old.latestNumber,
+                creatorKey: old.creatorKey)
         }
     }
 }

@@ -136,15 +136,15 @@ import Testing
             records.append((copy.room, copy.revision, try #require(record)))
             if base != nil { differences += 1 }
         }
-        var newest: UInt64 = 0
+        var (newest, hasHouseRules) = (UInt64(0), false)
         for (_, revision, bytes) in records {
             let room = try Room(record: bytes, revision: revision, settings: RoomSettings(), now: 0)
             let again = room.record(at: 0)
             #expect(again == bytes)
-            newest = max(newest, room.table.version)
+            newest = max(newest, room.state.table.version)
+            if !room.state.options.houseRules.isStandard { hasHouseRules = true }
         }
         #expect(differences > 0 && newest > 10)
-        let hasHouseRules = records.contains { Room.needsLevel2(record: $0.bytes) }
         #expect(hasHouseRules == (files.release != "0.1.0"))
     }
 }

@@ -1,11 +1,13 @@
 internal import Game
 
-/// The seats that persons may not take, by their keys.
+/// The keys of former players, which decide what seats their clients may take.
 struct SeatBans {
-    /// Persons whom the host removed.
+    /// Players whom the host removed.
     private(set) var removed: [UInt64] = []
-    /// Persons who gave up a seat in this match. They have seen its cards.
+    /// Players who gave up a seat in this match. They have seen its cards.
     private(set) var formerSeats: [(key: UInt64, seat: Seat)] = []
+    /// By seat: the player who gave it up in this hand, and so knows its present cards.
+    private(set) var leftInThisHand = InlineArray<4, UInt64?>(repeating: nil)
 
     /// Each list keeps its latest entries: more than an evening needs, and few bytes in a record.
     static let entriesMax = 32
@@ -17,7 +19,10 @@ struct SeatBans {
     mutating func addFormerSeat(_ seat: Seat, of key: UInt64) {
         formerSeats.removeAll { $0 == (key, seat) }
         formerSeats = formerSeats.suffix(Self.entriesMax - 1) + [(key, seat)]
+        leftInThisHand[seat.index] = key
     }
+
+    mutating func beginHand() { leftInThisHand = InlineArray(repeating: nil) }
 
     mutating func beginMatch() { formerSeats = [] }
 }

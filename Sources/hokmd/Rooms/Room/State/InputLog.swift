@@ -1,13 +1,12 @@
-internal import Core
 internal import Link
 
-/// The session of a player or watcher, with the inputs that were handled: a gateway may resend one.
-struct SeatSession: Equatable {
+/// A session with the inputs that the room has handled for it, since a gateway may resend one.
+struct InputLog: Equatable {
     let session: SessionID
     /// The index of the latest handled input.
-    var lastIndex: UInt64 = 0
+    private(set) var lastIndex: UInt64 = 0
     /// Bit i: whether input `lastIndex - i` was refused.
-    var refusals: UInt64 = 0
+    private(set) var refusals: UInt64 = 0
 
     /// Returns whether the input was refused when it was handled; nil if it is new.
     func wasRefused(_ index: UInt64) -> Bool? {
@@ -22,19 +21,5 @@ struct SeatSession: Equatable {
         refusals = step < 64 ? refusals << step : 0
         if isRefused { refusals |= 1 }
         lastIndex = index
-    }
-}
-
-extension SeatSession {
-    func encode(into writer: inout WireWriter) {
-        writer.fixed(session.rawValue)
-        writer.varint(lastIndex)
-        writer.varint(refusals)
-    }
-
-    init(from reader: inout WireReader) throws(WireError) {
-        self.init(
-            session: SessionID(try reader.fixed()), lastIndex: try reader.varint(),
-            refusals: try reader.varint())
     }
 }

@@ -30,7 +30,7 @@ struct Outbox {
         }
     }
 
-    /// Sessions whose refusal or close is not released yet. They are not members, but still wait.
+    /// Sessions whose refusal or close is not released yet. They have no connection, but still wait.
     var dismissed: [(session: SessionID, gateway: GatewayID)] {
         held.compactMap { each in
             switch each.frame {

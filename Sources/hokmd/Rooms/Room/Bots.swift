@@ -1,0 +1,136 @@
+internal import Game
+internal import Link
+
+/// The bots of a room: when they take the free seats, and when and what they play.
+struct Bots {
+    /// The turn of a bot, from its start until the move is shown.
+    private struct PlannedMove {
+        let turn: Turn
+        /// The delay makes a bot look like a player.
+        var due: Milliseconds
+        /// Whether `BotWorkers` is looking for the move.
+        var isSearching: Bool
+        var found: Action?
+    }
+
+    /// When bots take the free seats; nil if they do not.
+    private(set) var fillAt: Milliseconds?
+    private var planned: PlannedMove?
+    private let strength: BotStrength
+    private let thinking: ClosedRange<Milliseconds>
+
+    init(_ settings: RoomSettings, fillAt: Milliseconds?) {
+        (strength, thinking) = (settings.botStrength, settings.botThinkMilliseconds)
+        self.fillAt = fillAt
+    }
+
+    var isSearching: Bool { planned?.isSearching == true }
+    /// When the next move is shown, once it can be.
+    var moveAt: Milliseconds? { isSearching ? nil : planned?.due }
+
+    mutating func postpone(by pause: Milliseconds, at now: Milliseconds, _ options: TableOptions) {
+        let delay = Milliseconds(options.botsAfterSeconds ?? RoomSettings.quickBotsAfterSeconds)
+        fillAt = fillAt.map { min($0 + pause, now + delay * 1_000) }
+        if let due = planned?.due { planned?.due = min(due + pause, now + thinking.upperBound) }
+    }
+
+    // MARK: Free seats
+
+    /// Plans bots for a player who asked the lobby for any table, even if the room's creator wanted
+    /// none. Otherwise that player might wait forever.
+    mutating func promise(to session: SessionID, in room: inout RoomState) {
+        guard room.position.isWaiting, room.options.botsAfterSeconds == nil,
+            let seat = room.players.seat(of: session), room.players[seat]?.awaitsBots == false
+        else { return }
+        room.players[seat]?.awaitsBots = true
+        room.audience.markChanged()
+        fillAt = fillAt ?? room.now + Milliseconds(RoomSettings.quickBotsAfterSeconds) * 1_000
+    }
+
+    mutating func fill(_ room: inout RoomState) {
+        fillAt = nil
+        if room.position.isWaiting { room.seatBots() }
+    }
+
+    // MARK: Moves
+
+    /// Plans the move of the bot on turn, and drops the plans that a change has outdated.
+    mutating func plan(
+        in room: borrowing RoomState, hasEnded: Bool,
+        using generator: inout some RandomNumberGenerator, effects: inout [RoomEffect]
+    ) {
+        if fillAt != nil {
+            let isWanted =
+                room.options.botsAfterSeconds != nil
+                || !room.players.seats { $0.awaitsBots }.isEmpty
+            if !room.position.isWaiting || !isWanted { fillAt = nil }
+        }
+        var turn = hasEnded || room.position.isPaused ? nil : room.table.turn
+        if let seat = turn?.seat, !room.position.isPlayedByBot(seat) { turn = nil }
+        guard turn != planned?.turn else { return }
+        if isSearching { effects.append(.cancelBotMove(room.code)) }
+        planned = nil
+        guard let turn else { return }
+        let delay =
+            room.players[turn.seat] != nil
+            ? min(RoomSettings.standInThinking, thinking.upperBound)
+            : Milliseconds.random(in: thinking, using: &generator)
+        planned = PlannedMove(turn: turn, due: room.now + delay, isSearching: strength.isSlow)
+        guard strength.isSlow else { return }
+        effects.append(
+            .findBotMove(
+                BotMoveRequest(
+                    room: room.code, mark: turn.mark, view: room.table.view(for: .seat(turn.seat)),
+                    strength: strength, seed: generator.next())))
+    }
+
+    /// Accepts the result of a search, unless it belongs to an earlier turn.
+    mutating func finishSearch(with action: Action, at mark: TurnMark) {
+        guard isSearching, let turn = planned?.turn, turn.mark == mark, action.answers(turn.kind)
+        else { return }
+        planned?.isSearching = false
+        planned?.found = action
+    }
+
+    /// Shows the planned move.
+    func move(in room: inout RoomState, using generator: inout some RandomNumberGenerator) {
+        guard let planned else { return }
+        if let found = planned.found { return room.apply(found, by: planned.turn.seat) }
+        Self.play(planned.turn, strength, in: &room, using: &generator)
+    }
+
+    /// Chooses and makes a move on the event loop.
+    static func play(
+        _ turn: Turn, _ strength: BotStrength, in room: inout RoomState,
+        using generator: inout some RandomNumberGenerator
+    ) {
+        let view = room.table.view(for: .seat(turn.seat))
+        guard let move = Bot(strength).choose(view, using: &generator) else {
+            preconditionFailure("a bot found no move for the seat on turn")
+        }
+        room.apply(move, by: turn.seat)
+    }
+}
+
+extension BotStrength {
+    /// Whether a move takes too long for the event loop, so that `BotWorkers` must find it.
+    fileprivate var isSlow: Bool {
+        switch self {
+        case .easy, .normal: false
+        case .strong: true
+        }
+    }
+}
+
+extension Action {
+    /// Whether the turn asks for this kind of action. The choice of trump and the first card of a
+    /// hand have the same mark, so the mark alone does not identify a late move.
+    fileprivate func answers(_ kind: Turn.Kind) -> Bool {
+        switch self {
+        case .trump: kind == .trump
+        case .play: kind == .play
+        case .house(let move): move.turnKind == kind
+        case .sit, .sitBot, .presence, .start, .say, .emote, .leave, .change: false
+        }
+    }
+}

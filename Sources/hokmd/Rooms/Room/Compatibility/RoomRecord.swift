@@ -1,0 +1,130 @@
+internal import Core
+internal import Game
+internal import Link
+
+// The record of a room for its successors: the table's snapshot, and the state that a new owner
+// needs so that players notice no change. Servers of release 0.2.0 read and write the same bytes.
+//
+// Format 1: the format's number; the snapshot; four seats (the generation of the tokens, the
+// session, its latest input and which earlier ones were refused); the remaining and elapsed times;
+// a byte with a bit for each player who `awaitsBots` and one for `wasBarelyPlayed`; `Level2Record`.
+// A table of level 1 has no `Level2Record`, and no byte without a bit. Readers skip the bits that
+// they do not know, and what a newer version adds at the end.
+extension Room {
+    private static let format: UInt8 = 1
+    private static let barelyPlayedBit: UInt8 = 0x10
+
+    /// - Parameter now: the present time on the clock that the room uses.
+    func record(at now: Milliseconds) -> [UInt8] {
+        var writer = WireWriter(reserving: 640)
+        writer.byte(Self.format)
+        writer.bytes(state.table.snapshot(at: now))
+        var bits = expiry.wasBarelyPlayed ? Self.barelyPlayedBit : 0
+        for seat in Seat.all {
+            let place = state.players.places[seat.index]
+            let generation = TokenIssuer.generation(
+                serial: place.tokens.serial, of: state.position.number(on: seat))
+            writer.varint(UInt64(generation))
+            writer.byte(place.inputs == nil ? 0 : 1)
+            place.inputs?.encode(into: &writer)
+            if place.player?.awaitsBots == true { bits |= 1 << seat.rawValue }
+        }
+        writer.time(bots.fillAt.map { $0 - now })
+        writer.time(expiry.overSince.map { now - $0 })
+        writer.time(expiry.desertedSince.map { now - $0 })
+        if bits != 0 || state.options.isLevel2 { writer.byte(bits) }
+        if state.options.isLevel2 { Level2Record.encode(state, into: &writer, now: now) }
+        return writer.bytes
+    }
+
+    /// Restores a room from its record. It has no connections yet and awaits its online players.
+    ///
+    /// - Parameter revision: the revision of the record.
+    init(
+        record: [UInt8], revision: UInt64, settings: RoomSettings, now: Milliseconds
+    ) throws(SnapshotError) {
+        var reader = WireReader(record.span.bytes)
+        let snapshot: [UInt8]
+        do throws(WireError) {
+            guard try reader.byte() == Self.format else { throw .badValue }
+            snapshot = try reader.bytes(max: Table.snapshotBytesMax)
+        } catch { throw .wire(error) }
+        let table = try Table(snapshot: snapshot, at: now)
+        do throws(WireError) {
+            try self.init(table, from: &reader, revision: revision, settings: settings, now: now)
+        } catch { throw .wire(error) }
+    }
+
+    private init(
+        _ table: Table, from reader: inout WireReader, revision: UInt64, settings: RoomSettings,
+        now: Milliseconds
+    ) throws(WireError) {
+        var places = InlineArray<4, Players.Place>(repeating: Players.Place())
+        for index in places.indices {
+            guard let generation = UInt32(exactly: try reader.varint()) else { throw .badValue }
+            let isSerial = table.identity.options.bindsTokensToSeats
+            places[index].tokens = ValidTokens(
+                serial: isSerial ? generation : TokenIssuer.serial(in: generation))
+            if try reader.byte() == 1 { places[index].inputs = try InputLog(from: &reader) }
+            // `Level2Record` replaces this player, if there is one.
+            guard table.position.seats[index]?.isBot == false else { continue }
+            places[index].player = Player(key: 0, level: 1)
+        }
+        let bots = Bots(settings, fillAt: try reader.time().map { now + $0 })
+        let overSince = try reader.time().map { now - $0 }
+        let desertedSince = try reader.time().map { now - $0 }
+        let bits = reader.remaining > 0 ? try reader.byte() : 0
+        var state = RoomState(table, now: now)
+        state.players = Players(places: places, lapsed: [], latestNumber: 0, creatorKey: 0)
+        if table.identity.options.isLevel2 {
+            state = try Level2Record.decode(from: &reader, extending: state)
+        }
+        let occupancy = Occupancy(now: now) { seat in
+            [desertedSince, state.players[seat]?.offlineSince].compactMap { $0 }.min()
+        }
+        // A clock that contradicts the position would be due forever.
+        state.updateClocks()
+        state.audience = Audience(revision: revision)
+        for seat in Seat.all where state.players[seat] != nil {
+            state.players[seat]?.awaitsBots = bits >> seat.rawValue & 1 == 1
+            guard let session = places[seat.index].inputs?.session,
+                state.players[seat]?.offlineSince == nil
+            else { continue }
+            state.audience.beginAwaiting(session, now: now)
+        }
+        let expiry = RoomExpiry(
+            desertedSince: desertedSince, wasBarelyPlayed: bits & Self.barelyPlayedBit != 0,
+            overSince: overSince)
+        self.init(state: state, bots: bots, expiry: expiry, occupancy: occupancy)
+    }
+}
+
+extension InputLog {
+    func encode(into writer: inout WireWriter) {
+        writer.fixed(session.rawValue)
+        writer.varint(lastIndex)
+        writer.varint(refusals)
+    }
+
+    init(from reader: inout WireReader) throws(WireError) {
+        self.init(
+            session: SessionID(try reader.fixed()), lastIndex: try reader.varint(),
+            refusals: try reader.varint())
+    }
+}
+
+extension WireWriter {
+    /// Writes a duration or nil. A negative duration is written as zero.
+    mutating func time(_ time: Milliseconds?) {
+        varint(time.map { UInt64(max(0, $0)) + 1 } ?? 0)
+    }
+}
+
+extension WireReader {
+    @_lifetime(self: copy self)
+    mutating func time() throws(WireError) -> Milliseconds? {
+        // Longer than any deadline of a room. A wrong time must not make the record unusable.
+        let value = min(try varint(), 366 * 86_400_000)
+        return value == 0 ? nil : Milliseconds(value - 1)
+    }
+}

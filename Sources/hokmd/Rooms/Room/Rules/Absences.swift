@@ -1,0 +1,60 @@
+internal import Game
+
+/// What happens while players are offline or do not act.
+enum Absences {
+    enum Timeout {
+        /// A bot starts to play for the seat's player.
+        case standIn(Seat)
+        /// Spectators may take the seat.
+        case open(Seat)
+        /// The seat becomes free before the match.
+        case lapse(Seat)
+        /// The seat's player replaces the host.
+        case host(Seat)
+        case rematch
+    }
+
+    static func nextTimeout(in room: borrowing RoomState) -> (at: Milliseconds, what: Timeout)? {
+        var next = room.rematchAt.map { (at: $0, what: Timeout.rematch) }
+        func consider(_ what: Timeout, at time: Milliseconds) {
+            if time < next?.at ?? .max { next = (time, what) }
+        }
+        for seat in Seat.all {
+            if let since = room.players[seat]?.absentSince {
+                consider(.open(seat), at: since + RoomSettings.seatOpensAfter)
+            }
+            guard let since = room.players[seat]?.offlineSince else { continue }
+            if room.position.isWaiting, room.options.freesSeatsOfOfflinePlayers {
+                consider(.lapse(seat), at: since + RoomSettings.seatLapsesAfter)
+            } else if canStandIn(for: seat, in: room) {
+                consider(.standIn(seat), at: since + RoomSettings.standInAfter)
+            }
+            if seat == room.position.hostSeat, let next = Hosts.senior(in: room) {
+                consider(.host(next), at: since + RoomSettings.hostChangesAfter)
+            }
+        }
+        return next
+    }
+
+    static func handle(_ timeout: Timeout, in room: inout RoomState) {
+        switch timeout {
+        case .standIn(let seat): beginStandIn(for: seat, in: &room)
+        case .open(let seat): room.setAbsence(.open, seat)
+        case .lapse(let seat): room.lapse(seat)
+        case .host(let seat): room.apply(.change(.host), by: seat)
+        case .rematch: Matches.startRematch(in: &room)
+        }
+    }
+
+    static func missedTurn(on seat: Seat, in room: inout RoomState) {
+        if room.players[seat]?.hasControls == true { beginStandIn(for: seat, in: &room) }
+    }
+
+    static func beginStandIn(for seat: Seat, in room: inout RoomState) {
+        if canStandIn(for: seat, in: room) { room.setAbsence(.standIn, seat) }
+    }
+
+    private static func canStandIn(for seat: Seat, in room: borrowing RoomState) -> Bool {
+        room.options.hasStandIn && room.position.isRunning && !room.position.isPlayedByBot(seat)
+    }
+}

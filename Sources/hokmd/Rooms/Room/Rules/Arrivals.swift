@@ -1,0 +1,204 @@
+internal import Game
+internal import Link
+internal import PlayerProtocol
+
+/// A session that attaches to a room.
+struct Arrival {
+    let gateway: GatewayID
+    let session: SessionID
+    /// The id of the client's request.
+    let id: Int64?
+    var profile = ClientProfile()
+
+    var level: Int { profile.level }
+    /// The number by which a room recognises the client.
+    var key: UInt64 { profile.key ?? session.rawValue }
+
+    func limited(toLevel level: Int) -> Arrival {
+        var limited = self
+        limited.profile.level = min(level, profile.level)
+        return limited
+    }
+
+    func connection(to seat: Seat?) -> Connection {
+        Connection(gateway: gateway, session: session, seat: seat, level: level)
+    }
+}
+
+/// The four ways into a room: a new player, a new spectator, a player with a token, and a session
+/// whose link to the room was interrupted.
+enum Arrivals {
+    static func join(
+        _ arrival: Arrival, name: String, seat wanted: Seat?, in room: inout RoomState
+    ) throws(ErrorCode) {
+        if let seat = room.players.seat(of: arrival.session) {
+            // The session has its seat already, but the answer was lost.
+            room.audience.remove(arrival.session)
+            room.players[seat]?.level = arrival.level
+            room.setOnline(true, seat)
+            return welcome(arrival, to: seat, in: &room)
+        }
+        let player = Player(key: arrival.key, level: arrival.level)
+        let seats = room.position.seatsWithoutPlayer
+        guard room.position.isWaiting || (room.position.isOver && player.hasControls),
+            let first = seats.first
+        else { throw .roomFull }
+        let seat = wanted ?? first
+        guard seats.contains(seat) else { throw .seatTaken }
+        if let refusal = room.refusal(of: player.key) { throw Level1.code(refusal, for: player) }
+        room.seat(
+            player, arrival.session, name: name, picture: arrival.profile.picture ?? 0, on: seat)
+        Hosts.update(in: &room)
+        welcome(arrival, to: seat, in: &room)
+    }
+
+    static func watch(_ arrival: Arrival, in room: inout RoomState) throws(ErrorCode) {
+        room.audience.remove(arrival.session)
+        guard room.audience.spectatorCount < RoomSettings.spectatorsMax else { throw .overloaded }
+        // As for a rejoin: an owner that missed its own removal must not show an old state.
+        room.audience.markChanged()
+        if arrival.level > 1 {
+            let inputs = InputLog(session: arrival.session)
+            room.spectators.add(.init(inputs: inputs, key: arrival.key), room.audience)
+        }
+        welcome(arrival, to: nil, in: &room)
+    }
+
+    /// Gives a player the seat back, and closes the player's other session.
+    ///
+    /// - Parameter version: the latest one that the client has seen.
+    static func resume(
+        _ arrival: Arrival, with claim: SeatClaim, from version: UInt64, in room: inout RoomState
+    ) throws(ErrorCode) {
+        // Checked before the player's return creates a new version.
+        let wasReached = version > 0 && version <= room.table.version
+        let seat = try takeSeat(with: claim, for: arrival.session, in: &room)
+        room.players[seat]?.resume(level: arrival.level, atVersion: room.table.version)
+        room.setOnline(true, seat)
+        // A client whose level, seat or match has changed starts from the present state.
+        let number = room.position.number(on: seat)
+        guard wasReached, version > room.players[seat]?.needsStateThrough ?? 0,
+            let missed = room.table.commits(after: version),
+            !missed.contains(where: { $0.isRematch || $0.changesSeat(of: number) })
+        else { return welcome(arrival, to: seat, in: &room) }
+        var answer = JoinedMessage(
+            re: arrival.id, room: room.code, seat: seat, token: room.token(for: seat),
+            version: version, state: nil, remaining: nil)
+        if arrival.level > 1 { answer.company = CompanyView(room.table, startsIn: nil) }
+        attach(arrival, to: seat, version: version, answer: answer.json(), in: &room)
+        send(missed, to: arrival.connection(to: seat), in: &room)
+    }
+
+    private static func takeSeat(
+        with claim: SeatClaim, for session: SessionID, in room: inout RoomState
+    ) throws(ErrorCode) -> Seat {
+        guard let (holder, serial) = room.tokens?.read(claim, at: room.table) else {
+            throw .badToken
+        }
+        let seat: Seat? =
+            switch holder {
+            case .seat(let seat): seat
+            case .player(let number):
+                Seating(room.position).seat(of: number) ?? room.reclaim(number, tokenSerial: serial)
+            }
+        guard let seat else { throw .badToken }
+        let previous = room.players.places[seat.index].inputs?.session
+        guard room.players.connect(session, to: seat, tokenSerial: serial) else { throw .badToken }
+        for other in room.audience.connections where other.seat == seat {
+            room.audience.remove(other.session)
+            guard other.session != session else { continue }
+            room.audience.put(.close(other.session, .takenOver), to: other.gateway)
+        }
+        if let previous { room.audience.stopAwaiting(previous) }
+        room.audience.markChanged()
+        return seat
+    }
+
+    /// Attaches a session again after a lost link or a failover. Its client notices nothing.
+    ///
+    /// - Throws: `badToken` if another session has the seat now, or if this is another room.
+    static func rejoin(
+        _ arrival: Arrival, _ rejoin: Rejoin, in room: inout RoomState
+    ) throws(ErrorCode) {
+        guard rejoin.roomInstance == room.instance else { throw .badToken }
+        let (session, gateway) = (arrival.session, arrival.gateway)
+        // The seat may have changed since the gateway learned it.
+        var seat = room.players.seat(of: session)
+        if arrival.level == 1 {
+            seat = try Level1.seat(of: session, claimed: rejoin.viewer, in: room)
+        } else if seat == nil, room.spectators[session] == nil {
+            throw .badToken
+        }
+        room.audience.remove(session)
+        // Holds the answer back until the successor confirms that this server still owns the room.
+        room.audience.markChanged()
+        guard let missed = room.table.commits(after: rejoin.version) else {
+            // The history does not reach back far enough. The client reconnects and gets the state.
+            room.audience.put(.close(session, .restart), to: gateway)
+            if let seat, room.options.level > 1 { room.setOnline(false, seat) }
+            return
+        }
+        let connection = arrival.connection(to: seat)
+        guard Level1.canFollow(missed, on: connection) else {
+            return room.audience.put(.close(session, .left), to: gateway)
+        }
+        attach(arrival, to: seat, version: rejoin.version, answer: nil, in: &room)
+        send(missed, to: connection, in: &room)
+        if let seat { room.setOnline(true, seat) }
+    }
+
+    // MARK: Answers
+
+    /// The `joined` message with the present state of the table.
+    static func joined(re id: Int64?, seat: Seat?, level: Int, in room: borrowing RoomState)
+        -> JoinedMessage
+    {
+        var message = JoinedMessage(
+            re: id, room: room.code, seat: seat, token: room.token(for: seat),
+            version: room.table.version, state: room.table.view(for: Viewer(seat)),
+            remaining: room.table.remaining(at: room.now))
+        if level > 1 { message.company = CompanyView(room.table, startsIn: room.startsIn) }
+        return message
+    }
+
+    private static func welcome(_ arrival: Arrival, to seat: Seat?, in room: inout RoomState) {
+        let answer = joined(re: arrival.id, seat: seat, level: arrival.level, in: room).json()
+        attach(arrival, to: seat, version: room.table.version, answer: answer, in: &room)
+    }
+
+    private static func attach(
+        _ arrival: Arrival, to seat: Seat?, version: UInt64, answer: [UInt8]?,
+        in room: inout RoomState
+    ) {
+        let attached = Attached(
+            room: room.code, seat: seat, roomInstance: room.instance, version: version,
+            level: arrival.level)
+        room.audience.put(
+            .attached(arrival.session, attached, message: answer), to: arrival.gateway)
+        room.audience.add(arrival.connection(to: seat))
+    }
+
+    /// Sends the events that a session missed, with one frame for each version.
+    private static func send(
+        _ missed: [PastCommit], to connection: Connection, in room: inout RoomState
+    ) {
+        let running = RunningTurn(room.table, at: room.now)
+        let number =
+            connection.seat.flatMap { room.position.number(on: $0) }
+            ?? room.spectators[connection.session]?.formerPlayer
+        for each in missed {
+            // A player sees the private events of the seat that the player had at that time.
+            let seat = number == nil ? connection.seat : each.seating.after.seat(of: number)
+            if each.changesSeat(of: number) || (each.isRematch && seat != nil) {
+                let message = ServerMessage.seat(seat, token: room.token(for: connection.seat))
+                room.audience.send(message, to: [connection])
+            }
+            guard
+                let message = EventFrame.json(
+                    each.events, version: each.version, for: Viewer(seat), remaining: running,
+                    level: connection.level, startsIn: room.startsIn)
+            else { continue }
+            room.audience.send(message, version: each.version, to: [connection])
+        }
+    }
+}

@@ -1,0 +1,28 @@
+internal import Game
+internal import Link
+
+/// The ways in which a session leaves a room without an input.
+enum Departures {
+    /// Removes a session whose socket closed. Its player keeps the seat and is shown as offline.
+    /// For a session that is awaited, `giveUp` does that later.
+    static func detach(_ gateway: GatewayID, _ session: SessionID, in room: inout RoomState) {
+        if room.options.level == 1 { room.audience.stopAwaiting(session) }
+        guard let connection = room.audience.connection(gateway, session) else { return }
+        room.audience.remove(session)
+        if room.spectators.remove(session) != nil { room.audience.markChanged() }
+        if let seat = connection.seat { room.setOnline(false, seat) }
+    }
+
+    /// Frees the seat of a session whose socket closed before the player received a token.
+    static func withdraw(_ session: SessionID, in room: inout RoomState) {
+        guard let seat = room.players.seat(of: session) else { return }
+        room.audience.remove(session)
+        room.vacate(seat)
+    }
+
+    /// Stops waiting for a session whose link was lost, and shows its player as offline.
+    static func giveUp(_ session: SessionID, in room: inout RoomState) {
+        room.audience.stopAwaiting(session)
+        if let seat = room.players.seat(of: session) { room.setOnline(false, seat) }
+    }
+}

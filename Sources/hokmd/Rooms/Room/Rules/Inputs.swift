@@ -1,0 +1,104 @@
+internal import Game
+internal import Link
+internal import PlayerProtocol
+
+/// Carries out what players and spectators send, each input once, and answers it.
+enum Inputs {
+    /// The answer follows the events of its version, because both go through the outbox.
+    static func handle(
+        _ input: PlayerInput, id: Int64?, index: UInt64, from sender: Connection,
+        in room: inout RoomState
+    ) {
+        let session = sender.session
+        let log = room.players.inputs(of: session) ?? room.spectators[session]?.inputs
+        var answer: [UInt8]?
+        if let wasRefused = log?.wasRefused(index) {
+            // The first answer was lost with a link.
+            if wasRefused { answer = ServerMessage.error(re: id, .stale) }
+        } else {
+            do throws(ErrorCode) {
+                try perform(input, from: sender, in: &room)
+            } catch { answer = refusal(error, of: input, id: id, from: sender) }
+            if !room.players.record(index, isRefused: answer != nil, of: session) {
+                room.spectators.record(index, isRefused: answer != nil, of: session)
+            }
+        }
+        let hasLeft = input == .leave && answer == nil
+        if answer == nil, case .table(let request) = input {
+            answer = TableRequests.reply(to: request, id: id, of: session, in: room)
+        }
+        if answer == nil, let id { answer = ServerMessage.ok(re: id, version: room.table.version) }
+        room.audience.put(.acknowledged(session, index: index, message: answer), to: sender.gateway)
+        guard hasLeft else { return }
+        room.audience.remove(session)
+        room.audience.put(.close(session, .left), to: sender.gateway)
+    }
+
+    private static func refusal(
+        _ error: ErrorCode, of input: PlayerInput, id: Int64?, from sender: Connection
+    ) -> [UInt8] {
+        guard error == .badMessage, case .table(let request) = input,
+            let field = request.wrongField(ofSpectator: sender.seat == nil)
+        else { return ServerMessage.error(re: id, error) }
+        return ServerMessage.badMessage(re: id, field)
+    }
+
+    private static func perform(
+        _ input: PlayerInput, from sender: Connection, in room: inout RoomState
+    ) throws(ErrorCode) {
+        switch (input, sender.seat) {
+        case (.table(let request), _): try TableRequests.perform(request, from: sender, in: &room)
+        case (.leave, nil): Departures.detach(sender.gateway, sender.session, in: &room)
+        case (_, nil): throw .notJoined
+        case (.leave, let seat?):
+            room.audience.remove(sender.session)
+            if room.players.seat(of: sender.session) == seat { room.vacate(seat) }
+        case (.bots, let seat?):
+            guard !room.options.isHosted || seat == room.position.hostSeat else {
+                throw .notTheHost
+            }
+            guard room.position.isWaiting else { throw room.position.isOver ? .matchOver : .stale }
+            room.seatBots()
+        case (.say(let text), let seat?): try attempt(.say(text), by: seat, in: &room)
+        case (.emote(let name), let seat?): try attempt(.emote(name), by: seat, in: &room)
+        case (.trump(let suit), let seat?):
+            if case .playing(let hand) = room.position.phase, hand.hakem == seat, hand.trump == suit
+            {
+                return
+            }
+            try move(.trump(suit), by: seat, in: &room)
+        case (.house(let houseMove, let mark), let seat?):
+            if let mark, let wasMade = room.position.hand?.wasMade(houseMove, by: seat, at: mark) {
+                if wasMade { return }
+                throw .stale
+            }
+            try move(.house(houseMove), by: seat, in: &room)
+        case (.play(let card, let mark), let seat?):
+            if let mark, let wasPlayed = room.table.wasPlayed(card, by: seat, at: mark) {
+                if wasPlayed { return }
+                switch room.position.phase {
+                case .playing: throw .stale
+                case .choosingTrump(let hand) where mark.hand != hand.number: throw .stale
+                case .waiting, .choosingTrump, .over: break
+                }
+            }
+            try move(.play(card), by: seat, in: &room)
+        }
+    }
+
+    /// A player's own move ends a stand-in.
+    private static func move(_ action: Action, by seat: Seat, in room: inout RoomState)
+        throws(ErrorCode)
+    {
+        try attempt(action, by: seat, in: &room)
+        room.setAbsence(.present, seat)
+    }
+
+    private static func attempt(_ action: Action, by seat: Seat, in room: inout RoomState)
+        throws(ErrorCode)
+    {
+        do throws(RuleViolation) { try room.attempt(action, by: seat) } catch {
+            throw ErrorCode(error)
+        }
+    }
+}

@@ -1,0 +1,47 @@
+internal import Game
+
+/// When and how a match starts.
+enum Matches {
+    /// A full table starts by itself, unless it has a host who can send `start`.
+    static func startIfFull(in room: inout RoomState) {
+        guard room.position.isWaiting, room.position.freeSeats.isEmpty else { return }
+        let host = room.position.hostSeat.flatMap { room.players[$0] }
+        if !room.options.isHosted || host?.hasControls == false { start(in: &room) }
+    }
+
+    /// Starts the rematch if a player is online, and all who are and can answer want it.
+    static func startRematchIfAllAreReady(in room: inout RoomState) {
+        guard room.rematchAt != nil else { return }
+        let asked = room.players.seats { $0.hasControls && $0.offlineSince == nil }
+        guard !asked.isEmpty, asked.allSatisfy(room.position.readySeats.contains) else { return }
+        startRematch(in: &room)
+    }
+
+    /// Bots stand in for the players who did not answer.
+    static func startRematch(in room: inout RoomState) {
+        let ready = room.position.readySeats
+        let silent = room.players.seats(where: \.hasControls).filter { !ready.contains($0) }
+        start(in: &room)
+        for seat in silent { Absences.beginStandIn(for: seat, in: &room) }
+    }
+
+    /// Fills the table and deals. No match may be running.
+    static func start(in room: inout RoomState) {
+        reopen(in: &room)
+        WaitingLine.seatAll(in: &room)
+        room.players.beginMatch()
+        room.spectators.beginMatch()
+        room.bans.beginMatch()
+        room.seatBots()
+        room.apply(.start)
+        // The line got its seats before this deal.
+        room.isDealFresh = false
+    }
+
+    /// After a match, makes the table wait for the next one.
+    static func reopen(in room: inout RoomState) {
+        guard room.position.isOver else { return }
+        Level1.removeBeforeRematch(in: &room)
+        room.apply(.change(.rematch))
+    }
+}

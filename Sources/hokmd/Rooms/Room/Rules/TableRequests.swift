@@ -1,0 +1,138 @@
+internal import Game
+internal import Link
+internal import PlayerProtocol
+
+/// The messages of level 2, which arrange a table. A request that is refused changes nothing.
+enum TableRequests {
+    static func perform(
+        _ request: TableRequest, from sender: Connection, in room: inout RoomState
+    ) throws(ErrorCode) {
+        guard sender.level > 1 || request == .silent else { throw .needsLevel2 }
+        if let ticket = request.admittedTicket {
+            guard let own = sender.seat else { throw .notJoined }
+            return try WaitingLine.admit(ticket, by: own, in: &room)
+        }
+        switch (request, sender.seat) {
+        case (.replay, _): break  // It only has a reply.
+        case (.silent, let own): if let own { Absences.beginStandIn(for: own, in: &room) }
+        case (.report(let seat), _):
+            guard room.players[seat] != nil, let name = room.position.seats[seat.index]?.name
+            else { throw .badMessage }
+            if room.players.report(seat, name: name) { room.audience.markChanged() }
+        case (.sit(let wanted, let name, let picture), nil):
+            guard let name else { throw .badMessage }
+            let request = Spectators.SeatRequest(name: name, picture: picture, seat: wanted)
+            try WaitingLine.handle(request, of: sender.session, in: &room)
+        case (_, nil): throw .notJoined
+        case (.sit(let wanted, _, _), let own?): try changeSeat(from: own, to: wanted, in: &room)
+        case (.back, let own?): room.setAbsence(.present, own)
+        case (.again(let isReady), let own?):
+            guard room.position.isOver else { throw room.position.isRunning ? .stale : .notStarted }
+            room.setAbsence(.present, own)
+            guard room.position.readySeats.contains(own) != isReady else { return }
+            room.apply(.change(.ready(isReady)), by: own)
+        case (.arrange(let order), let own?):
+            try requireHostBetweenMatches(own, in: room)
+            guard order.oldSeats.count == room.position.seatCount else { throw .badMessage }
+            try Level1.requireMovable(order.moves.map(\.from), in: room)
+            Matches.reopen(in: &room)
+            room.move(order)
+        case (.remove(let seat), let own?):
+            try requireHostBetweenMatches(own, in: room)
+            guard seat != own, room.position.seats[seat.index] != nil else { throw .badMessage }
+            remove(seat, in: &room)
+        case (.options(let options), let own?):
+            try requireHostBetweenMatches(own, in: room)
+            try changeOptions(to: options, in: &room)
+        case (.start, let own?):
+            try requireHostBetweenMatches(own, in: room)
+            Matches.start(in: &room)
+        }
+    }
+
+    /// The reply to an accepted request, if it is not `ok`. It follows from the present state, so
+    /// that a new owner can repeat it.
+    static func reply(
+        to request: TableRequest, id: Int64?, of session: SessionID, in room: borrowing RoomState
+    ) -> [UInt8]? {
+        if case .replay(let hand) = request, request.admittedTicket == nil {
+            return ServerMessage.replay(re: id, hand: hand, of: room.table.log)
+                ?? ServerMessage.error(re: id, .noReplay)
+        }
+        guard case .sit(_, .some, _) = request else { return nil }
+        if let seat = room.players.seat(of: session) {
+            return Arrivals.joined(re: id, seat: seat, level: 2, in: room).json()
+        }
+        return room.spectators.line(room.audience).firstIndex { $0.session == session }
+            .map { ServerMessage.queued(re: id, position: $0 + 1) }
+    }
+
+    private static func requireHostBetweenMatches(_ seat: Seat, in room: borrowing RoomState)
+        throws(ErrorCode)
+    {
+        guard seat == room.position.hostSeat else { throw .notTheHost }
+        guard !room.position.isRunning else { throw .seatsLocked }
+    }
+
+    private static func changeSeat(from own: Seat, to wanted: Seat?, in room: inout RoomState)
+        throws(ErrorCode)
+    {
+        // A spectator may have got a seat from the line while this request was on its way.
+        guard let wanted, wanted != own else { return }
+        guard wanted.index < room.position.seatCount else { throw .badMessage }
+        guard !room.position.isRunning else { throw .seatsLocked }
+        guard room.players[wanted] == nil else { throw .seatTaken }
+        room.move(SeatOrder(swapping: own, wanted, among: room.options.seats))
+    }
+
+    private static func remove(_ seat: Seat, in room: inout RoomState) {
+        guard let player = room.players[seat] else {
+            return room.apply(.change(.dismissBot), by: seat)
+        }
+        room.bans.addRemoved(player.key)
+        let notice = ServerMessage.notice(ErrorCode.removed.text, code: "removed")
+        room.audience.dismiss(notice) { $0.seat == seat }
+        room.vacate(seat)
+    }
+
+    private static func changeOptions(to wanted: TableOptions, in room: inout RoomState)
+        throws(ErrorCode)
+    {
+        let old = room.options
+        var new = old
+        new.target = wanted.target
+        new.turnSeconds = wanted.turnSeconds
+        new.houseRules = wanted.houseRules
+        let isHiddenFromLevel1 = Level1.lacksEvent(from: old, to: new)
+        if isHiddenFromLevel1 { try Level1.requireMovable(old.seats, in: room) }
+        guard room.players.seats(where: \.hasControls).count <= new.seats.count else {
+            throw .roomFull
+        }
+        Matches.reopen(in: &room)
+        guard new != old else { return }
+        if isHiddenFromLevel1 { Level1.dismissAll("the table has other rules now", in: &room) }
+        for lost in old.seats.dropFirst(new.seats.count) {
+            if room.players[lost] != nil,
+                let kept = room.position.seatsWithoutPlayer.first(where: new.seats.contains)
+            {
+                room.move(SeatOrder(swapping: lost, kept, among: old.seats))
+            }
+            if room.position.seats[lost.index] != nil { room.apply(.change(.dismissBot), by: lost) }
+        }
+        room.apply(.change(.options(new)))
+    }
+}
+
+extension TableRequest {
+    /// The field for which a room refuses this request with `bad_message`.
+    func wrongField(ofSpectator isSpectator: Bool) -> WrongField? {
+        switch self {
+        case .sit(_, nil, _) where isSpectator: WrongField("name", "is missing")
+        case .sit: WrongField("seat", "names no seat of this table")
+        case .arrange: WrongField("seats", "must have each seat of this table once")
+        case .remove: WrongField("seat", "must name the seat of a bot or of another player")
+        case .report: WrongField("seat", "must name the seat of a player")
+        case .options, .start, .again, .back, .replay, .silent: nil
+        }
+    }
+}

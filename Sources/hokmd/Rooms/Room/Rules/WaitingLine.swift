@@ -1,0 +1,115 @@
+internal import Game
+internal import Link
+internal import PlayerProtocol
+
+/// How spectators get seats.
+///
+/// A seat shows its cards, and a player can open a second connection under any key. So a spectator
+/// gets no seat in the middle of a hand, unless the host of a private table admits the spectator,
+/// the spectator knows these cards already, or no player is left who could be cheated.
+enum WaitingLine {
+    /// Handles a spectator's `sit`: gives a seat at once if that is safe, or else a place in line.
+    static func handle(
+        _ request: Spectators.SeatRequest, of session: SessionID, in room: inout RoomState
+    ) throws(ErrorCode) {
+        guard let key = room.spectators[session]?.key else { throw .notJoined }
+        guard !room.bans.removed.contains(key) else { throw .removed }
+        let allowed = seatsAllowed(to: key, in: room)
+        if let wanted = request.seat {
+            guard wanted.index < room.position.seatCount else { throw .badMessage }
+            guard room.position.openSeats.contains(wanted) else { throw .seatTaken }
+            guard allowed.contains(wanted) else { throw .seatsLocked }
+        }
+        let safe = (request.seat.map { [$0] } ?? allowed).first { seat in
+            !room.position.isRunning || room.players[seat]?.key == key
+                || room.bans.leftInThisHand[seat.index] == key
+        }
+        if let safe {
+            if let refusal = room.refusal(of: key) { throw refusal }
+            return give(safe, to: session, key: key, request, in: &room)
+        }
+        guard room.spectators.enqueue(session, request, room.audience) else { throw .roomFull }
+        room.audience.markChanged()
+        // The reply shows whether this has seated the spectator.
+        if room.players.count == 0 { seatAll(in: &room) }
+    }
+
+    /// Handles a player's `admit`.
+    static func admit(_ ticket: Int, by own: Seat, in room: inout RoomState) throws(ErrorCode) {
+        guard own == room.position.hostSeat else { throw .notTheHost }
+        // The host of a public table is a stranger to the other players.
+        guard !room.options.isPublic else { throw .notAllowed }
+        guard room.position.isRunning,
+            let spectator = room.spectators.line(room.audience).first(where: { $0.ticket == ticket }
+            )
+        else { throw .stale }
+        guard let seat = seat(for: spectator, in: room) else { throw .seatTaken }
+        if let refusal = room.refusal(of: spectator.key) { throw refusal }
+        give(seat, fromLineTo: spectator, isAdmitted: true, in: &room)
+    }
+
+    /// Gives the spectators in line the seats that they may take now.
+    static func seatAll(in room: inout RoomState) {
+        let isDealFresh = room.isDealFresh
+        room.isDealFresh = false
+        guard !room.spectators.all.isEmpty, !room.position.isOver else { return }
+        for spectator in room.spectators.line(room.audience) {
+            guard room.position.isWaiting || isDealFresh || room.players.count == 0,
+                let seat = seat(for: spectator, in: room), room.refusal(of: spectator.key) == nil
+            else { continue }
+            give(seat, fromLineTo: spectator, isAdmitted: false, in: &room)
+        }
+    }
+
+    /// Tells the clients who waits, and who has come during this match.
+    static func announce(in room: inout RoomState) {
+        guard room.spectators.hadLine else { return }
+        let waiting = room.spectators.line(room.audience).compactMap { spectator in
+            spectator.request.map {
+                Latecomers.Waiting(
+                    ticket: spectator.ticket, name: $0.name, seat: seat(for: spectator, in: room))
+            }
+        }
+        room.audience.announce(Latecomers(waiting: waiting, seated: room.spectators.latecomers))
+    }
+
+    /// During a match, a client may not take a second seat, since it has seen the cards of one.
+    private static func seatsAllowed(to key: UInt64, in room: borrowing RoomState) -> [Seat] {
+        guard room.position.isRunning else { return room.position.openSeats }
+        guard room.options.hasStandIn else { return [] }
+        let seen =
+            room.players.seats { $0.key == key }
+            + room.bans.formerSeats.filter { $0.key == key }.map(\.seat)
+        return room.position.openSeats.filter { seat in seen.allSatisfy { $0 == seat } }
+    }
+
+    /// The seat that a spectator in line would get now.
+    private static func seat(for spectator: Spectators.Spectator, in room: borrowing RoomState)
+        -> Seat?
+    {
+        let allowed = seatsAllowed(to: spectator.key, in: room)
+        return allowed.first { $0 == spectator.request?.seat } ?? allowed.first
+    }
+
+    private static func give(
+        _ seat: Seat, fromLineTo spectator: Spectators.Spectator, isAdmitted: Bool,
+        in room: inout RoomState
+    ) {
+        guard let request = spectator.request else { return }
+        give(seat, to: spectator.session, key: spectator.key, request, in: &room)
+        guard room.position.isRunning else { return }
+        let latecomer = Latecomers.Seated(
+            seat: seat, name: request.name, hand: room.position.handNumber, isAdmitted: isAdmitted)
+        room.spectators.add(latecomer)
+        Level1.announce(latecomer, in: &room)
+    }
+
+    private static func give(
+        _ seat: Seat, to session: SessionID, key: UInt64, _ request: Spectators.SeatRequest,
+        in room: inout RoomState
+    ) {
+        let player = Player(key: key, level: 2)
+        room.seat(player, session, name: request.name, picture: request.picture, on: seat)
+        Hosts.update(in: &room)
+    }
+}

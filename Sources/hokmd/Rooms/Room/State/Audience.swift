@@ -1,0 +1,163 @@
+internal import Game
+internal import Link
+internal import PlayerProtocol
+
+/// A session that receives a room's events.
+struct Connection: Equatable {
+    let gateway: GatewayID
+    let session: SessionID
+    /// Nil for a spectator.
+    var seat: Seat?
+    /// The level of the protocol that both the client and the room have.
+    let level: Int
+}
+
+/// The sessions that are connected to a room, and the frames for them.
+///
+/// Every frame waits in the outbox with the revision that it shows, and is released when that
+/// revision is committed.
+struct Audience {
+    private(set) var connections: [Connection] = []
+    /// Players' sessions that lost their link to this server, the earliest first. Their gateway may
+    /// attach them again, so the others are not told yet.
+    private(set) var awaited: [(session: SessionID, until: Milliseconds)] = []
+    private(set) var outbox = Outbox()
+    /// Counts the states that are sent to successors.
+    private(set) var revision: UInt64
+    /// Whether the state has changed since this revision in a way that successors need.
+    private var hasChanged = false
+    /// The latest `latecomers` message, and the sessions that have it.
+    private var latecomers: (message: Latecomers?, informed: [SessionID]) = (nil, [])
+
+    init(revision: UInt64 = 0) { self.revision = revision }
+
+    // MARK: Connections
+
+    var isEmpty: Bool { connections.isEmpty && awaited.isEmpty }
+    var spectatorCount: Int { connections.count { $0.seat == nil } }
+
+    func connection(_ gateway: GatewayID, _ session: SessionID) -> Connection? {
+        connections.first { $0.session == session && $0.gateway == gateway }
+    }
+
+    func has(_ session: SessionID) -> Bool { connections.contains { $0.session == session } }
+
+    mutating func add(_ connection: Connection) {
+        latecomers.informed.removeAll { $0 == connection.session }
+        connections.append(connection)
+    }
+
+    /// Sends a session nothing more, and stops waiting for it.
+    mutating func remove(_ session: SessionID) {
+        connections.removeAll { $0.session == session }
+        stopAwaiting(session)
+    }
+
+    mutating func setSeat(_ seat: Seat?, of session: SessionID) {
+        for index in connections.indices where connections[index].session == session {
+            connections[index].seat = seat
+        }
+    }
+
+    /// Removes the sessions of a gateway whose link has ended, and waits for its players.
+    mutating func lose(_ gateway: GatewayID, now: Milliseconds) {
+        for lost in connections where lost.gateway == gateway && lost.seat != nil {
+            beginAwaiting(lost.session, now: now)
+        }
+        connections.removeAll { $0.gateway == gateway }
+    }
+
+    mutating func beginAwaiting(_ session: SessionID, now: Milliseconds) {
+        awaited.append((session, now + RoomSettings.absenceMax))
+    }
+
+    mutating func stopAwaiting(_ session: SessionID) { awaited.removeAll { $0.session == session } }
+
+    // MARK: Revisions
+
+    /// The revision that the present state has, or gets at the end of the turn.
+    var newestRevision: UInt64 { hasChanged ? revision + 1 : revision }
+
+    /// Makes the present state a new revision, so that later frames wait for the successors.
+    mutating func markChanged() { hasChanged = true }
+
+    mutating func closeRevision() { (revision, hasChanged) = (newestRevision, false) }
+
+    mutating func release(through revision: UInt64, into effects: inout [RoomEffect]) {
+        outbox.release(through: revision, into: &effects)
+    }
+
+    // MARK: Frames
+
+    mutating func put(_ frame: RoomFrame, to gateway: GatewayID) {
+        outbox.put(frame, to: gateway, at: newestRevision)
+    }
+
+    /// Sends a message with one frame for each gateway.
+    ///
+    /// - Parameter version: the table's version after the events in the message.
+    mutating func send(_ message: [UInt8], version: UInt64? = nil, to receivers: [Connection]) {
+        receivers.forEachGateway { gateway, sessions in
+            put(.output(sessions, version: version, message: message), to: gateway)
+        }
+    }
+
+    /// Sends each session the events that it may see. The public events are encoded once a level.
+    mutating func broadcast(_ events: [Event], version: UInt64, startsIn: Milliseconds?) {
+        let privateSeats = events.compactMap { $0.privateSeat }
+        for level in 1...2 where connections.contains(where: { $0.level == level }) {
+            // Usually no connection is removed, and then the array is not copied.
+            var others = connections
+            for each in connections {
+                let isPrivate = each.seat.map { privateSeats.contains($0) } ?? false
+                guard isPrivate || each.level != level else { continue }
+                others.removeAll { $0 == each }
+                guard each.level == level,
+                    let message = EventFrame.json(
+                        events, version: version, for: Viewer(each.seat), level: level)
+                else { continue }
+                put(.output([each.session], version: version, message: message), to: each.gateway)
+            }
+            guard !others.isEmpty,
+                let message = EventFrame.json(
+                    events, version: version, for: .spectator, level: level, startsIn: startsIn)
+            else { continue }
+            send(message, version: version, to: others)
+        }
+    }
+
+    /// Sends `latecomers` to the sessions of level 2 that lack its present content.
+    mutating func announce(_ present: Latecomers) {
+        if present != latecomers.message { latecomers = (present, []) }
+        let receivers = connections.filter {
+            $0.level > 1 && !latecomers.informed.contains($0.session)
+        }
+        guard !receivers.isEmpty else { return }
+        send(present.json(), to: receivers)
+        latecomers.informed = connections.map(\.session)
+    }
+
+    /// Sends some sessions a last message and closes their sockets.
+    mutating func dismiss(_ message: [UInt8], where isDismissed: (Connection) -> Bool) {
+        // The frames wait for the commit of the change that causes them.
+        markChanged()
+        let dismissed = connections.filter(isDismissed)
+        send(message, to: dismissed)
+        for each in dismissed { put(.close(each.session, .left), to: each.gateway) }
+        connections.removeAll(where: isDismissed)
+    }
+}
+
+extension [Connection] {
+    /// Passes each gateway with its sessions, in the order of their first connections.
+    func forEachGateway(_ body: (GatewayID, [SessionID]) -> Void) {
+        for first in indices {
+            let gateway = self[first].gateway
+            guard firstIndex(where: { $0.gateway == gateway }) == first else { continue }
+            var sessions: [SessionID] = []
+            sessions.reserveCapacity(count - first)
+            for each in self where each.gateway == gateway { sessions.append(each.session) }
+            body(gateway, sessions)
+        }
+    }
+}

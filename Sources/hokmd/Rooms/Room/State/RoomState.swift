@@ -1,0 +1,207 @@
+public import Game
+internal import Link
+internal import PlayerProtocol
+
+/// A table with its players, spectators and connected sessions.
+///
+/// The table changes only through this type, which keeps two things true: a seat has a `Player`
+/// exactly if the table shows a human on it, and each session has been sent every event that it may
+/// see.
+struct RoomState {
+    let code: RoomCode
+    /// Distinguishes this room from a later one with the same code.
+    let instance: UInt64
+    private(set) var table: Table
+    var players = Players()
+    var spectators = Spectators()
+    var bans = SeatBans()
+    var audience = Audience()
+    /// When the rematch starts at the latest; nil while no player is ready.
+    private(set) var rematchAt: Milliseconds?
+    /// Set from a deal until `WaitingLine` has used it, at the end of the same change.
+    var isDealFresh = false
+    /// The time of the present change, and the keys for its tokens.
+    private(set) var now: Milliseconds
+    private(set) var tokens: TokenIssuer?
+
+    init(_ table: Table, rematchAt: Milliseconds? = nil, now: Milliseconds) {
+        (code, instance) = (table.identity.room, table.instance)
+        (self.table, self.rematchAt, self.now) = (table, rematchAt, now)
+    }
+
+    var position: Position { _read { yield table.position } }
+    var options: TableOptions { table.identity.options }
+    /// The time until the rematch, while its countdown runs.
+    var startsIn: Milliseconds? { rematchAt.map { max(0, $0 - now) } }
+
+    /// The newer one of the seat's two valid tokens.
+    func token(for seat: Seat?) -> String? {
+        seat.flatMap { tokens?.newest(players.places[$0.index].tokens, for: $0, at: table) }
+    }
+
+    // MARK: Time
+
+    mutating func begin(at now: Milliseconds, tokens: TokenIssuer) {
+        (self.now, self.tokens) = (now, tokens)
+    }
+
+    mutating func updateClocks() {
+        players.updateClocks(table.position, now: now)
+        let isCounting = position.isOver && !position.readySeats.isEmpty
+        rematchAt = isCounting ? rematchAt ?? now + RoomSettings.rematchAfter : nil
+    }
+
+    mutating func postpone(by pause: Milliseconds, at now: Milliseconds) {
+        table.postponeDeadline(by: pause, at: now)
+        players.postpone(by: pause, at: now)
+        rematchAt = rematchAt.map { min($0 + pause, now + RoomSettings.rematchAfter) }
+    }
+
+    // MARK: Actions
+
+    /// Applies an action that a client asked for, and sends its events.
+    mutating func attempt(_ action: Action, by seat: Seat) throws(RuleViolation) {
+        let hand = position.handNumber
+        let events = try table.apply(action, by: seat, at: now)
+        audience.markChanged()
+        updateClocks()
+        if position.handNumber > hand {
+            bans.beginHand()
+            isDealFresh = true
+        }
+        if case .change(let change) = action { announceSeats(isRematch: change == .rematch) }
+        audience.broadcast(events, version: table.version, startsIn: startsIn)
+    }
+
+    /// Applies an action of the room itself. The caller has checked that the rules allow it.
+    mutating func apply(_ action: Action, by seat: Seat = Seat.all[0]) {
+        do {
+            try attempt(action, by: seat)
+        } catch { preconditionFailure("the table refused an action of its room: \(error)") }
+    }
+
+    /// Does nothing if the seat has no player, or the table shows this already.
+    mutating func setOnline(_ isOnline: Bool, _ seat: Seat) {
+        guard players[seat] != nil, position.seats[seat.index]?.isOnline != isOnline else { return }
+        apply(.presence(online: isOnline), by: seat)
+    }
+
+    /// Does nothing if the seat has no player for whom a bot can stand in, or nothing would change.
+    mutating func setAbsence(_ absence: Guest.Absence, _ seat: Seat) {
+        guard let old = position.seats[seat.index]?.guest?.absence, old != absence else { return }
+        apply(.change(.absence(absence)), by: seat)
+    }
+
+    mutating func seatBots() {
+        for seat in position.freeSeats { apply(.sitBot, by: seat) }
+    }
+
+    /// Sends `seat` to the sessions whose seat or token a change has outdated.
+    private mutating func announceSeats(isRematch: Bool) {
+        for connection in audience.connections {
+            let seat = players.seat(of: connection.session)
+            guard seat != connection.seat || (seat != nil && isRematch) else { continue }
+            audience.setSeat(seat, of: connection.session)
+            audience.send(ServerMessage.seat(seat, token: token(for: seat)), to: [connection])
+        }
+    }
+
+    // MARK: Seats
+
+    /// Why the room seats no new player with this key; nil if it does.
+    func refusal(of key: UInt64) -> ErrorCode? {
+        guard players.latestNumber < Guest.numberMax else { return .overloaded }
+        return bans.removed.contains(key) ? .removed : nil
+    }
+
+    /// Gives a new player one of `Position.openSeats`. An absent player there becomes a spectator.
+    mutating func seat(
+        _ player: Player, _ session: SessionID, name: String, picture: UInt8, on seat: Seat
+    ) {
+        let inputs = spectators.remove(session)?.inputs ?? InputLog(session: session)
+        if let former = players[seat] {
+            if former.hasControls, let inputs = players.places[seat.index].inputs {
+                let spectator = Spectators.Spectator(
+                    inputs: inputs, key: former.key, formerPlayer: position.number(on: seat))
+                spectators.add(spectator, audience)
+            }
+            forgetPlayer(on: seat)
+        }
+        var player = player
+        // The events that a server of release 0.2.0 repeats lack the cards of a hand in progress.
+        player.needsStateAtNextResume = position.isRunning
+        let number = players.add(player, inputs: inputs, on: seat)
+        apply(options.seating(name, number: number, picture: picture), by: seat)
+    }
+
+    /// Takes a seat from its player, whose tokens become invalid. In a match, a bot gets it.
+    mutating func vacate(_ seat: Seat) {
+        apply(.leave, by: seat)
+        forgetPlayer(on: seat)
+    }
+
+    private mutating func forgetPlayer(on seat: Seat) {
+        if position.isRunning, let key = players[seat]?.key { bans.addFormerSeat(seat, of: key) }
+        if let inputs = players.places[seat.index].inputs { audience.stopAwaiting(inputs.session) }
+        players.remove(seat, keepsPlace: options.bindsTokensToSeats)
+    }
+
+    /// Frees the seat of an offline player, who may get it back with `reclaim`.
+    mutating func lapse(_ seat: Seat) {
+        guard let occupant = position.seats[seat.index] else { return }
+        players.rememberLapsed(seat, occupant)
+        vacate(seat)
+    }
+
+    /// Seats a player again whose seat has lapsed, if it is still free and the token is valid.
+    mutating func reclaim(_ number: PlayerNumber, tokenSerial: UInt32) -> Seat? {
+        guard let former = players.lapsed.first(where: { $0.number == number }),
+            position.freeSeats.contains(former.seat), former.tokens.accepts(tokenSerial)
+        else { return nil }
+        players.restore(former)
+        apply(
+            options.seating(former.name, number: number, picture: former.picture), by: former.seat)
+        return former.seat
+    }
+
+    /// Rearranges the table between matches. The order must have the table's number of seats.
+    mutating func move(_ order: SeatOrder) {
+        guard !order.moves.isEmpty else { return }
+        players.rearrange(order)
+        apply(.change(.move(order)))
+    }
+}
+
+extension Position {
+    /// The free seats, then those of bots.
+    var seatsWithoutPlayer: [Seat] {
+        freeSeats + Seat.all.filter { seats[$0.index]?.isBot == true }
+    }
+
+    /// Those, and then the seats whose players have been absent for long.
+    var openSeats: [Seat] {
+        seatsWithoutPlayer + Seat.all.filter { seats[$0.index]?.guest?.absence == .open }
+    }
+
+    func isPlayedByBot(_ seat: Seat) -> Bool { seats[seat.index]?.isPlayedByBot == true }
+
+    /// Nil if the seat has no player, or `TableOptions.bindsTokensToSeats` holds.
+    func number(on seat: Seat) -> PlayerNumber? { seats[seat.index]?.guest?.number }
+}
+
+extension Table {
+    /// The instance number of the table's first match, which identifies the room.
+    public var instance: UInt64 {
+        (position.company?.playing(match: 1).identity ?? identity).instance
+    }
+}
+
+extension TableIdentity {
+    /// A number that identifies this table and reveals nothing about its secret.
+    public var instance: UInt64 {
+        secret.subkey(Self.instanceSubkey).bytes.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
+    }
+
+    /// Far above the number of any hand: hands use the subkeys of their numbers.
+    private static let instanceSubkey = 1 << 20
+}

@@ -1,0 +1,100 @@
+internal import Core
+internal import Game
+internal import Link
+internal import PlayerProtocol
+
+/// The spectators who can ask for a seat, their line, and the latecomers who got one in this match.
+///
+/// They send inputs, so they are part of the room's record. A spectator whose gateway was lost
+/// stays here until the space is needed: the session may rejoin and resend inputs.
+struct Spectators {
+    struct Spectator {
+        var inputs: InputLog
+        let key: UInt64
+        /// The player that this session was until a latecomer took the seat.
+        var formerPlayer: PlayerNumber?
+        /// Set while the spectator is in line.
+        var request: SeatRequest?
+
+        var session: SessionID { inputs.session }
+
+        /// Names the spectator to the host. It follows from the session and does not reveal it.
+        var ticket: Int {
+            var hash = SplitMix64(seed: session.rawValue)
+            return Int(hash.next() % UInt64(Latecomers.ticketRange.count))
+        }
+    }
+
+    struct SeatRequest {
+        let name: String
+        let picture: UInt8
+        /// The seat that the spectator gets if it is still open.
+        var seat: Seat?
+    }
+
+    /// Those in line are in the order of the line.
+    private(set) var all: [Spectator] = []
+    /// The latest latecomer of each seat in this match, oldest first. An entry outlasts its player,
+    /// and one for each seat means that no flood of visitors can push it out.
+    private(set) var latecomers: [Latecomers.Seated] = []
+    /// Whether the room ever had a line. Until then, clients get no `latecomers` message.
+    private(set) var hadLine = false
+
+    /// Enough for two more tables. Each has a name in the room's record.
+    static let lineMax = 8
+
+    subscript(session: SessionID) -> Spectator? { all.first { $0.session == session } }
+
+    mutating func add(_ spectator: Spectator, _ audience: borrowing Audience) {
+        guard self[spectator.session] == nil else { return }
+        if all.count >= RoomSettings.spectatorsMax {
+            all.remove(at: all.firstIndex { !audience.has($0.session) } ?? 0)
+        }
+        all.append(spectator)
+    }
+
+    @discardableResult
+    mutating func remove(_ session: SessionID) -> Spectator? {
+        all.firstIndex { $0.session == session }.map { all.remove(at: $0) }
+    }
+
+    mutating func record(_ index: UInt64, isRefused: Bool, of session: SessionID) {
+        guard let place = all.firstIndex(where: { $0.session == session }) else { return }
+        all[place].inputs.record(index, isRefused: isRefused)
+    }
+
+    /// The connected spectators in line, the first one first.
+    func line(_ audience: borrowing Audience) -> [Spectator] {
+        all.filter { $0.request != nil && audience.has($0.session) }
+    }
+
+    /// Puts a spectator at the end of the line. One who is in line changes only the wanted seat.
+    ///
+    /// - Returns: false if the line is full.
+    mutating func enqueue(
+        _ session: SessionID, _ request: SeatRequest, _ audience: borrowing Audience
+    ) -> Bool {
+        guard let place = all.firstIndex(where: { $0.session == session }) else { return false }
+        if all[place].request != nil {
+            all[place].request?.seat = request.seat
+        } else {
+            if all.count(where: { $0.request != nil }) >= Self.lineMax {
+                let lost = all.firstIndex { $0.request != nil && !audience.has($0.session) }
+                guard let lost else { return false }
+                all[lost].request = nil
+            }
+            all[place].request = request
+            all.append(all.remove(at: place))
+        }
+        hadLine = true
+        return true
+    }
+
+    mutating func add(_ latecomer: Latecomers.Seated) {
+        latecomers.removeAll { $0.seat == latecomer.seat }
+        latecomers.append(latecomer)
+        hadLine = true
+    }
+
+    mutating func beginMatch() { latecomers = [] }
+}

@@ -15,7 +15,7 @@ public struct FinishedHand: Sendable {
     /// What the hakem chose. Only a new deal can come before that move.
     public var call: (trump: Suit?, noTrump: NoTrumpCall?) {
         for move in moves.prefix(2) {
-            switch EntryCode.move(move, turn: hakem) {
+            switch EntryCode.move(move) {
             case .trump(let suit): return (suit, nil)
             case .house(.noTrump(let call)): return (nil, call)
             default: continue
@@ -41,13 +41,5 @@ extension FinishedHand {
         self.init(
             hakem: hakem, winner: winner, kot: kot, points: Int(packed >> 6),
             moves: try reader.bytes(max: Self.movesMax))
-    }
-}
-
-extension EntryCode {
-    /// Decodes an entry without a text.
-    static func move(_ code: UInt8, turn: Seat) -> Action? {
-        var texts = ArraySlice<String>()
-        return decode(code, turn: turn, texts: &texts)?.0
     }
 }

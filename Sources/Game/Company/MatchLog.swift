@@ -19,7 +19,7 @@ public struct MatchLog: Sendable {
     ) {
         if action == .start { self = MatchLog() }
         guard action.isMove, let hakem else { return }
-        moves.append(EntryCode.encode(action, by: hakem).0)
+        moves.append(EntryCode.encode(action, by: hakem))
         for case .hand(let result) in events {
             hands.append(
                 FinishedHand(
@@ -49,7 +49,7 @@ public struct MatchLog: Sendable {
             ? (try? position.apply(.start, by: hand.hakem, of: identity)) ?? []
             : position.deal(to: hand.hakem, draw: [], identity)
         for move in hand.moves {
-            guard let seat = position.hand?.turn, let action = EntryCode.move(move, turn: seat),
+            guard let seat = position.hand?.turn, let action = EntryCode.move(move),
                 let caused = try? position.apply(action, by: seat, of: identity)
             else { return nil }
             for event in caused {

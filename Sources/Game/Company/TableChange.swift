@@ -16,13 +16,10 @@ public enum TableChange: Hashable, Sendable {
     case rematch
 }
 
-// A history stores a change among its texts, with one Unicode scalar for each byte. So the limits
-// for texts bound the changes too.
 extension TableChange {
     private enum Kind: UInt8 { case seat, dismissBot, move, options, host, absence, ready, rematch }
 
-    var historyText: String {
-        var writer = WireWriter()
+    func encode(into writer: inout WireWriter) {
         switch self {
         case .seat(let name, let guest):
             writer.byte(Kind.seat.rawValue)
@@ -40,12 +37,9 @@ extension TableChange {
         case .ready(let isReady): writer.raw([Kind.ready.rawValue, isReady ? 1 : 0])
         case .rematch: writer.byte(Kind.rematch.rawValue)
         }
-        return String(String.UnicodeScalarView(writer.bytes.map { Unicode.Scalar($0) }))
     }
 
-    init(historyText: String) throws(WireError) {
-        let bytes = historyText.unicodeScalars.map { UInt8(truncatingIfNeeded: $0.value) }
-        var reader = WireReader(bytes.span.bytes)
+    init(from reader: inout WireReader) throws(WireError) {
         switch try reader.code(Kind.self) {
         case .seat:
             self = .seat(
@@ -58,6 +52,5 @@ extension TableChange {
         case .ready: self = .ready(try reader.flags(count: 1)[0])
         case .rematch: self = .rematch
         }
-        try reader.finish()
     }
 }

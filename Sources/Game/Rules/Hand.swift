@@ -80,3 +80,29 @@ public struct Hand: Sendable {
     /// The team that has won the hand, if any.
     public var winner: Team? { variant.winner(tricks: tricks) }
 }
+
+/// What the hakem chose for a hand.
+enum Contract: Hashable, Sendable {
+    case trump(Suit)
+    case noTrump(NoTrumpCall)
+}
+
+/// The cards of one hand in the order in which they were played. Stored inline, so copying a hand
+/// does not allocate.
+public struct Plays: Sendable {
+    public private(set) var count = 0
+    private var storage = InlineArray<52, PlayedCard>(
+        repeating: PlayedCard(seat: Seat.all[0], card: Card(index: 0)))
+
+    public init() {}
+
+    public subscript(ply: Int) -> PlayedCard {
+        precondition((0..<count).contains(ply), "ply \(ply) of a hand with \(count) played cards")
+        return storage[ply]
+    }
+
+    public mutating func append(_ played: PlayedCard) {
+        storage[count] = played
+        count += 1
+    }
+}

@@ -8,3 +8,8 @@ public struct HandResult: Hashable, Sendable {
     public var hand: Int
     public var seed: Seed
 }
+
+/// How one-sided a hand was.
+public enum Kot: UInt8, Sendable {
+    case none, kot, hakemKot
+}

@@ -25,10 +25,10 @@ extension TableHistory {
     ) -> (TableHistory, Position)? {
         var position = base
         var rebuilt = TableHistory(base: base, version: baseVersion)
-        var rest = texts[...]
+        var rest = details[...]
         for entry in entries {
             let turn = position.turn(limitMilliseconds: nil)
-            guard let (action, seat) = EntryCode.decode(entry, turn: turn?.seat, texts: &rest)
+            guard let (action, seat) = EntryCode.decode(entry, turn: turn?.seat, details: &rest)
             else { return nil }
             let seating = Seating(position)
             let handBefore = position.handNumber
@@ -44,5 +44,36 @@ extension TableHistory {
             )
         }
         return (rebuilt, position)
+    }
+}
+
+/// The events of one earlier action, with the version that it led to.
+public struct PastCommit: Sendable {
+    public var version: UInt64
+    public var events: [Event]
+    /// The guests' seats around the action. Both are empty at level 1.
+    public var seating: (before: Seating, after: Seating)
+
+    public func changesSeat(of guest: Guest.Number?) -> Bool {
+        seating.before.seat(of: guest) != seating.after.seat(of: guest)
+    }
+
+    public var changesOptions: Bool {
+        if case .company(.options) = events.first { true } else { false }
+    }
+
+    public var isRematch: Bool { if case .company(.rematch) = events.first { true } else { false } }
+}
+
+/// Which guest has which seat at one moment.
+public struct Seating: Sendable {
+    private let numbers: InlineArray<4, Guest.Number?>
+
+    public init(_ position: borrowing Position) {
+        numbers = InlineArray { position.seats[$0]?.guest?.number }
+    }
+
+    public func seat(of guest: Guest.Number?) -> Seat? {
+        guest.flatMap { guest in Seat.all.first { numbers[$0.index] == guest } }
     }
 }

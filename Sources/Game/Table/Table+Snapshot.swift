@@ -1,5 +1,5 @@
 internal import CSodium
-internal import Core
+public import Core
 
 /// The table as bytes, so that another server can continue the match from this moment.
 ///
@@ -11,11 +11,10 @@ internal import Core
 /// the current turn. The current position is not stored, since replaying the entries gives it.
 /// Fields that a newer version adds at the end of the body are skipped.
 ///
-/// Format 2 is for tables with house rules only, which release 0.1.0 could not continue. Its body
-/// begins with `HouseRules.rawValue`.
+/// Format 2 is for tables with house rules only. Its body begins with `HouseRules.rawValue`.
 ///
-/// A table of level 2 first writes its current position with an empty history, which release 0.1.0
-/// can continue as a table of level 1. Then come the byte 2, the real history and the `MatchLog`.
+/// A table of level 2 first writes its current position with an empty history, as a table of level 1
+/// would. Then come the byte 2, the real history and the `MatchLog`.
 extension Table {
     static let snapshotFormat: UInt8 = 1
     static let houseRulesFormat: UInt8 = 2
@@ -34,7 +33,7 @@ extension Table {
             body.varint(version)
             position.encode(into: &body)
             body.count(0)  // This history has no entries.
-            // Release 0.1.0 has no pause, so its clock must run.
+            // A table of level 1 has no pause, so this field has a time during one.
             body.timeLeft(
                 position.isPaused
                     ? identity.turnMilliseconds.map { Milliseconds($0) } : remaining(at: now))
@@ -77,7 +76,7 @@ extension Table {
         log = parts.log
     }
 
-    /// Whether a snapshot has the format that release 0.1.0 cannot read.
+    /// Whether a snapshot has format 2.
     public static func hasHouseRules(snapshot: [UInt8]) -> Bool {
         snapshot.first == houseRulesFormat
     }
@@ -127,7 +126,7 @@ extension TableHistory {
         writer.varint(baseVersion)
         writer.raw(start.encoded)
         writer.bytes(entries)
-        for text in texts { writer.text(text) }
+        for detail in details { writer.text(detail.text) }
     }
 
     fileprivate init(from reader: inout WireReader, of identity: TableIdentity, hasCompany: Bool)
@@ -140,11 +139,12 @@ extension TableHistory {
             ? try Position(withCompany: &reader, room: identity.room)
             : try Position(from: &reader, of: identity)
         let entries = try reader.bytes(max: Limits.entriesMax)
-        var texts: [String] = []
-        for entry in entries where EntryCode.hasText(entry) {
-            texts.append(try reader.text(maxBytes: Limits.singleTextBytesMax))
+        var details: [EntryDetail] = []
+        for entry in entries where EntryCode.hasDetail(entry) {
+            let text = try reader.text(maxBytes: Limits.singleTextBytesMax)
+            details.append(try EntryDetail(text, of: entry))
         }
-        self.init(base: base, version: version, entries: entries, texts: texts)
+        self.init(base: base, version: version, entries: entries, details: details)
     }
 }
 
@@ -167,3 +167,16 @@ public func snapshotChecksum(_ body: [UInt8]) -> UInt32 {
 }
 
 private let checksumKey = [UInt8](repeating: 0, count: Int(crypto_shorthash_KEYBYTES))
+
+/// The reason why a table could not be restored from a snapshot.
+public enum SnapshotError: Error, Equatable {
+    /// A format that this version of the program cannot read.
+    case unknownFormat(UInt8)
+    /// The checksum does not match.
+    case damaged
+    /// More than `Table.snapshotBytesMax` bytes.
+    case oversized
+    case wire(WireError)
+    /// Every field is well formed, but the actions break the rules.
+    case impossible
+}

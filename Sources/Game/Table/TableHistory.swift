@@ -1,3 +1,5 @@
+internal import Core
+
 /// The actions of the current hand and the previous one, with the position before them.
 ///
 /// Replaying the actions from `base` gives every event that a seat was sent since then. So a client
@@ -9,18 +11,19 @@ public struct TableHistory: Sendable {
     public var base: Position { start.position }
     private(set) var start: PastPosition
     public private(set) var entries: [Entry] = []
-    /// The texts of those entries that have one, in order.
-    public private(set) var texts: [String] = []
+    /// The texts of those entries that have one, in order, as a snapshot stores them.
+    public var texts: [String] { details.map(\.text) }
+    private(set) var details: [EntryDetail] = []
 
     /// The start of the current hand. `base` moves there when the next hand starts.
     private var handStart: Checkpoint
     private var textBytes = 0
 
-    /// A moment in this history: the position, and the number of entries and texts before it.
+    /// A moment in this history: the position, and the number of entries and details before it.
     private struct Checkpoint {
         var position: PastPosition
         var entryCount: Int
-        var textCount: Int
+        var detailCount: Int
     }
 
     /// One action as `EntryCode` encodes it.
@@ -39,15 +42,15 @@ public struct TableHistory: Sendable {
     public init(base: Position, version: UInt64) {
         baseVersion = version
         start = PastPosition(base)
-        handStart = Checkpoint(position: start, entryCount: 0, textCount: 0)
+        handStart = Checkpoint(position: start, entryCount: 0, detailCount: 0)
     }
 
     /// A history from a snapshot. The caller must replay it before any other use: that checks the
     /// entries and finds the start of the current hand.
-    init(base: Position, version: UInt64, entries: [Entry], texts: [String]) {
+    init(base: Position, version: UInt64, entries: [Entry], details: [EntryDetail]) {
         self.init(base: base, version: version)
         self.entries = entries
-        self.texts = texts
+        self.details = details
     }
 
     public var version: UInt64 { baseVersion + UInt64(entries.count) }
@@ -58,16 +61,16 @@ public struct TableHistory: Sendable {
     mutating func record(
         _ action: Action, by seat: Seat, position: Position, beginsHand: Bool
     ) {
-        let (entry, text) = EntryCode.encode(action, by: seat)
-        entries.append(entry)
-        if let text {
-            texts.append(text)
-            textBytes += text.utf8.count
+        entries.append(EntryCode.encode(action, by: seat))
+        if let detail = EntryDetail(action) {
+            details.append(detail)
+            textBytes += detail.text.utf8.count
         }
         if beginsHand {
             drop(before: handStart)
             handStart = Checkpoint(
-                position: PastPosition(position), entryCount: entries.count, textCount: texts.count)
+                position: PastPosition(position), entryCount: entries.count,
+                detailCount: details.count)
         }
     }
 
@@ -80,39 +83,61 @@ public struct TableHistory: Sendable {
     /// still gets the events that it missed. A client that was away for longer gets the state
     /// instead.
     mutating func dropOlderHalf(_ identity: TableIdentity) {
-        var kept = (entries: 0, texts: 0, textBytes: 0)
+        var kept = (entries: 0, details: 0, textBytes: 0)
         for entry in entries.reversed() {
-            if EntryCode.hasText(entry) {
-                kept.textBytes += texts[texts.count - 1 - kept.texts].utf8.count
+            if EntryCode.hasDetail(entry) {
+                kept.textBytes += details[details.count - 1 - kept.details].text.utf8.count
                 guard kept.textBytes <= Limits.textBytesMax / 2 else { break }
-                kept.texts += 1
+                kept.details += 1
             }
             kept.entries += 1
             guard kept.entries < Limits.entriesMax / 2 else { break }
         }
         let older = TableHistory(
             base: base, version: baseVersion, entries: entries.dropLast(kept.entries),
-            texts: texts.dropLast(kept.texts))
+            details: details.dropLast(kept.details))
         guard let (_, position) = older.replay(identity, each: { _ in }) else {
             preconditionFailure("the history holds an action that the table refuses")
         }
         drop(
             before: Checkpoint(
                 position: PastPosition(position), entryCount: older.entries.count,
-                textCount: older.texts.count))
+                detailCount: older.details.count))
     }
 
     private mutating func drop(before checkpoint: Checkpoint) {
-        textBytes -= texts.prefix(checkpoint.textCount).reduce(0) { $0 + $1.utf8.count }
+        textBytes -= details.prefix(checkpoint.detailCount).reduce(0) { $0 + $1.text.utf8.count }
         baseVersion += UInt64(checkpoint.entryCount)
         start = checkpoint.position
         entries.removeFirst(checkpoint.entryCount)
-        texts.removeFirst(checkpoint.textCount)
+        details.removeFirst(checkpoint.detailCount)
         if handStart.entryCount > checkpoint.entryCount {
             handStart.entryCount -= checkpoint.entryCount
-            handStart.textCount -= checkpoint.textCount
+            handStart.detailCount -= checkpoint.detailCount
         } else {
-            handStart = Checkpoint(position: start, entryCount: 0, textCount: 0)
+            handStart = Checkpoint(position: start, entryCount: 0, detailCount: 0)
         }
+    }
+}
+
+/// A position at which a history begins, together with its bytes in a snapshot.
+///
+/// A snapshot is written for each move, but this position changes only once a hand. As a class it
+/// also keeps `Table` small.
+final class PastPosition: Sendable {
+    let position: Position
+    let encoded: [UInt8]
+    let isLevel2: Bool
+
+    init(_ position: Position) {
+        var writer = WireWriter()
+        if let company = position.company {
+            position.encode(company, into: &writer)
+        } else {
+            position.encode(into: &writer)
+        }
+        self.position = position
+        encoded = writer.bytes
+        isLevel2 = position.company != nil
     }
 }

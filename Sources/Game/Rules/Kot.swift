@@ -1,4 +1,0 @@
-/// How one-sided a hand was.
-public enum Kot: UInt8, Sendable {
-    case none, kot, hakemKot
-}

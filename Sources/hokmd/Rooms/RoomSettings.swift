@@ -19,18 +19,18 @@ public struct RoomSettings: Sendable {
 
     public init() {}
 
-    /// This server's usual weight in the view: the number of rooms that it can host, multiplied by
+    /// This server's usual weight in the view: the number of rooms that it can run, multiplied by
     /// its `weight` in percent.
     public var viewWeight: UInt32 {
         UInt32(clamping: max(1, capacity * Int(weight) / 100 / Seat.all.count))
     }
 
-    /// A room ends when no person has been connected for this long: 4 hours.
+    /// A room ends when no session has been connected for this long: 4 hours.
     static let endAfterDesertion: Milliseconds = 4 * 3_600_000
     /// A room that is deserted between matches or in its first hand ends sooner, after 10 minutes:
     /// its players lose little, and most of them only had a look.
     static let endUnstartedAfterDesertion: Milliseconds = 600_000
-    /// A disconnected person counts as a player for this long, and a full server keeps the room.
+    /// A disconnected player counts as present for this long, and a full server keeps the room.
     /// A reload of the page or a change of network takes less.
     static let presenceLasts: Milliseconds = 15_000
     /// A room ends 10 minutes after its match, so that players can see the score and chat.
@@ -60,11 +60,11 @@ public struct RoomSettings: Sendable {
     static let standInAfter: Milliseconds = 10_000
     /// The delay before a stand-in's move, unless all bots are faster.
     static let standInThinking: Milliseconds = 800
-    /// How long an absent person's seat stays reserved.
+    /// How long an absent player's seat stays reserved.
     static let seatOpensAfter: Milliseconds = 180_000
-    /// Before a match, a disconnected person keeps the seat long enough to send invitations.
+    /// Before a match, a disconnected player keeps the seat long enough to send invitations.
     static let seatLapsesAfter: Milliseconds = 120_000
-    /// How long a disconnected person stays host.
+    /// How long a disconnected player stays host.
     static let hostChangesAfter: Milliseconds = 60_000
     /// How long a rematch waits for answers after the first one.
     static let rematchAfter: Milliseconds = 30_000

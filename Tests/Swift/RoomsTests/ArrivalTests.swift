@@ -72,7 +72,7 @@ import Testing
         }
         #expect(stage.received(ana) == [])
         #expect(stage.table.version == 5)
-        #expect(stage.host.counters.refusedArrivals == 6)
+        #expect(stage.manager.counters.refusedArrivals == 6)
     }
 
     @Test func `bots take the free seats and the match starts after the ok`() {
@@ -90,7 +90,7 @@ import Testing
         #expect(stage.table.position.seats[west.index]?.isBot == true)
         stage.input(ana, .bots)
         #expect(stage.received(ana).last == "error stale")
-        #expect(stage.host.counters.players == 2)
+        #expect(stage.manager.counters.players == 2)
     }
 
     @Test func `bots_after fills the table when its time has come`() {
@@ -160,7 +160,7 @@ import Testing
         stage.attach(ana, .create(name: "Ana", options()))
         let ben = stage.connect()
         stage.attach(ben, .join(name: "Ben", nil))
-        #expect(stage.host.freeCapacity == 0)
+        #expect(stage.manager.freeCapacity == 0)
         let cleo = stage.connect()
         for attach in [Attach.join(name: "C", nil), .quick(name: "C", isNew: true)] {
             stage.attach(cleo, attach)
@@ -168,7 +168,7 @@ import Testing
         }
         stage.attach(cleo, .create(name: "C", options()), to: RoomCode("ZZZZZZ")!)
         #expect(stage.received(cleo) == ["refused overloaded"])
-        #expect(stage.host.roomCount == 1)
+        #expect(stage.manager.roomCount == 1)
         // Spectators and returning players take no free seat.
         stage.attach(cleo, .watch)
         #expect(stage.received(cleo) == ["joined spectator at 2"])
@@ -190,7 +190,7 @@ import Testing
         #expect(stage.received(ben) == ["refused room_full"])
     }
 
-    @Test func `at a table whose host asked for no bots they come ten seconds after quick`() {
+    @Test func `at a table whose manager asked for no bots they come ten seconds after quick`() {
         let stage = Stage()
         stage.attach(stage.connect(), .create(name: "Ana", options(isPublic: true)))
         stage.wait(3_600_000)
@@ -210,10 +210,10 @@ import Testing
         stage.attach(ben, .quick(name: "Ben", isNew: true))
         stage.attach(cleo, .quick(name: "Cleo", isNew: true))
         stage.input(ben, .leave)
-        let promised = try #require(stage.host.rooms[stage.code]).room
+        let promised = try #require(stage.manager.rooms[stage.code]).room
         #expect(promised.bots.fillAt == stage.now + 10_000)
         stage.input(cleo, .leave)
-        let kept = try #require(stage.host.rooms[stage.code]).room
+        let kept = try #require(stage.manager.rooms[stage.code]).room
         #expect(kept.bots.fillAt == nil)
         let copy = try Room(
             record: promised.record(at: stage.now), revision: 1, settings: RoomSettings(),
@@ -225,7 +225,7 @@ import Testing
         #expect(!stage.table.position.isRunning)
     }
 
-    @Test func `a host who asked for bots at a later time gets them then`() {
+    @Test func `a manager who asked for bots at a later time gets them then`() {
         let stage = Stage()
         stage.attach(
             stage.connect(), .create(name: "Ana", options(botsAfter: 60, isPublic: true)))

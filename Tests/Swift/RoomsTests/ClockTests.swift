@@ -21,7 +21,7 @@ import Testing
         #expect(delivered.map(\.brief).first?.hasPrefix("\(version + 1): played") == true)
         #expect(delivered[0].event("played")?["seat"] == .int(Int64(seat.index)))
         #expect(stage.table.position.seats[seat.index]?.isBot == false)
-        #expect(stage.host.counters.players == 4)
+        #expect(stage.manager.counters.players == 4)
         stage.wait(15_000)
         #expect(stage.table.version == version + 2)
     }
@@ -37,11 +37,11 @@ import Testing
         let stage = Stage(thinking: 500...500)
         stage.seatWithBots(options(turnSeconds: 0))
         while stage.table.turn?.seat == south { stage.playOne() }
-        var room = try #require(stage.host.rooms[stage.code]).room
+        var room = try #require(stage.manager.rooms[stage.code]).room
         room.postpone(by: 60_000, at: stage.now)
         #expect(room.bots.moveAt == stage.now + 500)
         stage.attach(stage.connect(), .create(name: "Ana", options(botsAfter: 20)), to: other)
-        room = try #require(stage.host.rooms[other]).room
+        room = try #require(stage.manager.rooms[other]).room
         room.postpone(by: 5_000, at: stage.now + 8_000)
         #expect(room.bots.fillAt == stage.now + 25_000)
         room.postpone(by: 60_000, at: stage.now + 8_000)
@@ -53,7 +53,7 @@ import Testing
     @Test func `without a time limit no player's turn is played for him`() {
         let stage = Stage()
         stage.seatFour(options(turnSeconds: 0))
-        #expect(stage.host.nextDeadline == nil)
+        #expect(stage.manager.nextDeadline == nil)
         stage.wait(24 * 3_600_000)
         #expect(stage.table.version == 5)
     }
@@ -68,7 +68,7 @@ import Testing
                 continue
             }
             let (start, version) = (stage.now, stage.table.version)
-            let due = try #require(stage.host.nextDeadline)
+            let due = try #require(stage.manager.nextDeadline)
             stage.wait(due - start)
             #expect(stage.table.version == version + 1)
             waits.append(stage.now - start)
@@ -132,7 +132,7 @@ import Testing
         while stage.botRequests.isEmpty { stage.playOne() }
         stage.input(0, .leave)
         #expect(stage.stopped == [stage.code])
-        #expect(stage.host.roomCount == 0)
+        #expect(stage.manager.roomCount == 0)
     }
 
     private func action(_ input: PlayerInput) -> Action {
@@ -151,15 +151,15 @@ import Testing
         stage.playFirstHand()
         for person in 0..<4 { stage.detach(person) }
         stage.wait(4 * 3_600_000 - 1)
-        #expect(stage.host.roomCount == 1)
+        #expect(stage.manager.roomCount == 1)
         // A visitor restarts the time.
         let person = stage.resume(stage.people[0].token)
         stage.detach(person)
         stage.wait(4 * 3_600_000 - 1)
-        #expect(stage.host.roomCount == 1)
+        #expect(stage.manager.roomCount == 1)
         stage.wait(1)
-        #expect(stage.host.roomCount == 0)
-        #expect(stage.host.counters.players == 0)
+        #expect(stage.manager.roomCount == 0)
+        #expect(stage.manager.counters.players == 0)
         #expect(stage.received(stage.resume(stage.people[0].token)) == ["refused bad_token"])
     }
 
@@ -170,9 +170,9 @@ import Testing
         stage.wait(3_600_000)
         stage.detach(ana)
         stage.wait(599_999)
-        #expect(stage.host.roomCount == 1)
+        #expect(stage.manager.roomCount == 1)
         stage.wait(1)
-        #expect(stage.host.roomCount == 0)
+        #expect(stage.manager.roomCount == 0)
         #expect(stage.vacancies == [3, 0])
     }
 
@@ -187,8 +187,8 @@ import Testing
         stage.wait(1)
         #expect(stage.received(0) == ["notice", "closed 1000"])
         #expect(stage.received(spectator) == ["notice", "closed 1000"])
-        #expect(stage.host.roomCount == 0)
-        #expect(stage.host.nextDeadline == nil || stage.host.roomCount == 0)
+        #expect(stage.manager.roomCount == 0)
+        #expect(stage.manager.nextDeadline == nil || stage.manager.roomCount == 0)
     }
 
     @Test func `a room without players and spectators ends at once`() {
@@ -196,9 +196,9 @@ import Testing
         stage.seatWithBots()
         let spectator = stage.watch()
         stage.input(0, .leave)
-        #expect(stage.host.roomCount == 1)
+        #expect(stage.manager.roomCount == 1)
         stage.detach(spectator)
-        #expect(stage.host.roomCount == 0)
+        #expect(stage.manager.roomCount == 0)
     }
 
     @Test func `a code can be used again, and old tokens stay shut out`() {
@@ -213,7 +213,7 @@ import Testing
         #expect(stage.received(stage.resume(token)) == ["refused bad_token"])
         // Timers of the former room do not end the new one.
         stage.wait(5 * 3_600_000)
-        #expect(stage.host.roomCount == 1)
+        #expect(stage.manager.roomCount == 1)
     }
 }
 

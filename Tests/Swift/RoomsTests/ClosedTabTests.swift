@@ -23,7 +23,7 @@ extension Stage {
         return person
     }
 
-    fileprivate var codes: [String] { host.rooms.sortedCodes.map(\.description) }
+    fileprivate var codes: [String] { manager.rooms.sortedCodes.map(\.description) }
 }
 
 @Suite struct ClosedTabTests {
@@ -34,24 +34,25 @@ extension Stage {
         stage.wait(1_000)
         stage.detach(1)
         stage.wait(13_999)
-        #expect(stage.host.counters.players == 4)
+        #expect(stage.manager.counters.players == 4)
         stage.wait(1)
-        #expect(stage.host.counters.players == 3)
+        #expect(stage.manager.counters.players == 3)
         stage.wait(1_000)
-        #expect(stage.host.counters.players == 2 && stage.host.counters.heldSeats == 4)
+        #expect(stage.manager.counters.players == 2 && stage.manager.counters.heldSeats == 4)
         _ = stage.resume(stage.people[0].token)
-        #expect(stage.host.counters.players == 3)
+        #expect(stage.manager.counters.players == 3)
     }
 
     @Test func `the successor gets a copy in which a closed page no longer counts`() throws {
         let stage = Stage()
         stage.detach(stage.playAlone(in: "ABC234"))
-        let revision = stage.host.rooms[stage.code]?.room.state.audience.revision
+        let revision = stage.manager.rooms[stage.code]?.room.state.audience.revision
         stage.wait(15_000)
-        let room = try #require(stage.host.rooms[stage.code]?.room)
+        let room = try #require(stage.manager.rooms[stage.code]?.room)
         #expect(room.state.audience.revision != revision)
         var copy = try Room(
-            record: room.record(at: stage.now), revision: 1, settings: stage.host.settings, now: 0)
+            record: room.record(at: stage.now), revision: 1, settings: stage.manager.settings,
+            now: 0)
         var (effects, generator) = ([RoomEffect](), SplitMix64(seed: 0))
         copy.finish(using: &generator, effects: &effects)
         #expect(copy.occupancy.present == 0)
@@ -74,7 +75,7 @@ extension Stage {
         _ = stage.playAlone(in: "DDDDDD")
         #expect(stage.codes == ["AAAAAA", "CCCCCC", "DDDDDD"])
         _ = stage.playAlone(in: "EEEEEE")
-        #expect(stage.codes == ["CCCCCC", "DDDDDD", "EEEEEE"] && stage.host.freeCapacity == 0)
+        #expect(stage.codes == ["CCCCCC", "DDDDDD", "EEEEEE"] && stage.manager.freeCapacity == 0)
     }
 
     @Test func `a watcher does not keep a deserted room on a full server`() {
@@ -103,6 +104,6 @@ extension Stage {
         stage.wait(599_999)
         #expect((stage.table.position.handNumber > 1) == (turnSeconds > 0))
         stage.wait(1)
-        #expect(stage.host.roomCount == 0)
+        #expect(stage.manager.roomCount == 0)
     }
 }

@@ -71,7 +71,7 @@ import Testing
         let late = stage.connect()
         stage.attach(late, .join(name: "L", seat))
         #expect(stage.received(late) == ["refused room_full"])
-        #expect(stage.host.counters.players == 3)
+        #expect(stage.manager.counters.players == 3)
     }
 
     @Test func `after the match a seat stays free and the room ends with its last player`() {
@@ -85,9 +85,9 @@ import Testing
         #expect(stage.received(0) == ["\(version + 1): left"])
         #expect(stage.received(stage.resume(token)) == ["refused bad_token"])
         for person in 0..<3 { stage.input(person, .leave) }
-        #expect(stage.host.roomCount == 0)
-        #expect(stage.host.counters.players == 0)
-        #expect(stage.host.counters.roomsEnded == 1)
+        #expect(stage.manager.roomCount == 0)
+        #expect(stage.manager.counters.players == 0)
+        #expect(stage.manager.counters.roomsEnded == 1)
         #expect(stage.received(2).suffix(2) == ["ok at \(version + 4)", "closed 1000"])
     }
 

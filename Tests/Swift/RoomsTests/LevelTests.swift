@@ -21,7 +21,7 @@ import Testing
     }
 
     private var options: TableOptions? {
-        stage.servers[owner]?.host.rooms[code]?.room.state.options
+        stage.servers[owner]?.manager.rooms[code]?.room.state.options
     }
 
     /// Sends a frame to the owner and returns the answers.

@@ -10,20 +10,20 @@ import Testing
 @Suite struct ListingTests {
     @Test func `the listing shows a room's progress and number of people, and nothing else`() {
         let stage = Stage()
-        #expect(stage.host.listing.isEmpty)
+        #expect(stage.manager.listing.isEmpty)
         let ana = stage.connect()
         stage.attach(ana, .create(name: "Ana", options()))
         let watcher = stage.connect()
         stage.attach(watcher, .watch)
         #expect(
-            stage.host.listing == [
+            stage.manager.listing == [
                 RoomListing(
                     code: stage.code, holders: [], epoch: 0, isPaused: false,
                     version: stage.table.version, phase: .waiting, players: 1,
                     bots: 0, spectators: 1)
             ])
         stage.input(ana, .bots)
-        let listing = stage.host.listing
+        let listing = stage.manager.listing
         #expect(listing.map(\.bots) == [3] && listing.map(\.players) == [1])
         #expect(listing.map(\.phase) != [.waiting])
     }
@@ -34,7 +34,7 @@ import Testing
             let code = try #require(RoomCode(text))
             stage.attach(stage.connect(), .create(name: "Ana", options()), to: code)
         }
-        #expect(stage.host.listing.map(\.code.description) == ["000001", "ABC234", "ZZZZZZ"])
+        #expect(stage.manager.listing.map(\.code.description) == ["000001", "ABC234", "ZZZZZZ"])
     }
 
     @Test func `an announcement reaches each member of each room once`() {

@@ -12,10 +12,10 @@ import Testing
     private var lobby = Lobby()
     private var generator = SplitMix64(seed: 5)
     /// The only server, unless a test adds others.
-    private let host = NodeID(rawValue: 9)
+    private let server = NodeID(rawValue: 9)
 
     init() {
-        lobby.install(view([host]))
+        lobby.install(view([server]))
     }
 
     private func view(_ servers: [NodeID], number: UInt64 = 1) -> View {
@@ -26,7 +26,9 @@ import Testing
 
     /// The capacity that the server reports.
     private mutating func record(_ capacity: Int?) {
-        if let capacity { lobby.record(NodeReport.Load(players: 0, capacity: capacity), of: host) }
+        if let capacity {
+            lobby.record(NodeReport.Load(players: 0, capacity: capacity), of: server)
+        }
     }
 
     private func session(_ number: Int) -> SessionID { SessionID(UInt64(number)) }
@@ -55,7 +57,7 @@ import Testing
         _ room: RoomCode, free: Int, capacity: Int = 100
     ) -> [LobbyEffect] {
         record(capacity)
-        return lobby.update(room, freeSeats: free, by: host, using: &generator)
+        return lobby.update(room, freeSeats: free, by: server, using: &generator)
     }
 
     /// The room that a player was sent to.
@@ -149,7 +151,7 @@ import Testing
         #expect(update(code, free: 3) == [])
         lobby.arrived(session(1))
         // The report that the room is full was lost.
-        lobby.lost(host)
+        lobby.lost(server)
         let other = try #require(room(seek(2, capacity: 100), for: 2))
         #expect(other != code)
         #expect(update(code, free: 1) == [])

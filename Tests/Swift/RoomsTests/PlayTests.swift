@@ -196,6 +196,6 @@ import Testing
         #expect(stage.received(ana) == ["ok at 2", "closed 1000"])
         stage.input(ana, .say("anyone?"), id: 3)
         #expect(stage.received(ana) == ["error no_such_room"])
-        #expect(stage.host.roomCount == 0)
+        #expect(stage.manager.roomCount == 0)
     }
 }

@@ -21,8 +21,8 @@ import Testing
         #expect(clients.leaks == [], "seed \(seed)")
         // In the end all players leave, and no room is left.
         clients.leaveAll()
-        #expect(clients.stage.host.roomCount == 0, "seed \(seed)")
-        #expect(clients.stage.host.counters.players == 0, "seed \(seed)")
+        #expect(clients.stage.manager.roomCount == 0, "seed \(seed)")
+        #expect(clients.stage.manager.counters.players == 0, "seed \(seed)")
     }
 
     @Test func `the check for leaks finds a card that should not be there`() throws {
@@ -113,7 +113,7 @@ struct SimulatedClients {
     }
 
     mutating func step() {
-        if stage.host.roomCount == 0 {
+        if stage.manager.roomCount == 0 {
             open()
             check()
         }
@@ -142,7 +142,7 @@ struct SimulatedClients {
     }
 
     mutating func leaveAll() {
-        for seat in Seat.all where stage.host.roomCount > 0 {
+        for seat in Seat.all where stage.manager.roomCount > 0 {
             guard let token = tokens[seat], stage.person(on: seat) == nil else { continue }
             _ = stage.resume(token)
         }
@@ -167,7 +167,7 @@ struct SimulatedClients {
     private mutating func wait(_ milliseconds: Milliseconds) {
         let end = stage.now + milliseconds
         // One version at a time, so that its events can be compared with the table.
-        while let next = stage.host.nextDeadline, next <= end, stage.host.roomCount > 0 {
+        while let next = stage.manager.nextDeadline, next <= end, stage.manager.roomCount > 0 {
             stage.wait(max(0, next - stage.now))
             check()
         }
@@ -185,7 +185,7 @@ struct SimulatedClients {
     }
 
     private mutating func move() {
-        guard stage.host.roomCount > 0, let (seat, input) = stage.move(),
+        guard stage.manager.roomCount > 0, let (seat, input) = stage.move(),
             let person = stage.person(on: seat)
         else { return wait(700) }
         stage.input(person, input, id: chance(4) ? nil : 5)
@@ -232,7 +232,7 @@ struct SimulatedClients {
                 tokens[seat] = token
             }
             guard !person.received.isEmpty else { continue }
-            guard stage.host.roomCount > 0 else { continue }
+            guard stage.manager.roomCount > 0 else { continue }
             let viewer = person.seat.map { Viewer.seat($0) } ?? .spectator
             // Only the frame of the present version: earlier ones show another state of the table.
             if let bytes = person.frames[stage.table.version], person.isIn {

@@ -44,10 +44,10 @@ struct Person {
     var frames: [UInt64: [UInt8]] = [:]
 }
 
-/// Drives a `RoomHost` without an event loop: tests pass frames and the time in, and read what each
+/// Drives a `RoomManager` without an event loop: tests pass frames and the time in, and read what each
 /// player received.
 final class Stage {
-    private(set) var host: RoomHost
+    private(set) var manager: RoomManager
     let tokens = SeatTokens(key: [UInt8](repeating: 7, count: 32))
     let code = RoomCode("ABC234")!
     var now: Milliseconds = 5_000
@@ -71,14 +71,14 @@ final class Stage {
         settings.botStrength = bots
         settings.botThinkMilliseconds = thinking
         let secrets = Mutex(SplitMix64(seed: seed))
-        host = RoomHost(settings: settings, tokens: tokens, seed: seed) {
+        manager = RoomManager(settings: settings, tokens: tokens, seed: seed) {
             secrets.withLock { generator in
                 Seed(bytes: (0..<32).map { _ in .random(in: 0...255, using: &generator) })!
             }
         }
     }
 
-    var table: Table { host.rooms[code]!.room.table }
+    var table: Table { manager.rooms[code]!.room.table }
 
     // MARK: What people do
 
@@ -108,7 +108,7 @@ final class Stage {
         for index in people.indices where people[index].gateway == GatewayID(gateway) {
             people[index].isIn = false
         }
-        host.lost(GatewayID(gateway), now: now)
+        manager.lost(GatewayID(gateway), now: now)
         deliver()
     }
 
@@ -127,26 +127,26 @@ final class Stage {
     }
 
     func put(_ frame: GatewayFrame, from gateway: GatewayID) {
-        host.receive(frame, from: gateway, now: now, wallClock: wallClock)
+        manager.receive(frame, from: gateway, now: now, wallClock: wallClock)
         deliver()
     }
 
     func announce(_ text: String) {
-        host.announce(text, now: now)
+        manager.announce(text, now: now)
         deliver()
     }
 
     func botMoved(_ action: Action, for botRequest: BotMoveRequest) {
-        host.botMoved(action, in: botRequest.room, at: botRequest.mark, now: now)
+        manager.botMoved(action, in: botRequest.room, at: botRequest.mark, now: now)
         deliver()
     }
 
     /// Advances the time and stops at each deadline.
     func wait(_ milliseconds: Milliseconds) {
         let end = now + milliseconds
-        while let next = host.nextDeadline, next <= end {
+        while let next = manager.nextDeadline, next <= end {
             now = max(now, next)
-            host.advance(to: now)
+            manager.advance(to: now)
             deliver()
         }
         now = end
@@ -173,8 +173,8 @@ final class Stage {
     }
 
     private func deliver() {
-        host.endTurn()
-        for effect in host.takeEffects() {
+        manager.endTurn()
+        for effect in manager.takeEffects() {
             switch effect {
             case .send(let gateway, let frame): forward(frame, through: gateway)
             case .findBotMove(let request): botRequests.append(request)
@@ -185,8 +185,8 @@ final class Stage {
             }
         }
         // The counter always equals the number of players in the rooms.
-        let players = host.rooms.all.values.reduce(0) { $0 + $1.room.state.players.count }
-        #expect(host.counters.heldSeats == players && host.counters.players <= players)
+        let players = manager.rooms.all.values.reduce(0) { $0 + $1.room.state.players.count }
+        #expect(manager.counters.heldSeats == players && manager.counters.players <= players)
     }
 
     private func forward(_ frame: RoomFrame, through gateway: GatewayID) {
@@ -261,7 +261,7 @@ extension Stage {
 
     /// Checks that all sessions receive the same events of a version, at once or after a return.
     private func compare(_ frame: JSONValue, _ version: UInt64, of person: Person) {
-        guard let instance = host.rooms[person.room]?.room.state.instance else { return }
+        guard let instance = manager.rooms[person.room]?.room.state.instance else { return }
         let events = frame.eventsWithoutClock
         let (own, all) = (events.filter(\.isCards), events.filter { !$0.isCards })
         var parts = [(nil as Seat?, all)]
@@ -319,7 +319,7 @@ extension JSONValue {
     }
 }
 
-extension RoomHost {
+extension RoomManager {
     /// Removes and returns what `RoomServer` would carry out, in order.
     mutating func takeEffects() -> [RoomEffect] {
         defer { turn.effects = [] }

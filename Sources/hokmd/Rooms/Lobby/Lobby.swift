@@ -41,7 +41,7 @@ public struct Lobby {
         /// Whether the room's server reported it; a new room is not open yet.
         var isOpen = false
         /// The server that runs the room, or will open it.
-        var host: NodeID?
+        var owner: NodeID?
     }
 
     /// In the order of their tickets.
@@ -64,13 +64,13 @@ public struct Lobby {
     /// reports its free seats.
     public mutating func install(_ view: View) {
         placement.install(view)
-        for (room, vacancy) in vacancies where vacancy.host != host(of: room) { close(room) }
+        for (room, vacancy) in vacancies where vacancy.owner != owner(of: room) { close(room) }
     }
 
     /// Updates the load of a server. It does not include the players who are on their way there.
     public mutating func record(_ load: NodeReport.Load, of node: NodeID) {
         placement.update(load, of: node)
-        for reservation in reservations.values where host(of: reservation.room) == node {
+        for reservation in reservations.values where owner(of: reservation.room) == node {
             placement.takeSeat(at: node)
         }
     }
@@ -92,8 +92,8 @@ public struct Lobby {
             // No other player is sent there until the room reports free seats.
             if !wasFull {
                 close(reservation.room)
-            } else if let host = host(of: reservation.room) {
-                placement.markFull(host)
+            } else if let owner = owner(of: reservation.room) {
+                placement.markFull(owner)
             }
             var player = reservation.player
             player.gateway = gateway
@@ -150,13 +150,13 @@ public struct Lobby {
     /// Handles a server's report that a public room has this many free seats; 0 if it needs no
     /// players.
     public mutating func update(
-        _ room: RoomCode, freeSeats: Int, by host: NodeID,
+        _ room: RoomCode, freeSeats: Int, by owner: NodeID,
         using generator: inout some RandomNumberGenerator
     ) -> [LobbyEffect] {
         var vacancy = vacancies[room] ?? Vacancy()
         vacancy.free = freeSeats
         vacancy.isOpen = true
-        vacancy.host = host
+        vacancy.owner = owner
         store(vacancy, room)
         return assignSeats(using: &generator)
     }
@@ -164,7 +164,7 @@ public struct Lobby {
     /// Handles the loss of the connection to a server. It reports its rooms again on the next one.
     public mutating func lost(_ server: NodeID) {
         placement.markFull(server)
-        for room in vacancies.keys where host(of: room) == server { close(room) }
+        for room in vacancies.keys where owner(of: room) == server { close(room) }
     }
 
     /// Assigns the free seats, and tells the other players their position if it has changed.
@@ -176,7 +176,7 @@ public struct Lobby {
         var seated = 0
         for player in waiting {
             guard let room = nextRoom(in: player.region, using: &generator) else { break }
-            var vacancy = vacancies[room] ?? Vacancy(host: host(of: room))
+            var vacancy = vacancies[room] ?? Vacancy(owner: owner(of: room))
             vacancy.reserved += 1
             vacancies[room] = vacancy
             reservations[player.session] = Reservation(room: room, player: player)
@@ -198,13 +198,13 @@ public struct Lobby {
         guard placement.hasSeats else { return nil }
         var open = vacancies.filter { $0.value.free > $0.value.reserved }
         if !region.isEmpty, placement.hasSeats(in: region) {
-            open = open.filter { $0.value.host.flatMap(placement.region) == region }
+            open = open.filter { $0.value.owner.flatMap(placement.region) == region }
         }
         if let best = fullest(of: open), !hasSeat(best) { open = open.filter { hasSeat($0.key) } }
         guard let best = fullest(of: open) else {
             return placement.newRoom(in: region, using: &generator) { _, isFull in !isFull }
         }
-        if let host = host(of: best) { placement.takeSeat(at: host) }
+        if let owner = owner(of: best) { placement.takeSeat(at: owner) }
         return best
     }
 
@@ -216,12 +216,12 @@ public struct Lobby {
         }?.key
     }
 
-    private func host(of room: RoomCode) -> NodeID? {
+    private func owner(of room: RoomCode) -> NodeID? {
         placement.owner(of: PlacementKey(code: room.number))
     }
 
     private func hasSeat(_ room: RoomCode) -> Bool {
-        host(of: room).map { !placement.isFull($0) } ?? false
+        owner(of: room).map { !placement.isFull($0) } ?? false
     }
 
     /// Releases a player's reserved seat.
@@ -237,7 +237,8 @@ public struct Lobby {
     private mutating func close(_ room: RoomCode) {
         guard let vacancy = vacancies[room] else { return }
         store(
-            Vacancy(free: 0, reserved: vacancy.reserved, isOpen: true, host: host(of: room)), room)
+            Vacancy(free: 0, reserved: vacancy.reserved, isOpen: true, owner: owner(of: room)), room
+        )
     }
 
     /// Stores a vacancy, or forgets it if the room is full or will not be opened.
@@ -255,5 +256,16 @@ public struct Lobby {
             waiting[index].position = index + 1
             waiting[index].id = nil
         }
+    }
+}
+
+/// A frame from the lobby to a gateway.
+public struct LobbyEffect: Equatable, Sendable {
+    public var gateway: GatewayID
+    public var frame: RoomFrame
+
+    public init(_ gateway: GatewayID, _ frame: RoomFrame) {
+        self.gateway = gateway
+        self.frame = frame
     }
 }

@@ -36,7 +36,7 @@ final class ReplicatedRoom {
 
     /// Sends the newest state to the successors that lack it, and releases the frames of every
     /// state that all successors hold.
-    func replicate(compressedBy codec: CopyCodec, in turn: inout HostTurn) {
+    func replicate(compressedBy codec: CopyCodec, in turn: inout RoomsTurn) {
         room.state.audience.closeRevision()
         let now = turn.now
         if let pause = replication.commitWithoutSuccessor(room.state.audience.revision, now: now) {
@@ -62,7 +62,7 @@ final class ReplicatedRoom {
 
     /// Releases the frames of committed states. Once a state is committed under this epoch, the
     /// former holders are told to drop their copies.
-    private func releaseCommitted(in turn: inout HostTurn) {
+    private func releaseCommitted(in turn: inout RoomsTurn) {
         room.state.audience.release(through: replication.committed, into: &turn.effects)
         matches.commit(through: replication.committed, into: &turn.counters)
         guard replication.isSafe else { return }
@@ -77,7 +77,7 @@ final class ReplicatedRoom {
     }
 
     /// Handles a successor's acknowledgement of a copy.
-    func acknowledged(by successor: ServerInstance, revision: UInt64, in turn: inout HostTurn) {
+    func acknowledged(by successor: ServerInstance, revision: UInt64, in turn: inout RoomsTurn) {
         let pause = replication.acknowledged(
             by: successor, revision: revision, newest: room.state.audience.revision, now: turn.now)
         guard let pause else { return }
@@ -87,7 +87,7 @@ final class ReplicatedRoom {
 
     /// Tells the players that the room is paused once a copy has been unacknowledged for long
     /// enough.
-    func announceLongPause(in turn: inout HostTurn) {
+    func announceLongPause(in turn: inout RoomsTurn) {
         guard let since = replication.pendingSince, !isPauseAnnounced,
             turn.now >= since + RoomSettings.pauseNoticeDelay
         else { return }
@@ -96,14 +96,14 @@ final class ReplicatedRoom {
         announcePause(true, in: &turn)
     }
 
-    private func endPause(after pause: Milliseconds, in turn: inout HostTurn) {
+    private func endPause(after pause: Milliseconds, in turn: inout RoomsTurn) {
         if pause > RoomSettings.ignoredPauseMax { room.postpone(by: pause, at: turn.now) }
         guard isPauseAnnounced else { return }
         isPauseAnnounced = false
         announcePause(false, in: &turn)
     }
 
-    private func announcePause(_ isPaused: Bool, in turn: inout HostTurn) {
+    private func announcePause(_ isPaused: Bool, in turn: inout RoomsTurn) {
         room.state.audience.connections.forEachGateway { gateway, sessions in
             turn.send(.paused(sessions, isPaused), to: gateway)
         }
@@ -129,4 +129,30 @@ extension Room {
 
     fileprivate mutating func ownDeadline() -> Milliseconds? { nextDeadline }
     fileprivate mutating func ownRecord(at now: Milliseconds) -> [UInt8] { record(at: now) }
+}
+
+/// Counts the starts and ends of one room's matches.
+///
+/// A start or end counts when it is committed. Otherwise the next owner, which continues from the
+/// committed state, would count it again.
+struct MatchTally {
+    private var uncommitted: [(revision: UInt64, isStart: Bool)] = []
+
+    /// - Parameter revision: the first revision that contains the change.
+    mutating func record(isStart: Bool, in revision: UInt64) {
+        uncommitted.append((revision, isStart))
+    }
+
+    mutating func commit(through revision: UInt64, into counters: inout RoomCounters) {
+        while let first = uncommitted.first, first.revision <= revision {
+            uncommitted.removeFirst()
+            // Frees the buffer, so that later moves do not have to load it.
+            if uncommitted.isEmpty { uncommitted = [] }
+            if first.isStart {
+                counters.matchesStarted += 1
+            } else {
+                counters.matchesCompleted += 1
+            }
+        }
+    }
 }

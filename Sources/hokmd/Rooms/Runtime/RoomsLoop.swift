@@ -76,18 +76,18 @@ final class RoomsLoop {
                     reason: hub.lastFailure(of: node).map { "\($0)" })
             }
             + awaited.balancers.map { MissingLink(server: $0, isDialled: true, reason: nil) }
-        let host = server.host
+        let manager = server.manager
         return RoomsTotals(
-            counters: host.counters, rooms: host.roomCount,
-            unreplicatedRooms: host.unreplicatedCount, pausedRooms: host.pausedCount,
-            copies: host.copyCount, capacity: server.reporter.capacity,
+            counters: manager.counters, rooms: manager.roomCount,
+            unreplicatedRooms: manager.unreplicatedCount, pausedRooms: manager.pausedCount,
+            copies: manager.copyCount, capacity: server.reporter.capacity,
             queueLength: server.queueLength, links: hub.counters, missingLinks: missingLinks,
-            spectators: host.spectatorCount, pausedPlayers: host.pausedPlayerCount)
+            spectators: manager.spectatorCount, pausedPlayers: manager.pausedPlayerCount)
     }
 
-    var listing: [RoomListing] { server.host.listing }
+    var listing: [RoomListing] { server.manager.listing }
 
-    func listing(of room: RoomCode) -> RoomListing? { server.host.listing(of: room) }
+    func listing(of room: RoomCode) -> RoomListing? { server.manager.listing(of: room) }
 
     // MARK: Events
 
@@ -184,7 +184,7 @@ final class RoomsLoop {
         let now = clock.now
         event(&server, now)
         while let effect = server.popEffect() { perform(effect, now: now) }
-        if !drainWaiters.isEmpty, server.isDrained(canHandOver: gossip.snapshot.hasOtherServer) {
+        if !drainWaiters.isEmpty, server.isDrained(hasOtherServer: gossip.snapshot.hasOtherServer) {
             completeDrain()
         }
         scheduleTimer(now: now)
@@ -254,7 +254,7 @@ final class RoomsLoop {
     }
 
     private func completeDrain() {
-        for promise in drainWaiters { promise.succeed(server.host.holdsNothing) }
+        for promise in drainWaiters { promise.succeed(server.manager.holdsNothing) }
         drainWaiters = []
     }
 

@@ -140,7 +140,7 @@ public final class RoomsService: RoomsPort {
         loop.submit { self.state.value.listing(of: room) }
     }
 
-    /// Sends a notice to every member of every room that runs here.
+    /// Sends a notice to every session in every room that runs here.
     public func announce(_ text: String) -> EventLoopFuture<Void> {
         loop.submit { self.state.value.announce(text) }
     }

@@ -1,3 +1,4 @@
+public import Core
 public import Link
 
 /// The metrics of a server's rooms.
@@ -38,4 +39,13 @@ public struct RoomsTotals: Sendable {
         self.missingLinks = missingLinks
         self.links = links
     }
+}
+
+/// A server or balancer that a joining server waits for, because a link between them is missing.
+public struct MissingLink: Sendable, Equatable {
+    public let server: NodeID
+    /// Whether only the link that the other node dials is missing.
+    public let isDialled: Bool
+    /// Why the last attempt failed.
+    public let reason: String?
 }

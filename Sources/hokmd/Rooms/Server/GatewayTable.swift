@@ -13,8 +13,6 @@ struct GatewayTable {
     private var nodes: [GatewayID: NodeID] = [:]
     /// The region of each member.
     var regions: [NodeID: String] = [:]
-    /// The gateways that read only level 1 of the player protocol.
-    private var levelOne: Set<GatewayID> = []
     /// The events that no turn has handled yet, in order.
     private var backlog: Deque<Event> = []
     /// Whether a `processBacklog` effect has yet to be carried out.
@@ -27,14 +25,10 @@ struct GatewayTable {
 
     func hasGateway(on node: NodeID) -> Bool { nodes.values.contains(node) }
 
-    mutating func add(_ gateway: GatewayID, on node: NodeID, version: UInt16) {
-        nodes[gateway] = node
-        if version < ProtocolRange.extended { levelOne.insert(gateway) }
-    }
+    mutating func add(_ gateway: GatewayID, on node: NodeID) { nodes[gateway] = node }
 
     mutating func remove(_ gateway: GatewayID) {
         nodes[gateway] = nil
-        levelOne.remove(gateway)
         backlog.append(.loss(of: gateway))
     }
 
@@ -74,7 +68,6 @@ struct GatewayTable {
     /// Sends the frames of this turn, as one batch per gateway.
     mutating func flush(view: UInt64, effects: inout Deque<RoomServerEffect>) {
         for (gateway, frames) in outgoing.groups {
-            let frames = levelOne.contains(gateway) ? frames.map(\.atLevel1) : frames
             let batch = FrameBatch(view: view, frames: frames)
             effects.append(.sendToGateway(batch, route(to: gateway)))
         }

@@ -53,11 +53,13 @@ struct LoadReporter {
         return load
     }
 
-    func load(of host: borrowing RoomHost, on node: NodeID, queueLength: Int) -> NodeReport.Load {
-        var load = load(players: host.counters.players)
-        load.rooms = host.roomCount
-        load.unreplicatedRooms = host.unreplicatedCount
-        load.pausedRooms = host.pausedCount
+    func load(of manager: borrowing RoomManager, on node: NodeID, queueLength: Int)
+        -> NodeReport.Load
+    {
+        var load = load(players: manager.counters.players)
+        load.rooms = manager.roomCount
+        load.unreplicatedRooms = manager.unreplicatedCount
+        load.pausedRooms = manager.pausedCount
         load.queue = queueLength
         load.statuses = forwarded
         if let ownReport { load.statuses[node] = ownReport.status }

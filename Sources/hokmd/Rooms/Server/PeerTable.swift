@@ -56,7 +56,7 @@ struct PeerTable {
     mutating func closeAfterFlush(_ peer: ServerInstance) { closing.append(peer) }
 
     /// Sends the frames of this turn, as one batch per server. Frames for a server that is not
-    /// connected are dropped: `RoomHost` resends what it needs when it connects.
+    /// connected are dropped: `RoomManager` resends what it needs when it connects.
     mutating func flush(view: UInt64, effects: inout Deque<RoomServerEffect>) {
         for (peer, frames) in outgoing.groups {
             guard let links = peers[peer.id], links.server == peer, links.isConnected,

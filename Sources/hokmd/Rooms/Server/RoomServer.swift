@@ -15,7 +15,7 @@ public import PlayerProtocol
 /// for each receiver become one batch.
 public struct RoomServer {
     public private(set) var instance: ServerInstance
-    public private(set) var host: RoomHost
+    public private(set) var manager: RoomManager
     var reporter: LoadReporter
     private var lobby = Lobby()
     /// For the codes of the rooms that the lobby opens.
@@ -29,7 +29,7 @@ public struct RoomServer {
     public static let reportInterval = Duration.seconds(1)
     private static let lobbyKey = PlacementKey(name: "lobby")
 
-    /// `RoomHost.init` describes the parameters.
+    /// `RoomManager.init` describes the parameters.
     public init(
         settings: RoomSettings, tokens: SeatTokens, instance: ServerInstance,
         wasSingleNode: Bool = false, using random: inout some RandomNumberGenerator,
@@ -38,7 +38,7 @@ public struct RoomServer {
         self.instance = instance
         reporter = LoadReporter(settings: settings)
         generator = SplitMix64(seed: random.next())
-        host = RoomHost(
+        manager = RoomManager(
             settings: settings, tokens: tokens, instance: instance, replicas: settings.replicas,
             wasSingleNode: wasSingleNode, seed: random.next(), newSecret: newSecret)
     }
@@ -48,27 +48,27 @@ public struct RoomServer {
     public mutating func popEffect() -> RoomServerEffect? { effects.popFirst() }
 
     /// `mutating`, because Swift copies a server that is stored in a class before a plain getter.
-    public var nextDeadline: Milliseconds? { mutating get { host.nextDeadline } }
+    public var nextDeadline: Milliseconds? { mutating get { manager.nextDeadline } }
 
     /// Does everything that is due.
     public mutating func advance(to now: Milliseconds) { finishTurn(now) }
 
     /// Handles the move that a `findBotMove` effect asked for.
     mutating func botMoved(_ action: Action, for request: BotMoveRequest, now: Milliseconds) {
-        host.botMoved(action, in: request.room, at: request.mark, now: now)
+        manager.botMoved(action, in: request.room, at: request.mark, now: now)
         finishTurn(now)
     }
 
-    /// Sends a notice to every member of every room that runs here.
+    /// Sends a notice to every session in every room that runs here.
     mutating func announce(_ text: String, now: Milliseconds) {
-        host.announce(text, now: now)
+        manager.announce(text, now: now)
         finishTurn(now)
     }
 
     // MARK: The cluster
 
     /// Uses the seat tokens of the cluster's new keys.
-    public mutating func use(_ tokens: SeatTokens) { host.use(tokens) }
+    public mutating func use(_ tokens: SeatTokens) { manager.use(tokens) }
 
     /// Handles gossip's record of this node. Its instance number rises if other nodes know a newer
     /// instance of this server.
@@ -79,9 +79,9 @@ public struct RoomServer {
         if isJoining, state != .joining, reporter.role != nil { effects.append(.ready) }
         isJoining = state == .joining
         guard number > instance.instance else { return }
-        effects.append(.adoptedInstance(number, rooms: host.roomCount))
+        effects.append(.adoptedInstance(number, rooms: manager.roomCount))
         instance = ServerInstance(id: instance.id, instance: number)
-        host.adoptNewerInstance(instance, now: now)
+        manager.adoptNewerInstance(instance, now: now)
         finishTurn(now)
     }
 
@@ -98,29 +98,29 @@ public struct RoomServer {
     ) {
         self.balancers = balancers
         gateways.regions = regions
-        host.seesMajority = seesMajority
-        if draining != host.draining {
-            host.update(draining: draining, now: now)
+        manager.seesMajority = seesMajority
+        if draining != manager.draining {
+            manager.update(draining: draining, now: now)
             finishTurn(now)
         }
-        for view in views where view.number > host.map.number { install(view, now: now) }
+        for view in views where view.number > manager.map.number { install(view, now: now) }
         announceIfReady()
     }
 
     private mutating func install(_ view: View, now: Milliseconds) {
         let wasLobbyHere = isLobbyHere
-        host.install(view, now: now)
+        manager.install(view, now: now)
         lobby.install(view)
-        effects.append(.installedView(view.number, rooms: host.roomCount))
+        effects.append(.installedView(view.number, rooms: manager.roomCount))
         if wasLobbyHere, !isLobbyHere { gateways.send(lobby.close()) }
         // The lobby may have moved to a server that does not know the vacancies.
-        host.announceVacancies()
+        manager.announceVacancies()
         finishTurn(now)
     }
 
     /// Nil unless this server is joining and has a view.
     var awaited: AwaitedLinks? {
-        guard isJoining, let view = host.map.view else { return nil }
+        guard isJoining, let view = manager.map.view else { return nil }
         return AwaitedLinks(of: instance.id, in: view, balancers: balancers, peers, gateways)
     }
 
@@ -129,7 +129,7 @@ public struct RoomServer {
     }
 
     /// The announcement for a `ready` effect.
-    public var readiness: ServerReadiness { reporter.readiness(servers: host.map.servers.count) }
+    public var readiness: ServerReadiness { reporter.readiness(servers: manager.map.servers.count) }
 
     /// Takes the role that the scaler assigned.
     public mutating func setRole(_ role: ServerRole, now: Milliseconds) {
@@ -140,22 +140,22 @@ public struct RoomServer {
 
     /// Whether a draining server may stop: it holds no room or copy, or waiting would not help.
     ///
-    /// - Parameter canHandOver: whether another server is present that can take over rooms.
-    public func isDrained(canHandOver: Bool) -> Bool { host.holdsNothing || !canHandOver }
+    /// - Parameter hasOtherServer: whether another server is present that can take over rooms.
+    public func isDrained(hasOtherServer: Bool) -> Bool { manager.holdsNothing || !hasOtherServer }
 
     // MARK: Links
 
     public mutating func linkUp(_ link: ServerLink, now: Milliseconds) {
         switch link.purpose {
         case .gateway:
-            register(GatewayID(link: link.id), on: link.peer.id, version: link.version)
+            register(GatewayID(link: link.id), on: link.peer.id)
             announceIfReady()
         case .scaler: reporter.addScaler(link.id)
         default:
             if let replaced = peers.connectedServer(link.peer.id) { lost(replaced, now: now) }
             guard let earlyBatches = peers.add(link) else { return }
-            host.reached(link.peer, version: link.version, now: now)
-            host.announceVacancies()
+            manager.reached(link.peer, now: now)
+            manager.announceVacancies()
             finishTurn(now)
             announceIfReady()
             for batch in earlyBatches { receive(batch, from: link.peer, now: now) }
@@ -204,7 +204,7 @@ public struct RoomServer {
     }
 
     private mutating func fetchIfNewer(_ view: UInt64, from node: NodeID) {
-        if view > host.map.number { effects.append(.fetchView(view, from: node)) }
+        if view > manager.map.number { effects.append(.fetchView(view, from: node)) }
     }
 
     // MARK: Other servers
@@ -216,14 +216,14 @@ public struct RoomServer {
         for frame in batch.frames {
             switch frame {
             case .vacancy, .arrived: handleInLobby(frame, from: peer.id)
-            default: host.receive(frame, from: peer, view: batch.view, now: now)
+            default: manager.receive(frame, from: peer, view: batch.view, now: now)
             }
         }
         finishTurn(now)
     }
 
     private mutating func lost(_ peer: ServerInstance, now: Milliseconds) {
-        host.lost(peer, now: now)
+        manager.lost(peer, now: now)
         lobby.lost(peer.id)
         finishTurn(now)
     }
@@ -231,10 +231,8 @@ public struct RoomServer {
     // MARK: Gateways
 
     /// Adds an event loop of a gateway, and sends it this server's load.
-    public mutating func register(
-        _ gateway: GatewayID, on node: NodeID? = nil, version: UInt16 = ProtocolRange.ours.newest
-    ) {
-        gateways.add(gateway, on: node ?? instance.id, version: version)
+    public mutating func register(_ gateway: GatewayID, on node: NodeID? = nil) {
+        gateways.add(gateway, on: node ?? instance.id)
         send(load, to: gateway)
     }
 
@@ -269,7 +267,7 @@ public struct RoomServer {
                 handle(frame, from: gateway, view: view, now: now, wallClock: wallClock)
             case .loss(let gateway)?:
                 updateLobby { $0.lost(gateway, using: &$1) }
-                host.lost(gateway, now: now)
+                manager.lost(gateway, now: now)
             case nil: break
             }
         } while gateways.hasBacklog && hasTime()
@@ -293,22 +291,22 @@ public struct RoomServer {
         case .echo(let session, _, let isBinary, let payload):
             gateways.send(.echoed(session, isBinary: isBinary, payload), to: gateway)
         case .attach, .input, .detach, .withdraw:
-            host.receive(frame, from: gateway, view: view, now: now, wallClock: wallClock)
+            manager.receive(frame, from: gateway, view: view, now: now, wallClock: wallClock)
         }
     }
 
     // MARK: The end of a turn
 
     private mutating func finishTurn(_ now: Milliseconds) {
-        host.advance(to: now)
-        host.endTurn()
+        manager.advance(to: now)
+        manager.endTurn()
         // Taken from the end, each effect is moved instead of copied, and the array is reused.
-        host.turn.effects.reverse()
-        while let effect = host.turn.effects.popLast() { route(effect) }
-        for time in host.takeFailoverTimes() { effects.append(.failedOver(after: time)) }
+        manager.turn.effects.reverse()
+        while let effect = manager.turn.effects.popLast() { route(effect) }
+        for time in manager.takeFailoverTimes() { effects.append(.failedOver(after: time)) }
         if lobby.queueLength > 0 { updateLobby { $0.assignSeats(using: &$1) } }
-        gateways.flush(view: host.map.number, effects: &effects)
-        peers.flush(view: host.map.number, effects: &effects)
+        gateways.flush(view: manager.map.number, effects: &effects)
+        peers.flush(view: manager.map.number, effects: &effects)
     }
 
     private mutating func route(_ effect: consuming RoomEffect) {
@@ -332,7 +330,7 @@ public struct RoomServer {
 
     /// The number of players who wait for a seat; 0 if another server has the lobby.
     var queueLength: Int { lobby.queueLength }
-    private var lobbyOwner: NodeID? { host.map.owner(of: Self.lobbyKey) }
+    private var lobbyOwner: NodeID? { manager.map.owner(of: Self.lobbyKey) }
     private var isLobbyHere: Bool { lobbyOwner == instance.id }
 
     private mutating func sendToLobby(_ frame: PeerFrame) {
@@ -355,14 +353,14 @@ public struct RoomServer {
 
     /// Gives the lobby this server's current load, changes it, and sends its answers.
     private mutating func updateLobby(_ body: (inout Lobby, inout SplitMix64) -> [LobbyEffect]) {
-        lobby.record(reporter.load(players: host.counters.players), of: instance.id)
+        lobby.record(reporter.load(players: manager.counters.players), of: instance.id)
         gateways.send(body(&lobby, &generator))
     }
 
     // MARK: Load reports
 
     public var load: NodeReport.Load {
-        reporter.load(of: host, on: instance.id, queueLength: lobby.queueLength)
+        reporter.load(of: manager, on: instance.id, queueLength: lobby.queueLength)
     }
 
     /// Sends this server's load to all gateways, servers and scalers that are linked to it.

@@ -1,5 +1,6 @@
 public import Core
 public import Game
+public import Gossip
 public import Link
 
 /// What the caller of `RoomServer` has to carry out. Large and rare cases are `indirect`, so that
@@ -57,4 +58,18 @@ public enum RoomServerEffect: Equatable, Sendable {
     case committed(after: Milliseconds, endsPause: Bool)
     /// The time from the loss of a room's owner to the first commit on this server.
     case failedOver(after: Milliseconds)
+}
+
+/// The state and the weight that a server announces by gossip once it can take rooms.
+public struct ServerReadiness: Equatable, Sendable {
+    let isOnStandby: Bool
+    /// Nil keeps the weight that the server started with.
+    let weight: UInt32?
+
+    /// Changes the server's own metadata, unless it is draining.
+    public func apply(to metadata: inout Metadata) {
+        guard metadata.state != .draining else { return }
+        metadata.state = isOnStandby ? .warming : .ready
+        if let weight { metadata.capacity = weight }
+    }
 }

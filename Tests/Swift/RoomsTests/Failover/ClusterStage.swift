@@ -14,12 +14,12 @@ import Testing
 final class ClusterStage {
     final class Server {
         let instance: ServerInstance
-        var host: RoomHost
+        var manager: RoomManager
         var isPaused = false
 
-        init(instance: ServerInstance, host: RoomHost) {
+        init(instance: ServerInstance, manager: RoomManager) {
             self.instance = instance
-            self.host = host
+            self.manager = manager
         }
     }
 
@@ -91,7 +91,7 @@ final class ClusterStage {
     func add(_ id: UInt64, instance number: UInt64 = 1) -> ServerInstance {
         let instance = ServerInstance(id: NodeID(rawValue: id), instance: number)
         let secrets = Mutex(SplitMix64(seed: self.secrets.next()))
-        let host = RoomHost(
+        let manager = RoomManager(
             settings: settings, tokens: tokens, instance: instance, replicas: replicas,
             seed: self.secrets.next()
         ) {
@@ -99,7 +99,7 @@ final class ClusterStage {
                 Seed(bytes: (0..<32).map { _ in .random(in: 0...255, using: &generator) })!
             }
         }
-        servers[instance] = Server(instance: instance, host: host)
+        servers[instance] = Server(instance: instance, manager: manager)
         connect(nil, instance)
         for other in instances where other != instance { connect(other, instance) }
         return instance
@@ -120,7 +120,7 @@ final class ClusterStage {
         act(instance) { $0.adoptNewerInstance(next, now: now) }
         for other in others { disconnect(other, instance) }
         guard let server = servers.removeValue(forKey: instance) else { return next }
-        servers[next] = Server(instance: next, host: server.host)
+        servers[next] = Server(instance: next, manager: server.manager)
         for other in others { connect(other, next) }
         return next
     }
@@ -191,12 +191,12 @@ final class ClusterStage {
 
     // MARK: Time and delivery
 
-    func act(_ instance: ServerInstance, _ body: (inout RoomHost) -> Void) {
+    func act(_ instance: ServerInstance, _ body: (inout RoomManager) -> Void) {
         guard let server = servers[instance] else { return }
-        let takenOver = server.host.counters.roomsTakenOver
-        body(&server.host)
-        if server.host.counters.roomsTakenOver > takenOver {
-            bug?.afterTakeover(at: server.host)
+        let takenOver = server.manager.counters.roomsTakenOver
+        body(&server.manager)
+        if server.manager.counters.roomsTakenOver > takenOver {
+            bug?.afterTakeover(at: server.manager)
         }
         carryOut(server)
     }
@@ -225,7 +225,7 @@ final class ClusterStage {
             deliver(frame, from: source, to: target, view: number)
         case .toRoom(let frame):
             guard let target = connection.target else { return }
-            bug?.beforeInput(frame, at: servers[target]!.host)
+            bug?.beforeInput(frame, at: servers[target]!.manager)
             act(target) { $0.receive(frame, from: gateway, now: now, wallClock: 1_700_000_000) }
         case .toGateway(let frame):
             if let source = connection.source { receive(frame, from: source) }
@@ -268,8 +268,8 @@ final class ClusterStage {
     }
 
     private func carryOut(_ server: Server) {
-        server.host.endTurn()
-        for effect in server.host.takeEffects() {
+        server.manager.endTurn()
+        for effect in server.manager.takeEffects() {
             switch effect {
             case .send(_, let frame):
                 oracle.released(frame, by: server.instance)
@@ -278,7 +278,8 @@ final class ClusterStage {
                 if case .copy = frame { framesOfCopies.append(frame) }
                 bug?.sent(frame, by: server, to: target, in: self)
                 post(
-                    .peer(frame, view: server.host.map.number), from: server.instance, to: target)
+                    .peer(frame, view: server.manager.map.number), from: server.instance, to: target
+                )
             case .closeMisbehavingLink(let target):
                 disconnect(server.instance, target)
                 connect(server.instance, target)
@@ -286,8 +287,8 @@ final class ClusterStage {
             case .findBotMove, .cancelBotMove, .committed, .arrived, .reported: break
             }
         }
-        failovers += server.host.takeFailoverTimes()
-        oracle.note(server.host)
+        failovers += server.manager.takeFailoverTimes()
+        oracle.note(server.manager)
         bug?.afterTurn(of: server, in: self)
     }
 

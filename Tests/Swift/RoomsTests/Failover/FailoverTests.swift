@@ -101,8 +101,8 @@ import Testing
         stage.runUntilIdle(100)
         stage.connect(pair[0], pair[1])
         stage.runUntilIdle(100)
-        #expect(stage.servers[pair[0]]?.host.holdsNothing == true)
-        #expect(stage.servers[pair[1]]?.host.holdsNothing == true)
+        #expect(stage.servers[pair[0]]?.manager.holdsNothing == true)
+        #expect(stage.servers[pair[1]]?.manager.holdsNothing == true)
     }
 
     @Test func `two servers that are not connected still accept new rooms`() {
@@ -171,7 +171,7 @@ import Testing
         #expect(stage.oracle.wasReceived("it is back"))
         stage.oracle.checkOnce()
         #expect(stage.oracle.faults == [])
-        #expect(stage.servers.values.count { $0.host.rooms[code] != nil } == 1)
+        #expect(stage.servers.values.count { $0.manager.rooms[code] != nil } == 1)
     }
 
     @Test func `a room whose holders both died is lost, and the gateway is told`() {
@@ -199,7 +199,7 @@ import Testing
         for instance in stage.instances { stage.install(at: instance) }
         stage.installAtGateway()
         stage.runUntilIdle(200)
-        #expect(stage.servers[holders[2]]?.host.rooms[code] != nil)
+        #expect(stage.servers[holders[2]]?.manager.rooms[code] != nil)
         #expect(stage.oracle.wasReceived("two"))
         stage.oracle.checkOnce()
         #expect(stage.oracle.faults == [])
@@ -209,7 +209,7 @@ import Testing
         let stage = ClusterStage(servers: 3)
         let people = table(on: stage, botsAfter: 20)
         let pair = pair(on: stage)
-        func bots() -> Int? { stage.servers[pair[0]]?.host.listing(of: code)?.bots }
+        func bots() -> Int? { stage.servers[pair[0]]?.manager.listing(of: code)?.bots }
         stage.disconnect(pair[0], pair[1])
         stage.say("held", by: people[0])
         stage.runUntilIdle(60_000, step: 500)
@@ -257,7 +257,7 @@ import Testing
         for instance in stage.instances { stage.install(at: instance) }
         stage.installAtGateway()
         stage.runUntilIdle(100)
-        let share = stage.servers[joined]!.host.roomCount
+        let share = stage.servers[joined]!.manager.roomCount
         #expect((5...25).contains(share), "\(share) of 40 rooms moved to one server of three")
         stage.agree(
             on: stage.instances.map {
@@ -268,9 +268,9 @@ import Testing
         stage.installAtGateway()
         for (_, people) in rooms { stage.say("after \(people[0].rawValue)", by: people[0]) }
         stage.runUntilIdle(100)
-        #expect(stage.servers[joined]!.host.roomCount == 0)
-        #expect(stage.servers[joined]!.host.copies.isEmpty)
-        #expect(stage.servers.values.reduce(0) { $0 + $1.host.roomCount } == 40)
+        #expect(stage.servers[joined]!.manager.roomCount == 0)
+        #expect(stage.servers[joined]!.manager.copies.isEmpty)
+        #expect(stage.servers.values.reduce(0) { $0 + $1.manager.roomCount } == 40)
         #expect(stage.sessions.values.allSatisfy { $0.unanswered.isEmpty && $0.isIn })
         stage.oracle.checkOnce()
         #expect(stage.oracle.faults == [])

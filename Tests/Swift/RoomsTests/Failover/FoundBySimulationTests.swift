@@ -38,8 +38,8 @@ import Testing
         for other in rest { stage.connect(pair[1], other) }
         stage.install(at: pair[1])
         stage.runUntilIdle(200)
-        #expect(stage.servers[pair[1]]?.host.holdsNothing == true)
-        #expect(stage.servers[pair[0]]?.host.rooms[code] != nil)
+        #expect(stage.servers[pair[1]]?.manager.holdsNothing == true)
+        #expect(stage.servers[pair[0]]?.manager.rooms[code] != nil)
     }
 
     @Test
@@ -51,8 +51,8 @@ import Testing
         stage.kill(pair[0])
         let rest = stage.instances.filter { $0 != pair[1] }
         agree(stage, on: rest, at: [pair[1]])
-        #expect(rest.contains { stage.servers[$0]?.host.rooms[code] != nil })
-        #expect(stage.servers[pair[1]]?.host.holdsNothing == true)
+        #expect(rest.contains { stage.servers[$0]?.manager.rooms[code] != nil })
+        #expect(stage.servers[pair[1]]?.manager.holdsNothing == true)
         stage.oracle.checkOnce()
         #expect(stage.oracle.faults == [])
     }
@@ -80,10 +80,10 @@ import Testing
                     $0.takeovers.pending[code, default: Takeover()].offers[donor] = offer
                 }
             }
-            let before = stage.servers[owner]?.host.counters.roomsTakenOver ?? 0
+            let before = stage.servers[owner]?.manager.counters.roomsTakenOver ?? 0
             stage.act(owner) { $0.decideTakeover(of: code) }
             // The room has no players, so it ends at once.
-            #expect(stage.servers[owner]?.host.counters.roomsTakenOver == before + 1, "\(code)")
+            #expect(stage.servers[owner]?.manager.counters.roomsTakenOver == before + 1, "\(code)")
         }
     }
 
@@ -100,7 +100,7 @@ import Testing
         stage.kill(pair[0])
         agree(stage, on: stage.instances, at: [])
         stage.runUntilIdle(300)
-        #expect(stage.servers[pair[1]]?.host.rooms[code] != nil)
+        #expect(stage.servers[pair[1]]?.manager.rooms[code] != nil)
         stage.oracle.checkOnce()
         #expect(stage.oracle.faults == [])
     }
@@ -217,7 +217,7 @@ import Testing
         stage.connect(pair[0], pair[1])
         stage.runUntilIdle(1_500)
         #expect(stage.oracle.wasReceived("one"))
-        for holder in pair { #expect(stage.servers[holder]?.host.holdsNothing == true) }
+        for holder in pair { #expect(stage.servers[holder]?.manager.holdsNothing == true) }
     }
 
     // MARK: Pauses and vacancies
@@ -230,11 +230,11 @@ import Testing
         stage.runUntilIdle(1_500)
         #expect(stage.sessions[SessionID(1)]?.pauseNotices == [true])
         let since = try #require(
-            stage.servers[pair[0]]?.host.rooms[code]?.replication.pendingSince)
+            stage.servers[pair[0]]?.manager.rooms[code]?.replication.pendingSince)
         // The pause continues under the new holders.
         stage.agree(on: stage.instances.map { .init(id: $0.id, instance: $0.instance) })
         stage.install(at: pair[0])
-        #expect(stage.servers[pair[0]]?.host.rooms[code]?.replication.pendingSince == since)
+        #expect(stage.servers[pair[0]]?.manager.rooms[code]?.replication.pendingSince == since)
         agree(stage, on: [pair[0]], at: [])
         #expect(stage.oracle.wasReceived("one"))
         #expect(stage.sessions[SessionID(1)]?.pauseNotices == [true, false])
@@ -265,9 +265,11 @@ import Testing
                 .attach(SessionID(90), id: 1, code, .watch), from: stage.gateway, view: number,
                 now: stage.now, wallClock: 1)
         }
-        #expect(stage.servers[owner]?.host.rooms[code]?.room.state.audience.connections.count == 2)
+        #expect(
+            stage.servers[owner]?.manager.rooms[code]?.room.state.audience.connections.count == 2)
         for instance in stage.instances { stage.install(at: instance) }
-        #expect(stage.servers[owner]?.host.rooms[code]?.room.state.audience.connections.count == 3)
+        #expect(
+            stage.servers[owner]?.manager.rooms[code]?.room.state.audience.connections.count == 3)
     }
 
     private func record(of code: RoomCode) -> [UInt8] {

@@ -68,8 +68,8 @@ import Testing
         for _ in 0..<100 { agree(stage, on: serving(stage.instances), at: stage.instances) }
         let late = stage.add(50)
         agree(stage, on: serving(stage.instances), at: stage.instances)
-        #expect(stage.servers[late]?.host.map.missing == nil)
-        #expect(stage.servers[late]?.host.history.missingSince == nil)
+        #expect(stage.servers[late]?.manager.map.missing == nil)
+        #expect(stage.servers[late]?.manager.history.missingSince == nil)
     }
 
     @Test
@@ -93,8 +93,8 @@ import Testing
         stage.say("one", by: SessionID(1))
         stage.runUntilIdle(50)
         let next = stage.adoptNewerInstance(pair[0])
-        #expect(stage.servers[next]?.host.roomCount == 0)
-        #expect(stage.servers[next]?.host.copies[code] != nil)
+        #expect(stage.servers[next]?.manager.roomCount == 0)
+        #expect(stage.servers[next]?.manager.copies[code] != nil)
         agree(stage, on: serving(stage.instances), at: stage.instances)
         // No server waits for the offers of the former instance.
         let other = RoomCode("XYZ234")!
@@ -115,8 +115,8 @@ import Testing
         stage.runUntilIdle(50)
         let next = stage.adoptNewerInstance(pair[0])
         agree(stage, on: serving(stage.instances.filter { $0 != next }), at: stage.instances)
-        #expect(stage.servers.values.contains { $0.host.rooms[code] != nil })
-        #expect(stage.servers[next]?.host.holdsNothing == true)
+        #expect(stage.servers.values.contains { $0.manager.rooms[code] != nil })
+        #expect(stage.servers[next]?.manager.holdsNothing == true)
         stage.oracle.checkOnce()
         #expect(stage.oracle.faults == [])
     }
@@ -148,7 +148,7 @@ import Testing
         #expect(Set(stage.gatewayMap.holders(of: code)) == Set(gone))
         agree(stage, on: serving(stage.instances), at: stage.instances)
         #expect(stage.gatewayMap.holders(of: code).first == owner)
-        #expect(stage.servers[owner]?.host.takeovers.pending[code]?.possiblyStaleSince != nil)
+        #expect(stage.servers[owner]?.manager.takeovers.pending[code]?.possiblyStaleSince != nil)
     }
 
     /// Cluster seed 5000003695: the holder had offered its copy from outside of that view.
@@ -166,7 +166,7 @@ import Testing
         let gone = ServerInstance(id: NodeID(rawValue: 49), instance: 1)
         agree(stage, on: serving([gone]), at: stage.instances)
         agree(stage, on: serving(stage.instances), at: stage.instances)
-        #expect(stage.servers[owner]?.host.takeovers.pending[code]?.possiblyStaleSince != nil)
+        #expect(stage.servers[owner]?.manager.takeovers.pending[code]?.possiblyStaleSince != nil)
     }
 
     @Test(arguments: [false, true])
@@ -177,11 +177,11 @@ import Testing
         let offer = offerPossiblyStale(
             on: stage, by: leaving, who: .draining, isForgotten: isForgotten)
         if isForgotten {
-            #expect(stage.servers[leaving]?.host.holdsNothing == false)
+            #expect(stage.servers[leaving]?.manager.holdsNothing == false)
             stage.runUntilIdle(RoomSettings.historyAwaitedMax)
         }
-        #expect(stage.servers[leaving]?.host.holdsNothing == true)
-        let kept = try #require(stage.servers[owner]?.host.copies[code])
+        #expect(stage.servers[leaving]?.manager.holdsNothing == true)
+        let kept = try #require(stage.servers[owner]?.manager.copies[code])
         #expect(kept.revision == 5 && kept.validated == 1 && kept.holders == offer.pair)
     }
 
@@ -191,8 +191,8 @@ import Testing
         let owner = stage.gatewayMap.holders(of: code)[0]
         let newcomer = try #require(stage.instances.first { $0 != owner })
         _ = offerPossiblyStale(on: stage, by: newcomer, who: .warming)
-        #expect(stage.servers[owner]?.host.takeovers.pending[code]?.possiblyStaleSince != nil)
-        #expect(stage.servers[newcomer]?.host.holdsNothing == false)
+        #expect(stage.servers[owner]?.manager.takeovers.pending[code]?.possiblyStaleSince != nil)
+        #expect(stage.servers[newcomer]?.manager.holdsNothing == false)
     }
 
     /// Cluster seeds 5000002703 and 6000000966.
@@ -203,12 +203,12 @@ import Testing
         let owner = stage.gatewayMap.holders(of: code)[0]
         let absent = try #require(stage.instances.first { $0 != owner })
         _ = offerPossiblyStale(on: stage, by: absent, who: nil)
-        #expect(stage.servers[owner]?.host.takeovers.pending[code]?.possiblyStaleSince != nil)
-        #expect(stage.servers[absent]?.host.holdsNothing == false)
+        #expect(stage.servers[owner]?.manager.takeovers.pending[code]?.possiblyStaleSince != nil)
+        #expect(stage.servers[absent]?.manager.holdsNothing == false)
         stage.act(owner) { $0.update(draining: [absent], now: stage.now) }
         stage.runUntilIdle(200)
-        #expect(stage.servers[absent]?.host.holdsNothing == true)
-        #expect(stage.servers[owner]?.host.copies[code] != nil)
+        #expect(stage.servers[absent]?.manager.holdsNothing == true)
+        #expect(stage.servers[owner]?.manager.copies[code] != nil)
     }
 
     /// One server offers a copy of a room that later had other holders, which are gone.

@@ -45,32 +45,33 @@ enum InjectedBug: CaseIterable {
         let isUnreachable = !stage.isUp(server.instance, target)
         guard self == .acknowledgedBeforeTheSuccessor || self == .committedAlone && isUnreachable
         else { return }
-        server.host.receive(
+        server.manager.receive(
             .copied(copy.room, epoch: copy.epoch, revision: copy.revision), from: target,
-            view: server.host.map.number, now: stage.now)
+            view: server.manager.map.number, now: stage.now)
     }
 
     func afterTurn(of server: ClusterStage.Server, in stage: ClusterStage) {
         switch self {
         case .toldBeforeTheCommit:
-            var effects = server.host.turn.effects
-            for code in server.host.rooms.sortedCodes {
-                server.host.rooms[code]?.room.state.audience.release(through: .max, into: &effects)
+            var effects = server.manager.turn.effects
+            for code in server.manager.rooms.sortedCodes {
+                server.manager.rooms[code]?.room.state.audience.release(
+                    through: .max, into: &effects)
             }
-            server.host.turn.effects = effects
+            server.manager.turn.effects = effects
         case .committedAlone:
             // Successors that are not connected count as connected, and their answers are made up.
-            for code in server.host.rooms.sortedCodes {
-                guard let running = server.host.rooms[code] else { continue }
+            for code in server.manager.rooms.sortedCodes {
+                guard let running = server.manager.rooms[code] else { continue }
                 for other in running.replication.holders.dropFirst()
                 where !stage.isUp(server.instance, other) {
                     running.replication.setConnected(other, true)
-                    server.host.rooms.markChanged(running)
+                    server.manager.rooms.markChanged(running)
                 }
             }
         default: return
         }
-        if !server.host.turn.effects.isEmpty || self == .committedAlone {
+        if !server.manager.turn.effects.isEmpty || self == .committedAlone {
             stage.carryOutOnce(server)
         }
     }
@@ -82,11 +83,11 @@ enum InjectedBug: CaseIterable {
     ) -> Bool {
         switch (self, frame) {
         case (.acknowledgedAndNotKept, .copy(let copy)):
-            let before = target.host.copies[copy.room]
+            let before = target.manager.copies[copy.room]
             stage.act(target.instance) {
                 $0.receive(frame, from: source, view: number, now: stage.now)
             }
-            if before != nil { target.host.copies[copy.room] = before }
+            if before != nil { target.manager.copies[copy.room] = before }
             return true
         case (.pairNotChecked, .copy(let copy)):
             stage.act(target.instance) {
@@ -95,7 +96,7 @@ enum InjectedBug: CaseIterable {
             stage.post(
                 .peer(
                     .copied(copy.room, epoch: copy.epoch, revision: copy.revision),
-                    view: target.host.map.number), from: target.instance, to: source)
+                    view: target.manager.map.number), from: target.instance, to: source)
             return true
         case (.stalePromoted, .offer(var offer)):
             offer.validated = number - 1
@@ -104,7 +105,7 @@ enum InjectedBug: CaseIterable {
             }
             return true
         case (.droppedWhenOffered, .offer(let offer)):
-            stage.servers[source]?.host.copies[offer.room] = nil
+            stage.servers[source]?.manager.copies[offer.room] = nil
             return false
         default:
             return false
@@ -114,27 +115,27 @@ enum InjectedBug: CaseIterable {
     func afterInstall(at instance: ServerInstance, in stage: ClusterStage) {
         guard let server = stage.servers[instance] else { return }
         if self == .ownCopyPreferred {
-            let (codes, number) = (server.host.takeovers.pending.keys, server.host.map.number)
-            for code in codes { server.host.copies[code]?.epoch = number }
+            let (codes, number) = (server.manager.takeovers.pending.keys, server.manager.map.number)
+            for code in codes { server.manager.copies[code]?.epoch = number }
         }
         guard self == .offersNotAwaited else { return }
-        for other in server.host.map.servers where other != instance {
+        for other in server.manager.map.servers where other != instance {
             stage.act(instance) {
                 $0.receive(.offered, from: other, view: stage.view.number, now: stage.now)
             }
         }
     }
 
-    func afterTakeover(at host: RoomHost) {
+    func afterTakeover(at manager: RoomManager) {
         guard self == .indexNotInTheRecord else { return }
-        forgetInputs(of: host.rooms.all.values.map { $0 })
+        forgetInputs(of: manager.rooms.all.values.map { $0 })
     }
 
     // MARK: Between a gateway and a server
 
-    func beforeInput(_ frame: GatewayFrame, at host: RoomHost) {
+    func beforeInput(_ frame: GatewayFrame, at manager: RoomManager) {
         guard self == .replayNotRecognised, case .input(_, _, let code, _, _) = frame,
-            let running = host.rooms[code]
+            let running = manager.rooms[code]
         else { return }
         forgetInputs(of: [running])
     }

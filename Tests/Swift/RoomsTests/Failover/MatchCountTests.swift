@@ -39,30 +39,30 @@ import Testing
     @Test func `a match that a team wins is completed, also after its room has ended`() {
         let stage = Stage()
         stage.seatFour(options(target: 1))
-        #expect(counts(stage.host.counters) == [1, 0, 0, 0])
+        #expect(counts(stage.manager.counters) == [1, 0, 0, 0])
         stage.playMatch()
         for person in 0..<4 { stage.input(person, .leave) }
-        #expect(stage.host.roomCount == 0)
-        #expect(counts(stage.host.counters) == [1, 1, 0, 0])
+        #expect(stage.manager.roomCount == 0)
+        #expect(counts(stage.manager.counters) == [1, 1, 0, 0])
     }
 
     @Test func `a match that all players leave is abandoned, and a waiting room is no match`() {
         let stage = Stage()
         stage.seatFour()
         for person in 0..<4 { stage.input(person, .leave) }
-        #expect(counts(stage.host.counters) == [1, 0, 1, 0])
+        #expect(counts(stage.manager.counters) == [1, 0, 1, 0])
         let waiting = Stage()
         waiting.attach(waiting.connect(), .create(name: "P0", options()))
         waiting.input(0, .leave)
-        #expect(counts(waiting.host.counters) == [0, 0, 0, 0])
+        #expect(counts(waiting.manager.counters) == [0, 0, 0, 0])
     }
 
     @Test func `each rematch counts as a match`() throws {
-        var host = Stage().host
+        var manager = Stage().manager
         var (now, index): (Milliseconds, UInt64) = (0, 0)
         func send(_ frame: GatewayFrame) {
-            host.receive(frame, from: GatewayID(1), now: now, wallClock: 1_700_000_000)
-            host.endTurn()
+            manager.receive(frame, from: GatewayID(1), now: now, wallClock: 1_700_000_000)
+            manager.endTurn()
         }
         var options = options(target: 1)
         options.isHosted = true
@@ -73,13 +73,13 @@ import Testing
             index += 1
             send(.input(SessionID(1), id: nil, code, index: index, .table(request)))
             // The turn timer plays the person's cards.
-            while host.rooms[code]?.room.table.position.isRunning == true {
-                now = try #require(host.nextDeadline)
-                host.advance(to: now)
-                host.endTurn()
+            while manager.rooms[code]?.room.table.position.isRunning == true {
+                now = try #require(manager.nextDeadline)
+                manager.advance(to: now)
+                manager.endTurn()
             }
         }
-        #expect(counts(host.counters) == [3, 3, 0, 0])
+        #expect(counts(manager.counters) == [3, 3, 0, 0])
     }
 
     @Test(arguments: [false, true])
@@ -92,15 +92,15 @@ import Testing
         installView(on: stage)
         start(on: stage)
         stage.runUntilIdle(50)
-        #expect(counts(servers.map(\.host.counters)) == [1, 0, 0, 0])
+        #expect(counts(servers.map(\.manager.counters)) == [1, 0, 0, 0])
     }
 
     @Test func `a start counts once when the room is handed over before its commit`() {
         let stage = ClusterStage.hosting(code, servers: 3)
         start(on: stage)
         installView(on: stage, draining: stage.owner(of: code))
-        #expect(stage.servers.values.map(\.host.counters.roomsTakenOver).reduce(0, +) == 1)
-        #expect(counts(stage.servers.values.map(\.host.counters)) == [1, 0, 0, 0])
+        #expect(stage.servers.values.map(\.manager.counters.roomsTakenOver).reduce(0, +) == 1)
+        #expect(counts(stage.servers.values.map(\.manager.counters)) == [1, 0, 0, 0])
     }
 
     @Test func `a match whose two servers die is lost once, however many players return`() {
@@ -113,7 +113,7 @@ import Testing
         for holder in stage.gatewayMap.holders(of: code) { stage.kill(holder) }
         installView(on: stage)
         installView(on: stage, draining: stage.owner(of: code))
-        #expect(counts(servers.map(\.host.counters)) == [1, 0, 0, 1])
-        #expect(servers.map(\.host.counters.roomsLost).reduce(0, +) == 1)
+        #expect(counts(servers.map(\.manager.counters)) == [1, 0, 0, 1])
+        #expect(servers.map(\.manager.counters.roomsLost).reduce(0, +) == 1)
     }
 }

@@ -201,10 +201,10 @@ struct Storm: FaultRun {
     private func check() {
         stage.oracle.checkOnce()
         for room in rooms {
-            let homes = stage.instances.filter { stage.servers[$0]?.host.rooms[room] != nil }
+            let homes = stage.instances.filter { stage.servers[$0]?.manager.rooms[room] != nil }
             if homes.isEmpty {
                 stage.oracle.expect(
-                    stage.oracle.mayBeLost(room, among: stage.servers.values.map(\.host))
+                    stage.oracle.mayBeLost(room, among: stage.servers.values.map(\.manager))
                         || isOver(room),
                     "room \(room) is nowhere, although a holder is running: \(whereabouts(of: room))"
                 )
@@ -215,7 +215,7 @@ struct Storm: FaultRun {
                 homes == [stage.gatewayMap.holders(of: room)[0]], "room \(room) runs at \(homes)")
             let holders = stage.gatewayMap.holders(of: room)
             for holder in stage.instances {
-                let has = stage.servers[holder]?.host.copies[room] != nil
+                let has = stage.servers[holder]?.manager.copies[room] != nil
                 stage.oracle.expect(
                     has == holders.dropFirst().contains(holder),
                     "\(holder.id.rawValue) holds a copy of \(room): \(has)")
@@ -234,13 +234,13 @@ struct Storm: FaultRun {
     private func whereabouts(of room: RoomCode) -> String {
         let owner = stage.gatewayMap.holders(of: room)[0]
         let copies = stage.instances.compactMap { instance in
-            stage.servers[instance]?.host.copies[room].map {
+            stage.servers[instance]?.manager.copies[room].map {
                 "\(instance.id.rawValue).\(instance.instance) has \($0.epoch)/\($0.revision) of \($0.holders.map { "\($0.id.rawValue).\($0.instance)" }) valid \($0.validated)"
             }
         }
         let pair = stage.oracle.safePairs[room]
         return """
-            view \(stage.view.number), owner \(owner.id.rawValue), safe \(pair?.epoch ?? 0) at             \((pair?.holders ?? []).map { "\($0.id.rawValue).\($0.instance)" }); \(copies); takeover             \(stage.servers[owner]?.host.takeovers.pending[room].map { "\($0.offers.mapValues(\.epoch)) \($0.possiblyStaleSince ?? -1)" } ?? "none")
+            view \(stage.view.number), owner \(owner.id.rawValue), safe \(pair?.epoch ?? 0) at             \((pair?.holders ?? []).map { "\($0.id.rawValue).\($0.instance)" }); \(copies); takeover             \(stage.servers[owner]?.manager.takeovers.pending[room].map { "\($0.offers.mapValues(\.epoch)) \($0.possiblyStaleSince ?? -1)" } ?? "none")
             """
     }
 

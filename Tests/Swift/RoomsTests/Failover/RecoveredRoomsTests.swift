@@ -25,13 +25,13 @@ import Testing
     @Test func `a room without a surviving copy is gone at once, and stays gone`() throws {
         let stage = ClusterStage.hosting(code, servers: 4)
         let pair = stage.gatewayMap.holders(of: code)
-        let offer = try #require(stage.servers[pair[1]]?.host.copies[code]?.offer(of: code))
+        let offer = try #require(stage.servers[pair[1]]?.manager.copies[code]?.offer(of: code))
         recover(stage, without: pair)
         let owner = stage.gatewayMap.holders(of: code)[0]
         stage.act(owner) {
             $0.receive(.offer(offer), from: pair[1], view: stage.view.number, now: stage.now)
         }
-        #expect(stage.servers[owner]?.host.roomCount == 0)
+        #expect(stage.servers[owner]?.manager.roomCount == 0)
         let claim = SeatClaim(
             room: code, seat: south, roomInstance: 1, generation: 1, expires: .max)
         #expect(
@@ -47,7 +47,7 @@ import Testing
         stage.act(pair[1]) {
             $0.receive(.drop(code, epoch: 99), from: lost, view: 99, now: stage.now)
         }
-        #expect(stage.servers[pair[0]]?.host.roomCount == 1)
-        #expect(stage.servers[pair[1]]?.host.holdsCopy(of: code) == true)
+        #expect(stage.servers[pair[0]]?.manager.roomCount == 1)
+        #expect(stage.servers[pair[1]]?.manager.holdsCopy(of: code) == true)
     }
 }

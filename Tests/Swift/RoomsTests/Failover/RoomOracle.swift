@@ -56,8 +56,8 @@ final class RoomOracle {
         }
     }
 
-    func note(_ host: RoomHost) {
-        for (code, running) in host.rooms.all where running.replication.isSafe {
+    func note(_ manager: RoomManager) {
+        for (code, running) in manager.rooms.all where running.replication.isSafe {
             if running.replication.epoch >= safePairs[code]?.epoch ?? 0 {
                 safePairs[code] = (
                     running.replication.epoch, running.replication.holders
@@ -69,7 +69,7 @@ final class RoomOracle {
     /// Whether a room may be lost. That is so if all holders of its newest state are gone, or all
     /// holders that a later view named, because they may have taken it over. It is also so if no
     /// remaining server knows such a view.
-    func mayBeLost(_ room: RoomCode, among servers: [RoomHost]) -> Bool {
+    func mayBeLost(_ room: RoomCode, among servers: [RoomManager]) -> Bool {
         guard let safe = safePairs[room] else { return true }
         return safe.holders.allSatisfy { dead.contains($0) }
             || (safe.epoch...views.number).contains { number in

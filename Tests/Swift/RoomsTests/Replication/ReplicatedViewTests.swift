@@ -82,13 +82,13 @@ import Testing
         stage.disconnect(holders[0], holders[1])
         agree(stage, on: next)
         stage.runUntilIdle(200)
-        let owner = try #require(stage.servers[holders[0]]?.host)
+        let owner = try #require(stage.servers[holders[0]]?.manager)
         #expect(owner.replicationState.replicatedViews.contains(stage.view.number) == false)
         stage.connect(holders[0], holders[1])
         stage.runUntilIdle(200)
         for instance in next {
             #expect(
-                stage.servers[instance]?.host.replicationState.replicatedViews.contains(
+                stage.servers[instance]?.manager.replicationState.replicatedViews.contains(
                     stage.view.number) == true)
         }
     }

@@ -23,7 +23,7 @@ import Testing
         }
         stage.framesOfCopies = []
         stage.runUntilIdle(400_000, step: 250)
-        let room = try #require(stage.servers.values.compactMap { $0.host.rooms[code] }.first)
+        let room = try #require(stage.servers.values.compactMap { $0.manager.rooms[code] }.first)
         #expect(room.room.table.position.handNumber > 4, "a match was played")
         #expect(stage.sessions[ana]?.isClosed == false)
         let sizes = stage.framesOfCopies.map { frame in

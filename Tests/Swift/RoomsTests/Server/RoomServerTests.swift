@@ -95,13 +95,13 @@ import Testing
 
     @Test func `a drain waits for a room only if another server can take it over`() {
         install([own])
-        #expect(server.isDrained(canHandOver: true))
+        #expect(server.isDrained(hasOtherServer: true))
         server.receive(
             [.attach(SessionID(1), id: 1, code, .create(name: "Ana", TableOptions()))],
             from: gateway)
         server.processBacklog(now: 0, wallClock: 0) { true }
-        #expect(!server.isDrained(canHandOver: true))
-        #expect(server.isDrained(canHandOver: false))
+        #expect(!server.isDrained(hasOtherServer: true))
+        #expect(server.isDrained(hasOtherServer: false))
     }
 
     @Test func `a scaler's message is forwarded to the other connected scalers`() throws {

@@ -43,7 +43,8 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     package var isEmpty: Bool { (rooms?.isDrained ?? true) && (gateway?.isEmpty ?? true) }
 
     package var holdings: String {
-        let rooms = rooms.map { "rooms \($0.host.roomCount), copies \($0.host.copyCount)" } ?? "-"
+        let rooms =
+            rooms.map { "rooms \($0.manager.roomCount), copies \($0.manager.copyCount)" } ?? "-"
         let sockets = gateway?.isEmpty ?? true ? "" : "sockets, "
         return "\(own): \(rooms), \(sockets)links \(links.summary)"
     }
@@ -132,7 +133,8 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         rooms?.update(member, now: time)
         guard member.id == own else {
             links.updateMember(member, now: now, using: &generator)
-            if let forged = rooms?.bugs.forgedView(without: member, after: rooms?.host.map.view) {
+            if let forged = rooms?.bugs.forgedView(without: member, after: rooms?.manager.map.view)
+            {
                 rooms?.install(forged, now: time)
                 gateway?.install(forged, now: now)
             }

@@ -41,7 +41,7 @@ final class RoomsActor {
             instance: instance, using: &generator, newSecret: { secrets.next() })
     }
 
-    var host: RoomHost { server.host }
+    var manager: RoomManager { server.manager }
     var load: NodeReport.Load { read { $0.load } }
     private var id: NodeID { server.instance.id }
 
@@ -55,7 +55,7 @@ final class RoomsActor {
 
     var isDrained: Bool {
         server.isDrained(
-            canHandOver: members.values.contains {
+            hasOtherServer: members.values.contains {
                 $0.id != id && $0.metadata.modes.contains(.server) && $0.metadata.state != .draining
             })
     }
@@ -113,7 +113,7 @@ final class RoomsActor {
 
     private func updateCluster(views: [View] = [], now: Milliseconds) {
         var balancers: Set<NodeID> = []
-        if read({ $0.isJoining }), let view = views.last ?? host.map.view {
+        if read({ $0.isJoining }), let view = views.last ?? manager.map.view {
             let participants = members.values.filter { $0.metadata.lineage == view.lineage }
             balancers = BrokenPaths.awaitedBalancers(among: participants, in: view)
         }
@@ -183,7 +183,7 @@ final class RoomsActor {
             for frame in batch.frames {
                 clients.reader?("\(id) sends \(frame.summary) to gateway \(route)")
                 clients.oracle.released(frame, by: server.instance, takeovers: takeovers) { code in
-                    read { $0.host.table(of: code) }
+                    read { $0.manager.table(of: code) }
                 }
             }
             return .sendToGateway(batch, route)
@@ -200,11 +200,11 @@ final class RoomsActor {
         }
     }
 
-    private var takeovers: Int { read { $0.host.counters.roomsTakenOver } }
+    private var takeovers: Int { read { $0.manager.counters.roomsTakenOver } }
 
     private func checkRooms() {
         needsCheck = false
-        let rooms = read { $0.host.roomStatuses }
+        let rooms = read { $0.manager.roomStatuses }
         let hasTakenOver = takeovers > checkedTakeovers
         // A server that is cut off may take one room over while it still holds an outdated other
         // one, for which it can commit nothing.

@@ -128,11 +128,11 @@ package final class SimulatedPlayers: ExternalClients {
     }
 
     /// The number of rooms that run on a node.
-    func roomCount(at node: Int) -> Int { runningNodes[node]?.actor.rooms?.host.roomCount ?? 0 }
+    func roomCount(at node: Int) -> Int { runningNodes[node]?.actor.rooms?.manager.roomCount ?? 0 }
 
     /// The rooms that run on a node, and whose successors have a copy.
     func safeRooms(at node: Int) -> [RoomCode] {
-        runningNodes[node]?.actor.rooms?.host.roomStatuses.filter(\.isSafe).map(\.code) ?? []
+        runningNodes[node]?.actor.rooms?.manager.roomStatuses.filter(\.isSafe).map(\.code) ?? []
     }
 
     /// Seconds since 1970.
@@ -272,9 +272,9 @@ package final class SimulatedPlayers: ExternalClients {
     private func orphanedSeat() -> String? {
         guard !areSeatsUnknown else { return nil }
         for (index, running) in runningNodes.sorted(by: { $0.key < $1.key }) {
-            guard let host = running.actor.rooms?.host else { continue }
-            for code in host.roomStatuses.map(\.code) {
-                guard let seats = host.table(of: code)?.position.seats else { continue }
+            guard let manager = running.actor.rooms?.manager else { continue }
+            for code in manager.roomStatuses.map(\.code) {
+                guard let seats = manager.table(of: code)?.position.seats else { continue }
                 for seat in seats.indices {
                     guard let occupant = seats[seat], !occupant.isBot,
                         let table = PlayerTable.number(of: occupant.name),
@@ -299,7 +299,7 @@ package final class SimulatedPlayers: ExternalClients {
             .filter { world.nodes[$0.key].isUp && $0.value.rooms != nil }
         var owners: [UInt64: Int] = [:]
         for (index, actor) in servers.sorted(by: { $0.key < $1.key }) {
-            for status in actor.rooms?.host.roomStatuses ?? [] {
+            for status in actor.rooms?.manager.roomStatuses ?? [] {
                 if let other = owners[status.instance] {
                     return "\(status.code) runs at n\(other) and at n\(index)"
                 }
@@ -312,7 +312,7 @@ package final class SimulatedPlayers: ExternalClients {
                 for successor in [place?.successor, place?.third] {
                     guard let successor else { continue }
                     guard let other = world.index(of: successor),
-                        runningNodes[other]?.actor.rooms?.host.holdsCopy(of: status.code) == true
+                        runningNodes[other]?.actor.rooms?.manager.holdsCopy(of: status.code) == true
                     else { return "a successor of \(status.code) has no copy" }
                 }
             }
@@ -323,7 +323,7 @@ package final class SimulatedPlayers: ExternalClients {
     /// Whether a person has a seat in the newest state of a room. False while no server runs that
     /// state.
     func hasSeat(_ name: String, in code: RoomCode) -> Bool {
-        let tables = runningNodes.values.compactMap { $0.actor.rooms?.host.table(of: code) }
+        let tables = runningNodes.values.compactMap { $0.actor.rooms?.manager.table(of: code) }
             .filter { $0.version >= oracle.newest(of: code) }
         return !tables.isEmpty
             && tables.allSatisfy { table in
@@ -334,7 +334,7 @@ package final class SimulatedPlayers: ExternalClients {
     /// Whether any running server has a room with this code.
     func isRunning(_ code: RoomCode) -> Bool {
         runningNodes.values.contains { running in
-            running.actor.rooms?.host.roomStatuses.contains { $0.code == code } ?? false
+            running.actor.rooms?.manager.roomStatuses.contains { $0.code == code } ?? false
         }
     }
 }

@@ -88,7 +88,8 @@ final class ScalingActor: SimulatedActor, @unchecked Sendable {  // One thread r
     private func sendReports(_ now: Instant) {
         reportAt = now.advanced(by: Self.reportInterval)
         let load = NodeReport.Load(
-            players: 0, capacity: Cloud.serverCapacity, rooms: node.rooms.map(\.host.roomCount) ?? 0
+            players: 0, capacity: Cloud.serverCapacity,
+            rooms: node.rooms.map(\.manager.roomCount) ?? 0
         )
         let report = NodeReport(
             node: name, instance: instance,

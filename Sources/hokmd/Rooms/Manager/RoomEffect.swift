@@ -1,7 +1,7 @@
 public import Game
 public import Link
 
-/// What the caller of `RoomHost` has to carry out. The large case is `indirect`, so that the
+/// What the caller of `RoomManager` has to carry out. The large case is `indirect`, so that the
 /// frequent ones are cheap to move.
 public enum RoomEffect: Equatable, Sendable {
     case send(GatewayID, RoomFrame)

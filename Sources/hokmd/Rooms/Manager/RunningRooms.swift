@@ -39,14 +39,14 @@ struct RunningRooms {
     // MARK: Start and end
 
     /// Starts a new room.
-    mutating func open(_ running: ReplicatedRoom, in turn: inout HostTurn) {
+    mutating func open(_ running: ReplicatedRoom, in turn: inout RoomsTurn) {
         all[running.room.state.code] = running
         ended.forget(running.room.state.code)
         turn.counters.roomsOpened += 1
     }
 
     /// Continues a room that another server ran before.
-    mutating func takeOver(_ running: ReplicatedRoom, in turn: inout HostTurn) {
+    mutating func takeOver(_ running: ReplicatedRoom, in turn: inout RoomsTurn) {
         running.room.state.audience.markChanged()
         all[running.room.state.code] = running
         unreplicated.insert(running.room.state.code)
@@ -59,7 +59,7 @@ struct RunningRooms {
     ///
     /// - Parameter validated: the latest view in which its holders are known to have held it.
     mutating func stop(
-        _ running: ReplicatedRoom, validated: UInt64, in turn: inout HostTurn
+        _ running: ReplicatedRoom, validated: UInt64, in turn: inout RoomsTurn
     ) -> HeldCopy {
         let code = running.room.state.code
         let revision = running.room.state.audience.newestRevision
@@ -83,7 +83,7 @@ struct RunningRooms {
     }
 
     /// Ends a room and tells its other holders to drop their copies.
-    private mutating func end(_ running: ReplicatedRoom, in turn: inout HostTurn) {
+    private mutating func end(_ running: ReplicatedRoom, in turn: inout RoomsTurn) {
         let code = running.room.state.code
         // The last frames of a room that is over need no successor's acknowledgement.
         running.room.state.audience.release(through: .max, into: &turn.effects)
@@ -100,7 +100,7 @@ struct RunningRooms {
     }
 
     /// Ends the room whose players have been away for the longest time, if a room has none present.
-    mutating func endLongestAbandoned(in turn: inout HostTurn) {
+    mutating func endLongestAbandoned(in turn: inout RoomsTurn) {
         var longest: (since: Milliseconds, code: RoomCode)?
         // A room that waits for its successor may run on another server by now.
         for (code, running) in all where running.replication.pendingSince == nil {
@@ -128,7 +128,7 @@ struct RunningRooms {
     // MARK: Changes
 
     mutating func change(
-        _ code: RoomCode, in turn: inout HostTurn,
+        _ code: RoomCode, in turn: inout RoomsTurn,
         _ body: (inout Room, inout SplitMix64) -> Void
     ) {
         guard let running = all[code] else { return }
@@ -140,7 +140,7 @@ struct RunningRooms {
 
     /// - Throws: `missing` if the room does not run here, or what `body` throws.
     mutating func change(
-        _ code: RoomCode, orThrow missing: ErrorCode, in turn: inout HostTurn,
+        _ code: RoomCode, orThrow missing: ErrorCode, in turn: inout RoomsTurn,
         _ body: (inout Room) throws(ErrorCode) -> Void
     ) throws(ErrorCode) {
         guard let running = all[code] else { throw missing }
@@ -152,7 +152,7 @@ struct RunningRooms {
 
     /// Does everything that follows from a change of a room.
     private mutating func finishChange(
-        of running: ReplicatedRoom, since before: RoomMetrics?, in turn: inout HostTurn
+        of running: ReplicatedRoom, since before: RoomMetrics?, in turn: inout RoomsTurn
     ) {
         let wasInMatch = (before ?? running.room.metrics()).isInMatch
         running.room.finish(using: &generator, effects: &turn.effects)
@@ -173,7 +173,7 @@ struct RunningRooms {
     }
 
     /// Runs the timers that are due.
-    mutating func runTimers(in turn: inout HostTurn) {
+    mutating func runTimers(in turn: inout RoomsTurn) {
         let now = turn.now
         var budget = Self.timersPerTurnMax
         while budget > 0, let code = timers.popDue(at: now) {
@@ -203,7 +203,7 @@ struct RunningRooms {
     }
 
     /// Replicates every room that changed in this turn.
-    mutating func replicateChanges(in turn: inout HostTurn) {
+    mutating func replicateChanges(in turn: inout RoomsTurn) {
         guard !changed.isEmpty else { return }
         for running in changed {
             running.isMarkedChanged = false
@@ -230,7 +230,7 @@ struct RunningRooms {
     /// Handles a successor's acknowledgement of a copy.
     mutating func acknowledged(
         _ code: RoomCode, epoch: UInt64, revision: UInt64, by successor: ServerInstance,
-        in turn: inout HostTurn
+        in turn: inout RoomsTurn
     ) {
         guard let running = all[code], running.replication.epoch == epoch else { return }
         running.acknowledged(by: successor, revision: revision, in: &turn)

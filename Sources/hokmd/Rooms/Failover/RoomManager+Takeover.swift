@@ -2,7 +2,7 @@ internal import Game
 internal import Link
 
 // This server becomes the owner of a room and continues it from the newest copy.
-extension RoomHost {
+extension RoomManager {
     /// Whether no other server can have a copy of a room that is not here.
     func knowsAllCopies(of room: RoomCode) -> Bool {
         guard instance != nil else { return true }

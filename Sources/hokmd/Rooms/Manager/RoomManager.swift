@@ -10,11 +10,11 @@ public import PlayerProtocol
 ///
 /// `Replication` keeps copies of each room on other servers. `Failover` handles lost servers and
 /// newer views, and continues rooms from their copies.
-public struct RoomHost {
+public struct RoomManager {
     let settings: RoomSettings
     let newSecret: @Sendable () -> Seed
     /// The time and the effects of the current turn.
-    var turn: HostTurn
+    var turn: RoomsTurn
     var rooms: RunningRooms
 
     /// This server; nil if it is not part of a cluster. No view is awaited then, and the properties
@@ -44,7 +44,7 @@ public struct RoomHost {
         self.settings = settings
         self.instance = instance
         self.newSecret = newSecret
-        turn = HostTurn(tokens: tokens, failoverTimesMax: settings.capacity)
+        turn = RoomsTurn(tokens: tokens, failoverTimesMax: settings.capacity)
         rooms = RunningRooms(seed: seed, isClustered: instance != nil)
         map = ServerMap(replicas: replicas)
         history = ViewHistory(wasSingleNode: wasSingleNode)
@@ -166,7 +166,7 @@ public struct RoomHost {
             rooms.change(code, in: &turn) { room, _ in Departures.withdraw(session, in: &room.state)
             }
         case .seek, .abandon, .echo:
-            preconditionFailure("frames for the lobby must not be passed to RoomHost")
+            preconditionFailure("frames for the lobby must not be passed to RoomManager")
         }
     }
 

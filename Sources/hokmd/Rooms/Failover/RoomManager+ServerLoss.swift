@@ -3,8 +3,8 @@ public import Link
 
 // The connection to another server breaks and comes back. While it is lost, the rooms that both
 // servers hold are paused. If the server is dead, the voters agree on a view without it
-// (`RoomHost+ViewChange`).
-extension RoomHost {
+// (`RoomManager+ViewChange`).
+extension RoomManager {
     /// Handles the loss of the connection to another server. Frames on it are lost.
     public mutating func lost(_ peer: ServerInstance, now: Milliseconds) {
         turn.advance(to: now)
@@ -18,9 +18,7 @@ extension RoomHost {
 
     /// Handles a new connection to another server. Everything that the server may have missed is
     /// sent again.
-    public mutating func reached(
-        _ peer: ServerInstance, version: UInt16 = ProtocolRange.ours.newest, now: Milliseconds
-    ) {
+    public mutating func reached(_ peer: ServerInstance, now: Milliseconds) {
         turn.advance(to: now)
         if let lost = peers.connect(peer) { dropEndedRooms(since: lost, at: peer) }
         for code in rooms.sortedCodes {

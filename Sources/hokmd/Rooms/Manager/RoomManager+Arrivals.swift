@@ -2,7 +2,7 @@ internal import Game
 internal import Link
 internal import PlayerProtocol
 
-extension RoomHost {
+extension RoomManager {
     /// Handles a session that attaches to a room which this server owns.
     mutating func handle(_ attach: Attach, of arrival: Arrival, in code: RoomCode) {
         do throws(ErrorCode) {

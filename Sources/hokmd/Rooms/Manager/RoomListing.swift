@@ -10,13 +10,13 @@ public struct RoomListing: Equatable, Sendable {
     public var isPaused: Bool
     public var version: UInt64
     public var phase: TableView.Phase
-    /// Humans who hold a seat.
+    /// Connected or not.
     public var players: Int
     public var bots: Int
     public var spectators: Int
 }
 
-extension RoomHost {
+extension RoomManager {
     /// Every room that runs here, in the order of their codes.
     public var listing: [RoomListing] {
         rooms.all.values.map { RoomListing($0) }.sorted { $0.code.number < $1.code.number }

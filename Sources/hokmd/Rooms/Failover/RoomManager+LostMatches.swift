@@ -2,7 +2,7 @@ internal import Game
 internal import Link
 
 // Counts the matches that ended because their room was lost.
-extension RoomHost {
+extension RoomManager {
     /// More rooms than two servers hold.
     private static let vanishedMax = 16_384
 

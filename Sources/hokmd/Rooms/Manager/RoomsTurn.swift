@@ -2,8 +2,8 @@ internal import Game
 internal import Link
 internal import PlayerProtocol
 
-/// One turn of `RoomHost`: the time at which it runs, and what it produces.
-struct HostTurn {
+/// One turn of `RoomManager`: the time at which it runs, and what it produces.
+struct RoomsTurn {
     /// A monotonic clock in milliseconds.
     private(set) var now = Milliseconds.min
     var tokens: TokenIssuer

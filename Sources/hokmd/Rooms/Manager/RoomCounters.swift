@@ -1,8 +1,8 @@
 /// Counts what happened in a server's rooms since it started, and its present players.
 public struct RoomCounters: Equatable, Sendable {
-    /// People who hold a seat, and are connected or have just lost their connection.
+    /// Players who hold a seat, and are connected or have just lost their connection.
     public internal(set) var players = 0
-    /// People who hold a seat, however long they have been away.
+    /// Players who hold a seat, however long they have been away.
     public internal(set) var heldSeats = 0
     public internal(set) var roomsOpened = 0
     public internal(set) var roomsEnded = 0

@@ -3,7 +3,7 @@ internal import Gossip
 public import Link
 
 // The frames that servers send each other about their rooms.
-extension RoomHost {
+extension RoomManager {
     /// - Parameter view: the number of the sender's view.
     public mutating func receive(
         _ frame: PeerFrame, from peer: ServerInstance, view: UInt64, now: Milliseconds
@@ -42,7 +42,7 @@ extension RoomHost {
         case .replicatedViews(let views):
             replicationState.learn(views.filter(map.remembered.contains))
         case .vacancy, .arrived:
-            preconditionFailure("frames for the lobby must not be passed to RoomHost")
+            preconditionFailure("frames for the lobby must not be passed to RoomManager")
         }
     }
 

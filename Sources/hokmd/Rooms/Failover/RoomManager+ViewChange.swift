@@ -3,7 +3,7 @@ public import Gossip
 public import Link
 
 // A newer view names other holders for some rooms: because a server died, drains or joined.
-extension RoomHost {
+extension RoomManager {
     /// Whether this server runs the room by the current view.
     func isOwner(of room: RoomCode) -> Bool {
         guard let instance else { return true }

@@ -14,7 +14,7 @@ public struct RoomStatus: Equatable, Sendable {
     public var isSafe: Bool
 }
 
-extension RoomHost {
+extension RoomManager {
     /// Every room that runs here, in the order of their codes.
     public var roomStatuses: [RoomStatus] {
         rooms.sortedCodes.compactMap { code in

@@ -43,6 +43,25 @@ extension Stage {
         #expect(stage.manager.counters.players == 3)
     }
 
+    @Test func `a player whose socket closed while the link was down goes offline`() {
+        let stage = Stage()
+        stage.seatFour(options(turnSeconds: 0))
+        stage.lose(gateway: 2)
+        stage.detach(1)
+        stage.wait(RoomSettings.absenceMax)
+        #expect(stage.table.position.seats[1]?.isOnline == false)
+    }
+
+    @Test func `a player who is sent away for having missed too much goes offline`() {
+        let stage = Stage()
+        stage.seatFour(options(turnSeconds: 0))
+        stage.lose(gateway: 2)
+        for _ in 0..<TableHistory.Limits.entriesMax { stage.input(0, .say("hello")) }
+        let rejoin = Rejoin(viewer: .seat(east), roomInstance: stage.table.instance, version: 1)
+        stage.attach(1, .rejoin(rejoin))
+        #expect(stage.table.position.seats[1]?.isOnline == false)
+    }
+
     @Test func `the successor gets a copy in which a closed page no longer counts`() throws {
         let stage = Stage()
         stage.detach(stage.playAlone(in: "ABC234"))

@@ -135,7 +135,7 @@ enum Arrivals {
         guard let missed = room.table.commits(after: rejoin.version) else {
             // The history does not reach back far enough. The client reconnects and gets the state.
             room.audience.put(.close(session, .restart), to: gateway)
-            if let seat, room.options.level > 1 { room.setOnline(false, seat) }
+            if let seat { room.setOnline(false, seat) }
             return
         }
         let connection = arrival.connection(to: seat)

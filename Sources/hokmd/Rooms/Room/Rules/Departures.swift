@@ -6,7 +6,6 @@ enum Departures {
     /// Removes a session whose socket closed. Its player keeps the seat and is shown as offline.
     /// For a session that is awaited, `giveUp` does that later.
     static func detach(_ gateway: GatewayID, _ session: SessionID, in room: inout RoomState) {
-        if room.options.level == 1 { room.audience.stopAwaiting(session) }
         guard let connection = room.audience.connection(gateway, session) else { return }
         room.audience.remove(session)
         if room.spectators.remove(session) != nil { room.audience.markChanged() }

@@ -82,8 +82,9 @@ class Node(BareNode):
     """A node of a `cluster` with three voters and fast bots. It keeps its state directory when its program changes."""
 
     def options(self) -> list[object]:
+        bots = [] if "--bot-think" in self.flags else ["--bot-think", "0"]
         return ["--key-file", f"{self.folder}/cluster.key", "--state-dir", f"{self.folder}/{self.name}",
-                "--bootstrap-expect", "3", "--bot-think", "0", *super().options()]
+                "--bootstrap-expect", "3", *bots, *super().options()]
 
 
 def agree(nodes: Sequence[BareNode]) -> bool:

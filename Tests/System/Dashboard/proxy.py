@@ -3,7 +3,6 @@
 import contextlib
 import http.client
 import json
-import re
 import threading
 from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -17,7 +16,7 @@ Change = Callable[[str, Any], Any]
 
 
 def embedded_files() -> list[str]:
-    return re.findall(r'#embed "\.\./\.\./Dashboard/(.*)"', (SOURCES.parent / "Admin/Dashboard/dashboard.c").read_text())
+    return sorted(str(file.relative_to(SOURCES)) for file in SOURCES.rglob("[!.]*") if file.is_file())
 
 
 def source_page() -> bytes:

@@ -18,7 +18,7 @@ def files(server, driver, draw):
     for path in sorted(file for file in CLIENT.rglob("*") if file.is_file()):
         name = "/" if path.name == "index.html" else "/" + path.relative_to(CLIENT).as_posix()
         status, headers, body = server.get(name)
-        expect(status == 200, f"{name} is answered {status}: is it in web.c?")
+        expect(status == 200, f"{name} is answered {status}")
         if name != "/":
             expect(re.sub(rb"\?v=\w+", b"", body) == path.read_bytes(), f"{name} is not what lies in the source")
         expect(headers["Content-Type"].startswith(TYPES[path.suffix]), f"{name} is {headers['Content-Type']}")

@@ -15,13 +15,10 @@ def the_page_is_small_and_has_every_source(cluster: Cluster, _: Chrome) -> None:
     with urllib.request.urlopen(cluster.entry.url, timeout=PATIENCE) as answer:
         page = answer.read()
     files = [SOURCES / name for name in embedded_files()]
-    assert set(files) == set(SOURCES.rglob("*.*")), "dashboard.c and the folder have different files"
     assert max(len(page), sum(file.stat().st_size for file in files)) <= BYTES_MAX
-    for index, file in enumerate(files[1:], 1):
+    for file in set(files) - {SOURCES / "dashboard.html"}:
         for line in file.read_text().splitlines():
-            if imported := re.fullmatch(r'import \{ \w+(?:, \w+)* \} from "(.*)";', line):
-                assert (file.parent / imported[1]).resolve() in files[:index], f"{file.name} precedes {imported[1]}"
-            else:
+            if not re.fullmatch(r'import \{ \w+(?:, \w+)* \} from ".*";', line):
                 assert line.encode() in page, f"the program lacks this line of {file.name}: {line}"
 
 

@@ -34,7 +34,7 @@ import Testing
             }
         }
         #expect(texts == Self.texts)
-        #expect(reader.partialBytes == 0)
+        #expect(reader.partial.isEmpty)
     }
 
     @Test func `a partial frame is copied out of the receive buffer`() throws {

@@ -1,9 +1,10 @@
 import Core
 import Gossip
-import Link
 import NIOCore
 import NIOPosix
 import Testing
+
+@testable import Link
 
 /// Tests of hubs on real sockets under faults.
 @Suite struct LinkTroubleTests {
@@ -96,7 +97,7 @@ import Testing
             }
             try await a.dial(b)
             #expect(await a.next(startingWith: "up") == "up b dialled view 7")
-            #expect(try await b.on { $0.handshakeCounters.accepted.evicted } >= 16)
+            #expect(try await b.on { $0.tls.accepting.counters.evicted } >= 16)
             for outsider in outsiders { try? await outsider.close() }
         }
     }

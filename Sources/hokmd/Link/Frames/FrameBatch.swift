@@ -40,8 +40,6 @@ public enum SessionLimits {
     public static let audienceMax = 4_096
     /// The size of a chat message: 200 Unicode scalars of four bytes.
     static let chatBytesMax = 800
-    /// The size of the longest error code.
-    static let errorBytesMax = 32
 }
 
 extension FrameBatch {

@@ -5,7 +5,7 @@ public struct FrameReader: Sendable {
     }
 
     private let payloadBytesMax: Int
-    private var partial: [UInt8] = []
+    private(set) var partial: [UInt8] = []
 
     public init(payloadBytesMax: Int) {
         precondition(
@@ -46,7 +46,4 @@ public struct FrameReader: Sendable {
         }
         return start
     }
-
-    /// The number of buffered bytes of an incomplete frame.
-    public var partialBytes: Int { partial.count }
 }

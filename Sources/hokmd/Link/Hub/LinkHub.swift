@@ -68,11 +68,6 @@ public final class LinkHub {
             logger: logger)
     }
 
-    /// Counters of the incoming and the outgoing TLS handshakes.
-    public var handshakeCounters: (accepted: TLSCounters, dialled: TLSCounters) {
-        (tls.accepting.counters, tls.dialling.counters)
-    }
-
     /// The established links.
     public var links: [Link] { connections.values.compactMap(\.link) }
 

@@ -51,3 +51,14 @@ package enum QueryFrame: Equatable, Sendable {
         }
     }
 }
+
+/// Why a request to another node got no answer. The numbers are part of the link protocol,
+/// in which 2 and 3 are reserved.
+package enum QueryFailure: UInt8, Error, CaseIterable, Sendable {
+    /// No link leads to the node, so it did not receive the request.
+    case noRoute = 1
+    /// Too many requests are waiting for their replies.
+    case busy = 4
+    /// A link ended or the time ran out. The node may have received the request.
+    case noAnswer = 5
+}

@@ -18,7 +18,8 @@ final class CounterReport: Sendable {
     func log() {
         let refusals = reported.withLock { reported in
             var refusals: Logger.Metadata = [:]
-            for event in GatewayCounters.Event.allCases where event.isRefusal {
+            for event in GatewayCounters.Event.allCases
+            where event.kind == .refusal || event == .lossNotices {
                 let total = listener.total(event)
                 let since = total - (reported[event] ?? 0)
                 reported[event] = total
@@ -27,15 +28,5 @@ final class CounterReport: Sendable {
             return refusals
         }
         if !refusals.isEmpty { logger.notice("refused", metadata: refusals) }
-    }
-}
-
-extension GatewayCounters.Event {
-    /// Whether the event is a refusal that an operator should know about, and not ordinary traffic.
-    fileprivate var isRefusal: Bool {
-        switch self {
-        case .connections, .requests, .upgrades, .messages, .lost: false
-        default: !isUsage
-        }
     }
 }

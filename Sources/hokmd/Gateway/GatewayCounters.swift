@@ -1,4 +1,4 @@
-import Synchronization
+internal import Synchronization
 
 /// The event counters of one event loop. Only that loop writes them; any thread may read them.
 public final class GatewayCounters: Sendable {
@@ -51,14 +51,27 @@ public final class GatewayCounters: Sendable {
         /// Players who gave up their seat with `leave`.
         case seatsLeft
 
-        /// Whether the event measures how players use the service, and is no refusal.
-        public var isUsage: Bool {
+        public enum Kind {
+            case traffic, refusal
+            /// The event measures how players use the service.
+            case usage
+        }
+
+        public var isUsage: Bool { kind == .usage }
+
+        public var kind: Kind {
             switch self {
+            case .connections, .requests, .upgrades, .messages, .lost, .lossNotices: .traffic
+            case .refusedConnectionLimit, .refusedAddressLimit, .refusedOrigin, .refusedUpgrade,
+                .badRequests, .badProxyHeaders, .headTimeouts, .headsTooLarge, .protocolErrors,
+                .messagesTooBig, .binaryRefused, .invalidText, .slowReaders, .silent, .rateLimited,
+                .tooManyMessages, .idle, .heldTooLong, .refusedRoomLimit, .refusedTryLimit,
+                .namesRefused, .chatRefused:
+                .refusal
             case .namesReported, .resumesOk, .resumesBadToken, .resumesUnavailable, .visitors,
                 .visitorsNew, .visitorsBackIn1Day, .visitorsBackIn7Days, .errorsSent,
                 .answeredInTime, .answersMissed, .serverErrors, .seatsLeft:
-                true
-            default: false
+                .usage
             }
         }
 
@@ -95,5 +108,32 @@ public final class GatewayCounters: Sendable {
     public func count(_ event: Event, _ number: UInt64 = 1) {
         let sum = values[event.rawValue].load(ordering: .relaxed) &+ number
         values[event.rawValue].store(sum, ordering: .relaxed)
+    }
+}
+
+/// How long players' connections stayed in their rooms.
+public struct StayHistogram: Equatable, Sendable {
+    /// The upper bounds of the buckets: from a short look to a whole evening.
+    public static let boundsSeconds: [UInt64] = [10, 60, 300, 600, 1_200, 1_800, 3_600, 7_200]
+
+    /// The stays in each bucket, not cumulative. The last bucket has no upper bound.
+    public private(set) var counts = [UInt64](repeating: 0, count: boundsSeconds.count + 1)
+    public private(set) var sumMilliseconds: UInt64 = 0
+
+    public init() {}
+
+    public var count: UInt64 { counts.reduce(0, +) }
+
+    public mutating func record(_ stay: Duration) {
+        let bucket = Self.boundsSeconds.firstIndex { stay <= .seconds($0) }
+        counts[bucket ?? Self.boundsSeconds.count] += 1
+        sumMilliseconds += UInt64(max(0, stay / .milliseconds(1)))
+    }
+
+    public static func + (left: Self, right: Self) -> Self {
+        var sum = left
+        sum.counts = zip(left.counts, right.counts).map { $0 + $1 }
+        sum.sumMilliseconds += right.sumMilliseconds
+        return sum
     }
 }

@@ -54,11 +54,11 @@ public struct Fault: Equatable, Sendable, CustomStringConvertible {
         case seating
         /// Seats or options changed although they are locked.
         case seatsLocked
-        /// The seat that a viewer was given is not the one where the events show that person.
+        /// The seat that a viewer was given is not the one where the events show that player.
         case ownSeat
         /// A viewer got the cards of two seats in one match.
         case twoHands
-        /// The host is no person, or a request that only the host may make was accepted from another
+        /// The host is no player, or a request that only the host may make was accepted from another
         /// viewer.
         case host
         /// A rematch came at the wrong time, or has the wrong number.
@@ -90,5 +90,16 @@ public struct Fault: Equatable, Sendable, CustomStringConvertible {
 
     public var description: String {
         "viewer \(viewer) at version \(version): \(requirement.rawValue): \(detail)"
+    }
+}
+
+/// A broken requirement, before the referee adds the viewer and the version to make it a `Fault`.
+struct Finding: Equatable {
+    let requirement: Fault.Requirement
+    let detail: String
+
+    init(_ requirement: Fault.Requirement, _ detail: String) {
+        self.requirement = requirement
+        self.detail = detail
     }
 }

@@ -65,7 +65,9 @@ extension MatchReferee {
         // A player who left does not get the event about it.
         let hasLeft = request?.message["type"]?.string == "leave"
         if request?.lacksHost == true {
-            report(.host, "\(request?.message ?? nil) was accepted from a guest", index)
+            report(
+                .host, "\(request?.message ?? nil) was accepted from a player who is not the host",
+                index)
         }
         // At level 2 the version may have no events. A late frame is reported when it arrives.
         viewers[index].confirmedVersion = max(viewers[index].confirmedVersion, version)

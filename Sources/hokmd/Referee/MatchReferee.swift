@@ -47,13 +47,13 @@ public struct MatchReferee: Sendable {
         restartIfNoReferenceIsLeft(in: viewers[viewer].history)
     }
 
-    /// The viewer has no seat any more, and discards its token. It stays the same person.
+    /// The viewer has no seat any more, and discards its token. It stays the same player.
     public mutating func lostSeat(_ viewer: Int) {
         viewers[viewer].token = nil
         viewers[viewer].view.take(nil)
     }
 
-    /// The viewer returns without a key, so the room takes it for another person.
+    /// The viewer returns without a key, so the room takes it for another player.
     public mutating func becameStranger(_ viewer: Int) {
         viewers[viewer].view.place.forgetCards()
     }

@@ -1,4 +1,4 @@
-import JSON
+internal import JSON
 
 /// The public state of a match, derived from its public events. `apply` reports the events that
 /// break the rules of Hokm.
@@ -21,7 +21,7 @@ struct MatchState {
         var isStable: Bool {
             switch self {
             case .start, .move, .over: true
-            default: false
+            case .hakem, .deal, .trick, .hand, .match, .turn: false
             }
         }
 
@@ -111,6 +111,45 @@ struct MatchState {
         if !due.isStable { reportUnexpected(event, &findings) }
         if event.seat("seat", rules) == nil || event[field]?.string?.isEmpty != false {
             findings.append(Finding(.malformed, "no seat or \(field) in \(event)"))
+        }
+    }
+}
+
+/// The public result of the moves between a deal and the first card.
+struct HandOpening: Equatable {
+    var trump: RefereeSuit?
+    var call: RefereeCall?
+    var isRedealt = false
+    /// The cards that are left for drawing.
+    var stock = 0
+    /// The number of moves so far. Naming a suit does not count.
+    var ply = 0
+}
+
+extension HandOpening {
+    /// Reads the `state` of a `joined`.
+    init(state: JSONValue) {
+        self.init(
+            trump: state.suit("trump"), call: state.call("no_trump"),
+            isRedealt: state["redealt"] == true, stock: state.number("stock") ?? 0,
+            ply: state.number("ply") ?? 0)
+    }
+}
+
+/// What a player must do on a turn, with its name in the protocol.
+enum TurnAction: String {
+    case trump, discard, draw, play
+
+    /// The action of a `turn` event, or of the turn in a `state`.
+    init?(in value: JSONValue) {
+        if let name = value["action"]?.string {
+            self.init(rawValue: name)
+            return
+        }
+        switch value["phase"]?.string {
+        case "choosing_trump": self = .trump
+        case "playing": self = .play
+        default: return nil
         }
     }
 }

@@ -1,9 +1,9 @@
 import JSON
 
-/// One viewer's seat among the others. It checks that the seat follows its person, and that the
-/// person gets the cards of only one seat in a match.
+/// One viewer's seat among the others. It checks that the seat follows its player, and that the
+/// player gets the cards of only one seat in a match.
 struct OwnPlace {
-    /// nil for a watcher.
+    /// nil for a spectator.
     private(set) var seat: Int?
     /// The name that the table shows for this viewer.
     private(set) var name: String?
@@ -40,7 +40,7 @@ struct OwnPlace {
         if chart[seat]?.isBot != false || chart[seat]?.name != name {
             let holder = chart[seat]?.name ?? "no player"
             findings.append(
-                Finding(.ownSeat, "\(name ?? "a watcher") got seat \(seat) of \(holder)"))
+                Finding(.ownSeat, "\(name ?? "a spectator") got seat \(seat) of \(holder)"))
         }
     }
 }

@@ -1,4 +1,4 @@
-import JSON
+internal import JSON
 
 /// The people at a table and its options, derived from public events. `apply` reports the events
 /// that break the rules of docs/protocol-tables.md.
@@ -55,12 +55,12 @@ public struct SeatingChart: Sendable {
         case "host":
             host = event.seat("seat")
             if host != nil, self[host]?.isBot != false {
-                return Finding(.host, "no person sits there: \(event)")
+                return Finding(.host, "no player sits there: \(event)")
             }
         case "ready":
             ready = Set(event.numbers("seats"))
             if ready.contains(where: { phase != .over || self[$0]?.isBot != false }) {
-                return Finding(.rematch, "only persons can be ready, after a match: \(event)")
+                return Finding(.rematch, "only players can be ready, after a match: \(event)")
             }
         default: break
         }
@@ -144,5 +144,35 @@ public struct SeatingChart: Sendable {
         found.compare("paused", sent.isPaused, isPaused)
         found.compare("options", sent.options, options)
         return found
+    }
+}
+
+/// The player or bot that has a seat.
+public struct SeatHolder: Equatable, Sendable {
+    public let name: String
+    public let isBot: Bool
+    let picture: Int?
+    public private(set) var isOnline = true
+    /// Whether a bot plays for this player.
+    public private(set) var hasStandIn = false
+    /// Whether a spectator may take the seat.
+    public private(set) var isOpen = true
+    /// The player left, and no event has named a successor yet.
+    var hasLeft = false
+
+    /// Reads a `seated` event, or a seat of a `state`.
+    init?(_ value: JSONValue) {
+        guard let name = value["name"]?.string, let isBot = value["bot"]?.bool else { return nil }
+        self.name = name
+        self.isBot = isBot
+        picture = value["picture"]?.int
+        applyPresence(value)
+    }
+
+    mutating func applyPresence(_ value: JSONValue) {
+        guard !isBot else { return }
+        isOnline = value["online"] != false
+        hasStandIn = value["stand_in"] == true
+        isOpen = value["open"] == true
     }
 }

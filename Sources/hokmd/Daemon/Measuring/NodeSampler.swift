@@ -1,14 +1,14 @@
-import Admin
+internal import Admin
 internal import Core
-import Gateway
-import Gossip
-import Link
-import NIOCore
-import NIOPosix
-import Policy
-import Rooms
-import Scaler
-import Synchronization
+internal import Gateway
+internal import Gossip
+internal import Link
+internal import NIOCore
+internal import NIOPosix
+internal import Policy
+internal import Rooms
+internal import Scaler
+internal import Synchronization
 
 /// Measures this node's load once a second and publishes it for the scalers. Must be used on its
 /// event loop only.
@@ -145,5 +145,43 @@ final class NodeSampler {
             counters.pauses + counters.roomsWithStaleCopies + counters.recordsUnusable
             + Int(clamping: counters.copiesUnreadable)
         values[.errors] = trailing.errors.add(Double(errors))
+    }
+}
+
+/// Calculates the figures of a node that cover its last ten seconds.
+struct FiguresWindow {
+    private var samples: [(uptime: Duration, traffic: TrafficTotals, pause: Duration)] = []
+
+    /// Adds a sample, and sets the rates and the longest pause of `figures`.
+    ///
+    /// - Parameter pause: the longest pause of a room that ended since the previous sample.
+    mutating func add(
+        _ traffic: TrafficTotals, pause: Duration, uptime: Duration, to figures: inout NodeFigures
+    ) {
+        samples = samples.suffix(LatencyWindow.samplesMax) + [(uptime, traffic, pause)]
+        figures.longestPauseSeconds = samples.reduce(pause) { max($0, $1.pause) } / .seconds(1)
+        let (old, seconds) = (samples[0].traffic, (uptime - samples[0].uptime) / .seconds(1))
+        guard seconds > 0.1 else { return }
+        func rates(_ read: Double, _ written: Double) -> NodeFigures.Traffic {
+            NodeFigures.Traffic(read: Int(read / seconds), written: Int(written / seconds))
+        }
+        figures.network = rates(traffic.received - old.received, traffic.sent - old.sent)
+        if let new = traffic.disk, let old = old.disk {
+            figures.disk = rates(new.read - old.read, new.written - old.written)
+        }
+    }
+}
+
+/// Delays a total, so that its increase in a second is the mean of the last ten seconds.
+///
+/// Failures come in bursts. A rule such as `rate(errors) > 5% for 2m` must hold in every second, which
+/// the plain increase does not even in a lasting outage.
+struct TrailingTotal {
+    private var totals = [Double](repeating: 0, count: 10)
+
+    /// Called once a second. The result never decreases, and reaches a total that stays the same.
+    mutating func add(_ total: Double) -> Double {
+        totals = totals.dropFirst() + [total]
+        return totals.reduce(0, +) / Double(totals.count)
     }
 }

@@ -201,3 +201,17 @@ private struct SessionsPort: GatewayPort {
         eventLoop.execute { sessions.value.record(load, of: node) }
     }
 }
+
+/// Sends the frames of a gateway's event loop to the servers, once per tick.
+///
+/// Called on that loop. An implementation MUST keep the order of the frames to one server, or
+/// report the link as down.
+public protocol ServerPort {
+    func send(_ frames: [GatewayFrame], to node: NodeID)
+}
+
+/// The socket of a session, as `PlayerSessions` uses it.
+protocol SessionSocket: AnyObject {
+    func perform(_ effect: SessionEffect)
+    func wake(at time: Instant)
+}

@@ -90,7 +90,7 @@ import Testing
         fixture.becomesReady = true
         fixture.run(20)
         #expect(fixture.performed.last { $0.id.kind == .launch }?.version == "1.0")
-        #expect(fixture.machine.readyCount == 2)
+        #expect(fixture.machine.servers.ready == 2)
     }
 
     @Test func `a version of which no server ever joins is known by the provisioner's list`() throws
@@ -120,7 +120,7 @@ import Testing
         #expect(versions.dropFirst(2).allSatisfy { $0 == "1.0" }, "\(versions)")
         fixture.answer = .accepted()
         fixture.run(40)
-        #expect(fixture.machine.readyCount == 2)
+        #expect(fixture.machine.servers.ready == 2)
         fixture.kill("auto-2")
         fixture.turn()
         #expect(fixture.performed.last { $0.id.kind == .launch }?.version == nil, "newest again")

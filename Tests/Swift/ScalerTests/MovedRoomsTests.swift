@@ -28,7 +28,7 @@ import Testing
                 fixture.now = fixture.now + .seconds(1)
                 fixture.machine.update(fixture.cluster)
                 fixture.performEffects()
-                let metrics = fixture.machine.decisions.latest?.input.metrics
+                let metrics = fixture.machine.planner.decisions.latest?.input.metrics
                 counted.insert(metrics?[.players].value(.sum) ?? 0)
             }
         }

@@ -17,9 +17,9 @@ import Testing
 
     @Test mutating func `an override decides until its time is over`() {
         fixture.run(55)
-        #expect(fixture.machine.readyCount == 4)
+        #expect(fixture.machine.servers.ready == 4)
         fixture.run(2)
-        #expect(fixture.machine.readyCount == 2 && fixture.machine.state.override == nil)
+        #expect(fixture.machine.servers.ready == 2 && fixture.machine.state.override == nil)
     }
 
     @Test mutating func `an operator can choose a buffer and go back to the file`() {

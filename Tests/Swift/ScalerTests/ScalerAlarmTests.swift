@@ -105,7 +105,7 @@ import Testing
             connections: 0, cpuPermille: nil, memoryBytes: 0, scaler: nil, alarms: [],
             figures: figures, cluster: nil)
         let now = fixture.now
-        fixture.machine.collapse.receive(
+        fixture.machine.alarms.receive(
             NodeReport(node: "b1", instance: 1, values: [:], status: status), at: now)
     }
 
@@ -149,7 +149,8 @@ import Testing
         fixture.machine.reload(policy)
         fixture.players = 0
         fixture.run(30)
-        #expect(fixture.machine.decisions.latest?.outcome.alerts.contains(.collapsed) == true)
+        #expect(
+            fixture.machine.planner.decisions.latest?.outcome.alerts.contains(.collapsed) == true)
         #expect(fixture.machine.report.alarms == [])
     }
 

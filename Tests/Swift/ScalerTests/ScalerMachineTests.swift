@@ -105,7 +105,7 @@ import Testing
         #expect(fixture.takeEffects().contains(.alarm(.launchesFail, isRaised: true)))
         fixture.becomesReady = true
         fixture.run(20)
-        #expect(fixture.machine.report.alarms == [] && fixture.machine.readyCount == 2)
+        #expect(fixture.machine.report.alarms == [] && fixture.machine.servers.ready == 2)
     }
 
     @Test func `a server that died is replaced at once`() throws {
@@ -305,7 +305,7 @@ import Testing
         fixture.machine.handleAnswer(to: .init(.terminate, "auto-2"), .accepted())
         fixture.machine.handleAuditResult(.init(.launch, "auto-99"), true)
         fixture.machine.handleList([], request: 12_345)
-        fixture.machine.handleListFailure("late", request: 1)
+        fixture.machine.handleListFailure(request: 1)
         fixture.turn()
         #expect(fixture.phases == before)
         let counters = fixture.machine.report.counters

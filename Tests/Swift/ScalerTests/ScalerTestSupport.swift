@@ -145,7 +145,7 @@ struct ScalerFixture {
             provisioned[name] = now
             if becomesReady { serve(name, version: action.version ?? version) }
             if machine.state.instances.contains(where: {
-                $0.id.name == name && machine.startsOnStandby($0)
+                $0.id.name == name && machine.rollouts.startsOnStandby($0)
             }) {
                 change(name) { $0.role = .standby }
             }

@@ -53,60 +53,57 @@ struct ActionTracker: Sendable {
     ///     for never.
     ///   - maySend: whether it is still allowed; checked right before each attempt.
     mutating func advance(
-        _ id: ScalerAction.ID, version: String?, reason: String, repeats: Duration?,
-        maySend: Bool, at now: Moment, _ settings: ScalerSettings, _ evidence: ActionEvidence,
-        _ output: inout MachineOutput
+        _ id: ScalerAction.ID, version: String? = nil, reason: String, repeats: Duration? = nil,
+        maySend: Bool = true, _ evidence: ActionEvidence, _ context: inout ScalerContext
     ) {
+        let (now, settings) = (context.now, context.settings)
         guard var pending = actions[id] else {
-            let action = ScalerAction(
-                id, version: version, reason: Instance.bounded(reason))
+            let action = ScalerAction(id, version: version, reason: Instance.bounded(reason))
             actions[id] = PendingAction(action: action, stage: .auditing(since: now))
-            output.effects.append(.audit(action))
+            context.effects.append(.audit(action))
             return
         }
         switch pending.stage {
         case .auditing(let since):
             guard now - since >= settings.outcomeWithin else { return }
             pending.stage = .auditing(since: now)
-            output.effects.append(.audit(pending.action))
+            context.effects.append(.audit(pending.action))
         case .audited:
             guard maySend else { return }
-            send(&pending, at: now, &output)
+            send(&pending, &context)
         case .performing(let since):
             guard now - since >= settings.outcomeWithin else { return }
             let seconds = Int(settings.outcomeWithin.inSeconds)
-            conclude(&pending, .unknown("no answer within \(seconds) s"), &output)
-            pending.backOff(isAudited: true, at: now, settings)
+            conclude(&pending, .unknown("no answer within \(seconds) s"), &context)
+            pending.backOff(isAudited: true, context)
         case .backingOff(let until, let isAudited):
             guard until <= now else { return }
             if !isAudited {
                 pending.stage = .auditing(since: now)
-                output.effects.append(.audit(pending.action))
+                context.effects.append(.audit(pending.action))
             } else if maySend {
-                send(&pending, at: now, &output)
+                send(&pending, &context)
             }
         case .accepted(let since):
             guard let repeats, now - since >= repeats else { return }
-            conclude(&pending, .unknown(evidence.missingProof(of: id)), &output)
-            pending.backOff(isAudited: true, at: now, settings)
+            conclude(&pending, .unknown(evidence.missingProof(of: id)), &context)
+            pending.backOff(isAudited: true, context)
         }
         actions[id] = pending
     }
 
     /// Sends the action, unless too many of its kind are running. Then the next turn tries again.
-    private mutating func send(
-        _ pending: inout PendingAction, at now: Moment, _ output: inout MachineOutput
-    ) {
+    private mutating func send(_ pending: inout PendingAction, _ context: inout ScalerContext) {
         let kind = pending.action.id.kind
         guard runningCalls[kind, default: 0] < ScalerLimits.callsAtOnce else { return }
         runningCalls[kind, default: 0] += 1
-        pending.stage = .performing(since: now)
+        pending.stage = .performing(since: context.now)
         (pending.place, pending.outcome) = ("", nil)
-        output.effects.append(.perform(pending.action))
-        output.mustShare = true
+        context.effects.append(.perform(pending.action))
+        context.mustShare = true
         switch kind {
-        case .launch: output.counters.launches += 1
-        case .drain: output.counters.drains += 1
+        case .launch: context.counters.launches += 1
+        case .drain: context.counters.drains += 1
         case .terminate: break
         case .rollBack: preconditionFailure("a roll-back is only audited")
         }
@@ -115,37 +112,35 @@ struct ActionTracker: Sendable {
     // MARK: Answers
 
     mutating func handleAuditResult(
-        _ action: ScalerAction.ID, _ isWritten: Bool, at now: Moment, _ settings: ScalerSettings,
-        _ output: inout MachineOutput
+        _ action: ScalerAction.ID, _ isWritten: Bool, _ context: inout ScalerContext
     ) {
         guard var pending = actions[action], case .auditing = pending.stage else {
-            output.counters.inputsIgnored += 1
+            context.counters.inputsIgnored += 1
             return
         }
         auditFails = !isWritten
         if isWritten {
-            pending.stage = action.kind == .rollBack ? .accepted(since: now) : .audited
+            pending.stage = action.kind == .rollBack ? .accepted(since: context.now) : .audited
         } else {
-            pending.backOff(isAudited: false, at: now, settings)
+            pending.backOff(isAudited: false, context)
         }
         actions[action] = pending
     }
 
     mutating func handleAnswer(
-        to action: ScalerAction.ID, _ answer: ScalerAction.Answer, at now: Moment,
-        _ settings: ScalerSettings, _ output: inout MachineOutput
+        to action: ScalerAction.ID, _ answer: ScalerAction.Answer, _ context: inout ScalerContext
     ) {
         guard var pending = actions[action], case .performing = pending.stage else {
-            output.counters.inputsIgnored += 1
+            context.counters.inputsIgnored += 1
             return
         }
         switch answer {
         case .accepted(let place):
             pending.place = place
-            pending.stage = .accepted(since: now)
+            pending.stage = .accepted(since: context.now)
         case .refused(let reason):
-            conclude(&pending, .failed(reason), &output)
-            pending.backOff(isAudited: true, at: now, settings)
+            conclude(&pending, .failed(reason), &context)
+            pending.backOff(isAudited: true, context)
             if action.kind == .launch { refusals[InstanceID(action.subject)] = reason }
         }
         actions[action] = pending
@@ -155,7 +150,7 @@ struct ActionTracker: Sendable {
 
     /// Reports the actions whose effect is visible.
     mutating func concludeVisible(
-        of instances: [Instance], _ evidence: ActionEvidence, _ output: inout MachineOutput
+        of instances: [Instance], _ evidence: ActionEvidence, _ context: inout ScalerContext
     ) {
         for instance in instances {
             for kind in Self.kinds {
@@ -163,7 +158,7 @@ struct ActionTracker: Sendable {
                 guard var pending = actions[id], pending.outcome != .done,
                     evidence.isVisible(pending)
                 else { continue }
-                conclude(&pending, .done, &output)
+                conclude(&pending, .done, &context)
                 actions[id] = pending
             }
         }
@@ -172,7 +167,7 @@ struct ActionTracker: Sendable {
     /// Reports the actions of an instance that enters its next phase, and removes them.
     mutating func concludePhase(
         of id: InstanceID, _ reason: String, _ evidence: ActionEvidence,
-        _ output: inout MachineOutput
+        _ context: inout ScalerContext
     ) {
         refusals[id] = nil
         for kind in Self.kinds {
@@ -180,24 +175,24 @@ struct ActionTracker: Sendable {
                 continue
             }
             if evidence.isVisible(pending) {
-                conclude(&pending, .done, &output)
+                conclude(&pending, .done, &context)
             } else if kind == .launch, case .accepted = pending.stage {
-                conclude(&pending, .failed(reason), &output)
+                conclude(&pending, .failed(reason), &context)
             } else {
-                conclude(&pending, .unknown(evidence.missingProof(of: pending.action.id)), &output)
+                conclude(&pending, .unknown(evidence.missingProof(of: pending.action.id)), &context)
             }
         }
     }
 
     /// Reports all open actions when this scaler stops acting, since it will not see their results.
-    mutating func concludeAll(_ evidence: ActionEvidence, _ output: inout MachineOutput) {
+    mutating func concludeAll(_ evidence: ActionEvidence, _ context: inout ScalerContext) {
         for id in actions.keys.sorted(by: { $0.description < $1.description }) {
             guard var pending = actions[id] else { continue }
             conclude(
                 &pending,
                 evidence.isVisible(pending)
                     ? .done : .unknown("this scaler stopped acting before the outcome was visible"),
-                &output)
+                &context)
         }
         self = ActionTracker()
     }
@@ -205,15 +200,15 @@ struct ActionTracker: Sendable {
     /// Reports an attempt once, and a second time if its effect becomes visible later.
     private func conclude(
         _ pending: inout PendingAction, _ outcome: ScalerAction.Outcome,
-        _ output: inout MachineOutput
+        _ context: inout ScalerContext
     ) {
         guard pending.wasPerformed, pending.action.id.kind != .rollBack,
             pending.outcome == nil || outcome == .done && pending.outcome != .done
         else { return }
         pending.outcome = outcome
         if pending.action.id.kind == .terminate, outcome == .done {
-            output.counters.terminations += 1
+            context.counters.terminations += 1
         }
-        output.effects.append(.conclude(pending.attempted, outcome, place: pending.place))
+        context.effects.append(.conclude(pending.attempted, outcome, place: pending.place))
     }
 }

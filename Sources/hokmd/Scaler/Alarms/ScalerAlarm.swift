@@ -1,4 +1,4 @@
-import Policy
+package import Policy
 
 /// A condition that an operator should look at.
 ///
@@ -59,4 +59,13 @@ package enum ScalerAlarm: String, Hashable, CaseIterable, Sendable {
     /// How long the cause must be gone before the alarm ends. There is a decision every second, and
     /// a load near a limit crosses it again and again.
     var endsAfter: Duration { alert == nil || self == .metricsMissing ? .zero : .seconds(60) }
+}
+
+/// A raised alarm with its text.
+package struct RaisedAlarm: Equatable, Sendable {
+    package var alarm: ScalerAlarm
+    /// When this scaler first saw the cause.
+    package var since: Moment
+    /// One or two sentences with numbers.
+    package var text: String
 }

@@ -7,16 +7,17 @@ import Policy
 struct FailedServers: Equatable, Sendable {
     private var seenSince: [String: Moment] = [:]
 
-    /// - Returns: the servers to remove now. A server that remains a failed member is returned
-    ///   again later.
-    mutating func update(_ names: [String], at now: Moment) -> [String] {
-        let before = seenSince
+    /// A server that remains a failed member is removed again later.
+    mutating func forgetDue(_ ledger: Ledger, _ context: inout ScalerContext) {
+        let (before, now) = (seenSince, context.now)
         seenSince = [:]
-        for name in names { seenSince[name] = before[name] ?? now }
-        let due = names.filter { now - (seenSince[$0] ?? now) >= ScalerLimits.failureShownFor }
-            .sorted()
-        for name in due { seenSince[name] = now }
-        return due
+        for name in ledger.unmanaged.filter({ $0.state == .failed }).map(\.name).sorted()
+        where InstanceID(name).serial(prefix: context.settings.namePrefix) != nil {
+            let since = before[name] ?? now
+            let isDue = now - since >= ScalerLimits.failureShownFor
+            seenSince[name] = isDue ? now : since
+            if isDue { context.effects.append(.forget(node: name)) }
+        }
     }
 
     mutating func mapTimes(_ map: (Moment) -> Moment) { seenSince = seenSince.mapValues(map) }

@@ -61,6 +61,18 @@ package struct Instance: Equatable, Sendable {
         if phase == .launching || phase == .ready { leavesByItself = false }
     }
 
+    /// Whether it runs this version, by the provisioner's name for it if that is known.
+    func runs(_ name: String) -> Bool { release ?? version == name }
+
+    /// - Returns: whether the entry has changed.
+    mutating func copyState(of member: ClusterState.Server) -> Bool {
+        let before = self
+        hasJoined = true
+        if member.isInView { wasInView = true }
+        if !member.version.isEmpty { version = member.version }
+        return self != before
+    }
+
     mutating func mapTimes(_ map: (Moment) -> Moment) {
         (since, launchedAt) = (map(since), map(launchedAt))
     }

@@ -1,7 +1,7 @@
 import Policy
 
 /// Decides the next phase of one launched server, from what the cluster and the provisioner's
-/// lists show. `ScalerMachine.updateInstances` applies the result.
+/// lists show. `Ledger.update` applies the result.
 struct InstanceLifecycle {
     enum Transition: Equatable {
         case enter(Instance.Phase, reason: String)
@@ -120,7 +120,7 @@ struct InstanceLifecycle {
         switch actions[.drain, instance.id]?.stage {
         case .accepted: return true
         case .performing(let since): return now - since >= ScalerLimits.drainOrderTimeMax
-        default: return false
+        case .auditing, .audited, .backingOff, nil: return false
         }
     }
 

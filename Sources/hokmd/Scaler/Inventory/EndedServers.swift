@@ -5,7 +5,7 @@ internal import Gossip
 /// them, and the provisioner does not list them.
 ///
 /// After a power failure a node would otherwise wait for all servers that it had launched. With a
-/// view of version 0.1.0, in which they have the majority, it would wait forever.
+/// view that version 0.1.0 stored, in which they have the majority, it would wait forever.
 struct EndedServers: Equatable, Sendable {
     /// In how many consecutive lists each server was missing.
     private var absences: [InstanceID: Int] = [:]

@@ -1,5 +1,5 @@
 import Core
-import Policy
+package import Policy
 
 /// Tracks which instances exist at the provisioner: requests its list regularly, and counts how
 /// often an instance was missing from it.
@@ -25,24 +25,24 @@ struct Inventory: Sendable {
     func lists(_ id: InstanceID) -> Bool { listing?.has(id) ?? false }
 
     /// Whether the list is recent enough to act on.
-    func isFresh(at now: Moment, _ settings: ScalerSettings) -> Bool {
-        listing.map { now - $0.requestedAt < settings.listStaleAfter } ?? false
+    func isFresh(_ context: ScalerContext) -> Bool {
+        listing.map { context.now - $0.requestedAt < context.settings.listStaleAfter } ?? false
     }
 
     // MARK: Requests
 
     /// A request is due regularly, and again if no answer arrives.
-    func isRequestDue(at now: Moment, _ settings: ScalerSettings) -> Bool {
-        openSince.map { now - $0 >= settings.outcomeWithin } ?? (now >= nextRequestAt)
+    mutating func requestIfDue(_ context: inout ScalerContext) {
+        let dueAt = openSince.map { $0 + context.settings.outcomeWithin } ?? nextRequestAt
+        if context.now >= dueAt { request(&context) }
     }
 
-    /// - Returns: the number of the new request.
-    mutating func request(at now: Moment, _ settings: ScalerSettings) -> UInt64 {
+    mutating func request(_ context: inout ScalerContext) {
         lastRequest += 1
-        openSince = now
-        nextRequestAt = now + settings.listEvery
-        if unansweredSince == nil { unansweredSince = now }
-        return lastRequest
+        openSince = context.now
+        nextRequestAt = context.now + context.settings.listEvery
+        if unansweredSince == nil { unansweredSince = context.now }
+        context.effects.append(.list(request: lastRequest))
     }
 
     mutating func scheduleRequest(by time: Moment) { nextRequestAt = min(nextRequestAt, time) }
@@ -56,10 +56,12 @@ struct Inventory: Sendable {
     // MARK: Answers
 
     /// - Returns: whether the request was still open. Other answers are ignored.
-    mutating func store(_ instances: [ListedInstance], request: UInt64, prefix: String) -> Bool {
-        guard let requestedAt = openSince, request == lastRequest else { return false }
-        (openSince, unansweredSince) = (nil, nil)
-        let own = instances.filter { $0.id.serial(prefix: prefix) != nil }
+    mutating func store(
+        _ instances: [ListedInstance], request: UInt64, _ context: inout ScalerContext
+    ) -> Bool {
+        guard let requestedAt = close(request, &context) else { return false }
+        unansweredSince = nil
+        let own = instances.filter { $0.id.serial(prefix: context.settings.namePrefix) != nil }
         foreignCount = instances.count - own.count
         listing = Listing(
             requestedAt: requestedAt,
@@ -68,12 +70,16 @@ struct Inventory: Sendable {
         return true
     }
 
-    /// - Returns: whether the request was still open.
-    mutating func fail(_ request: UInt64, retryAt: Moment) -> Bool {
-        guard openSince != nil, request == lastRequest else { return false }
-        openSince = nil
-        nextRequestAt = retryAt
-        return true
+    mutating func fail(_ request: UInt64, _ context: inout ScalerContext) {
+        guard close(request, &context) != nil else { return }
+        nextRequestAt = context.now + context.settings.retryFirst
+    }
+
+    /// - Returns: when the request was sent; nil if it is no longer open.
+    private mutating func close(_ request: UInt64, _ context: inout ScalerContext) -> Moment? {
+        if request == lastRequest, let requestedAt = openSince.take() { return requestedAt }
+        context.counters.inputsIgnored += 1
+        return nil
     }
 
     /// Returns each list once.
@@ -84,21 +90,48 @@ struct Inventory: Sendable {
         return listing
     }
 
-    /// Returns those of the missing nodes that have certainly ended. Called once for each list.
-    mutating func findEnded(
-        among missing: Set<NodeID>, serial: UInt64, at now: Moment, _ settings: ScalerSettings
-    ) -> Set<NodeID> {
-        guard let listing else { return [] }
+    /// Reports those of the missing nodes that have certainly ended. Called once for each list.
+    mutating func reportEnded(
+        among missing: Set<NodeID>, serial: UInt64, _ context: inout ScalerContext
+    ) {
+        guard let listing else { return }
+        let (now, settings) = (context.now, context.settings)
         let ended = endedServers.update(
             listing, missing: missing, serial: serial, prefix: settings.namePrefix)
         if endedServers.needsConfirmation { scheduleRequest(by: now + settings.decideEvery) }
-        return ended
+        if !ended.isEmpty { context.effects.append(.ended(ended)) }
     }
 
-    mutating func mapTimes(_ map: (Moment) -> Moment, now: Moment, _ settings: ScalerSettings) {
+    mutating func mapTimes(_ map: (Moment) -> Moment, _ context: ScalerContext) {
         if let requestedAt = listing?.requestedAt { listing?.requestedAt = map(requestedAt) }
         openSince = openSince.map(map)
         unansweredSince = unansweredSince.map(map)
-        nextRequestAt = min(map(nextRequestAt), now + settings.listEvery)
+        nextRequestAt = min(map(nextRequestAt), context.now + context.settings.listEvery)
+    }
+}
+
+/// The latest list of the instances that exist at the provisioner.
+struct Listing: Equatable, Sendable {
+    /// When the list was requested. It may lack later changes.
+    var requestedAt: Moment
+    var instances: [InstanceID: ListedInstance]
+
+    var ids: [InstanceID] { Array(instances.keys) }
+
+    func has(_ id: InstanceID) -> Bool { instances[id] != nil }
+}
+
+/// An instance in a provisioner's list.
+package struct ListedInstance: Equatable, Sendable {
+    package var id: InstanceID
+    /// When it was launched, if the provisioner knows it.
+    package var launchedAt: Moment?
+    /// The version that it runs, if the provisioner knows it.
+    package var version: String?
+
+    package init(id: InstanceID, launchedAt: Moment? = nil, version: String? = nil) {
+        self.id = id
+        self.launchedAt = launchedAt
+        self.version = version
     }
 }

@@ -23,15 +23,31 @@ struct Leadership: Sendable {
     private var lowerSharedAt: Moment?
     private var hasSeenOthers = false
     /// Until when this scaler still shares its state after it stopped acting.
-    private var handOverUntil: Moment?
+    private var sharesUntil: Moment?
+    private var nextShareAt: Moment
 
-    init(yieldFor: Duration) { self.yieldFor = yieldFor }
+    init(_ context: ScalerContext) {
+        (yieldFor, nextShareAt) = (context.settings.yieldFor, context.now)
+    }
 
-    var actingSince: Moment? { if case .acting(let since) = role { since } else { nil } }
-    var isActing: Bool { actingSince != nil }
+    var isActing: Bool { if case .acting = role { true } else { false } }
 
-    /// Whether this scaler sends its state to the others.
-    func sharesState(at now: Moment) -> Bool { isActing || handOverUntil.map { now < $0 } ?? false }
+    /// Whether this scaler has only just become active, and may not have seen all members yet.
+    func mayLackMembers(_ context: ScalerContext) -> Bool {
+        guard case .acting(let since) = role else { return true }
+        return context.now - since < context.settings.meetWithin
+    }
+
+    /// Returns whether the caller must send its state to the other scalers now: immediately after a
+    /// change, else regularly to show that this scaler is active.
+    mutating func beginSharing(_ context: inout ScalerContext) -> Bool {
+        let now = context.now
+        guard isActing || now < sharesUntil ?? now, context.mustShare || now >= nextShareAt
+        else { return false }
+        context.mustShare = false
+        nextShareAt = now + context.settings.decideEvery
+        return true
+    }
 
     /// The name of the node with the active scaler, as this one sees it.
     func activeName(in cluster: ClusterState?) -> String? {
@@ -50,7 +66,7 @@ struct Leadership: Sendable {
             lowerSharedAt.map({ now - $0 >= yieldFor }) ?? true
         else {
             guard role != .watching else { return nil }
-            if isActing { handOverUntil = now + yieldFor }
+            if isActing { sharesUntil = now + yieldFor }
             role = .watching
             return role
         }
@@ -65,13 +81,14 @@ struct Leadership: Sendable {
         return role
     }
 
-    mutating func mapTimes(_ map: (Moment) -> Moment, now: Moment) {
+    mutating func mapTimes(_ map: (Moment) -> Moment, _ context: ScalerContext) {
         switch role {
         case .watching: break
         case .preparing(let since): role = .preparing(since: map(since))
         case .acting(let since): role = .acting(since: map(since))
         }
         lowerSharedAt = lowerSharedAt.map(map)
-        handOverUntil = handOverUntil.map { min(map($0), now + yieldFor) }
+        sharesUntil = sharesUntil.map { min(map($0), context.now + yieldFor) }
+        nextShareAt = min(map(nextShareAt), context.now + context.settings.decideEvery)
     }
 }

@@ -7,7 +7,7 @@ extension ScalerState {
     static let format = 1
 
     /// - Parameter events: recent events for the timelines of other scalers. They travel with the
-    ///   state because servers and scalers of version 0.1.0 accept no other message between scalers.
+    ///   state, which is the only message between scalers.
     package func encode(events: [TimelineEvent] = []) -> [UInt8] {
         var extras = override.map { [("override", $0.json)] } ?? []
         if rollouts != RolloutRecord() { extras.append(("rollouts", rollouts.json)) }
@@ -112,7 +112,7 @@ extension Instance {
         enter(phase, at: since, reason)
         (self.isRequested, self.hasJoined) = (isRequested, hasJoined)
         (self.wasInView, self.hasDrained, self.isOrphan) = (wasInView, hasDrained, isOrphan)
-        // Older scalers do not send these fields.
+        // A state that version 0.1.0 stored may lack these fields.
         leavesByItself = json["leavesByItself"]?.bool ?? false
         (release, rollout) = (json["release"]?.string, json["rollout"]?.int)
         isRetired = json["isRetired"]?.bool ?? false

@@ -34,12 +34,15 @@ package struct ScalerState: Equatable, Sendable {
         failedAt = failedAt.map(map)
     }
 
-    /// The 95th percentile of the measured start times; nil until there are enough. A start that
-    /// is slower than the policy assumes counts at once, so that the next server is not late.
-    var startTime: Duration? {
-        guard starts.count >= ScalerLimits.startsMin else {
-            return starts.filter { $0 > Capacity.unlearnedStartTime }.max()
-        }
-        return starts.sorted()[(starts.count * 95 + 99) / 100 - 1]
+    /// Converts another scaler's state to this scaler's clock. The other clock may be wrong, and this
+    /// scaler did not observe the time since `at`, so all times are shifted by the difference.
+    func shifted(to now: Moment) -> ScalerState {
+        let offset = now - at
+        var state = self
+        state.instances.sort { $0.id < $1.id }
+        state.mapTimes { $0 + offset }
+        state.engine.mapTimes { $0 + offset }
+        state.at = now
+        return state
     }
 }

@@ -1,5 +1,6 @@
 package import Core
 internal import Gossip
+package import Link
 package import Policy
 
 /// A task that `ScalerMachine` gives to `ScalerNode`.
@@ -32,4 +33,16 @@ package enum ScalerEffect: Equatable, Sendable {
     case alarm(ScalerAlarm, isRaised: Bool)
     /// Reports to gossip that these servers no longer run.
     case ended(Set<NodeID>)
+}
+
+/// A task of a rollout, besides launches and drains.
+package enum RolloutEffect: Equatable, Sendable {
+    /// Reports a new phase, a pause or its end.
+    case changed(RolloutStatus)
+    /// Reports that a scaler that may not act would have started a rollout.
+    case skipped(version: String)
+    /// Sends a server its role. It is repeated until the server reports that role.
+    case assign(ServerRole, to: InstanceID)
+    /// Plays a synthetic match on a server. The caller MUST answer with `handleCheck`.
+    case check(InstanceID)
 }

@@ -1,90 +1,64 @@
-internal import Core
+package import Core
+internal import Gossip
+internal import JSON
+internal import Link
 package import Policy
 
 /// Decides which servers to launch and which to end, so that as many run as the scaling policy asks
 /// for.
 ///
-/// Each call of `advance` does these steps:
-/// 1. `updateLeadership`: checks whether this scaler is the active one (`Leadership`).
-/// 2. `updateInstances`: updates the phase of each launched server (`InstanceLifecycle`), from what
-///    the cluster and the provisioner's list (`Inventory`) show.
-/// 3. `decide`: passes the load to the `PolicyEngine`, which returns the target number of servers.
-/// 4. `evaluateVersions`: gives up a new version whose servers fail (`VersionRecord`).
-/// 5. `advanceRollout`: moves a rollout to its next phase, or takes it back (`RolloutStep`).
-/// 6. `reconcile`: launches servers up to the target, or drains and ends those above it
-///    (`ActionTracker`).
-///
-/// It does no I/O. `ScalerNode` passes it load reports, the state of the cluster and the results of
-/// its actions, and calls `advance` after each result and at `nextDeadline`.
+/// Its parts make the decisions, and `advance` calls them in their order. It does no I/O.
+/// `ScalerNode` passes it load reports, the state of the cluster and the results of its actions, and
+/// calls `advance` after each result and at `nextDeadline`.
 ///
 /// Every scaler of the cluster runs one with the same reports, and one of them acts; see `Leadership`.
 /// docs/decisions/scaler.md gives the reasons for its rules.
 package struct ScalerMachine: Sendable {
-    var settings: ScalerSettings
-    var engine: PolicyEngine
-    /// The policy as its file selects it. The engine has another one while `isOverridden`.
-    var filePolicy: ScalingPolicy
-    var isOverridden = false
-    var collector = MetricCollector()
-    package var history = History()
-    var cluster: ClusterState?
-    /// The servers of `cluster` by name.
-    var members: [String: ClusterState.Server] = [:]
-    /// The state from which another scaler continues. `state.engine` is updated only when the state
-    /// is shared.
-    var state: ScalerState
-    var now: Moment
-    var (nextDecisionAt, nextShareAt): (Moment, Moment)
-    var output = MachineOutput()
-
+    var context: ScalerContext
+    private(set) var cluster: ClusterState?
     var leadership: Leadership
-    var inventory: Inventory
-    var actions = ActionTracker()
-    var decisions = DecisionLog()
-    var alarms = AlarmRegister()
-    var collapse = CollapseWatch()
-    var failedServers = FailedServers()
-    var monitor = RolloutMonitor()
+    private(set) var selection: PolicySelection
+    var planner: Planner
+    var ledger: Ledger
+    private(set) var rollouts = RolloutDriver()
+    var orders = RolloutOrders()
+    var alarms = AlarmWatch()
+    private var failedServers = FailedServers()
+    /// The state as it was last shared or received.
+    private var shared: ScalerState
 
-    /// Reasons for the next launches: one for each instance that has to be replaced.
-    var replacements: [String] = []
-    /// The reason of the last failed launch.
-    var lastLaunchFailure = ""
-    /// The weight that was last sent to each node; 1 if none was sent.
-    var weights: [String: UInt32] = [:]
-
-    var evidence: ActionEvidence { ActionEvidence(members: members, inventory: inventory) }
-    var policy: ScalingPolicy { engine.policy }
+    private static let notActing = NodeAnswer.refused(
+        .unavailable, "this scaler is not the acting one")
 
     package init(
         _ policy: ScalingPolicy, settings: ScalerSettings = ScalerSettings(), at now: Moment
     ) {
-        self.settings = settings
-        filePolicy = policy
-        engine = PolicyEngine(settings.applied(to: policy))
-        state = ScalerState(at: now, engine: engine.state)
-        self.now = now
-        (nextDecisionAt, nextShareAt) = (now, now)
-        leadership = Leadership(yieldFor: settings.yieldFor)
-        inventory = Inventory(at: now)
+        context = ScalerContext(settings: settings, now: now)
+        leadership = Leadership(context)
+        selection = PolicySelection(file: policy)
+        planner = Planner(policy, context)
+        ledger = Ledger(at: now)
+        shared = ScalerState(at: now, engine: planner.engine.state)
     }
 
+    var now: Moment { context.now }
+    var policy: ScalingPolicy { planner.engine.policy }
+    var engine: PolicyEngine { planner.engine }
+    var history: History { planner.history }
+    var goal: Goal { Goal(engine, ledger, isRollingOut: rollouts.active != nil, context) }
+    var servers: Goal.Count { goal.count(ledger) }
+
+    /// Whether this scaler is the active one; see `Leadership`.
+    package var isActing: Bool { leadership.isActing }
     /// The latest time for the next call of `advance`.
-    package var nextDeadline: Moment { nextDecisionAt }
+    package var nextDeadline: Moment { planner.nextDecisionAt }
 
     package var report: ScalerReport {
         ScalerReport(
             isActing: isActing, acting: leadership.activeName(in: cluster), mode: policy.mode,
-            // In a dry run the engine keeps no target, but an external autoscaler follows this one.
-            target: policy.mode == .dryRun ? decisions.latest?.target : engine.state.target,
-            instances: state.instances.map { instance in
-                ScalerReport.InstanceLine(
-                    id: instance.id, state: instance.phase, hasJoined: instance.hasJoined,
-                    version: instance.version, since: instance.since,
-                    rooms: members[instance.id.name]?.rooms, reason: instance.reason)
-            },
-            decisions: decisions.recorded, raisedAlarms: alarms.raised, counters: output.counters,
-            rollout: rolloutStatus)
+            target: planner.target, instances: ledger.lines, decisions: planner.decisions.recorded,
+            raisedAlarms: alarms.raised, counters: context.counters,
+            rollout: rollouts.status(goal, ledger, context))
     }
 
     // MARK: Inputs
@@ -93,7 +67,7 @@ package struct ScalerMachine: Sendable {
     /// before anything else.
     package mutating func learn(_ minutes: [MinuteRecord]) {
         for minute in minutes where minute.moment <= now {
-            engine.learn(metrics: minute.metrics, at: minute.moment)
+            planner.engine.learn(metrics: minute.metrics, at: minute.moment)
         }
     }
 
@@ -104,157 +78,261 @@ package struct ScalerMachine: Sendable {
     package mutating func receive(
         _ values: [Metric: Double], from node: String, instance: UInt64 = 0, at moment: Moment
     ) {
-        output.counters.valuesRefused += values.values.count { !($0.isFinite && $0 >= 0) }
-        collector.receive(values, from: node, instance: instance, at: moment)
+        context.counters.valuesRefused += values.values.count { !($0.isFinite && $0 >= 0) }
+        planner.collector.receive(values, from: node, instance: instance, at: moment)
     }
 
     package mutating func update(_ cluster: ClusterState) {
-        let cluster = allowingForRoleChanges(cluster)
+        let cluster = rollouts.allowingForRoleChanges(cluster, ledger)
         self.cluster = cluster
-        members = Dictionary(
-            cluster.servers.map { ($0.name, $0) }, uniquingKeysWith: { one, _ in one })
-        collector.keep(Set(cluster.servers.filter(\.state.isPresent).map(\.name)))
+        ledger.setMembers(cluster.servers)
+        planner.collector.keep(Set(cluster.servers.filter(\.state.isPresent).map(\.name)))
     }
 
-    /// Replaces the policy, and decides immediately. Otherwise the new policy could launch or end
-    /// servers without a decision that gives the reason.
+    /// Replaces the policy file's policy.
     ///
     /// - Parameter answersWithin: the longest time that a call to its provisioner may take.
     package mutating func reload(_ policy: ScalingPolicy, answersWithin: Duration = .zero) {
         // Never shorter than before: calls of the former policy may still be running.
-        settings.outcomeWithin = max(settings.outcomeWithin, answersWithin)
-        // A reload of an unchanged file, as after the renewal of a certificate, is no edit.
-        if policy != filePolicy, state.override != nil {
-            (state.override, output.mustShare) = (nil, true)
-        }
-        filePolicy = policy
-        use(state.override.flatMap { policy.choosing($0.policy) } ?? policy)
-    }
-
-    mutating func use(_ policy: ScalingPolicy) {
-        engine.reload(settings.applied(to: policy))
-        nextDecisionAt = min(nextDecisionAt, now)
+        context.settings.outcomeWithin = max(context.settings.outcomeWithin, answersWithin)
+        planner.use(selection.reload(policy, &context), context)
     }
 
     package mutating func handleAuditResult(_ action: ScalerAction.ID, _ isWritten: Bool) {
-        actions.handleAuditResult(action, isWritten, at: now, settings, &output)
+        ledger.actions.handleAuditResult(action, isWritten, &context)
     }
 
     package mutating func handleAnswer(to action: ScalerAction.ID, _ answer: ScalerAction.Answer) {
-        actions.handleAnswer(to: action, answer, at: now, settings, &output)
+        ledger.actions.handleAnswer(to: action, answer, &context)
     }
 
     /// Handles the answer to `.list`: all instances that the provisioner has, including those that
-    /// no scaler launched. Reports servers that the cluster waits for although they have ended.
+    /// no scaler launched.
     package mutating func handleList(_ instances: [ListedInstance], request: UInt64) {
-        guard inventory.store(instances, request: request, prefix: settings.namePrefix) else {
-            output.counters.inputsIgnored += 1
-            return
-        }
-        guard let missing = cluster?.missing else { return }
-        let ended = inventory.findEnded(among: missing, serial: state.serial, at: now, settings)
-        if !ended.isEmpty { output.effects.append(.ended(ended)) }
+        guard ledger.inventory.store(instances, request: request, &context), let cluster
+        else { return }
+        ledger.inventory.reportEnded(among: cluster.missing, serial: ledger.serial, &context)
     }
 
-    package mutating func handleListFailure(_ reason: String, request: UInt64) {
-        if !inventory.fail(request, retryAt: now + settings.retryFirst) {
-            output.counters.inputsIgnored += 1
+    package mutating func handleListFailure(request: UInt64) {
+        ledger.inventory.fail(request, &context)
+    }
+
+    /// - Parameter failure: why the synthetic match failed; nil if it passed.
+    package mutating func handleCheck(of server: InstanceID, failure: String?) {
+        rollouts.finishCheck(of: server, failure: failure, at: now)
+    }
+
+    /// See `PolicySelection.select`.
+    mutating func switchPolicy(_ parameters: [String: String]) -> NodeAnswer {
+        isActing ? selection.select(parameters, &context) : Self.notActing
+    }
+
+    /// Returns the status if there is no parameter `action`; else see `RolloutOrders.carryOut`.
+    mutating func answerRollout(_ parameters: [String: String], refusal: (String) -> String?)
+        -> NodeAnswer
+    {
+        guard parameters["action"] != nil else {
+            return .object(rollouts.json(goal, ledger, context))
         }
+        guard isActing else { return Self.notActing }
+        return orders.carryOut(parameters, refusal: refusal, &rollouts, goal, &ledger, &context)
     }
 
     // MARK: Steps
 
     /// Does everything that is due, including the work for the inputs since the last call.
     package mutating func advance(to time: Moment) -> [ScalerEffect] {
-        let gap = time - now
-        now = time
-        if gap < .zero {
-            output.counters.clockSteps += 1
-            clampTimesToNow()
-        } else if gap > ScalerLimits.gapMax {
-            output.counters.clockSteps += 1
-            skip(gap)
+        setClock(to: time)
+        if let selected = selection.update(&context), selected.active != policy.active {
+            planner.use(selected, context)
         }
-        applyOverride()
         updateLeadership()
-        requestListIfDue()
-        if isActing {
-            raiseSerial()
-            applyNewListing()
-            actions.concludeVisible(of: state.instances, evidence, &output)
-            updateInstances()
-        }
-        decide()
-        if isActing {
-            evaluateVersions()
-            advanceRollout()
-            reconcile()
-            forgetFailedServers()
-        }
-        updateAlarms()
-        share()
-        defer { output.effects.removeAll() }
-        return output.effects
-    }
-
-    private mutating func requestListIfDue() {
         // The majority may be missing because launched servers have ended; see `EndedServers`.
         let lacksMajority = cluster.map { !$0.seesMajority && !$0.missing.isEmpty } ?? false
-        guard leadership.role != .watching || lacksMajority,
-            inventory.isRequestDue(at: now, settings)
-        else { return }
-        output.effects.append(.list(request: inventory.request(at: now, settings)))
+        if leadership.role != .watching || lacksMajority { ledger.inventory.requestIfDue(&context) }
+        if isActing { updateLedger() }
+        if now >= nextDeadline, let cluster { decide(in: cluster) }
+        if isActing {
+            if rollouts.active == nil { ReleaseGuard.evaluate(&planner, &ledger, &context) }
+            orders.followNamedVersion(&rollouts, goal, &ledger, &context)
+        }
+        if isActing, policy.mode == .act {
+            // Needs no provisioner, so rooms leave a bad version even while it does not answer.
+            rollouts.advance(goal, &ledger, &context)
+            if ledger.inventory.isFresh(context) { reconcile() }
+            failedServers.forgetDue(ledger, &context)
+        }
+        alarms.update(
+            leadership, planner.decisions.latest, rollouts.record.latest, goal, ledger, &context)
+        share()
+        defer { context.effects.removeAll() }
+        return context.effects
+    }
+
+    /// Updates the launched servers, and passes what happened to them to the other parts.
+    private mutating func updateLedger() {
+        let adopted = ledger.compareWithProvisioner(policy, rollouts.record, &context)
+        planner.engine.adjustTarget(adopted)
+        let mayLackMembers = leadership.mayLackMembers(context)
+        // From the last to the first, because some are removed.
+        for index in ledger.instances.indices.reversed() {
+            switch ledger.update(
+                at: index, mayLackMembers: mayLackMembers, policy, rollouts.active, &context)
+            {
+            case nil: break
+            case .becameReady(let instance):
+                planner.countStart(of: instance, goal, ledger, &context)
+            case .launchFailed(let instance, let reason):
+                // A rollout's bad version must not delay launches of the old one.
+                if rollouts.active?.isNew(instance) == true {
+                    rollouts.countFailedLaunch(reason, goal, &ledger, &context)
+                } else {
+                    planner.countFailure(of: instance, goal, ledger, &context)
+                }
+            case .crashed(let instance): rollouts.countCrash(of: instance)
+            case .released: planner.engine.adjustTarget(-1)
+            }
+        }
     }
 
     /// Evaluates the latest load reports. The active scaler decides on the number of servers; the
     /// others only train their forecast.
-    private mutating func decide() {
-        guard now >= nextDecisionAt, let cluster else { return }
-        nextDecisionAt = now + settings.decideEvery
-        let serving = cluster.servers.filter { $0.state == .ready }.map(\.name)
-        collector.updateServing(serving, at: now)
-        var metrics = collector.metrics(
-            serving: serving, starting: startingCount, startTime: state.startTime, at: now,
-            staleAfter: policy.guards.missing.staleAfter)
-        collector.settle(
-            &metrics, serving: serving, at: now, staleAfter: policy.guards.missing.staleAfter)
-        // A scaler that may not act has launched no server. It reports what it would do if the
-        // present servers were its own.
-        if policy.mode == .act { (metrics.ready, metrics.external) = (readyCount, external) }
-        let isRollingOut = state.rollouts.active != nil
-        monitor.load.smooth(&metrics, isRollingOut: isRollingOut)
-        measureVersions()
-        if let minute = history.observe(metrics, at: now) { output.effects.append(.keep(minute)) }
-        if isRollingOut, policy.mode == .act, let desired = desiredCount {
-            metrics = RolloutLoadFilter.removing(surplus: readyCount - desired, from: metrics)
-        }
-        guard isActing else {
-            engine.learn(metrics: metrics, at: now)
-            return
-        }
-        let decision = engine.decide(metrics: metrics, at: now)
-        output.counters.decisions += 1
-        if decisions.add(decision, present: plannedCount, interval: settings.recordEvery) {
-            output.effects.append(.record(decision))
+    private mutating func decide(in cluster: ClusterState) {
+        let (goal, servers) = (goal, servers)
+        let metrics = planner.measure(cluster, goal, servers, &context)
+        rollouts.measure(planner.collector, goal, ledger, context)
+        if isActing {
+            planner.decide(metrics, present: servers.planned, &context)
+        } else {
+            planner.engine.learn(metrics: metrics, at: now)
         }
     }
 
-    /// Keeps `serial` above the number of every known server, so that no name is used twice even if
-    /// the state was lost.
-    private mutating func raiseSerial() {
-        let names =
-            members.keys.map { InstanceID($0) }
-            + (inventory.listing?.instances.keys.map { $0 } ?? [])
-        let serials = names.compactMap { $0.serial(prefix: settings.namePrefix) }
-        state.serial = max(state.serial, serials.max() ?? 0)
+    private mutating func reconcile() {
+        if let step = rollouts.step(goal, ledger, context) {
+            reconciler.follow(step, &ledger, &context)
+        } else {
+            ReleaseGuard.rollBack(&planner, &ledger, &context)
+            reconciler.scale(&ledger, &context)
+        }
+        reconciler.drainRetired(&ledger, &context)
+        ledger.advanceActions(&context)
     }
-}
 
-extension ScalerSettings {
-    fileprivate func applied(to policy: ScalingPolicy) -> ScalingPolicy {
-        guard isDryRun, policy.mode == .act else { return policy }
-        var policy = policy
-        policy.mode = .dryRun
-        return policy
+    private var reconciler: Reconciler {
+        Reconciler(goal: goal, release: rollouts.record.version, reason: planner.decisions.reason)
+    }
+
+    // MARK: Takeover
+
+    /// The state from which another scaler continues. `engine` is updated only when it is shared.
+    var state: ScalerState {
+        get {
+            var state = shared
+            (state.instances, state.serial) = (ledger.instances, ledger.serial)
+            (state.starts, state.failedAt) = (planner.starts, planner.failedAt)
+            (state.versions, state.rollouts) = (ledger.versions, rollouts.record)
+            state.override = selection.override
+            return state
+        }
+        set {
+            shared = newValue
+            ledger.restore(newValue)
+            planner.restore(newValue)
+            rollouts.restore(newValue)
+            selection.override = newValue.override
+        }
+    }
+
+    /// Continues from the last shared state, read from the state directory. Must be called before
+    /// anything else.
+    package mutating func restore(_ state: ScalerState) {
+        adopt(state)
+        ledger.assumeLaunchedHaveServed()
+    }
+
+    /// Handles a state that another scaler shared.
+    package mutating func handleSharedState(_ other: ScalerState, from scaler: NodeID) {
+        guard let own = cluster?.own.id, own != scaler else { return }
+        leadership.receivedState(isFromLowerID: scaler < own, at: now)
+        guard other.revision > shared.revision else { return context.counters.statesIgnored += 1 }
+        // Another scaler was active while this one was suspended, or believed the other one gone.
+        if isActing { stopActing() }
+        adopt(other)
+    }
+
+    private mutating func adopt(_ other: ScalerState) {
+        state = other.shifted(to: now)
+        planner.engine.resume(shared.engine)
+        clampTimesToNow()
+    }
+
+    private mutating func share() {
+        guard leadership.beginSharing(&context) else { return }
+        if isActing {
+            shared.revision += 1
+            (shared.at, shared.engine) = (now, engine.state)
+        }
+        context.effects.insert(.share(state), at: 0)
+    }
+
+    private mutating func updateLeadership() {
+        switch leadership.update(in: cluster, hasList: ledger.inventory.listing != nil, at: now) {
+        case nil: break
+        case .watching: stopActing()
+        case .preparing:
+            ledger.inventory.listing = nil
+            ledger.inventory.request(&context)
+        case .acting:
+            planner.startActing(at: now)
+            rollouts.startActing()
+            ledger.startActing(at: now)
+            context.counters.takeOvers += 1
+            context.mustShare = true
+        }
+    }
+
+    private mutating func stopActing() {
+        leadership.role = .watching
+        ledger.stopActing(&context)
+        planner.stopActing()
+    }
+
+    // MARK: The clock
+
+    /// After a gap in which `advance` was not called, all stored times are shifted, so that a
+    /// suspended process or a clock that was set ahead shortens no wait. Another scaler may have
+    /// taken over in the meantime, so this one stops acting.
+    private mutating func setClock(to time: Moment) {
+        let gap = time - now
+        context.now = time
+        if (.zero...ScalerLimits.gapMax).contains(gap) { return }
+        context.counters.clockSteps += 1
+        guard gap > .zero else { return clampTimesToNow() }
+        mapTimes { $0 + gap }
+        if gap > ScalerLimits.clockJumpMin {
+            selection.override?.heldUntil = time + ScalerLimits.clockSettlingTime
+        }
+        planner.shiftWaits(by: gap)
+        if isActing { ledger.assumeLaunchedHaveServed() }
+        stopActing()
+    }
+
+    /// Limits all stored times to the present after the clock was set back, so that no wait becomes
+    /// longer than it would be now.
+    private mutating func clampTimesToNow() {
+        mapTimes { [now] in min($0, now) }
+        selection.override?.heldUntil = nil
+    }
+
+    private mutating func mapTimes(_ map: (Moment) -> Moment) {
+        state.mapTimes(map)
+        leadership.mapTimes(map, context)
+        ledger.inventory.mapTimes(map, context)
+        ledger.actions.mapTimes(map)
+        planner.mapTimes(map, context)
+        alarms.mapTimes(map)
+        failedServers.mapTimes(map)
     }
 }

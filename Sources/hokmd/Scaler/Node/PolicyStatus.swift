@@ -34,3 +34,12 @@ package struct PolicyStatus: Equatable, Sendable {
         }
     }
 }
+
+/// The result of reading the policy file again.
+package enum PolicyChange: Sendable {
+    case loaded(ScalingPolicy)
+    /// The reason, with line and column if known.
+    case refused(String)
+    /// The file was deleted.
+    case gone
+}

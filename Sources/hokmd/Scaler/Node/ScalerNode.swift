@@ -57,11 +57,11 @@ package struct ScalerNode {
 
     var status: ScalerStatus {
         var policy = policy
-        if machine.isOverridden { policy.policy = machine.policy }
+        if machine.selection.isOverridden { policy.policy = machine.policy }
         return ScalerStatus(
             report: machine.report, policy: policy, provisioner: provisionerName,
-            isDryRun: machine.settings.isDryRun, storeFault: saver.failure,
-            override: machine.state.override)
+            isDryRun: machine.context.settings.isDryRun, storeFault: saver.failure,
+            override: machine.selection.override)
     }
 
     private var provisionerName: String { policy.policy.provisioner.type.rawValue }
@@ -103,11 +103,11 @@ package struct ScalerNode {
         case .checked(let server, let failure):
             advance(to: now, in: cluster()) { $0.handleCheck(of: server, failure: failure) }
         case .listed(let instances, let request, let defaultVersion):
-            machine.monitor.defaultVersion = defaultVersion
+            machine.orders.defaultVersion = defaultVersion
             advance(to: now, in: cluster()) { $0.handleList(instances, request: request) }
         case .listFailed(let reason, let request):
             effects.append(.log(.listFailed(reason)))
-            advance(to: now, in: cluster()) { $0.handleListFailure(reason, request: request) }
+            advance(to: now, in: cluster()) { $0.handleListFailure(request: request) }
         }
         while !saver.isSaving, !queued.isEmpty {
             translate(queued.removeFirst(), now: now, cluster: cluster)
@@ -131,17 +131,15 @@ package struct ScalerNode {
     /// Keeps the remaining time of the policy's waits when the clock has jumped back. The machine
     /// does that itself for a jump ahead.
     mutating func shiftWaits(by jump: Duration) {
-        var state = machine.engine.state
-        state.mapTimes { $0 + jump }
-        machine.engine.resume(state)
+        machine.planner.shiftWaits(by: jump)
     }
 
     /// Restores the forecasts and the use of the day's budget after a jump of the clock.
     mutating func restore(forecasts: PolicyEngine, spent: Double, on day: Int64) {
-        machine.engine.adoptForecasts(of: forecasts)
+        machine.planner.engine.adoptForecasts(of: forecasts)
         var state = machine.engine.state
         (state.day, state.spent) = (day, max(spent, state.day == day ? state.spent : 0))
-        machine.engine.resume(state)
+        machine.planner.engine.resume(state)
     }
 
     private mutating func advance(
@@ -162,7 +160,7 @@ package struct ScalerNode {
             if let metric = Metric(rawValue: number) { values[metric] = value }
         }
         machine.receive(values, from: report.node, instance: report.instance, at: now)
-        machine.collapse.receive(report, at: now)
+        machine.alarms.receive(report, at: now)
     }
 
     private mutating func apply(_ change: PolicyChange, now: Moment, in cluster: ClusterState) {
@@ -178,7 +176,7 @@ package struct ScalerNode {
         effects.append(.log(.policyLoaded(file: policy.source, name: new.active)))
         advance(to: now, in: cluster) { [plan] machine in
             // It can depend on the provisioner's settings, such as the tag of an image.
-            machine.settings.choosesVersion = plan.scalerSettings.choosesVersion
+            machine.context.settings.choosesVersion = plan.scalerSettings.choosesVersion
             machine.reload(new, answersWithin: plan.answersWithin)
         }
     }
@@ -244,9 +242,9 @@ package struct ScalerNode {
             var request = LaunchRequest(
                 instance, version: action.version, labels: ["cluster": configuration.cluster],
                 join: cluster().joinAddresses.map(\.description))
-            if let entry = machine.state.instances.first(where: { $0.id == instance }) {
+            if let entry = machine.ledger[instance.name] {
                 request.isVersionRequired = entry.release != nil
-                if machine.startsOnStandby(entry) { request.options["standby"] = "true" }
+                if machine.rollouts.startsOnStandby(entry) { request.options["standby"] = "true" }
             }
             effects.append(.launch(request, action))
         case .drain:

@@ -114,19 +114,19 @@ struct ClusterRecords: Sendable {
         let (range, others) = (
             policy.limits.launched(beside: metrics.external.withinLimits), metrics.external.count
         )
-        figures.wanted = (machine.decisions.latest?.target ?? metrics.ready) + others
+        figures.wanted = (machine.planner.decisions.latest?.target ?? metrics.ready) + others
         (figures.min, figures.max) = (range.lowerBound + others, range.upperBound + others)
-        figures.starting = machine.startingCount
+        figures.starting = machine.servers.starting
         figures.shortSeconds = Int(meter.shortSeconds)
         figures.today = today.counts
-        figures.override = machine.state.override.map {
+        figures.override = machine.selection.override.map {
             ClusterFigures.Override(
                 policy: $0.policy, by: $0.by, since: $0.since.milliseconds,
                 until: $0.until?.milliseconds)
         }
         figures.steering = ClusterFigures.Steering(
             mode: policy.mode.rawValue,
-            fallback: machine.decisions.latest?.fallback(in: policy).map {
+            fallback: machine.planner.decisions.latest?.fallback(in: policy).map {
                 .init(policy: $0.name, reason: $0.reason)
             })
         guard let cost = policy.cost else { return figures }

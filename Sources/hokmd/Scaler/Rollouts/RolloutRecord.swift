@@ -1,7 +1,7 @@
 internal import JSON
 internal import Policy
 
-/// The part of the scaler's shared state that is about rollouts. Version 0.1.0 skips it.
+/// The part of the scaler's shared state that is about rollouts.
 struct RolloutRecord: Equatable, Sendable {
     /// The running rollout, or else the last one.
     var latest: Rollout?

@@ -1,3 +1,4 @@
+internal import Link
 import Policy
 
 /// Decides what a rollout needs now: how many servers of each version, their shares of the rooms,
@@ -70,10 +71,23 @@ struct RolloutStep {
         return rollout.share.map { min($0, Double(new.serving.count) / needed) }
     }
 
-    var areRolesInEffect: Bool {
-        let roles = RolloutRoles(self)
-        return new.has(roles.new) && old.has(roles.old)
+    /// The roles that give the two sides their shares of the rooms. A side stands by only when the
+    /// other one takes its rooms.
+    var roles: (new: ServerRole, old: ServerRole) {
+        guard let share, !old.serving.isEmpty else { return (.active, .active) }
+        let granted = rollout.share ?? 1
+        if rollout.phase == .checking { return (.canary(percent: 0), .active) }
+        if share == 0 || new.serving.isEmpty {
+            let standsBy = granted < 1 || old.has(.active) || new.has(.standby)
+            return (standsBy ? .standby : .active, .active)
+        }
+        if share == 1, rollout.phase.movesForward {
+            return (.active, new.has(.active) || old.has(.standby) ? .standby : .active)
+        }
+        return (granted < 1 ? .canary(percent: Int((share * 100).rounded())) : .active, .active)
     }
+
+    var areRolesInEffect: Bool { new.has(roles.new) && old.has(roles.old) }
 
     /// How many more requests the new version must handle in this step. A canary gets only new
     /// rooms, so it could otherwise pass without any player while the old servers are busy.
@@ -116,5 +130,32 @@ struct RolloutStep {
         case .finishing: return old.isGone ? .completed : nil
         case .rollingBack, .completed, .rolledBack: return nil
         }
+    }
+}
+
+/// The launched servers on one side of a rollout, the old or the new one.
+struct ServerSet {
+    /// The servers that are ready or starting.
+    let planned: [Instance]
+    /// The ready servers that gossip sees now.
+    let serving: [Instance]
+    let draining: Int
+    let rooms: Int
+    private let servers: [ClusterState.Server]
+
+    init(_ instances: [Instance], members: [String: ClusterState.Server]) {
+        planned = instances.filter(\.isPlanned)
+        serving = planned.filter { $0.phase == .ready && members[$0.id.name]?.state == .ready }
+        servers = serving.compactMap { members[$0.id.name] }
+        draining = instances.count { $0.phase == .draining }
+        rooms = instances.reduce(0) { $0 + (members[$1.id.name]?.rooms ?? 0) }
+    }
+
+    var starting: Int { planned.count { $0.phase == .launching } }
+    var isGone: Bool { planned.isEmpty && draining == 0 }
+
+    /// Whether the view has this role for each server.
+    func has(_ role: ServerRole) -> Bool {
+        servers.allSatisfy { $0.role ?? .active == role && $0.isRoleInEffect }
     }
 }

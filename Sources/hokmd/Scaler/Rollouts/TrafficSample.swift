@@ -45,3 +45,20 @@ struct TrafficSample: Equatable, Sendable {
     /// Traffic without errors or delay.
     static let flawless = TrafficSample(requests: requestsMin)
 }
+
+extension TrafficSample {
+    /// One server's traffic in an interval, by its latest report; nil if that report is too old.
+    init?(
+        of server: InstanceID, _ collector: MetricCollector, notBefore oldest: Moment,
+        _ interval: Duration
+    ) {
+        func value(_ metric: Metric) -> Double? {
+            collector.value(metric, of: server.name, notBefore: oldest)
+        }
+        guard let rate = value(.requests) else { return nil }
+        let seconds = interval.inSeconds
+        self.init(
+            requests: rate * seconds, errors: (value(.errors) ?? 0) * seconds,
+            weightedSeconds: (value(.responseTime) ?? 0) * rate * seconds)
+    }
+}

@@ -21,7 +21,8 @@ struct VersionComparison: Sendable {
     var old: TrafficSample { window.reduce(TrafficSample()) { $0 + $1.old } }
 
     /// - Parameter observed: the time that the samples cover; zero if a new server did not report.
-    mutating func add(new: TrafficSample, old: TrafficSample, observed: Duration) {
+    mutating func add(new: [TrafficSample], old: [TrafficSample], observed: Duration) {
+        let (new, old) = (new.reduce(TrafficSample(), +), old.reduce(TrafficSample(), +))
         window = window.suffix(Self.samplesMax - 1) + [(new, old)]
         self.observed += observed
         requests += new.requests

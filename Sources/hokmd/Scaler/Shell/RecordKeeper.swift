@@ -37,7 +37,9 @@ final class RecordKeeper {
             records.meter.receive(report, capacity: reports.load(of: report.id)?.capacity, at: now)
         case .sharedState(let message):
             for event in ScalerState.events(in: message.bytes) { records.timeline.add(event) }
-        default: break
+        case .tick, .linkUp, .linkDown, .serverLoad, .policyFile, .saved, .audited, .answered,
+            .listed, .listFailed, .checked:
+            break
         }
     }
 
@@ -51,7 +53,7 @@ final class RecordKeeper {
         guard isDue else { return }
         let bound = NIOLoopBound(self, eventLoop: loop)
         thread.compare(
-            machine.policy, history: history, startTime: machine.state.startTime, at: machine.now
+            machine.policy, history: history, startTime: machine.planner.startTime, at: machine.now
         ) { result in bound.eventLoop.execute { bound.value.finish(result) } }
     }
 

@@ -123,9 +123,9 @@ final class ScalerLoop {
     // MARK: Events
 
     private func handlePolicyFile(_ change: PolicyChange) {
-        let former = node.machine.filePolicy
+        let former = node.machine.selection.file
         handle(.policyFile(change))
-        if node.machine.filePolicy != former { keeper.policyChanged(in: node.machine) }
+        if node.machine.selection.file != former { keeper.policyChanged(in: node.machine) }
     }
 
     private func handleClusterUpdate(_ update: ClusterUpdate) {
@@ -221,8 +221,7 @@ final class ScalerLoop {
             if case .rollout(let status) = entry { keeper.record(status, at: .now) }
             ScalerLog(log: log, ports: options.ports).write(entry)
         case .send(let type, let payload, let server):
-            let receiver = type == .nodeReport ? hub.reportForwarder(preferring: server) : server
-            hub.send(type, payload.span.bytes, to: receiver)
+            hub.send(type, payload.span.bytes, to: server)
         case .storeLoad(let load, let server): reports.store(load, of: server)
         case .setOwnWeight(let weight): reports.setWeight(weight)
         case .confirmAlive(let server): gossip.confirmAlive(server)

@@ -14,7 +14,7 @@ package struct ScalerOptions: Sendable {
     package var stateFolder: String?
     package var identity: LinkIdentity
     package var keyring: Keyring
-    /// Whether this process also hosts rooms.
+    /// Whether this process also runs rooms.
     package var hasRooms: Bool
     package var ports: ScalerPorts
     /// The options that launched servers inherit, as one word; empty if there are none.

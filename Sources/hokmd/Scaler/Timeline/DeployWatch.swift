@@ -37,7 +37,7 @@ struct DeployWatch: Sendable {
             let supersedes = peers.contains {
                 $0.mode == node.mode && Self.precedes($0.version, node.version)
             }
-            guard isKnown || supersedes || isUpgrade && node.version != "0.1.0" else { continue }
+            guard isKnown || supersedes || isUpgrade else { continue }
             timeline.add(
                 TimelineEvent(
                     id: "deploy:\(node.name):\(node.version):\(now.minute)", at: now, kind: .deploy,

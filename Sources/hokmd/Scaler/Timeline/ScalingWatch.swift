@@ -13,12 +13,16 @@ struct ScalingWatch: Sendable {
     static let launchFailure = "launch:"
 
     mutating func observe(_ machine: ScalerMachine, in timeline: inout Timeline) {
-        let leaving = machine.state.instances.filter { $0.phase == .draining && !$0.leavesByItself }
+        let leaving = machine.ledger.instances.filter {
+            $0.phase == .draining && !$0.leavesByItself
+        }
         var newlyDraining = leaving.map(\.id).filter { !draining.contains($0) }
-        let failures = launchesFailed..<machine.output.counters.launchesFailed
+        let failures = launchesFailed..<machine.context.counters.launchesFailed
         (draining, launchesFailed) = (Set(leaving.map(\.id)), failures.upperBound)
         guard machine.isActing else { return }
-        let reason = machine.lastLaunchFailure.isEmpty ? "bad version" : machine.lastLaunchFailure
+        let reason =
+            machine.ledger.lastLaunchFailure.isEmpty
+            ? "bad version" : machine.ledger.lastLaunchFailure
         for number in failures {
             timeline.add(
                 TimelineEvent(
@@ -28,7 +32,7 @@ struct ScalingWatch: Sendable {
         recordRollBack(of: machine, in: &timeline)
         // The decision is read here and not from the log, where it appears only after the state
         // was saved. By then its servers are already draining.
-        if let decision = machine.decisions.latest, timeline.event(of: decision) == nil,
+        if let decision = machine.planner.decisions.latest, timeline.event(of: decision) == nil,
             let event = TimelineEvent(decision)
         {
             timeline.add(event)
@@ -37,7 +41,7 @@ struct ScalingWatch: Sendable {
             guard var change = event.change else { continue }
             if change.state == .draining, !newlyDraining.isEmpty {
                 change.roomsMoved = newlyDraining.reduce(change.roomsMoved ?? 0) {
-                    $0 + (machine.members[$1.name]?.rooms ?? 0)
+                    $0 + (machine.ledger.members[$1.name]?.rooms ?? 0)
                 }
                 newlyDraining = []
             }
@@ -50,9 +54,11 @@ struct ScalingWatch: Sendable {
     }
 
     private mutating func recordRollBack(of machine: ScalerMachine, in timeline: inout Timeline) {
-        guard rollBacks < machine.output.counters.rollBacks else { return }
-        rollBacks = machine.output.counters.rollBacks
-        guard let bad = machine.state.versions.recentRollBacks(at: machine.now).last else { return }
+        guard rollBacks < machine.context.counters.rollBacks else { return }
+        rollBacks = machine.context.counters.rollBacks
+        guard let bad = machine.ledger.versions.recentRollBacks(at: machine.now).last else {
+            return
+        }
         let text = "\(bad.version) was rolled back: \(bad.reason)"
         timeline.add(TimelineEvent(.deploy, text, at: machine.now))
     }
@@ -62,14 +68,14 @@ struct ScalingWatch: Sendable {
     ) -> ScalingChange.State {
         guard let target = machine.engine.state.target else { return .superseded }
         if change.state == .starting {
-            if machine.readyCount >= change.to { return .ready }
+            if machine.servers.ready >= change.to { return .ready }
             if hasFailure { return .failed }
-            return max(target, machine.plannedCount) < change.to ? .superseded : .starting
+            return max(target, machine.servers.planned) < change.to ? .superseded : .starting
         }
-        let leaving = machine.state.instances.count {
+        let leaving = machine.ledger.instances.count {
             $0.phase == .draining || $0.phase == .stopping
         }
-        if machine.plannedCount + leaving <= change.to { return .gone }
+        if machine.servers.planned + leaving <= change.to { return .gone }
         guard target > change.to, leaving == 0 else { return .draining }
         return change.roomsMoved == nil ? .superseded : .gone
     }

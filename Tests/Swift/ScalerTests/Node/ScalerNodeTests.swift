@@ -77,6 +77,6 @@ import YAML
         node = try Self.node(policy)
         policy.provisioner.settings = try YAMLNode.parse("image: hokmd:1.2.3", file: "p")
         handle(.policyFile(.loaded(policy)))
-        #expect(node.machine.settings.choosesVersion)
+        #expect(node.machine.context.settings.choosesVersion)
     }
 }

@@ -30,7 +30,7 @@ import Testing
         let loaded = RecordStore(folder: "\(Checkout.fixtures)/\(path)").load(
             policy: policy, at: now)
         #expect(loaded.faults == [])
-        (fixture.records, fixture.scaler.machine.now) = (loaded.records, now)
+        (fixture.records, fixture.scaler.machine.context.now) = (loaded.records, now)
     }
 
     @Test mutating func `the minutes of release 0_1_0 appear in the charts and costs`() throws {
@@ -68,9 +68,7 @@ import Testing
     @Test mutating func `the upgrade from release 0_1_0 is a deploy`() throws {
         try load("Released/0.1.0/state", at: "2026-12-22T10:00Z")
         var records = fixture.records
-        let nodes = ["a1": "0.2.0", "b1": "0.1.0"].map {
-            DeployWatch.Node(name: $0, version: $1, mode: $0 == "a1" ? 7 : 2)
-        }
+        let nodes = [DeployWatch.Node(name: "a1", version: "0.2.0", mode: 7)]
         records.deploys.observe(nodes, at: fixture.scaler.machine.now, in: &records.timeline)
         #expect(records.timeline.events.values.map(\.text) == ["0.2.0 on a1"])
     }

@@ -155,7 +155,7 @@ import Testing
         (fixture.scaler.version, fixture.errors) = ("2.0", ["2.0": 0.5])
         fixture.scaler.kill("auto-1")
         fixture.run(50)
-        #expect(fixture.scaler.machine.isBad("2.0"))
+        #expect(fixture.scaler.machine.goal.isBad("2.0"))
         fixture.errors = [:]
         fixture.order("start")
         try fixture.run(until: .completed)

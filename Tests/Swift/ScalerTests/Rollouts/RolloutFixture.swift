@@ -84,7 +84,8 @@ struct RolloutFixture {
     /// Replaces the scaler by one that has only its saved state.
     mutating func restart() throws {
         let former = scaler.machine
-        scaler.machine = ScalerMachine(former.filePolicy, settings: former.settings, at: scaler.now)
+        scaler.machine = ScalerMachine(
+            former.selection.file, settings: former.context.settings, at: scaler.now)
         scaler.machine.restore(try #require(ScalerState(decoding: former.state.encode())))
     }
 }

@@ -44,15 +44,6 @@ import Testing
         #expect(fixture.scaler.machine.report.alarms == [])
     }
 
-    @Test func `new servers outweigh those that can't stand by`() throws {
-        var fixture = try RolloutFixture(version: "0.1.0")
-        fixture.order("start", "blue-green")
-        try fixture.run(until: .holding)
-        #expect(fixture.servers == ["0.1.0 active": 3, "2.0 preferred": 3])
-        try fixture.run(until: .completed)
-        #expect(fixture.servers == ["2.0 active": 3])
-    }
-
     @Test func `the next release need not wait for the old set of blue-green`() throws {
         var fixture = try RolloutFixture()
         fixture.order("start", "blue-green")
@@ -132,11 +123,11 @@ import Testing
         hasSection: Bool
     ) throws {
         var fixture = try RolloutFixture(hasSection ? "observe: 10s" : nil)
-        fixture.scaler.machine.monitor.defaultVersion = "1.0"
+        fixture.scaler.machine.orders.defaultVersion = "1.0"
         fixture.order("start")
         try fixture.run(until: .completed)
         (fixture.scaler.version, fixture.scaler.players) = ("3.0", 160)
-        fixture.scaler.machine.monitor.defaultVersion = "3.0"
+        fixture.scaler.machine.orders.defaultVersion = "3.0"
         fixture.run(80)
         let expected = hasSection ? ["3.0 active": 4] : ["2.0 active": 3, "3.0 active": 1]
         #expect(fixture.servers == expected)

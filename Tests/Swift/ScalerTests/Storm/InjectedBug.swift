@@ -49,19 +49,17 @@ enum InjectedBug: CaseIterable {
 
     func beforeTurn(_ machine: inout ScalerMachine, at stage: Stage) {
         switch self {
-        case .noBackoff: machine.engine.launchSucceeded()
+        case .noBackoff: machine.planner.engine.launchSucceeded()
         case .listNotAwaited:
             if case .preparing = machine.leadership.role {
                 machine.state.instances.removeAll()
-                machine.inventory.listing = Listing(requestedAt: machine.now, instances: [:])
+                machine.ledger.inventory.listing = Listing(requestedAt: machine.now, instances: [:])
                 machine.leadership.role = .acting(since: machine.now)
             }
         case .minimumIgnored:
-            let ready = machine.state.instances.indices.filter {
-                machine.state.instances[$0].phase == .ready
-            }
+            let ready = machine.ledger.ready
             if ready.count == machine.policy.limits.min, machine.isActing, stage.chance(20) {
-                machine.enter(ready[0], .draining, "by mistake")
+                machine.ledger.enter(ready[0].id, .draining, "by mistake", &machine.context)
             }
         case .failedKept:
             machine.state.instances.removeAll { $0.phase == .stopping && !$0.hasJoined }
@@ -70,7 +68,7 @@ enum InjectedBug: CaseIterable {
             state.lastOut = nil
             state.highs = StabilizationWindow()
             state.watchedSince = monday
-            machine.engine.resume(state)
+            machine.planner.engine.resume(state)
         default: break
         }
     }

@@ -196,7 +196,7 @@ struct Storm: FaultRun {
     mutating func recover() {
         (stage.callFaults, stage.fakeCluster.hangs, stage.fakeCluster.players) = (0, 0, 150)
         // A version that was found to be bad stays so, and new servers need another one.
-        let isBad = stage.nodes.contains { $0.machine.isBad("1.0") }
+        let isBad = stage.nodes.contains { $0.machine.goal.isBad("1.0") }
         stage.fakeCluster.version = isBad ? "3.0" : "1.0"
         for server in stage.fakeCluster.sorted where server.cutSince != nil { rejoin(server.name) }
         for index in stage.nodes.indices {

@@ -1,5 +1,9 @@
-/// Collects the results of the steps of `ScalerMachine.advance`.
-struct MachineOutput: Sendable {
+import Policy
+
+/// The time and the settings that all parts of `ScalerMachine` read, and the output that they write.
+struct ScalerContext: Sendable {
+    var settings: ScalerSettings
+    var now: Moment
     var effects: [ScalerEffect] = []
     /// Whether the state has a change that the other scalers must receive immediately.
     var mustShare = false

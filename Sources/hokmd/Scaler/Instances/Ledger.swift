@@ -1,0 +1,367 @@
+internal import Link
+import Policy
+
+/// The list of launched servers with their phases.
+///
+/// It keeps each entry up to date with the cluster and the provisioner's list, and requests the
+/// action that the entry's phase needs. It does not decide how many servers run.
+struct Ledger: Sendable {
+    /// A change of one server that concerns other parts of the scaler. A server that was only found
+    /// at the provisioner counts as no launch.
+    enum Event {
+        case becameReady(Instance)
+        case launchFailed(Instance, reason: String)
+        /// It was ready, and has restarted or is unreachable.
+        case crashed(Instance)
+        /// It serves on as an external server.
+        case released
+    }
+
+    /// In the order of their names.
+    private(set) var instances: [Instance] = []
+    /// The number of the last instance that was named.
+    private(set) var serial: UInt64 = 0
+    /// All servers of the cluster by name, launched or not.
+    private(set) var members: [String: ClusterState.Server] = [:]
+    private(set) var lastLaunchFailure = ""
+    var versions = VersionHistory()
+    var inventory: Inventory
+    var actions = ActionTracker()
+    /// Reasons for the next launches: one for each instance that has to be replaced.
+    private var replacements: [String] = []
+    /// The weight that was last sent to each node; 1 if none was sent.
+    private var weights: [InstanceID: UInt32] = [:]
+
+    init(at now: Moment) { inventory = Inventory(at: now) }
+
+    subscript(name: String) -> Instance? { instances.first { $0.id.name == name } }
+
+    var ready: [Instance] { instances.filter { $0.phase == .ready } }
+
+    /// The members that have no entry.
+    var unmanaged: [ClusterState.Server] {
+        let launched = Set(instances.map(\.id.name))
+        return members.values.filter { !launched.contains($0.name) }
+    }
+
+    var lines: [ScalerReport.InstanceLine] {
+        instances.map {
+            ScalerReport.InstanceLine(
+                id: $0.id, state: $0.phase, hasJoined: $0.hasJoined, version: $0.version,
+                since: $0.since, rooms: members[$0.id.name]?.rooms, reason: $0.reason)
+        }
+    }
+
+    private var evidence: ActionEvidence { ActionEvidence(members: members, inventory: inventory) }
+
+    mutating func setMembers(_ servers: [ClusterState.Server]) {
+        members = Dictionary(servers.map { ($0.name, $0) }, uniquingKeysWith: { one, _ in one })
+    }
+
+    // MARK: Entries
+
+    mutating func nextID(_ context: ScalerContext) -> InstanceID {
+        serial += 1
+        return InstanceID(serial: serial, prefix: context.settings.namePrefix)
+    }
+
+    mutating func insert(_ instance: Instance, _ context: inout ScalerContext) {
+        let place = instances.firstIndex { instance.id < $0.id } ?? instances.count
+        instances.insert(instance, at: place)
+        context.mustShare = true
+    }
+
+    /// Moves an instance to another phase, and ends the actions of the former phase.
+    mutating func enter(
+        _ id: InstanceID, _ phase: Instance.Phase, _ reason: String, _ context: inout ScalerContext
+    ) {
+        guard let index = instances.firstIndex(where: { $0.id == id }) else { return }
+        actions.concludePhase(of: id, reason, evidence, &context)
+        inventory.absences[id] = nil
+        instances[index].enter(phase, at: context.now, reason)
+        context.mustShare = true
+    }
+
+    mutating func remove(_ id: InstanceID, _ context: inout ScalerContext) {
+        enter(id, .stopping, "gone", &context)
+        weights[id] = nil
+        inventory.everListed.remove(id)
+        instances.removeAll { $0.id == id }
+    }
+
+    /// Drains up to `count` of the servers, as far as `maxDown` allows: fewest rooms first, and the
+    /// newest first if equal. A server without a load report counts as having the most rooms.
+    mutating func drain(
+        _ count: Int, among servers: [Instance], _ reason: String, _ policy: ScalingPolicy,
+        _ context: inout ScalerContext
+    ) {
+        let spare = min(count, policy.limits.maxDown - instances.count { $0.phase == .draining })
+        guard spare > 0 else { return }
+        let ranked = servers.map { (rooms: members[$0.id.name]?.rooms ?? .max, id: $0.id) }
+            .sorted { ($0.rooms, $1.id) < ($1.rooms, $0.id) }
+        for server in ranked.prefix(spare) { enter(server.id, .draining, reason, &context) }
+    }
+
+    mutating func cancelLaunch(
+        _ instance: Instance, _ reason: String, _ policy: ScalingPolicy,
+        _ context: inout ScalerContext
+    ) {
+        let id = instance.id
+        planReplacement(of: id, "which was taken back: \(reason)", policy)
+        let isPresent = members[id.name]?.state.isPresent ?? false
+        // An instance that may have served can still run rooms while it is unreachable.
+        let isLost = !isPresent && instance.wasInView && inventory.absences[id, default: 0] < 2
+        let phase: Instance.Phase = isPresent ? .draining : isLost ? .lost : .stopping
+        enter(id, phase, "taken back: \(reason)", &context)
+    }
+
+    /// Cancels a launch, and counts it against its version unless a rollout judges that version.
+    mutating func failLaunch(
+        _ instance: Instance, _ reason: String, _ policy: ScalingPolicy, _ rollout: Rollout?,
+        _ context: inout ScalerContext
+    ) {
+        lastLaunchFailure = reason
+        if !instance.isOrphan, rollout?.isNew(instance) != true {
+            versions.countStart(of: instance, isReady: false, among: instances, at: context.now)
+        }
+        cancelLaunch(instance, reason, policy, &context)
+    }
+
+    /// Stores the reason for the next launch: it replaces this instance.
+    mutating func planReplacement(of id: InstanceID, _ why: String, _ policy: ScalingPolicy) {
+        if policy.mode == .act { replacements.append("replaces \(id), \(why)") }
+    }
+
+    mutating func takeReplacement() -> String? {
+        replacements.isEmpty ? nil : replacements.removeFirst()
+    }
+
+    mutating func dropReplacements() { replacements.removeAll() }
+
+    mutating func weigh(_ id: InstanceID, _ weight: UInt32, _ context: inout ScalerContext) {
+        guard weights[id] ?? 1 != weight else { return }
+        weights[id] = weight
+        context.effects.append(.weigh(node: id.name, weight: weight))
+    }
+
+    /// Sets for each instance the rollout whose new version it runs.
+    mutating func assignRollouts(_ rollout: (Instance) -> Int?) {
+        for (index, instance) in instances.enumerated() {
+            instances[index].rollout = rollout(instance)
+        }
+    }
+
+    mutating func retire(where isRemoved: (Instance) -> Bool) {
+        for (index, instance) in instances.enumerated() where isRemoved(instance) {
+            instances[index].isRetired = true
+        }
+    }
+
+    // MARK: The provisioner's list
+
+    /// Applies a new list, if there is one, and reports the actions that took effect.
+    ///
+    /// - Returns: how many servers that were external until now count as launched.
+    mutating func compareWithProvisioner(
+        _ policy: ScalingPolicy, _ rollouts: RolloutRecord, _ context: inout ScalerContext
+    ) -> Int {
+        // Keeps `serial` above the number of every known server, so that no name is used twice even
+        // if the state was lost.
+        let names = members.keys.map { InstanceID($0) } + (inventory.listing?.ids ?? [])
+        let serials = names.compactMap { $0.serial(prefix: context.settings.namePrefix) }
+        serial = max(serial, serials.max() ?? 0)
+        var adopted = 0
+        if let listing = inventory.consumeNewListing() {
+            let known = Set(instances.map(\.id))
+            let found = listing.instances.values.filter { !known.contains($0.id) }
+            for listed in found.sorted(by: { $0.id < $1.id }) {
+                var instance = orphan(listed, policy, at: context.now)
+                rollouts.classify(&instance)
+                insert(instance, &context)
+                context.counters.orphans += 1
+                if members[listed.id.name]?.state == .ready, !instance.isRetired { adopted += 1 }
+            }
+            apply(listing, &context)
+        }
+        actions.concludeVisible(of: instances, evidence, &context)
+        return rollouts.active == nil ? adopted : 0
+    }
+
+    /// The entry for a listed instance that the ledger lacks.
+    private func orphan(_ listed: ListedInstance, _ policy: ScalingPolicy, at now: Moment)
+        -> Instance
+    {
+        // An instance that was launched long ago may have served, and may still run rooms although
+        // it is unreachable.
+        let launchedAt = min(listed.launchedAt ?? Moment(milliseconds: 0), now)
+        let isYoung = now - launchedAt < policy.guards.failed.readyWithin
+        var instance = Instance(
+            id: listed.id, launchedAt: isYoung ? launchedAt : now, version: listed.version,
+            reason: "found at the provisioner")
+        (instance.isOrphan, instance.isRequested, instance.wasInView) = (true, true, !isYoung)
+        instance.release = listed.version
+        let state = members[listed.id.name]?.state
+        if state == .left {
+            instance.enter(.stopping, at: now, "found at the provisioner, and has left")
+        } else if state == .failed {
+            instance.enter(.lost, at: now, "found at the provisioner, and out of reach")
+        }
+        return instance
+    }
+
+    /// Copies the listed versions, and counts how often an instance was missing.
+    private mutating func apply(_ listing: Listing, _ context: inout ScalerContext) {
+        for (index, instance) in instances.enumerated() {
+            if let listed = listing.instances[instance.id] {
+                inventory.absences[instance.id] = nil
+                // An instance that never joins the cluster can't report its version.
+                if instance.version == nil, let version = listed.version {
+                    instances[index].version = version
+                    context.mustShare = true
+                }
+                if instance.release == nil { instances[index].release = listed.version }
+            } else if actions.isReflected(instance, in: listing) {
+                inventory.absences[instance.id, default: 0] += 1
+            }
+        }
+    }
+
+    // MARK: Phases
+
+    /// Moves one instance to the phase that `InstanceLifecycle` decides, which may remove it.
+    mutating func update(
+        at index: Int, mayLackMembers: Bool, _ policy: ScalingPolicy, _ rollout: Rollout?,
+        _ context: inout ScalerContext
+    ) -> Event? {
+        let (id, now) = (instances[index].id, context.now)
+        if let member = members[id.name], instances[index].copyState(of: member) {
+            context.mustShare = true
+        }
+        let instance = instances[index]
+        let crash: Event? = instance.phase == .ready ? .crashed(instance) : nil
+        let lifecycle = InstanceLifecycle(
+            instance: instance, member: members[id.name], absences: inventory.absences[id] ?? 0,
+            actions: actions, mayLackMembers: mayLackMembers,
+            readyWithin: policy.guards.failed.readyWithin, settings: context.settings, now: now)
+        switch lifecycle.transition {
+        case nil: break
+        case .enter(let phase, let reason): enter(id, phase, reason, &context)
+        case .becameReady:
+            versions.countStart(of: instance, isReady: true, among: instances, at: now)
+            enter(id, .ready, instance.isOrphan ? "found at the provisioner" : "ready", &context)
+            if !instance.isOrphan { return .becameReady(instance) }
+        case .launchFailed(let reason):
+            failLaunch(instance, reason, policy, rollout, &context)
+            if !instance.isOrphan { return .launchFailed(instance, reason: reason) }
+        case .restarted:
+            instances[index].launchedAt = now
+            enter(id, .launching, "it began anew", &context)
+            return crash
+        case .drainedExternally(let reason):
+            planReplacement(of: id, "which somebody else drained", policy)
+            instances[index].leavesByItself = true
+            enter(id, .draining, reason, &context)
+        case .left:
+            planReplacement(of: id, "which left", policy)
+            instances[index].leavesByItself = true
+            lose(id, "it left", &context)
+        case .died:
+            planReplacement(of: id, "which died", policy)
+            lose(id, "it is out of reach", &context)
+            return crash
+        case .drained:
+            instances[index].hasDrained = true
+            enter(id, .stopping, instance.reason, &context)
+        case .unlisted:
+            // This happens for instance after the scaler was restored in another state directory.
+            // The provisioner could not end the server, so it must not be drained either.
+            remove(id, &context)
+            context.effects.append(.release(id))
+            return .released
+        case .gone: remove(id, &context)
+        }
+        return nil
+    }
+
+    private mutating func lose(_ id: InstanceID, _ reason: String, _ context: inout ScalerContext) {
+        context.counters.replaced += 1
+        enter(id, .lost, reason, &context)
+        inventory.scheduleRequest(by: context.now)
+    }
+
+    // MARK: Actions
+
+    /// Requests the action that each instance's phase needs.
+    mutating func advanceActions(_ context: inout ScalerContext) {
+        actions.countRunningCalls()
+        for (index, instance) in instances.enumerated() {
+            let (name, member) = (instance.id.name, members[instance.id.name])
+            switch instance.phase {
+            case .launching: advanceLaunch(index, &context)
+            case .ready, .lost: break
+            case .draining:
+                // A node that already drains needs no second order. One that does not has not
+                // received the first.
+                if member?.state == .draining { continue }
+                actions.advance(
+                    ScalerAction.ID(.drain, name), reason: instance.reason,
+                    repeats: ScalerLimits.drainOrderTimeMax, evidence, &context)
+            case .stopping:
+                actions.advance(
+                    ScalerAction.ID(.terminate, name), reason: instance.reason,
+                    repeats: context.settings.outcomeWithin, maySend: member?.isSafeToEnd ?? true,
+                    evidence, &context)
+            }
+        }
+    }
+
+    private mutating func advanceLaunch(_ index: Int, _ context: inout ScalerContext) {
+        let instance = instances[index]
+        let id = ScalerAction.ID(.launch, instance.id.name)
+        // If an earlier scaler launched the instance and it exists, the launch is not repeated.
+        let exists = instance.hasJoined || inventory.lists(instance.id)
+        if actions[id] != nil || !exists {
+            actions.advance(
+                id, version: instance.release ?? instance.version, reason: instance.reason,
+                evidence, &context)
+        }
+        if !instance.isRequested, exists || actions[id]?.wasPerformed ?? false {
+            (instances[index].isRequested, instances[index].launchedAt) = (true, context.now)
+        }
+    }
+
+    /// Writes the rollback of a version to the audit log, and returns whether it is stored there.
+    mutating func auditRollBack(of record: VersionRecord, _ context: inout ScalerContext) -> Bool {
+        let id = ScalerAction.ID(.rollBack, record.version)
+        actions.advance(id, reason: record.reason, evidence, &context)
+        return if case .accepted = actions[id]?.stage { true } else { false }
+    }
+
+    // MARK: Takeover
+
+    mutating func restore(_ state: ScalerState) {
+        (instances, serial, versions) = (state.instances, state.serial, state.versions)
+    }
+
+    /// Marks all launched instances as having served. They may have become ready while this scaler
+    /// did not watch, and may run rooms although they are unreachable.
+    mutating func assumeLaunchedHaveServed() {
+        for index in instances.indices where instances[index].isRequested {
+            instances[index].wasInView = true
+        }
+    }
+
+    /// Restarts the waits for lost servers. Such a server may have returned, taken rooms and been
+    /// lost again while no scaler acted.
+    mutating func startActing(at now: Moment) {
+        for (index, instance) in instances.enumerated() where instance.phase == .lost {
+            instances[index].enter(.lost, at: now, instance.reason)
+        }
+    }
+
+    mutating func stopActing(_ context: inout ScalerContext) {
+        actions.concludeAll(evidence, &context)
+        inventory.reset()
+        weights.removeAll()
+    }
+}

@@ -1,0 +1,70 @@
+internal import Link
+import Policy
+
+/// What the policy asks of the launched servers at one moment: how many, and of which versions.
+///
+/// It is a snapshot. The caller makes a new one after the engine or the versions have changed.
+struct Goal {
+    /// The numbers of launched servers that are to stay.
+    struct Count {
+        let ready: Int
+        /// The ready servers that gossip sees now. A scaler that has only just become active may
+        /// remember servers that are long gone.
+        let serving: Int
+        let starting: Int
+
+        var planned: Int { ready + starting }
+    }
+
+    let policy: ScalingPolicy
+    let engine: EngineState
+    let isRollingOut: Bool
+    let external: ExternalServers
+    private let versions: VersionHistory
+
+    init(_ engine: PolicyEngine, _ ledger: Ledger, isRollingOut: Bool, _ context: ScalerContext) {
+        (policy, self.engine, versions) = (engine.policy, engine.state, ledger.versions)
+        self.isRollingOut = isRollingOut
+        external = Self.external(beside: ledger, usualShare: context.settings.launchedShare)
+    }
+
+    /// How many servers the scaler may run besides the external ones.
+    var range: ClosedRange<Int> { policy.limits.launched(beside: external.withinLimits) }
+
+    /// The policy's target within its limits; nil before the first decision.
+    var desired: Int? { engine.target.map { min(max($0, range.lowerBound), range.upperBound) } }
+
+    var rolloutPolicy: RolloutPolicy { policy.rollout ?? RolloutPolicy() }
+
+    /// Always false during a rollout, which compares the versions itself.
+    func isBad(_ version: String?) -> Bool { !isRollingOut && versions.has(version, .bad) }
+
+    func isToStay(_ instance: Instance) -> Bool { !instance.isRetired && !isBad(instance.version) }
+
+    func count(_ ledger: Ledger) -> Count {
+        let ready = ledger.ready.filter(isToStay)
+        return Count(
+            ready: ready.count,
+            serving: ready.count { ledger.members[$0.id.name]?.state == .ready },
+            starting: ledger.instances.count { $0.phase == .launching && isToStay($0) })
+    }
+
+    /// The external servers that serve players, as the policy counts them.
+    ///
+    /// A node that is also a balancer or a scaler carries players like any other server. `min` and
+    /// `max` do not include it: with `--mode all` and `min: 2`, two servers remain when that node
+    /// fails.
+    private static func external(beside ledger: Ledger, usualShare: Double) -> ExternalServers {
+        let servers = ledger.unmanaged.filter { $0.state == .ready && $0.role != .standby }
+        guard !servers.isEmpty else { return .none }
+        // The unit is the median share of the launched servers whose role does not change it.
+        let shares = ledger.instances.compactMap { ledger.members[$0.id.name] }
+            .filter { $0.role ?? .active == .active }.compactMap(\.share).filter { $0 > 0 }
+        let usual = shares.isEmpty ? usualShare : shares.sorted()[shares.count / 2]
+        // Sorted, since the rounding of a floating-point sum depends on the order.
+        let sizes = servers.map { ($0.share ?? usual) / usual }.sorted()
+        return ExternalServers(
+            count: servers.count, withinLimits: servers.count { !$0.isCombined },
+            capacity: sizes.reduce(0, +))
+    }
+}

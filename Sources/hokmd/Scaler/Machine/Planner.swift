@@ -1,0 +1,132 @@
+import Policy
+
+/// Passes the load and the results of launches to the `PolicyEngine`, which returns the target
+/// number of servers.
+struct Planner: Sendable {
+    var engine: PolicyEngine
+    var collector = MetricCollector()
+    private(set) var history = History()
+    private(set) var decisions = DecisionLog()
+    private(set) var nextDecisionAt: Moment
+    /// See `ScalerState` for these two.
+    private(set) var starts: [Duration] = []
+    private(set) var failedAt: Moment?
+    private var filter = RolloutLoadFilter()
+
+    init(_ policy: ScalingPolicy, _ context: ScalerContext) {
+        engine = PolicyEngine(context.settings.applied(to: policy))
+        nextDecisionAt = context.now
+    }
+
+    /// In a dry run the engine keeps no target, but an external autoscaler follows this one.
+    var target: Int? {
+        engine.policy.mode == .dryRun ? decisions.latest?.target : engine.state.target
+    }
+
+    /// The 95th percentile of the measured start times; nil until there are enough. A start that
+    /// is slower than the policy assumes counts at once, so that the next server is not late.
+    var startTime: Duration? {
+        guard starts.count >= ScalerLimits.startsMin else {
+            return starts.filter { $0 > Capacity.unlearnedStartTime }.max()
+        }
+        return starts.sorted()[(starts.count * 95 + 99) / 100 - 1]
+    }
+
+    /// Replaces the policy, and makes a decision due. Otherwise the new policy could launch or end
+    /// servers without a decision that gives the reason.
+    mutating func use(_ policy: ScalingPolicy, _ context: ScalerContext) {
+        engine.reload(context.settings.applied(to: policy))
+        nextDecisionAt = min(nextDecisionAt, context.now)
+    }
+
+    // MARK: Decisions
+
+    /// Returns the load for the decision that is due, and adds it to the history.
+    mutating func measure(
+        _ cluster: ClusterState, _ goal: Goal, _ servers: Goal.Count, _ context: inout ScalerContext
+    ) -> ClusterMetrics {
+        let (now, staleAfter) = (context.now, goal.policy.guards.missing.staleAfter)
+        nextDecisionAt = now + context.settings.decideEvery
+        let serving = cluster.servers.filter { $0.state == .ready }.map(\.name)
+        collector.updateServing(serving, at: now)
+        var metrics = collector.metrics(
+            serving: serving, starting: servers.starting, startTime: startTime, at: now,
+            staleAfter: staleAfter)
+        collector.settle(&metrics, serving: serving, at: now, staleAfter: staleAfter)
+        // A scaler that may not act has launched no server. It reports what it would do if the
+        // present servers were its own.
+        let acts = goal.policy.mode == .act
+        if acts { (metrics.ready, metrics.external) = (servers.ready, goal.external) }
+        filter.smooth(&metrics, isRollingOut: goal.isRollingOut)
+        if let minute = history.observe(metrics, at: now) { context.effects.append(.keep(minute)) }
+        guard goal.isRollingOut, acts, let desired = goal.desired else { return metrics }
+        return RolloutLoadFilter.removing(surplus: servers.ready - desired, from: metrics)
+    }
+
+    /// - Parameter present: the number of servers that are ready or starting.
+    mutating func decide(_ metrics: ClusterMetrics, present: Int, _ context: inout ScalerContext) {
+        let decision = engine.decide(metrics: metrics, at: context.now)
+        context.counters.decisions += 1
+        if decisions.add(decision, present: present, interval: context.settings.recordEvery) {
+            context.effects.append(.record(decision))
+        }
+    }
+
+    // MARK: Launches
+
+    /// Counts a launch whose server became ready.
+    mutating func countStart(
+        of instance: Instance, _ goal: Goal, _ ledger: Ledger, _ context: inout ScalerContext
+    ) {
+        guard !goal.isBad(instance.version) else {
+            // The server will be removed, and another launch would bring the same version.
+            if !context.settings.choosesVersion {
+                countFailure(of: instance, goal, ledger, &context)
+            }
+            return
+        }
+        engine.launchSucceeded()
+        starts = starts.suffix(ScalerLimits.startsMax - 1) + [context.now - instance.launchedAt]
+    }
+
+    /// Counts a failed launch. Instances that were launched together count as one failure.
+    mutating func countFailure(
+        of instance: Instance, _ goal: Goal, _ ledger: Ledger, _ context: inout ScalerContext
+    ) {
+        context.counters.launchesFailed += 1
+        guard failedAt.map({ instance.launchedAt > $0 }) ?? true else { return }
+        engine.launchFailed(
+            present: goal.count(ledger).planned, external: goal.external.withinLimits,
+            at: context.now)
+        failedAt = context.now
+    }
+
+    // MARK: Takeover and the clock
+
+    mutating func restore(_ state: ScalerState) {
+        (starts, failedAt) = (state.starts, state.failedAt)
+    }
+    mutating func startActing(at now: Moment) { nextDecisionAt = now }
+    mutating func stopActing() { decisions.latest = nil }
+
+    /// Keeps the remaining time of the policy's waits when the clock has jumped.
+    mutating func shiftWaits(by jump: Duration) {
+        var state = engine.state
+        state.mapTimes { $0 + jump }
+        engine.resume(state)
+    }
+
+    mutating func mapTimes(_ map: (Moment) -> Moment, _ context: ScalerContext) {
+        decisions.mapTimes(map)
+        nextDecisionAt = min(map(nextDecisionAt), context.now + context.settings.decideEvery)
+    }
+}
+
+extension ScalerSettings {
+    fileprivate func applied(to policy: ScalingPolicy) -> ScalingPolicy {
+        guard isDryRun, policy.mode == .act else { return policy }
+        var policy = policy
+        policy.mode = .dryRun
+        return policy
+    }
+}

@@ -1,0 +1,280 @@
+internal import JSON
+internal import Link
+internal import Policy
+
+/// Moves a rollout through the phases that `RolloutStep` decides, and gives its servers their roles.
+struct RolloutDriver: Sendable {
+    private(set) var record = RolloutRecord()
+    private var comparison = VersionComparison()
+    private var checks = ServerChecks()
+    /// The servers that were sent a role since the last decision.
+    private var ordered: Set<InstanceID> = []
+
+    var active: Rollout? { record.active }
+
+    /// Nil unless a rollout runs.
+    func step(_ goal: Goal, _ ledger: Ledger, _ context: ScalerContext) -> RolloutStep? {
+        active.map { step(of: $0, goal, ledger, at: context.now) }
+    }
+
+    private func step(of rollout: Rollout, _ goal: Goal, _ ledger: Ledger, at now: Moment)
+        -> RolloutStep
+    {
+        let instances = ledger.instances.filter { !$0.isRetired }
+        func isNew(_ instance: Instance) -> Bool {
+            rollout.phase == .completed || rollout.isNew(instance)
+        }
+        return RolloutStep(
+            rollout: rollout, policy: goal.rolloutPolicy,
+            desired: goal.desired ?? goal.range.lowerBound,
+            new: ServerSet(instances.filter(isNew), members: ledger.members),
+            old: ServerSet(instances.filter { !isNew($0) }, members: ledger.members),
+            comparison: rollout.phase.isActive ? comparison : VersionComparison(), checks: checks,
+            now: now)
+    }
+
+    /// The running rollout, or else the last one.
+    func status(_ goal: Goal, _ ledger: Ledger, _ context: ScalerContext) -> RolloutStatus? {
+        guard let rollout = record.latest else { return nil }
+        let mode = goal.policy.mode
+        return RolloutStatus(
+            step(of: rollout, goal, ledger, at: context.now),
+            obstacle: mode == .act
+                ? nil : "The rollout waits: the scaler's mode is \(mode.rawValue).")
+    }
+
+    /// The answer of `/v1/rollout`.
+    func json(_ goal: Goal, _ ledger: Ledger, _ context: ScalerContext) -> JSONValue {
+        let names = ledger.unmanaged.filter(\.state.isPresent).map(\.name).sorted()
+        let rollout = status(goal, ledger, context)?.json
+            .adding([("unmanaged", .array(names.map(JSONValue.string)))])
+        return [
+            "version": .text(record.version),
+            "strategy": .string(goal.rolloutPolicy.strategy.rawValue), "rollout": rollout ?? .null,
+        ]
+    }
+
+    mutating func restore(_ state: ScalerState) { record = state.rollouts }
+
+    /// A scaler that takes over observes the present step again.
+    mutating func startActing() { if active != nil { discardFindings() } }
+
+    /// Sets the version that launches request, without a rollout.
+    mutating func request(version: String?) { record.version = version }
+
+    /// Stores the versions that the policy file and the provisioner name.
+    mutating func remember(file: String?, standard: String?) {
+        (record.fileVersion, record.defaultVersion) = (file, standard)
+    }
+
+    // MARK: Evidence
+
+    /// Called once for each decision. Between rollouts it measures the next one's baseline.
+    mutating func measure(
+        _ collector: MetricCollector, _ goal: Goal, _ ledger: Ledger, _ context: ScalerContext
+    ) {
+        ordered = []
+        let interval = context.settings.decideEvery
+        let oldest = context.now - goal.policy.guards.missing.staleAfter
+        func samples(of servers: [Instance]) -> [TrafficSample] {
+            servers.compactMap { TrafficSample(of: $0.id, collector, notBefore: oldest, interval) }
+        }
+        guard let step = step(goal, ledger, context) else {
+            return comparison.add(new: [], old: samples(of: ledger.ready), observed: .zero)
+        }
+        let new = samples(of: step.new.serving)
+        let isObserved = new.count == step.new.serving.count && step.areRolesInEffect
+        comparison.add(
+            new: new, old: samples(of: step.old.serving), observed: isObserved ? interval : .zero)
+        // The new version can't be the cause of a fault before it has had rooms.
+        guard !step.new.serving.isEmpty, step.rollout.share != 0 else { return }
+        comparison.evaluate(
+            baseline: step.rollout.baseline, by: step.policy.tolerance, interval: interval)
+    }
+
+    mutating func finishCheck(of server: InstanceID, failure: String?, at now: Moment) {
+        checks.finish(server, failure: failure, at: now)
+    }
+
+    mutating func countCrash(of instance: Instance) {
+        guard let rollout = active else { return }
+        if rollout.isNew(instance) {
+            record.latest?.losses.newCrashes += 1
+        } else {
+            record.latest?.losses.oldCrashes += 1
+        }
+    }
+
+    /// Counts a new server that did not become ready.
+    mutating func countFailedLaunch(
+        _ reason: String, _ goal: Goal, _ ledger: inout Ledger, _ context: inout ScalerContext
+    ) {
+        context.counters.launchesFailed += 1
+        record.latest?.losses.newLaunches += 1
+        guard let rollout = active, rollout.phase.movesForward, rollout.failure == nil,
+            rollout.losses.newLaunches >= ScalerLimits.releaseFailures
+        else { return }
+        let failure = "\(rollout.losses.newLaunches) new servers did not start (\(reason))"
+        stop(failure, goal, &ledger, &context)
+    }
+
+    private mutating func discardFindings() {
+        (comparison, checks) = (VersionComparison(), ServerChecks())
+    }
+
+    // MARK: Phases
+
+    /// Starts a rollout. A running one MUST be holding or rolling back, and ends here.
+    mutating func begin(
+        _ version: String, _ strategy: RolloutPolicy.Strategy, by: String?, _ goal: Goal,
+        _ ledger: inout Ledger, _ context: inout ScalerContext
+    ) {
+        let baseline = comparison.old + comparison.new
+        if active?.phase == .holding { move(to: .completed, goal, &ledger, &context) }
+        if active != nil { record.latest?.phase = .rolledBack }
+        let order = Rollout.Order(
+            id: (record.latest?.order.id ?? 0) + 1, version: version,
+            from: commonestVersion(except: version, ledger, context), strategy: strategy, by: by,
+            at: context.now)
+        ledger.assignRollouts { $0.runs(version) ? order.id : nil }
+        // The `badRelease` guard rests during a rollout.
+        for instance in ledger.instances { ledger.weigh(instance.id, 1, &context) }
+        (record.latest, record.version) = (Rollout(order, baseline: baseline), order.from)
+        discardFindings()
+        context.counters.rolloutsStarted += 1
+        publish(goal, ledger, &context)
+    }
+
+    /// The version that most servers run, by a name that the provisioner can launch.
+    private func commonestVersion(
+        except version: String, _ ledger: Ledger, _ context: ScalerContext
+    )
+        -> String?
+    {
+        let names = ledger.ready.filter { !$0.isRetired && !ledger.versions.has($0.version, .bad) }
+            .compactMap { $0.release ?? (context.settings.choosesVersion ? $0.version : nil) }
+        let counts = Dictionary(names.map { ($0, 1) }, uniquingKeysWith: +)
+        let ranked: [String?] = counts.sorted { ($0.value, $0.key) > ($1.value, $1.key) }.map(\.key)
+        return (ranked + [record.version, record.defaultVersion])
+            .compactMap { $0 }.first { $0 != version }
+    }
+
+    mutating func advance(_ goal: Goal, _ ledger: inout Ledger, _ context: inout ScalerContext) {
+        if let step = step(goal, ledger, context) {
+            let rollout = step.rollout
+            if let failure = step.failure {
+                stop(failure, goal, &ledger, &context)
+            } else if let next = step.nextPhase {
+                if next == .starting { record.latest?.step += 1 }
+                if next == .observing, rollout.share != nil {
+                    record.latest?.share = step.stepShare
+                }
+                move(to: next, goal, &ledger, &context)
+            } else if rollout.phase == .checking, !rollout.isPaused, step.areRolesInEffect {
+                let due = checks.begin(among: step.new.serving.map(\.id), at: context.now)
+                context.effects += due.map { .rollout(.check($0)) }
+            }
+        }
+        assignRoles(goal, ledger, &context)
+    }
+
+    /// Pauses or resumes the running rollout. One that had failed is judged anew.
+    mutating func setPaused(
+        _ isPaused: Bool, _ goal: Goal, _ ledger: Ledger, _ context: inout ScalerContext
+    ) {
+        guard var rollout = active, rollout.isPaused != isPaused else { return }
+        if rollout.failure != nil {
+            (rollout.failure, rollout.losses) = (nil, Rollout.Losses())
+            discardFindings()
+        }
+        rollout.isPaused = isPaused
+        record.latest = rollout
+        publish(goal, ledger, &context)
+    }
+
+    private mutating func stop(
+        _ failure: String, _ goal: Goal, _ ledger: inout Ledger, _ context: inout ScalerContext
+    ) {
+        record.latest?.failure = Instance.bounded(failure)
+        guard goal.rolloutPolicy.tolerance.reaction == .pause else {
+            return move(to: .rollingBack, goal, &ledger, &context)
+        }
+        record.latest?.isPaused = true
+        publish(goal, ledger, &context)
+    }
+
+    /// Moves the latest rollout to another phase.
+    mutating func move(
+        to phase: Rollout.Phase, _ goal: Goal, _ ledger: inout Ledger,
+        _ context: inout ScalerContext
+    ) {
+        guard var rollout = record.latest else { return }
+        (rollout.phase, rollout.since, rollout.isPaused) = (phase, context.now, false)
+        if phase == .observing { rollout.losses.newLaunches = 0 }
+        comparison.beginStep()
+        record.latest = rollout
+        record.version = phase == .completed ? rollout.order.version : rollout.order.from
+        if !phase.isActive { end(rollout, &ledger, &context) }
+        publish(goal, ledger, &context)
+    }
+
+    private mutating func end(
+        _ rollout: Rollout, _ ledger: inout Ledger, _ context: inout ScalerContext
+    ) {
+        let isCompleted = rollout.phase == .completed
+        if isCompleted {
+            context.counters.rolloutsCompleted += 1
+        } else {
+            context.counters.rolloutsRolledBack += 1
+            // The figures of a bad version must not become the next rollout's baseline.
+            discardFindings()
+        }
+        ledger.retire { rollout.isNew($0) != isCompleted }
+        let running = ledger.ready.filter { !$0.isRetired }.compactMap(\.version)
+        ledger.versions.restart(trusting: running, keepsBad: !isCompleted, at: context.now)
+    }
+
+    private mutating func publish(_ goal: Goal, _ ledger: Ledger, _ context: inout ScalerContext) {
+        (ordered, context.mustShare) = ([], true)
+        guard let status = status(goal, ledger, context) else { return }
+        context.effects.append(.rollout(.changed(status)))
+    }
+
+    // MARK: Roles
+
+    /// Gossip, the view and the load reports show a new role in any order. In between, a ready server
+    /// would seem to have restarted, which counts as a crash, or to drain.
+    func allowingForRoleChanges(_ cluster: ClusterState, _ ledger: Ledger) -> ClusterState {
+        guard record.latest != nil else { return cluster }
+        var result = cluster
+        for (place, var server) in cluster.servers.enumerated()
+        where server.isViewAtOdds && ledger[server.name]?.phase == .ready {
+            (server.state, server.isInView, server.isRoleInEffect) = (.ready, true, false)
+            result.servers[place] = server
+        }
+        return result
+    }
+
+    /// Whether a server must join without taking rooms.
+    func startsOnStandby(_ instance: Instance) -> Bool {
+        guard let rollout = active, let share = rollout.share else { return false }
+        return rollout.isNew(instance) ? share < 1 : share == 1 && rollout.phase.movesForward
+    }
+
+    /// Also runs between rollouts: a server that was launched on standby restarts on standby.
+    private mutating func assignRoles(
+        _ goal: Goal, _ ledger: Ledger, _ context: inout ScalerContext
+    ) {
+        // After its start the scaler may see only one side, which would then get all rooms.
+        guard ledger.ready.allSatisfy({ ledger.members[$0.id.name] != nil }) else { return }
+        let roles = step(goal, ledger, context)?.roles
+        for instance in ledger.ready {
+            let isNew = active?.isNew(instance) ?? false
+            let role = instance.isRetired ? .standby : (isNew ? roles?.new : roles?.old) ?? .active
+            guard ledger.members[instance.id.name]?.role ?? .active != role,
+                ordered.insert(instance.id).inserted
+            else { continue }
+            context.effects.append(.rollout(.assign(role, to: instance.id)))
+        }
+    }
+}

@@ -1,0 +1,146 @@
+internal import JSON
+internal import Link
+internal import Policy
+
+/// Starts, pauses and undoes rollouts: by an operator's command, or because the policy file or the
+/// provisioner names another version.
+struct RolloutOrders: Sendable {
+    /// The version that the provisioner launches by default, as of its last list.
+    var defaultVersion: String?
+    /// The version whose rollout a dry run has reported.
+    private var skippedVersion: String?
+
+    // MARK: Commands
+
+    /// - Parameter parameters: `action`; for a start also `version`, `strategy` and `by`.
+    /// - Parameter refusal: returns why the provisioner can't launch a version.
+    func carryOut(
+        _ parameters: [String: String], refusal: (String) -> String?,
+        _ rollouts: inout RolloutDriver, _ goal: Goal, _ ledger: inout Ledger,
+        _ context: inout ScalerContext
+    ) -> NodeAnswer {
+        let (action, mode) = (parameters["action"], goal.policy.mode)
+        guard mode == .act else {
+            return .refused(
+                .conflict, "the scaler's mode is \(mode.rawValue): it changes no server")
+        }
+        let done: String
+        switch action {
+        case "start":
+            guard let version = parameters["version"], RolloutPolicy.isVersion(version) else {
+                return .refused(.invalid, "a rollout needs \(RolloutPolicy.versionForm)")
+            }
+            let name = parameters["strategy"] ?? goal.rolloutPolicy.strategy.rawValue
+            guard let strategy = RolloutPolicy.Strategy(rawValue: name) else {
+                return .refused(.invalid, "the strategy must be rolling, canary or blue-green")
+            }
+            if let reason = refusal(version) { return .refused(.unsupported, reason) }
+            if let reason = conflict(with: version, rollouts.active, goal, ledger) {
+                return .refused(.conflict, reason)
+            }
+            let by = parameters["by"].map(Instance.bounded)
+            rollouts.begin(version, strategy, by: by, goal, &ledger, &context)
+            done = "the \(name) release of \(version) has started"
+        case "pause", "resume":
+            guard let rollout = rollouts.active, rollout.phase.movesForward else {
+                return .refused(.conflict, "no rollout is moving forward")
+            }
+            let pauses = action == "pause"
+            rollouts.setPaused(pauses, goal, ledger, &context)
+            done = "the rollout of \(rollout.order.version) \(pauses ? "is paused" : "continues")"
+        case "undo":
+            guard let rollout = rollouts.record.latest, rollout.phase != .rolledBack else {
+                return .refused(.conflict, "there is no rollout to undo")
+            }
+            if rollout.phase == .completed {
+                guard rollouts.record.version == rollout.order.version else {
+                    return .refused(.conflict, "the version has changed since the last rollout")
+                }
+                // Includes the servers that were launched since.
+                ledger.assignRollouts { $0.isRetired ? $0.rollout : rollout.order.id }
+            }
+            if rollout.phase != .rollingBack {
+                rollouts.move(to: .rollingBack, goal, &ledger, &context)
+            }
+            done = "\(rollout.order.version) is being rolled back"
+        default: return .refused(.invalid, "the action must be start, pause, resume or undo")
+        }
+        return .object(["done": .string(done), "id": .count(rollouts.record.latest?.order.id)])
+    }
+
+    /// Why an operator may not start a rollout of this version now; nil if the operator may.
+    private func conflict(with version: String, _ running: Rollout?, _ goal: Goal, _ ledger: Ledger)
+        -> String?
+    {
+        // If the old version does not start any more, a rollback might never end.
+        if running?.phase == .rollingBack, goal.engine.failures > 0 { return nil }
+        if let running, running.phase != .holding {
+            return "the rollout of \(running.order.version) has not ended: wait for it, or undo it"
+        }
+        let servers = staying(in: ledger, running)
+        guard !servers.isEmpty, servers.allSatisfy({ $0.runs(version) }) else { return nil }
+        return "all launched servers already run \(version)"
+    }
+
+    /// The servers that are ready or starting, without the old set of a blue-green release that has
+    /// passed.
+    private func staying(in ledger: Ledger, _ running: Rollout?) -> [Instance] {
+        ledger.instances.filter { $0.isPlanned && !$0.isRetired && running?.isNew($0) != false }
+    }
+
+    // MARK: Changed versions
+
+    /// Starts a rollout if the policy file names another version than before, or else the
+    /// provisioner does.
+    mutating func followNamedVersion(
+        _ rollouts: inout RolloutDriver, _ goal: Goal, _ ledger: inout Ledger,
+        _ context: inout ScalerContext
+    ) {
+        let (record, file) = (rollouts.record, goal.policy.rollout?.version)
+        let standard = defaultVersion ?? record.defaultVersion
+        guard file != record.fileVersion || standard != record.defaultVersion else { return }
+        let isNewDefault = record.defaultVersion != nil && standard != record.defaultVersion
+        if let file, file != record.fileVersion {
+            guard follow(file, by: "the policy file", &rollouts, goal, &ledger, &context)
+            else { return }
+        } else if file == nil, isNewDefault, let standard {
+            if goal.policy.rollout != nil, RolloutPolicy.isVersion(standard) {
+                guard follow(standard, by: "the provisioner", &rollouts, goal, &ledger, &context)
+                else { return }
+            } else {
+                guard record.active == nil else { return }
+                rollouts.request(version: nil)
+            }
+        }
+        rollouts.remember(file: file, standard: standard)
+        context.mustShare = true
+    }
+
+    /// - Returns: false if the version has to wait.
+    private mutating func follow(
+        _ version: String, by source: String, _ rollouts: inout RolloutDriver, _ goal: Goal,
+        _ ledger: inout Ledger, _ context: inout ScalerContext
+    ) -> Bool {
+        if rollouts.active == nil, staying(in: ledger, nil).allSatisfy({ $0.runs(version) }) {
+            rollouts.request(version: version)
+            return true
+        }
+        guard goal.policy.mode == .act else {
+            if skippedVersion != version {
+                context.effects.append(.rollout(.skipped(version: version)))
+            }
+            skippedVersion = version
+            return false
+        }
+        if let running = rollouts.active {
+            guard running.phase.movesForward else { return false }
+            if running.order.version == version { return true }
+            guard running.phase == .holding, running.order.from != version else {
+                rollouts.move(to: .rollingBack, goal, &ledger, &context)
+                return false
+            }
+        }
+        rollouts.begin(version, goal.rolloutPolicy.strategy, by: source, goal, &ledger, &context)
+        return true
+    }
+}

@@ -1,0 +1,85 @@
+import Policy
+
+/// The policy's guard `badRelease`: watches servers with a new version, and rolls back a version
+/// whose servers fail. It MUST NOT be called during a rollout, which compares the versions itself.
+enum ReleaseGuard {
+    /// Decides for each watched version whether it is trusted or given up.
+    static func evaluate(
+        _ planner: inout Planner, _ ledger: inout Ledger, _ context: inout ScalerContext
+    ) {
+        let (policy, now) = (planner.engine.policy, context.now)
+        guard let limits = policy.guards.release else { return }
+        for (index, var record) in ledger.versions.records.enumerated()
+        where record.standing == .watched {
+            let version = record.version
+            let own = ledger.ready.filter { $0.version == version }
+            let trusted = ledger.ready.filter { ledger.versions.has($0.version, .trusted) }
+            record.evaluate(
+                errorRate: errorRate(of: own, planner, at: now),
+                usual: errorRate(of: trusted, planner, at: now), by: limits, at: now)
+            ledger.versions.records[index] = record
+            if record.standing != .watched { context.mustShare = true }
+            guard record.standing == .bad else { continue }
+            context.counters.rollBacks += 1
+            let why = "whose version \(version) was rolled back"
+            for instance in ledger.instances where instance.version == version && instance.isPlanned
+            {
+                ledger.planReplacement(of: instance.id, why, policy)
+            }
+            // The failures of the bad version must not delay launches of the former one.
+            if context.settings.choosesVersion { planner.engine.launchSucceeded() }
+        }
+    }
+
+    /// The share of failed requests; nil if there are too few requests to judge.
+    private static func errorRate(of servers: [Instance], _ planner: Planner, at now: Moment)
+        -> Double?
+    {
+        guard !servers.isEmpty else { return nil }
+        let metrics = planner.collector.metrics(
+            serving: servers.map(\.id.name), starting: 0, startTime: nil, at: now,
+            staleAfter: planner.engine.policy.guards.missing.staleAfter)
+        guard let errors = metrics[.errors].value(.rate),
+            let requests = metrics[.requests].value(.rate),
+            requests >= ScalerLimits.releaseRequestsMin
+        else { return nil }
+        return errors / requests
+    }
+
+    /// Moves players away from bad versions. Their servers get no new rooms while other servers are
+    /// ready, and are drained as their replacements become ready, so that enough servers remain.
+    static func rollBack(
+        _ planner: inout Planner, _ ledger: inout Ledger, _ context: inout ScalerContext
+    ) {
+        for (index, record) in ledger.versions.records.enumerated() where record.standing == .bad {
+            guard ledger.auditRollBack(of: record, &context) else { continue }
+            let goal = Goal(planner.engine, ledger, isRollingOut: false, context)
+            let bad = ledger.instances.filter { $0.version == record.version }
+            // If the provisioner still launches the bad version, the time for which the former one
+            // is used starts again.
+            if bad.contains(where: { $0.launchedAt > record.since }) {
+                ledger.versions.records[index].since = context.now
+            }
+            let reason = "version \(record.version) was rolled back"
+            for instance in bad where instance.phase == .launching {
+                if context.settings.choosesVersion {
+                    ledger.cancelLaunch(instance, reason, goal.policy, &context)
+                    continue
+                }
+                // If the former version can't be requested, the next launch may bring the bad one
+                // again. So this one counts as a failure.
+                ledger.failLaunch(instance, reason, goal.policy, nil, &context)
+                if !instance.isOrphan { planner.countFailure(of: instance, goal, ledger, &context) }
+            }
+            let serving = bad.filter { $0.phase == .ready }
+            let hasOthers = ledger.members.values.contains {
+                $0.state == .ready && !goal.isBad($0.version)
+            }
+            for instance in serving { ledger.weigh(instance.id, hasOthers ? 0 : 1, &context) }
+            let target = planner.engine.state.target ?? goal.range.lowerBound
+            let spare = goal.count(ledger).serving + serving.count - target
+            ledger.drain(
+                spare, among: serving, "\(reason): \(record.reason)", goal.policy, &context)
+        }
+    }
+}

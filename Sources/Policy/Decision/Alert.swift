@@ -8,3 +8,81 @@ package enum Alert: String, CaseIterable, Sendable {
     case launchesFail = "three launches failed in a row"
     case metricsMissing = "figures are missing"
 }
+
+extension Limitation.Step {
+    /// The alert that the sentence about this step already covers.
+    var alert: Alert? {
+        switch self {
+        case .missingMetrics: .metricsMissing
+        case .collapse: .collapsed
+        case .flap: .flapping
+        case .failedAction: .launchesFail
+        case .max: .atMaximum
+        case .budget: .overBudget
+        case .hold, .cooldown, .maxUp, .maxDown, .min, .mode: nil
+        }
+    }
+}
+
+extension Decision {
+    /// Returns an alert of this decision as a sentence with its values.
+    package func text(of alert: Alert) -> String {
+        let budget = number(outcome.budgetPerDay ?? 0)
+        switch alert {
+        case .overBudget: return "The day's budget of \(budget) is spent."
+        case .budgetBelowMinimum:
+            return "The policy's minimum costs \(number(outcome.leastCostPerDay)) a day, more than "
+                + "the budget of \(budget)."
+        case .flapping:
+            return "The number of servers changed direction \(input.state.reversals.count) times "
+                + "lately, so it falls later than usual."
+        case .collapsed:
+            let until = input.state.frozenUntil.map { " until \($0.clock)" } ?? ""
+            return "No server goes\(until), since \(collapse)."
+        case .atMaximum:
+            let others = input.metrics.external.count
+            let needed = max(outcome.wanted, outcome.urgent)
+            return "\(needed == 1 ? "1 server is" : "\(needed) servers are") needed"
+                + (others > 0 ? " beside \(counted(Double(others), "other server"))" : "")
+                + ", and the policy allows "
+                + (outcome.range.upperBound == 0 ? "none." : "\(outcome.range.upperBound).")
+        case .launchesFail: return "The last \(input.state.failures) launches failed."
+        case .metricsMissing: return "No server goes while \(missingMetricsText)."
+        }
+    }
+
+    /// How the budget keeps servers away that are needed, or that it is spent; nil for neither.
+    package var shortageOfBudget: String? {
+        if outcome.alerts.contains(.overBudget) { return text(of: .overBudget) }
+        guard let cut = outcome.limits.last(where: { $0.step == .budget }), cut.from > cut.to else {
+            return nil
+        }
+        return "What is left of the day's budget of \(number(outcome.budgetPerDay ?? 0)) pays for "
+            + "\(counted(Double(cut.to), "server")) until midnight UTC, and \(cut.from) are needed."
+    }
+
+    /// Explains which metrics are incomplete.
+    var missingMetricsText: String {
+        let metrics = input.metrics
+        guard metrics.serving > 0 else { return "no server serves" }
+        let ordered = [Metric.players] + Metric.allCases.filter { $0 != .players }
+        let silent = ordered.first {
+            metrics[$0].fresh < metrics[$0].expected - metrics[$0].joining
+        }
+        guard outcome.alerts.contains(.metricsMissing), let silent else {
+            return "servers that have just joined have not reported yet"
+        }
+        let summary = metrics[silent]
+        guard summary.fresh > 0 else { return "no server reports '\(silent.name)'" }
+        return "only \(summary.fresh) of \(summary.expected) servers report '\(silent.name)'"
+    }
+
+    /// Explains how many players left at once, if that is still known.
+    var collapse: String {
+        let most = input.state.players.entries.first?.value ?? 0
+        guard let count = input.metrics[.players].value(.sum), count < most else {
+            return "many players left at once"
+        }
+        return "the players dropped from \(amount(most)) to \(amount(count)) at once"
+    }
+}

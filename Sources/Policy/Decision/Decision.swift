@@ -1,5 +1,5 @@
-/// A scaling decision together with its complete input. `replayed(by:)` reproduces the outcome from
-/// the input.
+/// A scaling decision together with its complete input. The same policy and input always give the
+/// same outcome.
 package struct Decision: Equatable, Sendable {
     package var input: DecisionInput
     package var outcome: DecisionOutcome
@@ -56,4 +56,25 @@ package struct RuleState: Equatable, Sendable {
     /// The number of instances that the rule asks for; `nil` until its condition has held for long
     /// enough.
     package var wants: Int?
+}
+
+/// A step of the decision that changed the desired number of instances.
+package struct Limitation: Equatable, Sendable {
+    package enum Step: String, CaseIterable, Sendable {
+        case missingMetrics = "missing figures hold scale-in"
+        case collapse = "collapse guard holds scale-in"
+        case flap = "flap guard holds scale-in"
+        case failedAction = "failed launches back off"
+        case hold = "hold"
+        case cooldown = "cooldown"
+        case maxUp, maxDown, min, max
+        case budget
+        case mode
+    }
+
+    package var step: Step
+    package var from: Int
+    package var to: Int
+    /// When the step stops applying, if known.
+    package var until: Moment?
 }

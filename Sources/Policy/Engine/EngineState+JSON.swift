@@ -55,10 +55,10 @@ extension EngineState {
 extension Moment {
     fileprivate var json: JSONValue { .int(milliseconds) }
 
-    /// The end of the year 9999.
+    /// The end of the year 9999. Later times are refused, so that sums do not overflow.
     fileprivate static let millisecondsMax = 253_402_300_799_000
 
-    fileprivate init?(json: JSONValue?) {
+    package init?(json: JSONValue?) {
         guard let value = json?.int, value > .min, abs(value) <= Self.millisecondsMax else {
             return nil
         }

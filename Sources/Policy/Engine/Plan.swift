@@ -83,6 +83,13 @@ struct Plan: Equatable, Sendable {
 }
 
 extension Plan {
+    func context(for metrics: ClusterMetrics) -> EvaluationContext {
+        EvaluationContext(
+            metrics: metrics,
+            startTimeSeconds: policy.capacity.startTime(learned: metrics.startTime).inSeconds,
+            quorum: policy.guards.missing.quorum)
+    }
+
     /// Returns the policy that is active at this time, and the chain links that led to it.
     func route(at moment: Moment) -> (step: Step, links: [String]) {
         var links: [String] = []

@@ -55,7 +55,7 @@ package struct PolicyEngine: Sendable {
     private mutating func observe(
         _ metrics: ClusterMetrics, at now: Moment
     ) -> [(index: Int, level: Double)] {
-        let context = context(metrics)
+        let context = plan.context(for: metrics)
         var levels: [(index: Int, level: Double)] = []
         for (index, predictive) in zip(forecasters.indices, plan.predictives) {
             guard let level = predictive.metric.reading(in: context).value, level >= 0 else {
@@ -136,27 +136,12 @@ package struct PolicyEngine: Sendable {
         forecasters = other.forecasters
     }
 
-    /// Continues from the last decision of another scaler.
-    package mutating func resume(after decision: Decision) {
-        guard decision.input.state.timers.count == plan.rules.count,
-            let replayed = decision.replayed(by: policy)
-        else { return }
-        state = replayed.state
-    }
-
     /// Continues from the state of another scaler. If that scaler's policy had other rules, their
     /// timers are not used.
     package mutating func resume(_ known: EngineState) {
         let timers = state.timers
         state = known
         if known.timers.count != plan.rules.count { state.timers = timers }
-    }
-
-    private func context(_ metrics: ClusterMetrics) -> EvaluationContext {
-        EvaluationContext(
-            metrics: metrics,
-            startTimeSeconds: policy.capacity.startTime(learned: metrics.startTime).inSeconds,
-            quorum: policy.guards.missing.quorum)
     }
 
     private mutating func route(at now: Moment) -> (Plan.Step, [String]) {
@@ -173,18 +158,5 @@ extension Predictive {
     fileprivate func learnsLike(_ other: Predictive) -> Bool {
         id == other.id && metric == other.metric && models == other.models
             && history == other.history
-    }
-}
-
-extension Decision {
-    /// Makes the decision again from its recorded input.
-    ///
-    /// - Returns: `nil` if the policy has different rules from the one that made the decision.
-    package func replayed(by policy: ScalingPolicy) -> (decision: Decision, state: EngineState)? {
-        let plan = Plan(policy)
-        guard input.state.timers.count == plan.rules.count else { return nil }
-        let (outcome, state) = PolicyEvaluator.evaluate(
-            plan, input, step: plan.route(at: input.time).step)
-        return (Decision(input: input, outcome: outcome), state)
     }
 }

@@ -117,7 +117,7 @@ extension Expression {
         let hasMetric = contains {
             switch $0 {
             case .metric, .instances, .startTime: true
-            default: false
+            case .number, .share, .time, .speed, .negative, .arithmetic, .largest, .smallest: false
             }
         }
         guard !hasMetric else { return nil }
@@ -140,5 +140,20 @@ extension [Expression] {
             result = result.map { pick($0, value) } ?? value
         }
         return result
+    }
+}
+
+/// The values that expressions are calculated from.
+struct EvaluationContext {
+    let metrics: ClusterMetrics
+    let startTimeSeconds: Double
+    let quorum: Double
+    /// What percentages refer to. With 1 they are plain fractions.
+    var whole = 1.0
+
+    func coverage(of metric: Metric) -> Coverage {
+        let coverage = metrics[metric].coverage(quorum)
+        // If no server is active, no report is missing.
+        return metrics.serving == 0 ? min(coverage, .awaited) : coverage
     }
 }

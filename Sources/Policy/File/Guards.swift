@@ -1,3 +1,5 @@
+import YAML
+
 /// The protections against scaling on bad data or in a bad situation.
 package struct Guards: Equatable, Sendable {
     package var collapse: Collapse?
@@ -47,5 +49,82 @@ package struct Guards: Equatable, Sendable {
         package var watch: Duration
         /// The largest fraction of failed requests, 0…1.
         package var errorsMax: Double
+    }
+}
+
+extension Guards {
+    /// Reads the `guards` section.
+    ///
+    /// - Parameter readyWithin: the default of that key.
+    init(_ node: YAMLNode?, readyWithin: Duration) throws(YAMLError) {
+        _ = try node?.mapping(allowedKeys: [
+            "collapse", "flap", "missingMetrics", "failedAction", "badRelease",
+        ])
+        collapse = try node?["collapse"].map(Self.readCollapse)
+        flap = try node?["flap"].map(Self.readFlap)
+        missing = try Self.readMissing(node?["missingMetrics"])
+        failed = try Self.readFailed(node?["failedAction"], readyWithin)
+        release = try node?["badRelease"].map(Self.readRelease)
+    }
+
+    private static func readRelease(_ node: YAMLNode) throws(YAMLError) -> Release {
+        _ = try node.mapping(allowedKeys: ["watch", "errors", "then"])
+        if let then = node["then"], try then.string() != "rollback" {
+            throw then.expected("rollback, the only reaction to a bad release,")
+        }
+        return Release(
+            watch: try node["watch"]?.span(min: .seconds(1)) ?? .seconds(600),
+            errorsMax: try node["errors"]?.share(in: 0.01...1) ?? 0.05)
+    }
+
+    private static func readCollapse(_ node: YAMLNode) throws(YAMLError) -> Collapse {
+        _ = try node.mapping(allowedKeys: ["drop", "within", "freezeScaleIn"])
+        let collapse = Collapse(
+            drop: try node.required("drop").share(in: 0.01...1),
+            within: try node.required("within").span(min: .seconds(1)),
+            freezeScaleIn: try node.required("freezeScaleIn").span())
+        guard collapse.within <= .seconds(86_400) else {
+            throw YAMLError(at: node.mark, "within must be at most one day")
+        }
+        return collapse
+    }
+
+    private static func readFlap(_ node: YAMLNode) throws(YAMLError) -> Flap {
+        _ = try node.mapping(allowedKeys: ["budget", "per", "then"])
+        return Flap(
+            budget: try node.required("budget").int(in: 1...1000),
+            per: try node.required("per").span(min: .seconds(1)),
+            reaction: try node["then"]?.choice() ?? .widen)
+    }
+
+    private static func readMissing(_ node: YAMLNode?) throws(YAMLError) -> Missing {
+        _ = try node?.mapping(allowedKeys: ["staleAfter", "quorum", "then"])
+        if let then = node?["then"], try then.string() != "holdIn" {
+            throw then.expected("holdIn, the only reaction to missing metrics,")
+        }
+        return Missing(
+            staleAfter: try node?["staleAfter"]?.span(min: .seconds(1)) ?? .seconds(30),
+            quorum: try node?["quorum"]?.share(in: 0.01...1) ?? 0.6)
+    }
+
+    private static func readFailed(_ node: YAMLNode?, _ readyWithin: Duration) throws(YAMLError)
+        -> Failed
+    {
+        _ = try node?.mapping(allowedKeys: ["readyWithin", "then", "backoff"])
+        if let then = node?["then"], try then.string() != "rollback" {
+            throw then.expected("rollback, the only reaction to a failed launch,")
+        }
+        var failed = Failed(
+            readyWithin: try node?["readyWithin"]?.span(min: .seconds(1)) ?? readyWithin,
+            backoffFirst: .seconds(60), backoffMax: .seconds(900))
+        if let backoff = node?["backoff"] {
+            let ends = try backoff.string().split(separator: ".", omittingEmptySubsequences: false)
+            guard ends.count == 3, ends[1].isEmpty,
+                let first = Duration(text: ends[0]), let last = Duration(text: ends[2]),
+                first > .zero, first <= last, last <= PolicyLimits.durationMax
+            else { throw backoff.expected("two times with .. between, such as 1m..15m,") }
+            (failed.backoffFirst, failed.backoffMax) = (first, last)
+        }
+        return failed
     }
 }

@@ -1,4 +1,4 @@
-import YAML
+package import YAML
 
 /// Finds settings of a policy that are valid but probably do not have the intended effect.
 struct Lint {
@@ -207,7 +207,9 @@ extension Expression {
             case .metric(let metric, let aggregate):
                 metric == .queueLength || metric == .errors
                     || aggregate != .sum && aggregate != .rate
-            default: false
+            case .startTime, .number, .share, .time, .speed, .negative, .arithmetic, .largest,
+                .smallest:
+                false
             }
         }
         return !isDivided
@@ -218,8 +220,11 @@ extension Expression {
         contains {
             switch $0 {
             case .instances: true
-            case .metric(let metric, .average): metric != .responseTime
-            default: false
+            case .metric(let metric, let aggregate):
+                aggregate == .average && metric != .responseTime
+            case .startTime, .number, .share, .time, .speed, .negative, .arithmetic, .largest,
+                .smallest:
+                false
             }
         }
     }
@@ -230,4 +235,20 @@ func number(_ value: Double) -> String {
     guard value.isFinite, abs(value) < 1e15 else { return "\(value)" }
     let rounded = (value * 100).rounded() / 100
     return rounded == rounded.rounded() ? "\(Int(rounded))" : "\(rounded)"
+}
+
+/// A setting that is valid but probably not intended.
+package struct PolicyWarning: Hashable, Sendable, CustomStringConvertible {
+    package let mark: Mark
+    package let reason: String
+    /// Whether the problem is so serious that the file is refused.
+    let isFatal: Bool
+
+    init(mark: Mark, reason: String, isFatal: Bool = false) {
+        self.mark = mark
+        self.reason = reason
+        self.isFatal = isFatal
+    }
+
+    package var description: String { "\(mark): warning: \(reason)" }
 }

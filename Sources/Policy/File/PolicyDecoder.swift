@@ -15,9 +15,8 @@ extension ScalingPolicy {
         guard let root = try YAMLNode.parse(bytes, file: file)?.rejoiningCalls() else {
             throw YAMLError(at: Mark(file: file, line: 1, column: 1), "the file is empty")
         }
-        var decoder = PolicyDecoder(root: root)
-        try decoder.findZones(hasZones: hasZones, zone: zone)
-        self = try decoder.policy()
+        let zones = try PolicyZones(root, hasZones: hasZones, zone: zone)
+        self = try PolicyDecoder(root: root, zones: zones).policy()
         try requireZones(of: active)
         warnings = Lint(policy: self, root: root).warnings
         if let fatal = warnings.first(where: \.isFatal) {
@@ -27,22 +26,11 @@ extension ScalingPolicy {
 }
 
 /// Converts the YAML tree to a policy. Unknown keys and invalid values are errors.
-struct PolicyDecoder {
+private struct PolicyDecoder {
     let root: YAMLNode
-    var zones: [String: Zone] = Dictionary(
-        uniqueKeysWithValues: Zone.utcNames.map { ($0, Zone.utc) })
-    var missingZones: [MissingZone] = []
-    /// The names of all policies in the file.
-    private(set) var names: [String] = []
-    /// The references to policies, with their positions.
-    var uses: [(name: String, mark: Mark)] = []
-    var ruleIDs: Set<String> = []
+    let zones: PolicyZones
 
-    init(root: YAMLNode) {
-        self.root = root
-    }
-
-    mutating func policy() throws(YAMLError) -> ScalingPolicy {
+    func policy() throws(YAMLError) -> ScalingPolicy {
         let known = [
             "apiVersion", "kind", "policy", "mode", "limits", "capacity", "cost", "guards",
             "policies", "provisioner", "rollout",
@@ -56,11 +44,11 @@ struct PolicyDecoder {
         guard entries.count <= PolicyLimits.rulesMax else {
             throw YAMLError(at: entries[0].keyMark, "more than \(PolicyLimits.rulesMax) policies")
         }
-        names = entries.map(\.key)
+        let names = entries.map(\.key)
         let limits = try instanceLimits(root["limits"])
         let activeNode = try root.required("policy")
         let active = try activeNode.string()
-        uses.append((active, activeNode.mark))
+        var bodies = BodyDecoder(limits: limits, zones: zones.loaded)
         var policies: [NamedPolicy] = []
         for entry in entries {
             guard entry.key.utf8.allSatisfy(isNameByte) else {
@@ -69,9 +57,10 @@ struct PolicyDecoder {
             policies.append(
                 NamedPolicy(
                     name: entry.key, mark: entry.keyMark,
-                    body: try named(entry.key, entry.value, limits)))
+                    body: try bodies.named(entry.key, entry.value)))
         }
-        for use in uses where !names.contains(use.name) {
+        for use in [(name: active, mark: activeNode.mark)] + bodies.uses
+        where !names.contains(use.name) {
             let hint =
                 nearest(to: use.name, in: names).map { "did you mean \($0)?" }
                 ?? "there are: \(names.joined(separator: ", "))"
@@ -82,10 +71,10 @@ struct PolicyDecoder {
         return ScalingPolicy(
             active: active, mode: try root["mode"]?.choice() ?? .act, limits: limits,
             capacity: try capacity(root.required("capacity")), cost: try root["cost"].map(cost),
-            guards: try guards(root["guards"], readyWithin: provisioner.type.readyWithin),
+            guards: try Guards(root["guards"], readyWithin: provisioner.type.readyWithin),
             policies: policies,
-            provisioner: provisioner, rollout: try root["rollout"].map(rollout),
-            missingZones: missingZones, warnings: [])
+            provisioner: provisioner, rollout: try root["rollout"].map(RolloutPolicy.init),
+            missingZones: zones.missing, warnings: [])
     }
 
     private func instanceLimits(_ node: YAMLNode?) throws(YAMLError) -> InstanceLimits {

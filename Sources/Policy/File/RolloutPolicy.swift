@@ -58,3 +58,61 @@ package struct RolloutPolicy: Equatable, Sendable {
             && text.utf8.allSatisfy { isNameByte($0) || $0 == UInt8(ascii: "+") }
     }
 }
+
+extension RolloutPolicy {
+    init(_ node: YAMLNode) throws(YAMLError) {
+        _ = try node.mapping(allowedKeys: [
+            "version", "strategy", "surge", "steps", "keepOld", "observe", "minRequests", "failure",
+        ])
+        self.init()
+        if let value = node["version"] {
+            let version = try value.string()
+            guard Self.isVersion(version) else {
+                throw value.expected(Self.versionForm)
+            }
+            (self.version, versionMark) = (version, value.mark)
+        }
+        if let value = node["strategy"] { strategy = try value.choice() }
+        if let value = node["surge"] {
+            surge = try value.int(in: 1...PolicyLimits.instancesMax)
+        }
+        if let value = node["steps"] { steps = try Self.readSteps(value) }
+        if let value = node["keepOld"] { keepOld = try value.span() }
+        if let value = node["observe"] { observe = try value.span() }
+        if let value = node["minRequests"] {
+            requestsMin = try value.int(in: 0...1_000_000_000)
+        }
+        if let value = node["failure"] { tolerance = try Self.readTolerance(value) }
+    }
+
+    private static func readSteps(_ node: YAMLNode) throws(YAMLError) -> [Double] {
+        var steps: [Double] = []
+        for value in try node.sequence() {
+            let share = try value.share(in: 0.01...1)
+            guard share > steps.last ?? 0 else {
+                throw YAMLError(at: value.mark, "each step must be larger than the one before")
+            }
+            steps.append(share)
+        }
+        if let last = steps.last, last < 1 { steps.append(1) }
+        guard (1...Self.stepsMax).contains(steps.count) else {
+            throw YAMLError(
+                at: node.mark, "a canary has 1 to \(Self.stepsMax) steps, 100% included")
+        }
+        return steps
+    }
+
+    private static func readTolerance(_ node: YAMLNode) throws(YAMLError) -> Tolerance {
+        _ = try node.mapping(allowedKeys: [
+            "errors", "responseTime", "factor", "for", "crashes", "then",
+        ])
+        var tolerance = Tolerance()
+        if let value = node["errors"] { tolerance.errors = try value.share() }
+        if let value = node["responseTime"] { tolerance.responseTime = try value.span() }
+        if let value = node["factor"] { tolerance.factor = try value.double(in: 1...1_000) }
+        if let value = node["for"] { tolerance.duration = try value.span(min: .seconds(1)) }
+        if let value = node["crashes"] { tolerance.crashes = try value.int(in: 0...1_000) }
+        if let value = node["then"] { tolerance.reaction = try value.choice() }
+        return tolerance
+    }
+}

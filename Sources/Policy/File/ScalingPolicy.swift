@@ -1,3 +1,5 @@
+package import YAML
+
 /// A scaling policy as written in its file: the method of scaling, its limits and its guards.
 package struct ScalingPolicy: Equatable, Sendable {
     /// The name of the active policy.
@@ -74,5 +76,25 @@ package struct Cost: Equatable, Sendable {
 
     package var blendedPrice: Double {
         pricePerInstanceHour * (1 - spotShare) + spotPrice * spotShare
+    }
+}
+
+/// The provisioner that starts and stops instances, with its settings.
+package struct ProvisionerChoice: Equatable, Sendable {
+    package var type: Kind
+    /// The other settings of the provisioner, which reads them itself.
+    package var settings: YAMLNode?
+
+    package enum Kind: String, CaseIterable, Sendable {
+        case process, systemd, command, docker, kubernetes, nomad, ecs
+
+        /// The default of `failedAction.readyWithin`. A container engine may have to pull the image
+        /// or add a machine first, and the scaler can measure only the starts that it lets finish.
+        var readyWithin: Duration {
+            switch self {
+            case .process, .systemd, .command: .seconds(60)
+            case .docker, .kubernetes, .nomad, .ecs: .seconds(600)
+            }
+        }
     }
 }

@@ -24,3 +24,31 @@ package struct ClusterMetrics: Equatable, Sendable {
         set { summaries[Int(metric.rawValue)] = newValue }
     }
 }
+
+/// The active servers that the scaler did not launch. It takes their capacity into account but
+/// never stops them.
+package struct ExternalServers: Equatable, Sendable {
+    package var count: Int
+    /// The number of those that count towards the policy's `min`, `max` and `fixed`.
+    package var withinLimits: Int
+    /// Their capacity, measured in launched servers: 2 if they carry as many players as two of
+    /// those.
+    package var capacity: Double
+
+    package init(count: Int, withinLimits: Int, capacity: Double) {
+        self.count = count
+        self.withinLimits = withinLimits
+        self.capacity = capacity
+    }
+
+    package static let none = ExternalServers(count: 0, withinLimits: 0, capacity: 0)
+}
+
+extension InstanceLimits {
+    /// Returns how many servers the scaler itself may run in addition to this number of external
+    /// ones.
+    package func launched(beside external: Int) -> ClosedRange<Int> {
+        let most = Swift.max(max - external, 0)
+        return Swift.min(Swift.max(min - external, 0), most)...most
+    }
+}

@@ -51,8 +51,7 @@ package struct MetricCollector: Sendable {
             if let before = known.totals[index], moment >= before.at {
                 let time = moment - before.at
                 guard time >= Self.intervalMin else { continue }
-                // Servers of version 0.1 send network totals that can fall: then nothing is known to have
-                // been sent.
+                // A total that falls counts as no increase.
                 let increase = max(0, value - before.value)
                 known.samples[index] = Sample(value: increase / time.inSeconds, at: moment)
             }

@@ -76,7 +76,6 @@ import Testing
         #expect(report(130, instance: 3, after: 50) == 3)
     }
 
-    /// Servers of version 0.1 report the bytes of all writes without those of the disk.
     @Test func `a total that falls while the server lives counts as nothing sent`() {
         var collector = MetricCollector()
         var rates: [Double] = []

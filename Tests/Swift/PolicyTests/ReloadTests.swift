@@ -108,17 +108,6 @@ import YAML
         #expect(fixture.run(.seconds(15), players: 1700).target == 10)
     }
 
-    @Test func `another scaler goes on where the last decision ended`() throws {
-        let policy = try read(file(rules("100"), active: "thresholds"))
-        var fixture = EngineFixture(policy, ready: 4)
-        let last = fixture.run(.seconds(150), players: 1000)
-        var other = PolicyEngine(policy)
-        other.resume(after: last)
-        #expect(other.state == fixture.engine.state)
-        fixture.engine = other
-        #expect(fixture.run(.seconds(45), players: 1000).target == 5)
-    }
-
     @Test func `another scaler's state is resumed, also under another policy`() throws {
         let policy = try read(file(rules("100"), active: "thresholds"))
         var fixture = EngineFixture(policy, ready: 4)

@@ -3,6 +3,8 @@ import JSON
 import TestSupport
 import Testing
 
+@testable import Policy
+
 /// Checks that the JSON schema for editors and the decoder accept the same keys.
 @Suite struct SchemaTests {
     private static let root = Checkout.root
@@ -37,10 +39,9 @@ import Testing
     private func decoderKeys() throws -> [Set<String>] {
         let sources = [
             "Sources/Policy/File/PolicyDecoder.swift",
-            "Sources/Policy/File/PolicyDecoder+Bodies.swift",
-            "Sources/Policy/File/PolicyDecoder+Guards.swift",
-            "Sources/Policy/File/PolicyDecoder+Rollout.swift",
-            "Sources/Policy/File/PolicyDecoder+Schedules.swift",
+            "Sources/Policy/File/BodyDecoder.swift",
+            "Sources/Policy/File/Guards.swift",
+            "Sources/Policy/File/RolloutPolicy.swift",
             "Sources/hokmd/Scaler/Provisioners/ProvisionerPlan.swift",
             "Sources/hokmd/Scaler/Provisioners/Docker/DockerSettings.swift",
             "Sources/hokmd/Scaler/Provisioners/ECS/ECSSettings.swift",
@@ -55,7 +56,8 @@ import Testing
     }
 
     @Test func `the schema has exactly the keys that a policy may have`() throws {
-        let (known, told) = (try decoderKeys(), try schemaKeys())
+        let kinds = Set(BodyDecoder.Kind.allCases.map(\.rawValue))
+        let (known, told) = (try decoderKeys() + [kinds], try schemaKeys())
         #expect(known.count > 15 && told.count > 15)
         for keys in known {
             // Some are alternatives in the schema, and one list to the decoder.
@@ -65,7 +67,7 @@ import Testing
         }
         let words =
             try text(of: "Sources/Policy/File/PolicyDecoder.swift")
-            + text(of: "Sources/Policy/File/PolicyDecoder+Bodies.swift")
+            + text(of: "Sources/Policy/File/BodyDecoder.swift")
         for keys in told {
             for key in keys where !known.contains(where: { $0.contains(key) }) {
                 #expect(words.contains("\"\(key)\""), "\(key) is no key")

@@ -1,14 +1,36 @@
-extension PolicyEvaluator {
+/// Computes the numbers of instances that a policy and the emergency rules ask for, before any hold,
+/// guard or limit.
+struct Proposer {
+    let plan: Plan
+    let input: DecisionInput
+    /// See `PolicyEvaluator.current`.
+    let current: Int
+    /// Whether the flap guard doubles the forecast's band.
+    let isWidened: Bool
+    private let context: EvaluationContext
+    private(set) var timers: [EngineState.RuleTimer]
+    private(set) var proposals: [Proposal] = []
+    /// The evaluated rules, each with its number in the plan.
+    private(set) var rules: [(number: Int, state: RuleState)] = []
+    /// The worst coverage of the metrics that the proposals use.
+    private(set) var coverage = Coverage.complete
+
+    private var now: Moment { input.time }
+    private var external: ExternalServers { input.metrics.external }
+
+    init(_ plan: Plan, _ input: DecisionInput, current: Int, isWidened: Bool) {
+        (self.plan, self.input, self.current, self.isWidened) = (plan, input, current, isWidened)
+        (context, timers) = (plan.context(for: input.metrics), input.state.timers)
+    }
+
     /// Returns what the policy asks for: the largest of its proposals.
-    ///
-    /// - Parameter coverage: reduced to the coverage of the metrics that the proposals use.
-    mutating func desiredInstances(of step: Plan.Step, _ coverage: inout Coverage) -> Int {
+    mutating func desiredInstances(of step: Plan.Step) -> Int {
         switch step {
-        case .thresholds(_, let rules): thresholds(rules, &coverage)
-        case .target(let target): self.target(target, &coverage)
-        case .buffer(let buffer): self.buffer(buffer, &coverage)
+        case .thresholds(_, let rules): thresholds(rules)
+        case .target(let target): self.target(target)
+        case .buffer(let buffer): self.buffer(buffer)
         case .predictive(let predictive, _, let floor, let fallback):
-            self.predictive(predictive, floor: floor, fallback: fallback, &coverage)
+            self.predictive(predictive, floor: floor, fallback: fallback)
         case .fixed(let count):
             propose(.fixed, max(count - external.withinLimits, 0), bound: Double(count))
         case .chain: preconditionFailure("Plan.route must have resolved all chains")
@@ -19,7 +41,7 @@ extension PolicyEvaluator {
         _ source: Proposal.Source, _ desired: Int, value: Double? = nil, bound: Double? = nil,
         of metric: Expression? = nil
     ) -> Int {
-        outcome.proposals.append(
+        proposals.append(
             Proposal(source: source, desired: desired, value: value, bound: bound, metric: metric))
         return desired
     }
@@ -31,12 +53,12 @@ extension PolicyEvaluator {
     /// Each rule for more instances counts alone. Rules for fewer instances must all agree, because
     /// each watches a different metric, and one that is still busy means that the instances are
     /// needed.
-    private mutating func thresholds(_ rules: Range<Int>, _ coverage: inout Coverage) -> Int {
+    private mutating func thresholds(_ rules: Range<Int>) -> Int {
         var largest: Int?
         var (wantsFewer, opposed) = (false, Rule?.none)
         for number in rules where !plan.rules[number].ignoresCooldown {
             let rule = plan.rules[number]
-            if let desired = evaluate(number, &coverage) {
+            if let desired = evaluate(number) {
                 largest = max(largest ?? desired, desired)
                 wantsFewer = wantsFewer || rule.change < 0
             } else if rule.change < 0 {
@@ -55,10 +77,10 @@ extension PolicyEvaluator {
 
     /// Returns the largest number that the emergency rules ask for, or 0. These rules apply under
     /// every policy.
-    mutating func emergencies(_ coverage: inout Coverage) -> Int {
+    mutating func emergencies() -> Int {
         var largest = 0
         for number in plan.emergencies {
-            guard let desired = evaluate(number, &coverage) else { continue }
+            guard let desired = evaluate(number) else { continue }
             largest = max(largest, desired)
         }
         return largest
@@ -68,25 +90,24 @@ extension PolicyEvaluator {
     ///
     /// If a rule for more instances has not held for long enough, it asks for the current number,
     /// so that no instance is removed in the meantime.
-    private mutating func evaluate(_ number: Int, _ coverage: inout Coverage) -> Int? {
+    private mutating func evaluate(_ number: Int) -> Int? {
         let rule = plan.rules[number]
         let left = rule.condition.left.reading(in: context)
         let right = rule.condition.right.reading(in: context)
         coverage.include(max(left.coverage, right.coverage))
         var state = RuleState(name: rule.name, left: left.value, right: right.value)
         defer {
-            state.since = self.state.timers[number].since
-            outcome.rules.append(state)
-            ruleNumbers.append(number)
+            state.since = timers[number].since
+            rules.append((number, state))
         }
         guard let value = left.value, let bound = right.value, rule.condition.compare(value, bound)
         else {
-            self.state.timers[number].since = nil
+            timers[number].since = nil
             return nil
         }
         // If the clock was set back, the time starts again.
-        let since = min(self.state.timers[number].since ?? now, now)
-        self.state.timers[number].since = since
+        let since = min(timers[number].since ?? now, now)
+        timers[number].since = since
         let isUp = rule.change > 0
         guard now - since >= rule.hold, isUp || left.isComplete && right.isComplete,
             !isWaiting(number)
@@ -106,7 +127,7 @@ extension PolicyEvaluator {
     /// Whether an emergency rule must wait until its last scale-out can have had an effect. Without
     /// this wait, the rule would ask for more at every decision, up to the maximum.
     private func isWaiting(_ number: Int) -> Bool {
-        guard plan.rules[number].ignoresCooldown, let fired = state.timers[number].fired,
+        guard plan.rules[number].ignoresCooldown, let fired = timers[number].fired,
             fired <= now
         else { return false }
         return (now - fired).inSeconds
@@ -115,7 +136,7 @@ extension PolicyEvaluator {
 
     // MARK: Targets
 
-    private mutating func target(_ tracking: TargetTracking, _ coverage: inout Coverage) -> Int {
+    private mutating func target(_ tracking: TargetTracking) -> Int {
         var largest: Int?
         for target in tracking.targets {
             let reading = target.metric.reading(in: context)
@@ -137,7 +158,7 @@ extension PolicyEvaluator {
 
     // MARK: Buffer
 
-    private mutating func buffer(_ buffer: Buffer, _ coverage: inout Coverage) -> Int {
+    private mutating func buffer(_ buffer: Buffer) -> Int {
         let load = buffer.of.reading(in: context)
         var within = context
         within.whole = load.value ?? 0
@@ -153,7 +174,7 @@ extension PolicyEvaluator {
     // MARK: Forecast
 
     private mutating func predictive(
-        _ predictive: Predictive, floor: Plan.Step, fallback: Plan.Step, _ coverage: inout Coverage
+        _ predictive: Predictive, floor: Plan.Step, fallback: Plan.Step
     ) -> Int {
         let metric = predictive.metric.reading(in: context)
         guard let forecast = input.forecast else {
@@ -161,10 +182,10 @@ extension PolicyEvaluator {
             return propose(.stay, current)
         }
         guard forecast.unusableReason == nil else {
-            return desiredInstances(of: fallback, &coverage)
+            return desiredInstances(of: fallback)
         }
         coverage.include(metric.coverage)
-        let least = desiredInstances(of: floor, &coverage)
+        let least = desiredInstances(of: floor)
         let cushion = 1 + predictive.cushion
         let needed = instances(for: forecast.demandOut * cushion)
         if needed > current {
@@ -177,7 +198,7 @@ extension PolicyEvaluator {
         // An instance is removed only if the rest would be enough for somewhat more than the
         // expected load.
         let later = max(forecast.demandIn, forecast.demandOut)
-        let banded = later * cushion * (1 + band(predictive.band))
+        let banded = later * cushion * (1 + predictive.band * (isWidened ? 2 : 1))
         let enough = min(instances(for: banded), current)
         return max(
             least,
@@ -186,14 +207,10 @@ extension PolicyEvaluator {
                 of: predictive.metric))
     }
 
-    private func band(_ band: Double) -> Double {
-        isFlapping && policy.guards.flap?.reaction == .widen ? band * 2 : band
-    }
-
     /// Returns how many servers must be launched for this number of players, in addition to the
     /// external ones.
     private func instances(for players: Double) -> Int {
-        ceiling(players / policy.capacity.playersPerInstance - external.capacity)
+        ceiling(players / plan.policy.capacity.playersPerInstance - external.capacity)
     }
 
     /// Rounds up, but ignores rounding errors, and limits the result to the valid range.

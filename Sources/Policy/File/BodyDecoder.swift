@@ -1,47 +1,59 @@
 import YAML
 
-extension PolicyDecoder {
-    private static let kinds = ["thresholds", "target", "buffer", "predictive", "chain", "fixed"]
+/// Reads the entries of a policy file's section `policies`.
+struct BodyDecoder {
+    enum Kind: String, CaseIterable {
+        case thresholds, target, buffer, predictive, chain, fixed
+    }
 
-    /// Decodes a policy. If its name is one of the first four kinds, it is of that kind. Otherwise
-    /// its only key names the kind.
-    mutating func named(
-        _ name: String, _ node: YAMLNode, _ limits: InstanceLimits
-    ) throws(YAMLError) -> PolicyBody {
-        if Self.kinds.prefix(4).contains(name) { return try body(name, node, path: name, limits) }
-        return try wrapped(node, path: name, limits)
+    private let limits: InstanceLimits
+    private let zones: [String: Zone]
+    /// The references to policies, with their positions.
+    private(set) var uses: [(name: String, mark: Mark)] = []
+    private var ruleIDs: Set<String> = []
+
+    init(limits: InstanceLimits, zones: [String: Zone]) {
+        (self.limits, self.zones) = (limits, zones)
+    }
+
+    /// Decodes a policy. If it is named after a kind other than `chain` and `fixed`, it is of that
+    /// kind. Otherwise its only key names the kind.
+    mutating func named(_ name: String, _ node: YAMLNode) throws(YAMLError) -> PolicyBody {
+        if let kind = Kind(rawValue: name), kind != .chain, kind != .fixed {
+            return try body(kind, node, path: name)
+        }
+        return try wrapped(node, path: name)
     }
 
     /// Decodes a reference to another policy, or a policy of the form `{kind: …}`.
-    private mutating func use(
-        _ node: YAMLNode, path: String, _ limits: InstanceLimits
-    ) throws(YAMLError) -> PolicyBody {
-        guard case .scalar = node.content else { return try wrapped(node, path: path, limits) }
+    private mutating func use(_ node: YAMLNode, path: String) throws(YAMLError) -> PolicyBody {
+        guard case .scalar = node.content else { return try wrapped(node, path: path) }
         let name = try node.string()
         uses.append((name, node.mark))
         return .named(name)
     }
 
-    private mutating func wrapped(
-        _ node: YAMLNode, path: String, _ limits: InstanceLimits
-    ) throws(YAMLError) -> PolicyBody {
-        let entries = try node.mapping(allowedKeys: Self.kinds)
-        guard entries.count == 1, let entry = entries.first else {
-            throw node.expected("one of \(Self.kinds.joined(separator: ", "))")
+    private mutating func wrapped(_ node: YAMLNode, path: String) throws(YAMLError) -> PolicyBody {
+        let kinds = Kind.allCases.map(\.rawValue)
+        let entries = try node.mapping(allowedKeys: kinds)
+        guard entries.count == 1, let entry = entries.first,
+            let kind = Kind(rawValue: entry.key)
+        else {
+            throw node.expected("one of \(kinds.joined(separator: ", "))")
         }
-        return try body(entry.key, entry.value, path: path, limits)
+        return try body(kind, entry.value, path: path)
     }
 
     private mutating func body(
-        _ kind: String, _ node: YAMLNode, path: String, _ limits: InstanceLimits
+        _ kind: Kind, _ node: YAMLNode, path: String
     ) throws(YAMLError) -> PolicyBody {
         switch kind {
-        case "thresholds": return .thresholds(try thresholds(node, path: path))
-        case "target": return .target(try target(node))
-        case "buffer": return .buffer(try buffer(node))
-        case "predictive": return .predictive(try predictive(node, path: path, limits))
-        case "chain": return .chain(try chain(node, path: path, limits))
-        default: return .fixed(try node.int(in: limits.min...limits.max))
+        case .thresholds: return .thresholds(try thresholds(node, path: path))
+        case .target: return .target(try target(node))
+        case .buffer: return .buffer(try buffer(node))
+        case .predictive: return .predictive(try predictive(node, path: path))
+        case .chain: return .chain(try chain(node, path: path))
+        case .fixed: return .fixed(try node.int(in: limits.min...limits.max))
         }
     }
 
@@ -62,9 +74,7 @@ extension PolicyDecoder {
             cooldownDown: try node["cooldown"]?["down"]?.span() ?? .seconds(900), rules: rules)
     }
 
-    private mutating func rule(
-        _ node: YAMLNode, path: String
-    ) throws(YAMLError) -> Rule {
+    private mutating func rule(_ node: YAMLNode, path: String) throws(YAMLError) -> Rule {
         _ = try node.mapping(allowedKeys: ["name", "when", "for", "do", "ignoreCooldown"])
         let name = try node.required("name").identifier()
         let id = "\(path)/\(name)"
@@ -134,9 +144,7 @@ extension PolicyDecoder {
             hold: try node["hold"]?.span() ?? .seconds(300))
     }
 
-    private mutating func chain(
-        _ node: YAMLNode, path: String, _ limits: InstanceLimits
-    ) throws(YAMLError) -> [ChainLink] {
+    private mutating func chain(_ node: YAMLNode, path: String) throws(YAMLError) -> [ChainLink] {
         let nodes = try node.sequence()
         guard (1...PolicyLimits.chainMax).contains(nodes.count) else {
             throw YAMLError(at: node.mark, "expected 1 to \(PolicyLimits.chainMax) links")
@@ -151,7 +159,7 @@ extension PolicyDecoder {
             links.append(
                 ChainLink(
                     id: id, schedule: try node["schedule"].map(schedule),
-                    body: try use(node.required("use"), path: "\(path).\(id)", limits)))
+                    body: try use(node.required("use"), path: "\(path).\(id)")))
         }
         guard links.last?.schedule == nil else {
             throw YAMLError(
@@ -161,8 +169,8 @@ extension PolicyDecoder {
         return links
     }
 
-    mutating func predictive(
-        _ node: YAMLNode, path: String, _ limits: InstanceLimits
+    private mutating func predictive(
+        _ node: YAMLNode, path: String
     ) throws(YAMLError) -> Predictive {
         _ = try node.mapping(allowedKeys: [
             "forecast", "lead", "cushion", "band", "hold", "settle", "floor", "fallback",
@@ -175,10 +183,10 @@ extension PolicyDecoder {
         _ = try lead.mapping(allowedKeys: ["out", "in"])
         let metric = try forecast.required("metric")
         let floor = try node["floor"].map { node throws(YAMLError) in
-            try use(node, path: "\(path).floor", limits)
+            try use(node, path: "\(path).floor")
         }
         let fallback = try node["fallback"].map { node throws(YAMLError) in
-            try use(node, path: "\(path).fallback", limits)
+            try use(node, path: "\(path).fallback")
         }
         guard let either = fallback ?? floor else {
             throw YAMLError(
@@ -222,5 +230,44 @@ extension PolicyDecoder {
             throw YAMLError(at: node.mark, "\(history.text) is above 63d")
         }
         return history
+    }
+
+    private func schedule(_ node: YAMLNode) throws(YAMLError) -> Schedule {
+        let entries = try node.mapping(allowedKeys: ["between", "cron", "duration", "timezone"])
+        if let between = node["between"] {
+            guard entries.count == 1 else {
+                throw YAMLError(at: node.mark, "between allows no other key; its times are in UTC")
+            }
+            return try self.between(between)
+        }
+        let cronNode = try node.required("cron")
+        let text = try cronNode.string()
+        guard let cron = Cron(text: text) else {
+            throw YAMLError(at: cronNode.mark, Cron.problem(in: text))
+        }
+        let durationNode = try node.required("duration")
+        let duration = try durationNode.span(min: .seconds(60))
+        guard duration <= Schedule.durationMax else {
+            throw YAMLError(
+                at: durationNode.mark, "\(duration.text) is above \(Schedule.durationMax.text)")
+        }
+        let name = try node["timezone"]?.string() ?? "UTC"
+        return .cron(cron, duration: duration, zone: zones[name] ?? .utc)
+    }
+
+    private func between(_ node: YAMLNode) throws(YAMLError) -> Schedule {
+        let ends = try node.sequence()
+        guard ends.count == 2 else { throw node.expected("two times") }
+        var moments: [Moment] = []
+        for end in ends {
+            guard let moment = Moment(text: try end.string()), moment.seconds % 60 == 0 else {
+                throw end.expected("a whole minute in UTC such as 2027-07-18T18:00Z")
+            }
+            moments.append(moment)
+        }
+        guard moments[0] < moments[1] else {
+            throw YAMLError(at: node.mark, "it ends before it begins")
+        }
+        return .between(moments[0], moments[1])
     }
 }

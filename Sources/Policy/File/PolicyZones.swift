@@ -27,21 +27,23 @@ extension ScalingPolicy {
     }
 }
 
-extension PolicyDecoder {
-    /// Loads each time zone that the policies name.
-    mutating func findZones(hasZones: Bool, zone: (String) -> [UInt8]?) throws(YAMLError) {
+/// The time zones that the policies of a file name.
+struct PolicyZones {
+    private(set) var loaded = Dictionary(uniqueKeysWithValues: Zone.utcNames.map { ($0, Zone.utc) })
+    private(set) var missing: [MissingZone] = []
+
+    init(_ root: YAMLNode, hasZones: Bool, zone: (String) -> [UInt8]?) throws(YAMLError) {
         // Other errors in the file are reported when it is decoded.
         guard case .mapping(let policies) = root["policies"]?.content else { return }
         for policy in policies {
             for node in policy.value.timeZones() {
                 let name = try node.string()
-                guard zones[name] == nil else { continue }
+                guard loaded[name] == nil else { continue }
                 guard hasZones else {
-                    missingZones.append(
-                        MissingZone(name: name, policy: policy.key, mark: node.mark))
+                    missing.append(MissingZone(name: name, policy: policy.key, mark: node.mark))
                     continue
                 }
-                zones[name] = try read(name, node.mark, zone)
+                loaded[name] = try read(name, node.mark, zone)
             }
         }
     }

@@ -106,7 +106,8 @@ import Testing
         let trace = try Trace(file: Array(table.csv.utf8))
         #expect(trace.samples.last?.at == monday + .seconds(60 * weeks))
         #expect(trace.samples.last?.value == 1_234)
-        #expect(MinuteTable.minuteBytes * Int(weeks) < 4 << 20)
+        // A minute takes four bytes for its time, for each metric and for the numbers of servers.
+        #expect(4 * (Metric.allCases.count + 2) * Int(weeks) < 4 << 20)
     }
 }
 

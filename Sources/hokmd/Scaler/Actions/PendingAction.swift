@@ -34,8 +34,9 @@ struct PendingAction: Equatable, Sendable {
     /// The action as it was last sent. Between two attempts, `action` is already the next one.
     var attempted: ScalerAction {
         guard case .backingOff(_, isAudited: true) = stage else { return action }
-        return ScalerAction(
-            action.id, attempt: action.attempt - 1, version: action.version, reason: action.reason)
+        var last = action
+        last.attempt -= 1
+        return last
     }
 
     /// Whether it waits for the audit log.
@@ -63,12 +64,7 @@ struct PendingAction: Equatable, Sendable {
         let (now, settings) = (context.now, context.settings)
         var wait = settings.retryFirst
         for _ in 1..<min(action.attempt, 16) where wait < settings.retryMax { wait *= 2 }
-        let before = action
-        if isAudited {
-            action = ScalerAction(
-                before.id, attempt: before.attempt + 1, version: before.version,
-                reason: before.reason)
-        }
+        if isAudited { action.attempt += 1 }
         stage = .backingOff(until: now + min(wait, settings.retryMax), isAudited: isAudited)
     }
 }

@@ -35,15 +35,14 @@ package struct ScalerAction: Equatable, Sendable {
 
     package let id: ID
     /// The number of this attempt, from 1.
-    package let attempt: Int
+    package internal(set) var attempt = 1
     /// The version to launch; nil for the provisioner's default.
     package let version: String?
     /// The rule or event that caused the action, for logs and reports.
     package let reason: String
 
-    package init(_ id: ID, attempt: Int = 1, version: String? = nil, reason: String) {
+    package init(_ id: ID, version: String? = nil, reason: String) {
         self.id = id
-        self.attempt = attempt
         self.version = version
         self.reason = reason
     }

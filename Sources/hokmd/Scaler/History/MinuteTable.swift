@@ -13,8 +13,6 @@ struct MinuteTable: Sendable {
     private static let metrics = [Metric.players] + Metric.allCases.filter { $0 != .players }
     /// Five weeks. When the table is full, the oldest tenth is deleted at once.
     private static let minutesMax = 35 * 1_440
-    /// Bytes of memory for each minute.
-    static let minuteBytes = 4 + 4 * Metric.allCases.count + 4
 
     var count: Int { minutes.count }
 

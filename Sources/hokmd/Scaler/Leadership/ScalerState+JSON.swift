@@ -145,13 +145,3 @@ extension VersionRecord {
         reason = json["reason"]?.string ?? ""
     }
 }
-
-extension Moment {
-    /// Accepts times up to the year 9999, so that sums do not overflow.
-    init?(json: JSONValue?) {
-        guard let value = json?.int, value > .min, abs(value) <= 253_402_300_799_000 else {
-            return nil
-        }
-        self.init(milliseconds: Int64(value))
-    }
-}

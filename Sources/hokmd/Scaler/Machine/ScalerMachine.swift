@@ -133,7 +133,7 @@ package struct ScalerMachine: Sendable {
         -> NodeAnswer
     {
         guard parameters["action"] != nil else {
-            return .object(rollouts.json(goal, ledger, context))
+            return .json(rollouts.report(goal, ledger, context).encodedJSON)
         }
         guard isActing else { return Self.notActing }
         return orders.carryOut(parameters, refusal: refusal, &rollouts, goal, &ledger, &context)

@@ -1,3 +1,6 @@
+package import NIOCore
+package import YAML
+
 /// Starts and ends servers for the scaler, for instance as local processes, as systemd units or in
 /// a cloud.
 ///
@@ -26,4 +29,61 @@ package protocol Provisioner: Sendable {
 
 extension Provisioner {
     package var defaultVersion: String? { nil }
+}
+
+/// What a provisioner needs from the node that runs the scaler.
+package struct ProvisionerContext: Sendable {
+    /// The name of the cluster.
+    package var cluster: String
+    /// Runs the connections to an engine.
+    package var loop: any EventLoop
+    /// Returns the value of an environment variable. Engines pass addresses and credentials in them.
+    package var environment: @Sendable (String) -> String?
+    /// The waits between the attempts of a request to an engine.
+    var backOff = EngineBackOff()
+
+    package init(
+        cluster: String, loop: any EventLoop, environment: @escaping @Sendable (String) -> String?
+    ) {
+        self.cluster = cluster
+        self.loop = loop
+        self.environment = environment
+    }
+}
+
+/// The reason why a provisioner failed, in one line for the operator.
+package enum ProvisionerError: Error, Equatable, Sendable, CustomStringConvertible {
+    /// It did not answer in time. The request may have been carried out nevertheless.
+    case timedOut(String, Duration)
+    /// It refused the request, or could not be started.
+    case failed(String)
+    /// There is no capacity for more servers at the moment.
+    case exhausted(String)
+    /// Its output can't be parsed.
+    case invalidOutput(String)
+    /// It reported success, but the server does not exist.
+    case notLaunched(String)
+
+    package var description: String {
+        switch self {
+        case .timedOut(let what, let limit): "\(what) took longer than \(limit)"
+        case .exhausted(let reason): "no capacity for more servers: \(reason)"
+        case .failed(let reason), .invalidOutput(let reason), .notLaunched(let reason): reason
+        }
+    }
+}
+
+/// The settings of a provisioner that runs servers through the API of a container engine.
+package protocol EngineSettings: Equatable, Sendable {
+    /// Reads the `provisioner` mapping of the policy file. It uses no file, network or environment,
+    /// so that `hokmd policy check` works on any machine.
+    init(_ node: YAMLNode) throws(YAMLError)
+
+    /// An upper limit for the duration of any call of the provisioner, retries included.
+    var answersWithin: Duration { get }
+
+    /// Adjusts the scaler's settings to what the engine can do.
+    func adjust(_ settings: inout ScalerSettings)
+
+    func makeProvisioner(in context: ProvisionerContext) -> any Provisioner
 }

@@ -1,4 +1,3 @@
-internal import JSON
 internal import Link
 internal import Policy
 
@@ -43,15 +42,11 @@ struct RolloutDriver: Sendable {
                 ? nil : "The rollout waits: the scaler's mode is \(mode.rawValue).")
     }
 
-    /// The answer of `/v1/rollout`.
-    func json(_ goal: Goal, _ ledger: Ledger, _ context: ScalerContext) -> JSONValue {
-        let names = ledger.unmanaged.filter(\.state.isPresent).map(\.name).sorted()
-        let rollout = status(goal, ledger, context)?.json
-            .adding([("unmanaged", .array(names.map(JSONValue.string)))])
-        return [
-            "version": .text(record.version),
-            "strategy": .string(goal.rolloutPolicy.strategy.rawValue), "rollout": rollout ?? .null,
-        ]
+    func report(_ goal: Goal, _ ledger: Ledger, _ context: ScalerContext) -> RolloutReport {
+        let unmanaged = ledger.unmanaged.filter(\.state.isPresent).map(\.name).sorted()
+        return RolloutReport(
+            version: record.version, strategy: goal.rolloutPolicy.strategy.rawValue,
+            rollout: status(goal, ledger, context)?.report(unmanaged: unmanaged))
     }
 
     mutating func restore(_ state: ScalerState) { record = state.rollouts }

@@ -1,4 +1,3 @@
-internal import JSON
 package import Policy
 
 /// A rollout as operators see it, in `/v1/rollout`, the metrics and the audit log.
@@ -31,16 +30,18 @@ package struct RolloutStatus: Equatable, Sendable {
         old = RolloutSide(step.old, step.comparison.old, crashes: rollout.losses.oldCrashes)
     }
 
-    var json: JSONValue {
-        [
-            "id": .count(id), "version": .string(version), "from": .text(from),
-            "strategy": .string(strategy.rawValue), "phase": .string(phase.rawValue),
-            "active": .bool(isActive), "paused": .bool(isPaused), "text": .string(text),
-            "reason": .text(rollout.failure), "failed": .bool(hasFailed),
-            "by": .text(rollout.order.by), "started_at": .time(rollout.order.at),
-            "since": .time(rollout.since), "step": .count(rollout.step), "steps": .count(steps),
-            "share": .figure(share, digits: 4), "new": new.json, "old": old.json,
-        ]
+    func report(unmanaged: [String]) -> RolloutReport.Progress {
+        var (new, old) = (new, old)
+        new.responseSeconds = rounded(new.responseSeconds)
+        old.responseSeconds = rounded(old.responseSeconds)
+        return RolloutReport.Progress(
+            id: id, version: version, from: from, strategy: strategy.rawValue,
+            phase: phase.rawValue,
+            active: isActive, paused: isPaused, text: text, reason: rollout.failure,
+            failed: hasFailed,
+            by: rollout.order.by, startedAt: rollout.order.at.text, since: rollout.since.text,
+            step: rollout.step, steps: steps, share: rounded(share, digits: 4), new: new, old: old,
+            unmanaged: unmanaged)
     }
 
     /// The fields in the log and in the audit log.
@@ -93,30 +94,14 @@ package struct RolloutStatus: Equatable, Sendable {
     }
 }
 
-/// The figures of the old or the new version in a `RolloutStatus`.
-package struct RolloutSide: Equatable, Sendable {
-    package let servers: Int
-    package let starting: Int
-    package let rooms: Int
-    /// Within the last ten seconds.
-    package let requests: Int
-    package let errors: Int
-    package let responseSeconds: Double?
-    package let crashes: Int
+package typealias RolloutSide = RolloutReport.Side
 
-    init(_ set: ServerSet, _ traffic: TrafficSample, crashes: Int) {
+extension RolloutSide {
+    fileprivate init(_ set: ServerSet, _ traffic: TrafficSample, crashes: Int) {
         (servers, starting, rooms) = (set.serving.count, set.starting, set.rooms)
         requests = Int(exactly: traffic.requests.rounded()) ?? 0
         errors = Int(exactly: traffic.errors.rounded()) ?? 0
         responseSeconds = traffic.responseSeconds
         self.crashes = crashes
-    }
-
-    var json: JSONValue {
-        [
-            "servers": .count(servers), "starting": .count(starting), "rooms": .count(rooms),
-            "requests": .count(requests), "errors": .count(errors),
-            "response_seconds": .figure(responseSeconds, digits: 6), "crashes": .count(crashes),
-        ]
     }
 }

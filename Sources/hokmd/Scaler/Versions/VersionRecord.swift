@@ -24,12 +24,6 @@ package struct VersionRecord: Equatable, Sendable {
     package internal(set) var errorsHighSince: Moment?
     package internal(set) var reason = ""
 
-    package init(version: String, standing: Standing, since: Moment) {
-        self.version = version
-        self.standing = standing
-        self.since = since
-    }
-
     /// Decides whether a watched version is trusted or given up, and updates its standing.
     ///
     /// - Parameters:

@@ -11,13 +11,10 @@ public enum ServerRole: Hashable, Sendable {
     case standby
     /// All canaries together get this share of the new rooms, 0...100, and few running rooms.
     case canary(percent: Int)
-    /// The server takes nearly all rooms from servers of version 0.1.0, which can't stand by.
-    case preferred
 
     /// A canary owns about one of this many room codes, or a hundredth of its usual share if that
     /// is more. With fewer codes, the search for one would take too long.
     private static let codesPerCanaryCode = 500
-    private static let preferredFactor = 1_000
 
     /// Nil unless the server is a canary.
     public var canaryPercent: Int? {
@@ -40,7 +37,6 @@ public enum ServerRole: Hashable, Sendable {
             switch self {
             case .active, .standby: usual
             case .canary: max(1, usual / 100, usual * servers / Self.codesPerCanaryCode)
-            case .preferred: usual * Self.preferredFactor
             }
         return UInt32(clamping: weight)
     }
@@ -65,17 +61,17 @@ public enum ServerRole: Hashable, Sendable {
         return reader.remaining > 0 ? ServerRole(code: try reader.byte()) : nil
     }
 
+    /// Code 103 is reserved.
     var code: UInt8 {
         switch self {
         case .canary: UInt8(canaryPercent ?? 0)
         case .active: 101
         case .standby: 102
-        case .preferred: 103
         }
     }
 
     init?(code: UInt8) {
-        let roles: [ServerRole] = [.canary(percent: Int(code)), .active, .standby, .preferred]
+        let roles: [ServerRole] = [.canary(percent: Int(code)), .active, .standby]
         guard let role = roles.first(where: { $0.code == code }) else { return nil }
         self = role
     }

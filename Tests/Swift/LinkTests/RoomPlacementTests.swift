@@ -58,8 +58,6 @@ import Testing
         #expect(first.count { $0 == 2 } <= 12)
         install([.active, .active, .canary(percent: 80)])
         #expect(owners(rooms) == first)
-        install([.active, .active, .preferred])
-        #expect(owners(rooms).count { $0 == 2 } >= 990)
     }
 
     @Test func `a room can be opened on a server that gets no players`() throws {
@@ -84,14 +82,14 @@ import Testing
         #expect(Set(owners(rooms)) == [1])
     }
 
-    @Test func `a role follows the factor that the first release reads`() throws {
-        let roles: [ServerRole] = [.active, .standby, .preferred, .canary(percent: 25)]
-        #expect(roles.map { $0.encode() } == [[1, 101], [0, 102], [1, 103], [1, 25]])
+    @Test func `a role follows the weight factor in its frame`() throws {
+        let roles: [ServerRole] = [.active, .standby, .canary(percent: 25)]
+        #expect(roles.map { $0.encode() } == [[1, 101], [0, 102], [1, 25]])
         for code in UInt8.min...UInt8.max {
             let order = [1, code]
             var load = NodeReport.Load(players: 1, capacity: 2)
             load.role = try ServerRole.decode(order.span.bytes)
-            #expect(load.role?.encode().last == (code <= 103 ? code : nil))
+            #expect(load.role?.encode().last == (code <= 102 ? code : nil))
             let report = load.encode()
             #expect(try NodeReport.Load(decoding: report.span.bytes) == load)
         }

@@ -9,10 +9,7 @@ public struct ProtocolRange: Equatable, Sendable, CustomStringConvertible {
     }
 
     /// The versions that this build supports: its own and those of the minor release before it.
-    public static let ours = ProtocolRange(extended...extended)
-    /// The first version whose nodes read the frames and room records of the players' level 2.
-    /// Release 0.1.0 has version 1.
-    public static let extended: UInt16 = 2
+    public static let ours = ProtocolRange(2...2)
 
     /// Returns the newest version that both nodes support.
     public func common(with other: ProtocolRange) -> UInt16? {

@@ -49,7 +49,7 @@ final class NodeSampler {
         }
     }
 
-    /// The metrics of this node's rooms; nil if it hosts none or is stopping.
+    /// The metrics of this node's rooms; nil if it runs none or is stopping.
     private func rooms(on loop: any EventLoop) -> EventLoopFuture<RoomsTotals?> {
         guard case .running(let game) = node.phase, let rooms = game.rooms else {
             return loop.makeSucceededFuture(nil)

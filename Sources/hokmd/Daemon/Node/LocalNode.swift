@@ -9,7 +9,7 @@ import Synchronization
 /// and the admin port reads it.
 final class LocalNode: Sendable {
     struct Game: Sendable {
-        /// Nil if the node hosts no rooms.
+        /// Nil if the node runs no rooms.
         var rooms: RoomsService?
         /// Nil if the node has no player port.
         var players: PlayersRuntime?

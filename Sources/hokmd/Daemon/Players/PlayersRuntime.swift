@@ -1,14 +1,14 @@
 internal import Core
-import Gateway
-import Gossip
-import Link
-import Logging
-import NIOCore
-import NIOPosix
-import PlayerProtocol
-import Rooms
-import Sockets
-import Synchronization
+internal import Gateway
+internal import Gossip
+internal import Link
+internal import Logging
+internal import NIOCore
+internal import NIOPosix
+internal import PlayerProtocol
+internal import Rooms
+internal import Sockets
+internal import Synchronization
 
 /// The gateway of a node: the player port, and the links from each of its event loops to the
 /// servers.
@@ -32,7 +32,7 @@ struct PlayersRuntime {
     /// How often the word filter's file is read.
     private static let moderationInterval = Duration.seconds(2)
 
-    /// - Parameter rooms: the rooms of this process; nil if it hosts none.
+    /// - Parameter rooms: the rooms of this process; nil if it runs none.
     static func start(
         _ settings: Settings, at players: HostPort, rooms: RoomsService?, tokens: SeatTokens,
         keyring: Keyring, gossip: GossipService, node: LocalNode,
@@ -175,4 +175,16 @@ private final class GatewayLoops: Sendable {
             try? await links.eventLoop.flatSubmit { links.value.stop() }.get()
         }
     }
+}
+
+/// Assigns numbers to the event loops of a node's gateway.
+final class GatewayNumbers: Sendable {
+    private let last = Atomic<Int>(0)
+
+    func next() -> GatewayID {
+        GatewayID(last.add(1, ordering: .relaxed).newValue)
+    }
+
+    /// All numbers that were assigned.
+    var all: [GatewayID] { (0..<last.load(ordering: .relaxed)).map { GatewayID($0 + 1) } }
 }

@@ -9,7 +9,7 @@ struct ClusterService: Service {
     let gossip: GossipService
     let node: LocalNode
     let log: Logger
-    /// Whether this node hosts rooms. If it does, the rooms service reports when the node is ready;
+    /// Whether this node runs rooms. If it does, the rooms service reports when the node is ready;
     /// otherwise this service does.
     let hasRooms: Bool
 

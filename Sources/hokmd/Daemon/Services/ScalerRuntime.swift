@@ -36,7 +36,7 @@ final class ScalerRuntime: Service {
 
     /// How long launched servers may take to end, if they always end with this process.
     private static let endTimeMax = Duration.seconds(1)
-    /// The same for servers that would otherwise have kept running. They may have to hand over
+    /// The same for servers that would otherwise have kept running. They may have to move their
     /// rooms to other nodes first.
     private static let drainTimeMax = Duration.seconds(10)
     private static let settlingMax = Duration.seconds(2)

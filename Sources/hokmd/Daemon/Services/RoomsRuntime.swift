@@ -56,7 +56,7 @@ struct RoomsRuntime {
         }
     }
 
-    /// Stops hosting rooms. If another server can take over the rooms, waits until all have moved,
+    /// Stops running rooms. If another server can take over the rooms, waits until all have moved,
     /// but not longer than `drainTime`.
     func stop(drainTime: Duration) async {
         if gossip.snapshot.hasOtherServer {

@@ -3,6 +3,7 @@ import JSON
 import Load
 import NIOCore
 import Testing
+import hokmd_bench
 
 extension EndToEnd {
     /// Tests of clusters of processes in which nodes are killed, suspended, added and removed while

@@ -1,4 +1,4 @@
-internal import Core
+package import Core
 package import NIOCore
 
 /// Injects faults into a cluster while simulated clients play on it: kills, drains, restarts,
@@ -9,7 +9,7 @@ package import NIOCore
 package final class Storm {
     package let fleet: Fleet
     package let clients: SimulatedClients
-    var generator: SplitMix64
+    package var generator: SplitMix64
 
     package init(_ fleet: Fleet, _ clients: SimulatedClients, seed: UInt64) {
         self.fleet = fleet
@@ -25,9 +25,13 @@ package final class Storm {
         package let view: TimeAmount
         /// The time from the end of the fault until the cluster was complete again.
         package let recovery: TimeAmount
+
+        package init(stalls: [TimeAmount], view: TimeAmount, recovery: TimeAmount) {
+            (self.stalls, self.view, self.recovery) = (stalls, view, recovery)
+        }
     }
 
-    private struct Failover {
+    package struct Failover {
         let start: NIODeadline
         let end: NIODeadline
         /// The time until all other nodes had a view without the failed server.
@@ -37,7 +41,7 @@ package final class Storm {
     /// Makes a server fail, and waits until the others have replaced it and all matches continue.
     ///
     /// - Parameter inject: makes the server unreachable.
-    private func causeFailover(
+    package func causeFailover(
         of victim: Node, within time: TimeAmount = .seconds(30), _ inject: () async throws -> Void
     ) async throws -> Failover {
         let others = fleet.running.filter { $0 !== victim }
@@ -61,21 +65,6 @@ package final class Storm {
         _ = try await victim.ended()
         try await fleet.start(.server)
         try await fleet.waitForStableView()
-        try await clients.waitForMoves()
-        return try await disruption(by: failover)
-    }
-
-    /// Kills a random node in mode `all`, with its rooms and its players' connections, and starts a
-    /// new one.
-    package func killCombinedNode() async throws -> Disruption {
-        guard
-            let victim = fleet.running.filter({ $0.mode == .all }).randomElement(using: &generator)
-        else { throw ConditionNotMet(what: "a node to kill") }
-        try await clients.setEndpoints(of: fleet.balancers.filter { $0 !== victim })
-        let failover = try await causeFailover(of: victim) { victim.kill() }
-        try await fleet.start(.all)
-        try await fleet.waitForStableView()
-        try await clients.setEndpoints(of: fleet.balancers)
         try await clients.waitForMoves()
         return try await disruption(by: failover)
     }
@@ -121,25 +110,6 @@ package final class Storm {
         return (end - start, try await stalls(from: start, to: end, least: .zero))
     }
 
-    /// Suspends a random server for so long that the others replace it, then resumes it.
-    ///
-    /// - Parameter nodeTime: how long, on the nodes' scaled clocks (`--time-scale`).
-    package func suspendServer(for nodeTime: TimeAmount) async throws -> Disruption {
-        guard let sleeper = fleet.servers.randomElement(using: &generator) else {
-            throw ConditionNotMet(what: "a server to suspend")
-        }
-        let time = fleet.amount(nodeTime)
-        let start = NIODeadline.now()
-        let failover = try await causeFailover(of: sleeper, within: time) { sleeper.suspend() }
-        try await pause(max(.zero, start + time - .now()))
-        let end = NIODeadline.now()
-        sleeper.resume()
-        try await fleet.waitForStableView()
-        let recovery = NIODeadline.now() - end
-        try await clients.waitForMoves()
-        return try await disruption(by: failover, recovery: recovery)
-    }
-
     /// Cuts the network between a random server and all other nodes, then repairs it.
     ///
     /// - Parameter nodeTime: how long, on the nodes' scaled clocks (`--time-scale`).
@@ -170,30 +140,14 @@ package final class Storm {
         return try await disruption(by: failover, recovery: recovery)
     }
 
-    /// Restarts all nodes, one after the other.
-    package func restartAll() async throws {
-        for node in fleet.running {
-            try await clients.setEndpoints(of: fleet.balancers.filter { $0 !== node })
-            node.terminate()
-            let ending = try await node.ended()
-            guard ending == .exit(0) else {
-                throw ConditionNotMet(what: "\(node.name) exits with 0: \(ending)")
-            }
-            try await fleet.start(node.mode, name: node.name)
-            try await fleet.waitForStableView()
-            try await clients.setEndpoints(of: fleet.balancers)
-            try await clients.waitForMoves()
-        }
-    }
-
-    private func disruption(
+    package func disruption(
         by failover: Failover, recovery: TimeAmount = .zero
     ) async throws -> Disruption {
         let stalls = try await stalls(from: failover.start, to: failover.end)
         return Disruption(stalls: stalls, view: failover.view, recovery: recovery)
     }
 
-    func stalls(
+    package func stalls(
         from start: NIODeadline, to end: NIODeadline, least: TimeAmount = .milliseconds(100)
     ) async throws -> [TimeAmount] {
         try await clients.statistics.stalls(from: start, to: end, least: least)

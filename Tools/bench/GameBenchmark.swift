@@ -1,6 +1,7 @@
 import ArgumentParser
 import Core
 import Game
+import Platform
 
 /// Plays random legal matches, so that only the rules are measured.
 private struct MatchDriver {
@@ -41,9 +42,9 @@ struct GameBenchmark: ParsableCommand {
     var matches: Int = 3_000
 
     private func seconds(_ body: () -> Void) -> Double {
-        let start = threadCPUTime()
+        let start = SystemClock.threadTime
         body()
-        return (threadCPUTime() - start) / .seconds(1)
+        return (SystemClock.threadTime - start) / .seconds(1)
     }
 
     private func report(_ name: String, _ count: Int, _ time: Double) {

@@ -1,13 +1,6 @@
 import ArgumentParser
 import Glibc
 
-/// The CPU time that the calling thread has used, including the kernel's part.
-func threadCPUTime() -> Duration {
-    var time = timespec()
-    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
-    return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
-}
-
 /// Formats a number that is not negative.
 func twoDecimals(_ number: Double) -> String {
     let hundredths = Int((number * 100).rounded())

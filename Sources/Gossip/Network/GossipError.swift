@@ -1,5 +1,6 @@
 internal import Core
 internal import Glibc
+internal import Platform
 
 /// The reason why a node can't take part in a cluster. The description is one line for operators.
 public enum GossipError: Error, Equatable, CustomStringConvertible {
@@ -30,7 +31,7 @@ public enum GossipError: Error, Equatable, CustomStringConvertible {
         case .listening(let address, let errno):
             "gossip cannot listen on \(address): \(BoundSocket.reason(errno))"
         case .stateDirectory(let path, let errno):
-            "state directory \(path): \(GossipError.text(errno))"
+            "state directory \(path): \(SystemError(number: errno).text)"
         case .stateDirectoryInUse(let path):
             "state directory \(path): another node uses it; each node needs one of its own"
         case .newerState(let path, let release):
@@ -51,6 +52,4 @@ public enum GossipError: Error, Equatable, CustomStringConvertible {
         default: .listening(address: address.description, errno: code)
         }
     }
-
-    private static func text(_ code: Int32) -> String { String(cString: strerror(code)) }
 }

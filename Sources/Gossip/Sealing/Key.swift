@@ -1,4 +1,5 @@
 internal import CSodium
+internal import Core
 
 /// A cluster key: 32 bytes that every member has. It is stored in locked memory and wiped when it
 /// is released.
@@ -68,10 +69,7 @@ public final class Key: @unchecked Sendable, Equatable {
     }
 
     /// The form of a key id that operators see: 8 hexadecimal digits.
-    public static func text(of id: UInt32) -> String {
-        let digits = String(id, radix: 16)
-        return String(repeating: "0", count: 8 - digits.count) + digits
-    }
+    public static func text(of id: UInt32) -> String { id.hexText }
 
     /// The key's line in the key file. It is secret: the caller must not log it.
     public var base64: String {
@@ -87,5 +85,30 @@ public final class Key: @unchecked Sendable, Equatable {
 
     public static func == (one: Key, other: Key) -> Bool {
         sodium_memcmp(one.storage, other.storage, Key.bytesCount) == 0
+    }
+}
+
+extension Key {
+    /// Derives a key for another purpose. The derived key reveals nothing about this one
+    /// (libsodium's `crypto_kdf`, keyed BLAKE2b).
+    ///
+    /// - Parameters:
+    ///   - number: distinguishes several keys of one purpose.
+    ///   - context: the purpose, in exactly eight ASCII letters.
+    /// - Returns: nil if the system has no locked memory left.
+    public func derived(_ number: UInt64, context: StaticString) -> Key? {
+        precondition(
+            context.utf8CodeUnitCount == Int(crypto_kdf_CONTEXTBYTES), "a context has 8 letters")
+        var bytes = [UInt8](repeating: 0, count: Key.bytesCount)
+        defer { sodium_memzero(&bytes, bytes.count) }
+        let name = context.withUTF8Buffer { $0.map { CChar(bitPattern: $0) } }
+        let result = crypto_kdf_derive_from_key(
+            &bytes, bytes.count, number, name, storage.assumingMemoryBound(to: UInt8.self))
+        return result == 0 ? Key(bytes: bytes) : nil
+    }
+
+    /// Passes the key's bytes to `body`, for a library that needs them. `body` MUST NOT keep them.
+    public func withUnsafeBytes<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+        body(UnsafeRawBufferPointer(start: storage, count: Key.bytesCount))
     }
 }

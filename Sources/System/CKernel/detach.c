@@ -40,3 +40,7 @@ int hokmd_spawn_detached(const char *program, char *const *arguments, char *cons
     munmap(shared, sizeof *shared);
     return error;
 }
+
+void hokmd_spawn_close_from(void *actions, int first) {
+    posix_spawn_file_actions_addclosefrom_np(actions, first);
+}

@@ -1,11 +1,11 @@
 import Admin
 import Gateway
-import Glibc
 import Gossip
 import Link
 import Logging
 import NIOCore
 import NIOPosix
+import Platform
 import Sockets
 import Synchronization
 
@@ -129,5 +129,5 @@ final class PlayerTLS: Sendable {
     }
 
     /// Days since 1970, UTC.
-    private static var today: UInt64 { UInt64(max(0, time(nil))) / 86_400 }
+    private static var today: UInt64 { UInt64(max(0, SystemClock.seconds)) / 86_400 }
 }

@@ -1,6 +1,7 @@
 import Admin
 import Glibc
 import Gossip
+import Platform
 import Testing
 
 @testable import hokmd
@@ -28,7 +29,7 @@ import Testing
             unlink("\(folder)/file")
             rmdir(folder)
         }
-        try PrivateFile.create("\(folder)/file", bytes.span.bytes)
+        try PrivateFile.create("\(folder)/file", bytes)
         return try body("\(folder)/file")
     }
 

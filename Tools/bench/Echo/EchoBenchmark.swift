@@ -5,6 +5,7 @@ import Gossip
 import Link
 import NIOCore
 import NIOPosix
+import Platform
 import Sockets
 
 /// The listener needs a source of players' sessions, which this benchmark does not use.
@@ -19,7 +20,7 @@ struct Contestant {
 
     /// The CPU time that the loop's thread has used.
     private func used() async throws -> Duration {
-        try await loop.submit { threadCPUTime() }.get()
+        try await loop.submit { SystemClock.threadTime }.get()
     }
 
     /// The server's CPU time for the whole load.

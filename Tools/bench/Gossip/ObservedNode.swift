@@ -1,5 +1,6 @@
 import Glibc
 import Load
+import Platform
 
 /// A server process, observed through its log and /proc. All times are seconds since 1970.
 struct ObservedNode {
@@ -7,11 +8,7 @@ struct ObservedNode {
     let process: ChildProcess
 
     /// The time of the clock that the logs use, cut to their resolution of a millisecond.
-    static var now: Double {
-        var time = timespec()
-        clock_gettime(CLOCK_REALTIME, &time)
-        return Double(time.tv_sec) + Double(time.tv_nsec / 1_000_000) / 1_000
-    }
+    static var now: Double { Double(SystemClock.milliseconds) / 1_000 }
 
     init(binary: String, name: String, seed: String?) throws {
         self.name = name

@@ -1,6 +1,8 @@
+internal import Glibc
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
+internal import Platform
 
 /// Writes to disk on a thread that may block, one job after the other, and reports the results on
 /// the event loop. A waiting job is dropped when a newer job of the same kind arrives.
@@ -67,7 +69,7 @@ final class DiskQueue {
         let job = waiting.remove(at: index)
         isBusy = true
         pool.runIfActive(eventLoop: eventLoop, job.work).assumeIsolated().whenComplete { result in
-            if case .failure(let error as FileFailure) = result, error.isTransient,
+            if case .failure(let error as SystemError) = result, error.isTransient,
                 self.finished == nil
             {
                 return self.postpone(job, error)
@@ -84,7 +86,7 @@ final class DiskQueue {
 
     /// Repeats the job after a pause. The other jobs wait too, since they would fail for the same
     /// reason.
-    private func postpone(_ job: Job, _ error: FileFailure) {
+    private func postpone(_ job: Job, _ error: SystemError) {
         if !isOutOfResources {
             log.warning("state waits for files", metadata: ["reason": "\(error)"])
         }
@@ -95,4 +97,10 @@ final class DiskQueue {
             self.next()
         }
     }
+}
+
+extension SystemError {
+    /// Whether the process lacks a resource that will become available again. The disk itself works
+    /// in this case.
+    fileprivate var isTransient: Bool { [EMFILE, ENFILE, ENOMEM].contains(number) }
 }

@@ -1,4 +1,5 @@
 internal import Dispatch
+internal import Platform
 internal import Synchronization
 
 /// A state directory whose disk is so slow that it delays failovers.
@@ -27,7 +28,7 @@ final class DiskWatch {
             for _ in 0..<attempts where fastest ?? DiskWatch.slowFrom >= DiskWatch.slowFrom {
                 let start = ContinuousClock.now
                 startedAt.withLock { $0 = start }
-                try? AtomicFile.put([0], in: path, mode: 0o600)
+                try? AtomicFile.put([0], in: path)
                 let time = ContinuousClock.now - start
                 fastest = min(fastest ?? time, time)
             }

@@ -1,10 +1,15 @@
-internal import Glibc
+internal import Platform
 
-/// The reason why a file could not be written or read.
-struct FileFailure: Error, Equatable {
-    let errno: Int32
+// Former names of what `Core` and `Platform` now provide.
+typealias FileFailure = SystemError
+typealias AtomicFile = Platform.AtomicFile
 
-    /// Whether the process lacks a resource that will become available again. The disk itself works
-    /// in this case.
-    var isTransient: Bool { [EMFILE, ENFILE, ENOMEM].contains(errno) }
+extension SystemError {
+    var errno: CInt { number }
+}
+
+extension Platform.AtomicFile {
+    static func write(_ bytes: [UInt8], to path: String, mode: UInt32) throws(SystemError) {
+        try write(bytes, to: path)
+    }
 }

@@ -1,5 +1,6 @@
 internal import Core
 internal import Glibc
+internal import Platform
 internal import Synchronization
 
 /// The files that a node keeps between restarts. A lock ensures that no other process uses them at
@@ -47,7 +48,9 @@ final class StateDirectory: Sendable {
     /// - Parameter inherited: the locked file of the process that this one takes over from.
     init(path: String, lock inherited: CInt? = nil) throws(GossipError) {
         self.path = path
-        try StateDirectory.makeFolder(path)
+        do { try Folder.make(path) } catch {
+            throw .stateDirectory(path: path, errno: error.number)
+        }
         let lock = inherited ?? open(path + "/lock", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         guard lock >= 0 else { throw .stateDirectory(path: path + "/lock", errno: errno) }
         guard flock(lock, LOCK_EX | LOCK_NB) == 0 else {
@@ -91,7 +94,7 @@ final class StateDirectory: Sendable {
         guard stored != ["\(Self.format)", release] else { return }
         // A node must also start on a full disk, and a missing file means the same format.
         let text = "\(Self.format)\n\(release)\n"
-        try? AtomicFile.write(Array(text.utf8), to: path + "/format", mode: 0o600)
+        try? AtomicFile.write(Array(text.utf8), to: path + "/format")
     }
 
     /// Renames the state of another member to `promises.old` and `peers.old`, so that this node
@@ -104,18 +107,18 @@ final class StateDirectory: Sendable {
     func claim(for owner: Owner) throws(GossipError) -> Owner? {
         let former = try self.owner()
         guard former != owner else { return nil }
-        do throws(FileFailure) {
+        do throws(SystemError) {
             if former != nil {
                 for name in ["promises", "peers"] {
                     guard rename("\(path)/\(name)", "\(path)/\(name).old") == 0 || errno == ENOENT
-                    else { throw FileFailure(errno: errno) }
+                    else { throw .last }
                 }
             }
             let text = "\(owner.name)\n\(owner.cluster)\n\(owner.hasKeyFile ? "keys" : "no keys")\n"
-            try AtomicFile.write(Array(text.utf8), to: path + "/owner", mode: 0o600)
+            try AtomicFile.write(Array(text.utf8), to: path + "/owner")
             return former
         } catch {
-            throw .stateDirectory(path: path, errno: error.errno)
+            throw .stateDirectory(path: path, errno: error.number)
         }
     }
 
@@ -144,19 +147,19 @@ final class StateDirectory: Sendable {
         return contents
     }
 
-    func save(_ promises: Promises) throws(FileFailure) {
-        try AtomicFile.rewrite(promises.encode(), to: path + "/promises", mode: 0o600)
+    func save(_ promises: Promises) throws(SystemError) {
+        try AtomicFile.rewrite(promises.encode(), to: path + "/promises")
     }
 
-    func save(instance: UInt64) throws(FileFailure) {
-        try AtomicFile.rewrite(Array("\(instance)\n".utf8), to: path + "/instance", mode: 0o600)
+    func save(instance: UInt64) throws(SystemError) {
+        try AtomicFile.rewrite(Array("\(instance)\n".utf8), to: path + "/instance")
     }
 
     /// The names follow the addresses in the same file. Earlier releases skip lines without a colon.
-    func save(peers: [Address], names: [String]) throws(FileFailure) {
+    func save(peers: [Address], names: [String]) throws(SystemError) {
         let lines = peers.prefix(StateDirectory.peersMax).map { "\($0)" } + names.sorted()
         let text = lines.map { "\($0)\n" }.joined()
-        try AtomicFile.rewrite(Array(text.utf8), to: path + "/peers", mode: 0o600)
+        try AtomicFile.rewrite(Array(text.utf8), to: path + "/peers")
     }
 
     private func lines(_ name: String) throws(GossipError) -> [Substring] {
@@ -168,20 +171,11 @@ final class StateDirectory: Sendable {
     /// because the node ran as another user before.
     private func read(_ name: String, bytesMax: Int) throws(GossipError) -> [UInt8]? {
         let file = "\(path)/\(name)"
-        do throws(FileFailure) {
-            return try AtomicFile.read(file, bytesMax: bytesMax)
+        do throws(SystemError) {
+            return try File.read(file, bytesMax: bytesMax)
         } catch {
-            throw .stateDirectory(path: file, errno: error.errno)
-        }
-    }
-
-    /// Creates a folder and all missing folders above it.
-    private static func makeFolder(_ path: String) throws(GossipError) {
-        let slashes = path.indices.dropFirst().filter { path[$0] == "/" }
-        for end in slashes + [path.endIndex] {
-            guard mkdir(String(path[..<end]), 0o700) == 0 || errno == EEXIST else {
-                throw .stateDirectory(path: path, errno: errno)
-            }
+            guard error.number != ENOENT else { return nil }
+            throw .stateDirectory(path: file, errno: error.number)
         }
     }
 }

@@ -2,6 +2,7 @@ internal import Glibc
 package import Logging
 package import NIOCore
 package import NIOPosix
+internal import Platform
 
 /// A socket that is bound to a port of this node and does not listen yet.
 ///
@@ -86,7 +87,7 @@ package struct BoundSocket: Sendable {
         switch code {
         case EAFNOSUPPORT: "this machine has no IPv6"
         case EADDRNOTAVAIL: "this machine does not have the address"
-        default: String(cString: strerror(code))
+        default: SystemError(number: code).text
         }
     }
 }

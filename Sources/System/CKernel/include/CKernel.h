@@ -43,6 +43,9 @@ const char *hokmd_program_path(void);
 int hokmd_spawn_detached(const char *program, char *const *arguments, char *const *environment, int input,
                          int *process, int *group);
 
+/* Makes the posix_spawn_file_actions_t close all descriptors from `first` on. */
+void hokmd_spawn_close_from(void *actions, int first);
+
 /* The most descriptors that one message on a Unix socket carries (SCM_MAX_FD). */
 #define HOKMD_DESCRIPTORS_MAX 253
 

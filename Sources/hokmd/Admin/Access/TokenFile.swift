@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Platform
 internal import Text
 
 /// The file with the tokens of the admin port, one on each line.
@@ -12,7 +13,7 @@ package struct TokenFile: Sendable {
         package var description: String {
             switch self {
             case .unreadable(let file, let errno):
-                "\(file): \(String(cString: strerror(errno)).lowercased())"
+                "\(file): \(SystemError(number: errno))"
             case .exposed(let file): "\(file): others may read this secret; chmod 600 \(file)"
             case .malformed(let file, let line, let reason): "\(file):\(line): \(reason)"
             }
@@ -46,15 +47,11 @@ package struct TokenFile: Sendable {
 
     static func read(_ path: String) throws(FileError) -> [UInt8] {
         let bytesMax = AdminLimits.tokenFileBytesMax
-        let bytes: [UInt8]
-        do throws(PrivateFile.Fault) {
-            bytes = try PrivateFile.read(path, bytesMax: bytesMax + 1)
-        } catch {
-            switch error {
-            case .unreadable(let errno): throw .unreadable(path, errno: errno)
-            case .exposed: throw .exposed(path)
-            }
+        let bytes: [UInt8]?
+        do { bytes = try PrivateFile.read(path, bytesMax: bytesMax + 1) } catch {
+            throw .unreadable(path, errno: error.number)
         }
+        guard let bytes else { throw .exposed(path) }
         guard bytes.count <= bytesMax else { throw .unreadable(path, errno: EFBIG) }
         return bytes
     }

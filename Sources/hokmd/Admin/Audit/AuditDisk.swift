@@ -1,4 +1,6 @@
+internal import Core
 internal import Glibc
+internal import Platform
 
 /// An audit log on disk: the current file, `FILE.head` beside it, and older files as `FILE.NUMBER`.
 struct AuditDisk: AuditStorage {
@@ -104,9 +106,7 @@ struct AuditDisk: AuditStorage {
 
     mutating func keep(_ head: AuditHead) {
         // The text always has the same length, so that a write replaces the whole line.
-        let number = String(head.sequence)
-        let padded = String(repeating: "0", count: 20 - number.count) + number
-        let bytes = Array("\(padded):\(head.mac)\n".utf8)
+        let bytes = Array("\(head.sequence.zeroPadded(to: 20)):\(head.mac)\n".utf8)
         _ = pwrite(headDescriptor, bytes, bytes.count, 0)
     }
 
@@ -151,22 +151,10 @@ struct AuditDisk: AuditStorage {
     private static func contents(
         _ descriptor: CInt, from start: Int = 0, bytesMax: Int
     ) -> [UInt8] {
-        var bytes = [UInt8](repeating: 0, count: bytesMax)
-        var count = 0
-        while count < bytesMax {
-            let part = bytes.withUnsafeMutableBytes {
-                pread(
-                    descriptor, $0.baseAddress.map { $0 + count }, bytesMax - count,
-                    off_t(start + count))
-            }
-            if part < 0, errno == EINTR { continue }
-            guard part > 0 else { break }
-            count += part
-        }
-        return Array(bytes.prefix(count))
+        (try? File(descriptor: descriptor).read(from: start, bytesMax: bytesMax)) ?? []
     }
 
     private static func fault(_ path: String) -> AuditFault {
-        AuditFault("\(path): \(String(cString: strerror(errno)).lowercased())")
+        AuditFault("\(path): \(SystemError.last)")
     }
 }

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import JSON
+internal import Platform
 
 /// The files of one audit log: the current `FILE`, and older ones beside it.
 package struct AuditFiles {
@@ -43,24 +44,10 @@ package struct AuditFiles {
 
     /// Files whose names begin with the log's name, without the head file and the key file.
     private var siblings: [String] {
-        let parts = path.split(separator: "/", omittingEmptySubsequences: false)
-        let folder = parts.dropLast().joined(separator: "/")
-        let name = parts.last.map(String.init) ?? path
-        guard let stream = opendir(parts.count == 1 ? "." : folder.isEmpty ? "/" : folder) else {
-            return []
-        }
-        defer { closedir(stream) }
-        var files: [String] = []
-        while let entry = readdir(stream) {
-            let file = withUnsafePointer(to: &entry.pointee.d_name) {
-                $0.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
-            }
-            guard file.hasPrefix("\(name).") || file.hasPrefix("\(name)-"),
-                !Self.isCompanion(file)
-            else { continue }
-            files.append(path + file.dropFirst(name.count))
-        }
-        return files
+        let name = path.split(separator: "/", omittingEmptySubsequences: false).last ?? ""
+        return ((try? Folder.names(in: Folder.containing(path))) ?? [])
+            .filter { $0.hasPrefix("\(name).") || $0.hasPrefix("\(name)-") }
+            .filter { !Self.isCompanion($0) }.map { path + $0.dropFirst(name.count) }
     }
 
     /// Whether a file is the head or the key of a log, and holds no entries.
@@ -110,30 +97,14 @@ package struct AuditFiles {
     /// Longer than any line.
     private static let partBytes = 64 << 10
 
-    private static func part(of file: String, from start: Int, bytesMax: Int) -> [UInt8] {
-        let descriptor = open(file, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
-        guard descriptor >= 0 else { return [] }
-        defer { close(descriptor) }
-        var bytes = [UInt8](repeating: 0, count: bytesMax)
-        let count = pread(descriptor, &bytes, bytesMax, off_t(start))
-        return Array(bytes.prefix(max(0, count)))
+    private static func part(of path: String, from start: Int, bytesMax: Int) -> [UInt8] {
+        guard let file = try? File(path, .readOnly, .nonBlocking) else { return [] }
+        defer { file.close() }
+        return (try? file.read(from: start, bytesMax: bytesMax)) ?? []
     }
 
     /// The whole content of a file; nil if it can't be read.
-    package static func read(_ path: String) -> [UInt8]? {
-        let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-        guard descriptor >= 0 else { return nil }
-        defer { close(descriptor) }
-        var bytes: [UInt8] = []
-        var part = [UInt8](repeating: 0, count: 64 << 10)
-        while true {
-            let count = Glibc.read(descriptor, &part, part.count)
-            if count < 0, errno == EINTR { continue }
-            guard count >= 0 else { return nil }
-            guard count > 0 else { return bytes }
-            bytes += part[..<count]
-        }
-    }
+    package static func read(_ path: String) -> [UInt8]? { try? File.read(path, bytesMax: .max) }
 
     /// The head stored beside the log; nil if there is none.
     package var head: AuditHead? {

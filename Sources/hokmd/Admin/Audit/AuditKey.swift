@@ -1,5 +1,7 @@
 internal import CSodium
+internal import Core
 internal import Glibc
+internal import Platform
 
 /// The secret key that chains the entries of an audit log: 32 bytes in a separate file, so that a
 /// change of the cluster's keys does not break the chain. It is kept in locked memory and wiped
@@ -18,7 +20,7 @@ package final class AuditKey: @unchecked Sendable {
         package var description: String {
             switch self {
             case .unreadable(let file, let errno), .unwritable(let file, let errno):
-                "\(file): \(String(cString: strerror(errno)).lowercased())"
+                "\(file): \(SystemError(number: errno))"
             case .exposed(let file):
                 "\(file): others may read this secret; chmod 600 \(file)"
             case .malformed(let file): "\(file): expected 64 hexadecimal digits"
@@ -37,15 +39,12 @@ package final class AuditKey: @unchecked Sendable {
     deinit { sodium_free(storage) }
 
     package convenience init(file path: String) throws(FileError) {
-        var text: [UInt8]
-        do throws(PrivateFile.Fault) {
-            text = try PrivateFile.read(path, bytesMax: 2 * Self.bytesCount + 2)
-        } catch {
-            switch error {
-            case .unreadable(let errno): throw .unreadable(path, errno: errno)
-            case .exposed: throw .exposed(path)
-            }
+        var contents: [UInt8]?
+        do { contents = try PrivateFile.read(path, bytesMax: 2 * Self.bytesCount + 2) } catch {
+            throw .unreadable(path, errno: error.number)
         }
+        // `take` leaves a single reference, so that the wiping reaches the bytes and not a copy.
+        guard var text = contents.take() else { throw .exposed(path) }
         defer { sodium_memzero(&text, text.count) }
         var bytes = [UInt8](repeating: 0, count: Self.bytesCount)
         defer { sodium_memzero(&bytes, bytes.count) }
@@ -72,14 +71,14 @@ package final class AuditKey: @unchecked Sendable {
         var bytes = [UInt8](repeating: 0, count: bytesCount)
         randombytes_buf(&bytes, bytes.count)
         defer { sodium_memzero(&bytes, bytes.count) }
-        var text = [CChar](repeating: 0, count: 2 * bytesCount + 1)
+        var text = [UInt8](repeating: 0, count: 2 * bytesCount + 1)
         sodium_bin2hex(&text, text.count, bytes, bytes.count)
-        text[2 * bytesCount] = CChar(0x0A)
+        text[2 * bytesCount] = 0x0A
         defer { sodium_memzero(&text, text.count) }
-        do throws(PrivateFile.SystemFault) {
-            try PrivateFile.create(path, text.span.bytes)
+        do throws(SystemError) {
+            try PrivateFile.create(path, text)
         } catch {
-            guard error.errno == EEXIST else { throw .unwritable(path, errno: error.errno) }
+            guard error.number == EEXIST else { throw .unwritable(path, errno: error.number) }
             return try AuditKey(file: path)
         }
         guard let key = AuditKey(bytes: bytes) else { throw .unwritable(path, errno: ENOMEM) }
@@ -111,26 +110,12 @@ package struct AuditMAC: Equatable, Sendable, CustomStringConvertible {
     static let none = AuditMAC([UInt8](repeating: 0, count: bytesCount))
 
     init?(hex: some StringProtocol) {
-        let digits = hex.utf8.map { byte -> UInt8? in
-            switch byte {
-            case UInt8(ascii: "0")...UInt8(ascii: "9"): byte - UInt8(ascii: "0")
-            case UInt8(ascii: "a")...UInt8(ascii: "f"): byte - UInt8(ascii: "a") + 10
-            default: nil
-            }
-        }
-        guard digits.count == 2 * Self.bytesCount else { return nil }
-        var bytes: [UInt8] = []
-        for index in stride(from: 0, to: digits.count, by: 2) {
-            guard let high = digits[index], let low = digits[index + 1] else { return nil }
-            bytes.append(high << 4 | low)
-        }
+        // A line with a MAC in upper case is not the line that the node wrote.
+        guard let bytes = [UInt8](hexText: hex), bytes.count == Self.bytesCount,
+            !hex.contains(where: \.isUppercase)
+        else { return nil }
         self.bytes = bytes
     }
 
-    package var description: String {
-        bytes.map { byte in
-            let digits = String(byte, radix: 16)
-            return digits.count == 1 ? "0\(digits)" : digits
-        }.joined()
-    }
+    package var description: String { bytes.hexText }
 }

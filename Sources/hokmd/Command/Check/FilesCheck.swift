@@ -1,7 +1,9 @@
 import Admin
+import Core
 import Glibc
 import Gossip
 import Link
+import Platform
 import Policy
 import Sockets
 
@@ -131,7 +133,7 @@ struct FilesCheck {
                     CheckFinding(subject, .error, "\(files.certificate): its dates are invalid")
                 ]
             }
-            return [Self.finding(subject, files.certificate, validity, now: Int64(time(nil)))]
+            return [Self.finding(subject, files.certificate, validity, now: SystemClock.seconds)]
                 + (files.warning.map {
                     [CheckFinding(subject, .warning, "\(files.certificate): \($0)")]
                 } ?? []) + exposed(files.key, subject)
@@ -153,9 +155,9 @@ struct FilesCheck {
     static func finding(
         _ subject: String, _ file: String, _ validity: CertificateValidity, now: Int64
     ) -> CheckFinding {
-        let until = RFC3339.text(nanoseconds: validity.until &* 1_000_000_000)
+        let until = RFC3339.text(milliseconds: validity.until * 1_000)
         guard now >= validity.from else {
-            let from = RFC3339.text(nanoseconds: validity.from &* 1_000_000_000)
+            let from = RFC3339.text(milliseconds: validity.from * 1_000)
             return CheckFinding(subject, .error, "\(file): not valid before \(from)")
         }
         guard now < validity.until else {

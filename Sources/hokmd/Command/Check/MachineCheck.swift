@@ -6,6 +6,7 @@ import Glibc
 import Gossip
 import JSON
 import NIOCore
+import Platform
 
 /// Checks what a node needs from the machine: ports, limits, the clock and randomness.
 struct MachineCheck {
@@ -186,7 +187,7 @@ struct MachineCheck {
     private static let earliest = 1_735_689_600
 
     private var clock: CheckFinding {
-        guard time(nil) >= Self.earliest else {
+        guard SystemClock.seconds >= Self.earliest else {
             return CheckFinding(
                 "clock", .error, "wrong by years: no certificate or token would be valid")
         }

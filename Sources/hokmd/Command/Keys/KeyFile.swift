@@ -1,6 +1,6 @@
-import Admin
 import Glibc
 import Gossip
+import Platform
 import Text
 
 /// Reads and creates the file with the cluster's keys.
@@ -15,13 +15,6 @@ enum KeyFile {
     /// Reads the keys. Refuses a file that other users may read, because its keys are no longer
     /// secret.
     static func read(_ path: String) throws(Failure) -> Keyring {
-        var status = stat()
-        guard stat(path, &status) == 0 else { throw failure(path, SystemError.last.description) }
-        guard
-            PrivateFile.isPrivate(mode: status.st_mode, owner: status.st_uid, group: status.st_gid)
-        else {
-            throw failure(path, "others may read it; restrict it with chmod 600")
-        }
         var bytes = try contents(path)
         do throws(TextError) {
             if var text = try TextDecoder.changed(bytes) {
@@ -46,27 +39,22 @@ enum KeyFile {
     private static let bytesMax = 64 << 10
 
     private static func contents(_ path: String) throws(Failure) -> [UInt8] {
-        let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-        guard descriptor >= 0 else { throw failure(path, SystemError.last.description) }
-        defer { close(descriptor) }
-        let bytes: [UInt8]
-        do throws(PrivateFile.SystemFault) {
-            bytes = try PrivateFile.contents(of: descriptor, bytesMax: bytesMax)
-        } catch { throw failure(path, error) }
+        let bytes: [UInt8]?
+        do { bytes = try PrivateFile.read(path, bytesMax: bytesMax) } catch {
+            throw failure(path, error.description)
+        }
+        guard let bytes else {
+            throw failure(path, "others may read it; restrict it with chmod 600")
+        }
         guard bytes.count < bytesMax else { throw failure(path, "it is longer than 64 KiB") }
         return bytes
     }
 
     /// Creates a key file that only its owner may read. Never replaces an existing file.
     static func create(_ path: String, _ keyring: Keyring) throws(Failure) {
-        let bytes = Array(keyring.fileText.utf8)
-        do throws(PrivateFile.SystemFault) {
-            try PrivateFile.create(path, bytes.span.bytes)
-        } catch { throw failure(path, error) }
-    }
-
-    private static func failure(_ path: String, _ fault: PrivateFile.SystemFault) -> Failure {
-        failure(path, SystemError(number: fault.errno).description)
+        do { try PrivateFile.create(path, Array(keyring.fileText.utf8)) } catch {
+            throw failure(path, error.description)
+        }
     }
 
     private static func failure(_ path: String, _ reason: String) -> Failure {

@@ -1,4 +1,4 @@
-import Glibc
+import Platform
 import Text
 import YAML
 
@@ -9,23 +9,11 @@ enum TextFile {
     private static let bytesMax = YAMLLimits().bytesMax + 1
 
     static func write(_ text: String, to path: String) throws(SettingsError) {
-        let descriptor = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o644)
-        guard descriptor >= 0 else {
-            throw .unreadable(file: path, reason: SystemError.last.description)
-        }
-        defer { close(descriptor) }
-        let bytes = Array(text.utf8)
-        var written = 0
-        while written < bytes.count {
-            let count = bytes[written...].withUnsafeBytes {
-                Glibc.write(descriptor, $0.baseAddress, $0.count)
-            }
-            guard count >= 0 else {
-                if errno == EINTR { continue }
-                throw .unreadable(file: path, reason: SystemError.last.description)
-            }
-            written += count
-        }
+        do throws(SystemError) {
+            let file = try File(path, .writeOnly, [.create, .truncate], mode: 0o644)
+            defer { file.close() }
+            try file.write(Array(text.utf8))
+        } catch { throw .unreadable(file: path, reason: error.description) }
     }
 
     static func read(_ path: String) throws(SettingsError) -> [UInt8] {
@@ -45,26 +33,8 @@ enum TextFile {
 
     /// Reads at most `bytesMax` bytes of the file.
     static func read(_ path: String, bytesMax: Int) throws(SettingsError) -> [UInt8] {
-        let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-        guard descriptor >= 0 else {
-            throw .unreadable(file: path, reason: SystemError.last.description)
+        do { return try File.read(path, bytesMax: bytesMax) } catch {
+            throw .unreadable(file: path, reason: error.description)
         }
-        defer { close(descriptor) }
-        var bytes: [UInt8] = []
-        while bytes.count < bytesMax {
-            let room = min(64 << 10, bytesMax - bytes.count)
-            var count = 0
-            let part = [UInt8](unsafeUninitializedCapacity: room) { buffer, initialized in
-                count = Glibc.read(descriptor, buffer.baseAddress, room)
-                initialized = max(0, count)
-            }
-            guard count >= 0 else {
-                if errno == EINTR { continue }
-                throw .unreadable(file: path, reason: SystemError.last.description)
-            }
-            guard count > 0 else { break }
-            bytes += part
-        }
-        return bytes
     }
 }

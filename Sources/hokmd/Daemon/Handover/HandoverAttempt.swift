@@ -7,7 +7,7 @@ import NIOCore
 /// The old process's side of one handover (docs/decisions/handover.md).
 struct HandoverAttempt: Sendable {
     let channel: HandoverChannel
-    let successor: SuccessorProcess
+    let newProcess: NewProcess
     private let parts: BalancerParts
     private let players: PlayersRuntime
     private let timeout: TimeAmount
@@ -33,7 +33,7 @@ struct HandoverAttempt: Sendable {
         }
         defer { close(ends[1]) }
         channel = HandoverChannel(ends[0], peer: "the new process")
-        successor = try SuccessorProcess(
+        newProcess = try NewProcess(
             variables: ["\(Predecessor.variable)=1"] + (manager?.environment ?? []), input: ends[1])
     }
 
@@ -61,7 +61,7 @@ struct HandoverAttempt: Sendable {
             try await transferPlayers(by: min(deadline, .now() + stepTime))
             suspension.retire()
         } catch {
-            successor.end(with: SIGKILL)
+            newProcess.end(with: SIGKILL)
             // The socket closes when the last write of that process has ended.
             let limit = NIODeadline.now() + stepTime
             while channel.isOpen, .now() < limit { await HandoverThread.pause() }
@@ -79,7 +79,7 @@ struct HandoverAttempt: Sendable {
         defer { channel.end() }
         await players.retire()
         await parts.admin.close()
-        await parts.supervisor?.resign(for: successor.pid)
+        await parts.supervisor?.resign(for: newProcess.pid)
         try await channel.send(HandoverMessage(.promote), by: .now() + timeout)
         try await channel.receive(.running, by: .now() + timeout)
         let end = NIODeadline.now() + stepTime
@@ -87,7 +87,7 @@ struct HandoverAttempt: Sendable {
             await HandoverThread.pause()
             guard (try? await transferPlayers(by: .now() + stepTime)) != nil else { break }
         }
-        guard channel.isOpen || !successor.hasEnded else {
+        guard channel.isOpen || !newProcess.hasEnded else {
             throw Failure(.failed, "the new process has ended")
         }
         let left = await players.listener.dismissAllButPlayers()
@@ -95,10 +95,10 @@ struct HandoverAttempt: Sendable {
         parts.log.notice(
             "handed over",
             metadata: [
-                "pid": "\(successor.pid)", "version": "\(version)", "players": "\(moved)",
+                "pid": "\(newProcess.pid)", "version": "\(version)", "players": "\(moved)",
                 "reconnecting": "\(left)", "milliseconds": "\(milliseconds)",
             ])
-        return "\(parts.node.name) runs \(version) as process \(successor.pid): "
+        return "\(parts.node.name) runs \(version) as process \(newProcess.pid): "
             + "\(Quantities.counted(moved, "player")) handed over in \(milliseconds) ms, \(left) to reconnect"
     }
 

@@ -1,4 +1,5 @@
 internal import Core
+import Gateway
 import Glibc
 
 /// A message between a balancer's old and new process, or between `hokmd upgrade` and the old one.
@@ -61,6 +62,26 @@ struct HandoverMessage: Equatable, Sendable {
             if let start = UnsafeMutableRawPointer(mutating: bytes.baseAddress) {
                 explicit_bzero(start, bytes.count)
             }
+        }
+    }
+}
+
+extension HandoverMessage {
+    init(players: ArraySlice<SavedPlayer>) {
+        self.init(.players, descriptors: players.map(\.descriptor)) { writer in
+            // A growing array would leave copies of the keys in freed memory.
+            writer = WireWriter(reserving: players.reduce(0) { $0 + $1.encodedBytesMax })
+            for player in players { player.encode(into: &writer) }
+        }
+    }
+
+    func players() throws(Failure) -> [SavedPlayer] {
+        try decode { reader in
+            var players: [SavedPlayer] = []
+            for descriptor in descriptors {
+                players.append(try SavedPlayer(from: &reader, descriptor: descriptor))
+            }
+            return players
         }
     }
 }

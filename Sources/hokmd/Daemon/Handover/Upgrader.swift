@@ -1,5 +1,6 @@
 internal import Core
 import Glibc
+import Gossip
 import Logging
 import NIOCore
 
@@ -8,7 +9,7 @@ actor Upgrader {
     private let parts: BalancerParts
     private var isStopping = false
     /// The handover in progress. Its task returns the new process, if that has taken over.
-    private var current: (channel: HandoverChannel, task: Task<SuccessorProcess?, Never>)?
+    private var current: (channel: HandoverChannel, task: Task<NewProcess?, Never>)?
     private let listener: CInt
 
     /// The command sends its request as soon as it has connected.
@@ -74,10 +75,10 @@ actor Upgrader {
     }
 
     private func carryOut(_ attempt: HandoverAttempt, for command: HandoverChannel) async
-        -> SuccessorProcess?
+        -> NewProcess?
     {
         var attempt = attempt
-        let pid = attempt.successor.pid
+        let pid = attempt.newProcess.pid
         parts.log.notice("handing over", metadata: ["pid": "\(pid)"])
         do {
             try await attempt.commit()
@@ -93,17 +94,17 @@ actor Upgrader {
             let reason = "process \(pid) took over, but \(Failure.reason(of: error))"
             parts.log.error("handover not confirmed", metadata: ["reason": "\(reason)"])
             command.sendLast(HandoverMessage(.failed, text: reason))
-            if !isStopping { endBoth(attempt.successor, reason: reason) }
+            if !isStopping { endBoth(attempt.newProcess, reason: reason) }
         }
-        return attempt.successor
+        return attempt.newProcess
     }
 
     /// Ends the node as a crash would, because this process can't take it back after `commit`.
     ///
     /// The service manager may regard either process as the main one by now. Both end with a
     /// failure, so it restarts the node in either case.
-    private func endBoth(_ successor: SuccessorProcess, reason: String) -> Never {
-        successor.end(with: SIGKILL)
+    private func endBoth(_ newProcess: NewProcess, reason: String) -> Never {
+        newProcess.end(with: SIGKILL)
         Failure.exit(with: Failure(.failed, "the node must be started again: \(reason)"))
     }
 
@@ -112,5 +113,23 @@ actor Upgrader {
         parts.log.error("handover failed", metadata: ["reason": "\(reason)"])
         command.sendLast(
             HandoverMessage(.failed, text: "not upgraded, process \(getpid()) goes on: \(reason)"))
+    }
+}
+
+/// The parts of a running balancer that a handover stops in one process and starts in the other.
+struct BalancerParts: Sendable {
+    let settings: Settings
+    let node: LocalNode
+    let gossip: GossipService
+    let admin: AdminService
+    let supervisor: Supervisor?
+    let log: Logger
+
+    /// Waits until the gateway has started.
+    func players() async -> PlayersRuntime {
+        while true {
+            if let players = node.game?.players { return players }
+            await HandoverThread.pause()
+        }
     }
 }

@@ -1,4 +1,4 @@
-import Admin
+import Core
 import JSON
 import Logging
 

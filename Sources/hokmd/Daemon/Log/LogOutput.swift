@@ -1,6 +1,7 @@
 import Admin
 import Glibc
 import Logging
+import Platform
 import Synchronization
 
 /// Writes the log lines of the whole process to one descriptor, from a minimum level on. The

@@ -1,5 +1,6 @@
 import CKernel
 import Glibc
+import Platform
 
 /// Reads from the kernel what this process uses, and what the machine has.
 enum MachineMetrics {
@@ -30,23 +31,16 @@ enum MachineMetrics {
         }
 
         static var current: DiskTraffic? {
-            var bytes = [UInt8](repeating: 0, count: 1_024)
-            let count = pread(MachineMetrics.ownIO, &bytes, bytes.count, 0)
-            return count > 0
-                ? DiskTraffic(String(decoding: bytes.prefix(count), as: UTF8.self)) : nil
+            let bytes = try? File(descriptor: MachineMetrics.ownIO).read(from: 0, bytesMax: 1_024)
+            return bytes.flatMap { DiskTraffic(String(decoding: $0, as: UTF8.self)) }
         }
     }
 
     /// The CPU time of each thread in nanoseconds (the first field of schedstat); empty if the
     /// kernel does not provide it.
     static var threadTimes: [String: UInt64] {
-        guard let folder = opendir("/proc/self/task") else { return [:] }
-        defer { closedir(folder) }
         var times: [String: UInt64] = [:]
-        while let entry = readdir(folder) {
-            let thread = withUnsafeBytes(of: entry.pointee.d_name) { name in
-                String(decoding: name.prefix { $0 != 0 }, as: UTF8.self)
-            }
+        for thread in (try? Folder.names(in: "/proc/self/task")) ?? [] {
             guard
                 let first = text("/proc/self/task/\(thread)/schedstat")?.split(separator: " ").first
             else { continue }

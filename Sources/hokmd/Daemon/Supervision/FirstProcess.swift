@@ -1,6 +1,6 @@
 import Glibc
 import NIOCore
-import Scaler
+import Platform
 
 /// The duties of process 1, which hokmd has as the main program of a container.
 enum FirstProcess {

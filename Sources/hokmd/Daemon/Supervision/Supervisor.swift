@@ -59,9 +59,9 @@ final class Supervisor: Service {
     }
 
     /// Names another main process, and sends nothing after that.
-    func resign(for successor: CInt) async {
+    func resign(for newProcess: CInt) async {
         state.withLock { $0.isMain = false }
-        while !manager.send("MAINPID=\(successor)") { await HandoverThread.pause() }
+        while !manager.send("MAINPID=\(newProcess)") { await HandoverThread.pause() }
     }
 
     private func tick() {

@@ -2,6 +2,7 @@ internal import Glibc
 internal import JSON
 internal import NIOCore
 internal import NIOPosix
+internal import Platform
 
 /// The WebSocket of a simulated player (RFC 6455). It is small, so that one event loop can serve
 /// thousands. It shares no code with the server, so that no mistake is in both.
@@ -100,8 +101,7 @@ final class PlayerSocket: ChannelInboundHandler {
     /// together.
     private static func reason(of error: any Error) -> String {
         switch error {
-        case let error as IOError:
-            strerror(error.errnoCode).map { String(cString: $0) } ?? "error \(error.errnoCode)"
+        case let error as IOError: SystemError(number: error.errnoCode).text
         case ChannelError.connectTimeout: "no answer in time"
         default: "\(error)"
         }

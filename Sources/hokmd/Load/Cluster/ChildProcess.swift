@@ -1,27 +1,20 @@
 internal import Glibc
 package import NIOCore
 internal import NIOPosix
+package import Platform
 internal import Synchronization
 
 /// A process that this program started, with the lines of its standard error and its exit status.
 package final class ChildProcess: Sendable {
-    package enum Ending: Equatable, Sendable {
-        case exit(Int32)
-        case signal(Int32)
-    }
-
     package let pid: Int32
     private let contents = Mutex(Contents())
 
     private struct Contents {
         var lines: [String] = []
         var rest: [UInt8] = []
-        var ending: Ending?
+        var ending: ProcessEnding?
     }
 
-    /// File descriptors below this number are closed in the child, since this program may have
-    /// thousands of players' sockets open.
-    private static let descriptorsMax: Int32 = 4_096
     /// All children whose exit was not noticed yet.
     private static let running = Mutex<[ChildProcess]>([])
 
@@ -33,7 +26,7 @@ package final class ChildProcess: Sendable {
     package var lines: [String] { contents.withLock { $0.lines } }
 
     /// How the process ended; nil while it runs.
-    package var ending: Ending? { contents.withLock { updateEnding(&$0) } }
+    package var ending: ProcessEnding? { contents.withLock { updateEnding(&$0) } }
 
     package func send(_ signal: Int32) {
         contents.withLock { contents in
@@ -48,11 +41,9 @@ package final class ChildProcess: Sendable {
         for child in running.withLock({ $0 }) { child.send(SIGKILL) }
     }
 
-    private func updateEnding(_ contents: inout Contents) -> Ending? {
-        var status: Int32 = 0
-        if contents.ending == nil, waitpid(pid, &status, WNOHANG) == pid {
-            let signal = status & 0x7F
-            contents.ending = signal == 0 ? .exit(status >> 8 & 0xFF) : .signal(signal)
+    private func updateEnding(_ contents: inout Contents) -> ProcessEnding? {
+        if contents.ending == nil, let status = ChildProcesses.status(of: pid) {
+            contents.ending = ProcessEnding(status: status)
         }
         return contents.ending
     }
@@ -61,41 +52,26 @@ package final class ChildProcess: Sendable {
     /// turns off Swift's backtraces.
     package static func start(_ words: [String], environment: [String] = []) throws -> ChildProcess
     {
-        var ends: [Int32] = [0, 0]
-        guard pipe(&ends) == 0 else { throw IOError(errnoCode: errno, reason: "pipe") }
-        for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
-        var actions = posix_spawn_file_actions_t()
-        posix_spawn_file_actions_init(&actions)
-        defer { posix_spawn_file_actions_destroy(&actions) }
-        posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0)
-        posix_spawn_file_actions_addopen(&actions, 1, "/dev/null", O_WRONLY, 0)
-        posix_spawn_file_actions_adddup2(&actions, ends[1], 2)
-        for descriptor in Int32(3)..<descriptorsMax {
-            posix_spawn_file_actions_addclose(&actions, descriptor)
-        }
-        // A process group of its own, so that Ctrl-C on the terminal ends only this program.
-        var attributes = posix_spawnattr_t()
-        posix_spawnattr_init(&attributes)
-        defer { posix_spawnattr_destroy(&attributes) }
-        posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETPGROUP))
+        let errors = try File.pipe()
+        defer { close(errors.write) }
         let variables = ["PATH=/usr/sbin:/usr/bin:/sbin:/bin", "SWIFT_BACKTRACE=enable=no"]
-        let arguments = words.map { strdup($0) } + [nil]
-        let settings = (variables + environment).map { strdup($0) } + [nil]
-        defer { for text in arguments + settings { free(text) } }
-        var pid: pid_t = 0
-        let failure = posix_spawnp(
-            &pid, words.first ?? "", &actions, &attributes, arguments, settings)
-        close(ends[1])
-        guard failure == 0 else {
-            close(ends[0])
-            throw IOError(errnoCode: failure, reason: "starting \(words)")
+        let pid: pid_t
+        do throws(SystemError) {
+            // The program has its own process group, so Ctrl-C on the terminal ends only this one.
+            pid = try Spawning(
+                program: words.first ?? "", arguments: Array(words.dropFirst()),
+                environment: variables + environment, errors: errors.write, leadsSession: false
+            ).start()
+        } catch {
+            close(errors.read)
+            throw IOError(errnoCode: error.number, reason: "starting \(words)")
         }
         let child = ChildProcess(pid: pid)
         running.withLock { running in
             running.removeAll { $0.ending != nil }
             running.append(child)
         }
-        child.watch(ends[0])
+        child.watch(errors.read)
         return child
     }
 

@@ -1,5 +1,5 @@
-internal import Glibc
 package import NIOCore
+internal import Platform
 
 /// Runs a scaler in the fleet. It starts and stops servers in addition to those of the fleet.
 extension Fleet {
@@ -69,14 +69,9 @@ extension Fleet {
             policies: {\(name): \(policy)}
 
             """
-        // Renaming replaces the file in one step, so that the scaler never reads a part of it.
-        let newFile = "\(policyFile).new"
-        guard let stream = fopen(newFile, "w") else {
-            throw IOError(errnoCode: errno, reason: newFile)
-        }
-        let isWritten = fputs(text, stream) >= 0
-        guard fclose(stream) == 0, isWritten, rename(newFile, policyFile) == 0 else {
-            throw IOError(errnoCode: errno, reason: policyFile)
+        // The file is replaced in one step, so that the scaler never reads a part of it.
+        do { try AtomicFile.write(Array(text.utf8), to: policyFile) } catch {
+            throw IOError(errnoCode: error.number, reason: policyFile)
         }
         return name
     }

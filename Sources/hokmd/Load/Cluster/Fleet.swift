@@ -56,7 +56,7 @@ package final class Fleet {
     }
 
     package var running: [Node] { nodes.filter(\.isRunning) }
-    /// The nodes that host rooms. A node in mode `all` is also a balancer.
+    /// The nodes that run rooms. A node in mode `all` is also a balancer.
     package var servers: [Node] { running.filter(\.mode.hasRooms) }
     /// The nodes that players connect to.
     package var balancers: [Node] { running.filter(\.mode.hasPlayers) }
@@ -130,7 +130,7 @@ package final class Fleet {
         return voters
     }
 
-    /// Waits until all running nodes have the same view, all servers in it host rooms, and it has
+    /// Waits until all running nodes have the same view, all servers in it run rooms, and it has
     /// as many voters as possible.
     package func waitForStableView(within time: TimeAmount = .seconds(30)) async throws {
         do {

@@ -1,5 +1,6 @@
 internal import Glibc
 package import NIOCore
+package import Platform
 
 /// One `hokmd` process of a fleet.
 package final class Node: Sendable {
@@ -89,8 +90,8 @@ package final class Node: Sendable {
     package func terminate() { child.send(SIGTERM) }
 
     /// Waits until the process has ended.
-    package func ended(within time: TimeAmount = .seconds(60)) async throws -> ChildProcess.Ending {
-        var ending: ChildProcess.Ending?
+    package func ended(within time: TimeAmount = .seconds(60)) async throws -> ProcessEnding {
+        var ending: ProcessEnding?
         try await until("the end of \(name)", within: time) {
             ending = child.ending
             return ending != nil
@@ -102,5 +103,19 @@ package final class Node: Sendable {
     private static func field(_ name: String, of line: String) -> String? {
         line.split(separator: " ").first { $0.hasPrefix(name + "=") }
             .map { String($0.dropFirst(name.utf8.count + 1)) }
+    }
+}
+
+extension String {
+    /// Whether the string contains another one, compared byte by byte. `contains` of the standard
+    /// library would link its regular expressions into the program, which adds a megabyte.
+    package func hasPart(_ part: String) -> Bool {
+        let (whole, wanted) = (utf8, part.utf8)
+        var rest = whole[...]
+        while rest.count >= wanted.count {
+            if rest.starts(with: wanted) { return true }
+            rest = rest.dropFirst()
+        }
+        return false
     }
 }

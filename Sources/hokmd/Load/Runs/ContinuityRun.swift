@@ -1,4 +1,5 @@
 internal import NIOCore
+internal import Platform
 
 /// `hokmd load continuity`: starts a cluster on this machine and measures how long players must
 /// wait while its servers are killed, drained, added and scaled.
@@ -30,7 +31,7 @@ package struct ContinuityRun: Sendable {
         isStopped: () -> Bool, onSample: @escaping @Sendable (ClientSample) -> Void,
         onProgress: (String) -> Void
     ) async throws -> LoadReport {
-        let (start, processor) = (NIODeadline.now(), ProcessorTime.now)
+        let (start, processor) = (NIODeadline.now(), SystemClock.processTime)
         let network = cuts ? try await VirtualNetwork() : nil
         let fleet: Fleet
         do {
@@ -56,7 +57,7 @@ package struct ContinuityRun: Sendable {
         let (statistics, late) = try await LoadRun.conclude(clients)
         var report = LoadReport(
             title: title, statistics: statistics, players: options.tables * options.players,
-            time: .now() - start, processorTime: ProcessorTime.now - processor)
+            time: .now() - start, processorTime: TimeAmount(SystemClock.processTime - processor))
         report.disruptions = ledger.reports
         report.runErrors = [runError, late].compactMap { $0 } + fleet.loggedErrors
         try await fleet.end()

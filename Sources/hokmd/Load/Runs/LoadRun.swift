@@ -1,5 +1,5 @@
-internal import Glibc
 package import NIOCore
+internal import Platform
 
 /// `hokmd load ramp` and `burst`: simulated players connect to a running cluster, gradually or all
 /// at once.
@@ -57,7 +57,7 @@ package struct LoadRun: Sendable {
     package func run(
         isStopped: () -> Bool, onSample: @escaping @Sendable (ClientSample) -> Void
     ) async throws -> LoadReport {
-        let (start, processor) = (NIODeadline.now(), ProcessorTime.now)
+        let (start, processor) = (NIODeadline.now(), SystemClock.processTime)
         let clients = try await SimulatedClients(options, onSample: onSample)
         try await clients.setEndpoints([endpoint])
         var players = 0
@@ -71,7 +71,7 @@ package struct LoadRun: Sendable {
         let (statistics, runError) = try await Self.conclude(clients)
         var report = LoadReport(
             title: title, statistics: statistics, players: statistics.tables * options.players,
-            time: .now() - start, processorTime: ProcessorTime.now - processor)
+            time: .now() - start, processorTime: TimeAmount(SystemClock.processTime - processor))
         report.players = tables(for: players) * options.players
         report.runErrors = runError.map { [$0] } ?? []
         return report
@@ -89,14 +89,5 @@ package struct LoadRun: Sendable {
         } catch let overdue as ConditionNotMet {
             return (try await clients.abort(), "\(overdue)")
         }
-    }
-}
-
-/// The CPU time that this process has used.
-enum ProcessorTime {
-    static var now: TimeAmount {
-        var time = timespec()
-        guard clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time) == 0 else { return .zero }
-        return .seconds(Int64(time.tv_sec)) + .nanoseconds(Int64(time.tv_nsec))
     }
 }

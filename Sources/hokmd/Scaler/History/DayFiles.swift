@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Platform
 internal import Policy
 
 /// A series of files with a record for each minute, one file a day, for five weeks. Every call blocks
@@ -86,34 +87,37 @@ struct DayFiles: Sendable {
 
     /// Appends after the last complete record. With the first record of a day, it deletes expired files.
     func append(_ record: [UInt8], at time: Moment) throws(Fault) {
+        guard mkdir(directory, 0o700) == 0 || errno == EEXIST else {
+            throw Fault(path: directory, reason: SystemError.last.text)
+        }
         let path = path(of: time)
-        if mkdir(directory, 0o700) != 0, errno != EEXIST { throw fault(directory) }
-        let descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
-        guard descriptor >= 0 else { throw fault(path) }
-        defer { close(descriptor) }
-        var start = [UInt8](repeating: 0, count: layout.header.count)
-        let header = pread(descriptor, &start, start.count, 0)
-        let end = lseek(descriptor, 0, SEEK_END)
-        guard header >= 0, end >= 0 else { throw fault(path) }
-        if let format = layout.newerFormat(of: start) {
-            guard rename(path, "\(path).format-\(format)") == 0 else { throw fault(path) }
-            return try append(record, at: time)
+        let place: Int?
+        do { place = try append(record, to: path) } catch {
+            throw Fault(path: path, reason: error.text)
         }
-        var bytes = record
-        var place = 0
-        if header == start.count, start == layout.header {
-            let whole = (Int(end) - start.count) / layout.recordBytes
-            place = start.count + whole * layout.recordBytes
-        } else {
-            // The file is new or has no valid header.
-            bytes = layout.header + bytes
-        }
-        guard place + bytes.count <= layout.bytesMax else {
-            throw Fault(path: path, reason: "the file of this day is full")
-        }
-        guard ftruncate(descriptor, off_t(place)) == 0 else { throw fault(path) }
-        try write(bytes, to: descriptor, at: place, path: path)
+        guard let place else { throw Fault(path: path, reason: "the file of this day is full") }
         if place == 0 { prune(at: time) }
+    }
+
+    /// - Returns: the offset of the written bytes; nil if the file is full.
+    private func append(_ record: [UInt8], to path: String) throws(SystemError) -> Int? {
+        let file = try File(path, .readWrite, .create)
+        defer { file.close() }
+        let start = try file.read(bytesMax: layout.header.count)
+        if let format = layout.newerFormat(of: start) {
+            try SystemError.check(rename(path, "\(path).format-\(format)"))
+            return try append(record, to: path)
+        }
+        // A file that is new or has no valid header starts again.
+        var (place, bytes) = (0, layout.header + record)
+        if start == layout.header {
+            let whole = (try file.size() - start.count) / layout.recordBytes
+            (place, bytes) = (start.count + whole * layout.recordBytes, record)
+        }
+        guard place + bytes.count <= layout.bytesMax else { return nil }
+        try file.resize(to: place)
+        try file.write(bytes, at: place)
+        return place
     }
 
     private func prune(at now: Moment) {
@@ -125,56 +129,16 @@ struct DayFiles: Sendable {
 
     private func path(of day: Moment) -> String { "\(directory)/\(layout.prefix)\(day.date)" }
 
-    private func write(
-        _ bytes: [UInt8], to descriptor: CInt, at start: Int, path: String
-    ) throws(Fault) {
-        var done = 0
-        while done < bytes.count {
-            let count = bytes[done...].withUnsafeBytes {
-                pwrite(descriptor, $0.baseAddress, $0.count, off_t(start + done))
-            }
-            if count < 0, errno == EINTR { continue }
-            guard count > 0 else { throw fault(path) }
-            done += count
-        }
-    }
-
     private func read(_ path: String) throws(Fault) -> [UInt8] {
-        let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-        if descriptor < 0, errno == ENOENT { return [] }
-        guard descriptor >= 0 else { throw fault(path) }
-        defer { close(descriptor) }
-        var bytes: [UInt8] = []
-        var part = [UInt8](repeating: 0, count: 64 << 10)
-        while bytes.count < layout.bytesMax {
-            let count = Glibc.read(descriptor, &part, part.count)
-            if count < 0, errno == EINTR { continue }
-            guard count >= 0 else { throw fault(path) }
-            guard count > 0 else { break }
-            bytes += part[..<count]
+        do { return try File.read(path, bytesMax: layout.bytesMax) } catch {
+            guard error.number == ENOENT else { throw Fault(path: path, reason: error.text) }
+            return []
         }
-        return bytes
     }
 
     /// The days that have a file, in ascending order.
     func days() -> [Moment] {
-        guard let stream = opendir(directory) else { return [] }
-        defer { closedir(stream) }
-        var days: [Moment] = []
-        while let entry = readdir(stream) {
-            let name = withUnsafePointer(to: &entry.pointee.d_name) {
-                $0.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
-            }
-            if name.hasPrefix(layout.prefix),
-                let day = Moment(date: name.dropFirst(layout.prefix.count))
-            {
-                days.append(day)
-            }
-        }
-        return days.sorted()
-    }
-
-    private func fault(_ path: String) -> Fault {
-        Fault(path: path, reason: String(cString: strerror(errno)))
+        ((try? Folder.names(in: directory)) ?? []).filter { $0.hasPrefix(layout.prefix) }
+            .compactMap { Moment(date: $0.dropFirst(layout.prefix.count)) }.sorted()
     }
 }

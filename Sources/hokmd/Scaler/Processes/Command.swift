@@ -1,5 +1,6 @@
 internal import Glibc
 internal import NIOPosix
+internal import Platform
 
 /// Runs a program with a time limit, and kills it with all processes that it started if it exceeds
 /// the limit.
@@ -13,13 +14,8 @@ struct Command: Sendable {
     /// The most bytes of standard error that are kept.
     var errorBytesMax = 8 << 10
 
-    enum Ending: Equatable {
-        case exit(CInt)
-        case signal(CInt)
-    }
-
     struct Outcome {
-        var ending: Ending
+        var ending: ProcessEnding
         var output: [UInt8]
         var errors: [UInt8]
 
@@ -49,7 +45,7 @@ struct Command: Sendable {
     private func runBlocking(_ more: [String]) throws(ProvisionerError) -> Outcome {
         let what = ([words[0]] + more).joined(separator: " ")
         let (output, errors, pid): (Pipe, Pipe, pid_t)
-        do throws(SystemFailure) {
+        do throws(SystemError) {
             (output, errors) = (try Pipe(), try Pipe())
             pid = try Spawning(
                 program: words[0], arguments: Array(words.dropFirst()) + more,
@@ -93,10 +89,8 @@ struct Command: Sendable {
                 throw .timedOut(what, timeMax)
             }
         }
-        let signal = status & 0x7F
         return Outcome(
-            ending: signal == 0 ? .exit(status >> 8 & 0xFF) : .signal(signal), output: outputBytes,
-            errors: errorBytes)
+            ending: ProcessEnding(status: status), output: outputBytes, errors: errorBytes)
     }
 
     /// Kills the program with its process group, which it leads.
@@ -119,8 +113,8 @@ private final class Pipe {
     private(set) var write: CInt
     private var isOpen = true
 
-    init() throws(SystemFailure) {
-        (readEnd, write) = try Spawning.pipe()
+    init() throws(SystemError) {
+        (readEnd, write) = try File.pipe()
         _ = fcntl(readEnd, F_SETFL, O_NONBLOCK)
     }
 

@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Platform
 
 /// Identifies a process uniquely. Process ids are reused, but not with the same start time
 /// (proc(5), `starttime`).
@@ -39,14 +40,12 @@ struct ProcessTable {
     init(scope: String) { self.scope = scope }
 
     /// All running servers, sorted by name.
-    mutating func servers() throws(SystemFailure) -> [ServerChild] {
-        guard let folder = opendir("/proc") else { throw .last }
-        defer { closedir(folder) }
+    mutating func servers() throws(SystemError) -> [ServerChild] {
         var found: [ServerChild] = []
         var passed: Set<ProcessIdentity> = []
         let settledBefore = Self.ticks - Self.ticks(in: Self.execTimeMax)
-        while let entry = readdir(folder) {
-            guard let pid = Self.number(entry), let identity = Self.leader(pid) else { continue }
+        for pid in try ProcessStatus.allIDs() {
+            guard let identity = Self.leader(pid) else { continue }
             if !unrelated.contains(identity), let server = server(identity) {
                 found.append(server)
             } else if Int64(clamping: identity.startTicks) < settledBefore {
@@ -57,33 +56,22 @@ struct ProcessTable {
         return found.sorted { $0.id < $1.id }
     }
 
-    /// The children of this process that have ended and whose exit status was not collected.
-    static func endedChildren() -> [pid_t] {
-        guard let folder = opendir("/proc") else { return [] }
-        defer { closedir(folder) }
-        var found: [pid_t] = []
-        while let entry = readdir(folder) {
-            guard let pid = number(entry), let status = status(pid), status.isZombie,
-                status.parent == getpid()
-            else { continue }
-            found.append(pid)
-        }
-        return found
-    }
-
     /// Whether the process still runs. A zombie does not.
     static func isRunning(_ identity: ProcessIdentity) -> Bool {
-        status(identity.pid).map { $0.startTicks == identity.startTicks && !$0.isZombie } ?? false
+        ProcessStatus(of: identity.pid).map { $0.startTicks == identity.startTicks && !$0.isZombie }
+            ?? false
     }
 
     static func identity(_ pid: pid_t) -> ProcessIdentity? {
-        status(pid).map { ProcessIdentity(pid: pid, startTicks: $0.startTicks) }
+        ProcessStatus(of: pid).map { ProcessIdentity(pid: pid, startTicks: $0.startTicks) }
     }
 
     /// Returns the identity of a process that leads a session, as servers do. The processes that a
     /// server starts do not.
     private static func leader(_ pid: pid_t) -> ProcessIdentity? {
-        guard let status = status(pid), status.session == pid, !status.isZombie else { return nil }
+        guard let status = ProcessStatus(of: pid), status.session == pid, !status.isZombie else {
+            return nil
+        }
         return ProcessIdentity(pid: pid, startTicks: status.startTicks)
     }
 
@@ -107,11 +95,13 @@ struct ProcessTable {
     /// of that: otherwise a server that was just launched would count as gone.
     private static func environment(of pid: pid_t) -> [UInt8]? {
         for _ in 0..<execWaitMillisecondsMax {
-            guard let before = status(pid), !before.isZombie,
-                let bytes = ProcFile.read("/proc/\(pid)/environ", bytesMax: 128 << 10)
+            guard let before = ProcessStatus(of: pid), !before.isZombie,
+                let bytes = try? File.read("/proc/\(pid)/environ", bytesMax: 128 << 10)
             else { return nil }
             if !bytes.isEmpty { return bytes }
-            if before.codeStart != 0, status(pid)?.codeStart == before.codeStart { return bytes }
+            if before.codeStart != 0, ProcessStatus(of: pid)?.codeStart == before.codeStart {
+                return bytes
+            }
             poll(nil, 0, 1)
         }
         return nil
@@ -129,47 +119,10 @@ struct ProcessTable {
 
     /// Clock ticks since the machine booted.
     private static var ticks: Int64 {
-        var time = timespec()
-        clock_gettime(CLOCK_BOOTTIME, &time)
-        return ticks(in: .seconds(time.tv_sec))
+        ticks(in: .nanoseconds(SystemClock.nanoseconds(of: CLOCK_BOOTTIME)))
     }
 
     private static func ticks(in time: Duration) -> Int64 {
         time.components.seconds * Int64(sysconf(Int32(_SC_CLK_TCK)))
-    }
-
-    private struct Status {
-        let isZombie: Bool
-        let parent: pid_t
-        let session: pid_t
-        let startTicks: UInt64
-        /// The address of the program's code; 0 until an exec has set up the environment.
-        let codeStart: UInt64
-    }
-
-    /// Reads /proc/PID/stat. The program's name in parentheses may contain any character, so the
-    /// fields are counted after the last parenthesis: state (3rd field), parent (4th), session
-    /// (6th), starttime (22nd), startcode (26th).
-    private static func status(_ pid: pid_t) -> Status? {
-        guard let bytes = ProcFile.read("/proc/\(pid)/stat", bytesMax: 4_096),
-            let bracket = bytes.lastIndex(of: UInt8(ascii: ")"))
-        else { return nil }
-        let fields = bytes[bracket...].dropFirst().split(separator: UInt8(ascii: " "))
-        guard fields.count > 23,
-            let parent = pid_t(String(decoding: fields[1], as: UTF8.self)),
-            let session = pid_t(String(decoding: fields[3], as: UTF8.self)),
-            let start = UInt64(String(decoding: fields[19], as: UTF8.self)),
-            let code = UInt64(String(decoding: fields[23], as: UTF8.self))
-        else { return nil }
-        let isZombie = "ZX".utf8.contains(fields[0].first ?? 0)
-        return Status(
-            isZombie: isZombie, parent: parent, session: session, startTicks: start, codeStart: code
-        )
-    }
-
-    private static func number(_ entry: UnsafeMutablePointer<dirent>) -> pid_t? {
-        withUnsafeBytes(of: entry.pointee.d_name) { name in
-            pid_t(String(decoding: name.prefix { $0 != 0 }, as: UTF8.self))
-        }
     }
 }

@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Platform
 
 /// The log files of the servers that run as local processes.
 enum ServerLog {
@@ -6,38 +7,26 @@ enum ServerLog {
     static let filesMax = 100
 
     /// Opens the log file of a new server, and creates the folder if it does not exist.
-    static func open(_ id: String, in folder: String) throws(SystemFailure) -> CInt {
-        try makeFolder(folder)
+    static func open(_ id: String, in folder: String) throws(SystemError) -> CInt {
+        try Folder.make(folder)
         try requireOwn(folder)
         prune(folder)
-        let path = "\(folder)/\(id).log"
-        let flags = O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NOFOLLOW
-        let descriptor = Glibc.open(path, flags, 0o600)
-        guard descriptor >= 0 else { throw .last }
-        return descriptor
-    }
-
-    /// Creates a folder and its parent folders.
-    static func makeFolder(_ path: String) throws(SystemFailure) {
-        let slashes = path.indices.dropFirst().filter { path[$0] == "/" }
-        for end in slashes + [path.endIndex] {
-            guard mkdir(String(path[..<end]), 0o700) == 0 || errno == EEXIST else { throw .last }
-        }
+        return try File("\(folder)/\(id).log", .writeOnly, [.create, .append, .noFollow]).descriptor
     }
 
     /// Checks that the folder belongs to this user: other users may be able to write to its parent
     /// folder.
-    private static func requireOwn(_ path: String) throws(SystemFailure) {
+    private static func requireOwn(_ path: String) throws(SystemError) {
         var status = stat()
         guard lstat(path, &status) == 0 else { throw .last }
         guard status.st_mode & S_IFMT == S_IFDIR, status.st_uid == geteuid() else {
-            throw SystemFailure(EPERM)
+            throw SystemError(number: EPERM)
         }
     }
 
     /// Deletes the oldest logs, so that there is room for one more.
     private static func prune(_ folder: String) {
-        let logs = names(in: folder).filter { $0.hasSuffix(".log") }
+        let logs = logs(in: folder)
         guard logs.count >= filesMax else { return }
         let dated = logs.map { name in
             var status = stat()
@@ -49,22 +38,13 @@ enum ServerLog {
         }
     }
 
-    private static func names(in folder: String) -> [String] {
-        guard let stream = opendir(folder) else { return [] }
-        defer { closedir(stream) }
-        var names: [String] = []
-        while let entry = readdir(stream) {
-            names.append(
-                withUnsafeBytes(of: entry.pointee.d_name) { name in
-                    String(decoding: name.prefix { $0 != 0 }, as: UTF8.self)
-                })
-        }
-        return names
+    private static func logs(in folder: String) -> [String] {
+        ((try? Folder.names(in: folder)) ?? []).filter { $0.hasSuffix(".log") }
     }
 
     /// Deletes the folder and its logs.
     static func remove(_ folder: String) {
-        for name in names(in: folder) where name.hasSuffix(".log") { unlink("\(folder)/\(name)") }
+        for name in logs(in: folder) { unlink("\(folder)/\(name)") }
         rmdir(folder)
     }
 }

@@ -1,16 +1,12 @@
-internal import Glibc
+internal import Platform
 
-/// The error of a failed system call.
-struct SystemFailure: Error, Equatable, CustomStringConvertible {
-    let number: CInt
+// Former names of what `Core` and `Platform` now provide.
+typealias SystemFailure = SystemError
+typealias Spawning = Platform.Spawning
+typealias ChildProcesses = Platform.ChildProcesses
 
-    init(_ number: CInt) { self.number = number }
-
-    static var last: SystemFailure { SystemFailure(errno) }
-
-    /// In lower case, so that it can follow a colon.
-    var description: String {
-        let text = strerror(number).map { String(cString: $0) } ?? "error \(number)"
-        return text.prefix(1).lowercased() + text.dropFirst()
+enum ProcFile {
+    static func read(_ path: String, bytesMax: Int) -> [UInt8]? {
+        try? File.read(path, bytesMax: bytesMax)
     }
 }

@@ -1,3 +1,5 @@
+internal import Platform
+
 /// Starts and ends servers with a script that the operator writes, for any cloud or machine. The
 /// contract is described in docs/provisioners.md:
 ///

@@ -1,6 +1,7 @@
 internal import Glibc
 package import NIOCore
 package import NIOPosix
+internal import Platform
 internal import Synchronization
 
 /// Runs servers as processes on this machine. Each has a session of its own, so a restarted scaler
@@ -83,7 +84,7 @@ package final class ProcessProvisioner: Provisioner {
     package func launch(_ request: LaunchRequest) async throws(ProvisionerError) -> String {
         precondition(request.instance.isPlain, "invalid server name: \(request.instance)")
         let (program, version) = try await program(for: request)
-        return try await blocking { provisioner throws(SystemFailure) in
+        return try await blocking { provisioner throws(SystemError) in
             if let found = try provisioner.servers().first(where: { $0.id == request.instance }) {
                 return "pid \(found.identity.pid)"
             }
@@ -107,20 +108,20 @@ package final class ProcessProvisioner: Provisioner {
     }
 
     package func list() async throws(ProvisionerError) -> [ListedInstance] {
-        try await blocking { provisioner throws(SystemFailure) in
+        try await blocking { provisioner throws(SystemError) in
             try provisioner.servers().map { ListedInstance(id: $0.id, version: $0.version) }
         }
     }
 
     /// The running servers, each as `NAME (pid NUMBER)`.
     package func descriptions() async throws(ProvisionerError) -> [String] {
-        try await blocking { provisioner throws(SystemFailure) in
+        try await blocking { provisioner throws(SystemError) in
             try provisioner.servers().map { "\($0.id) (pid \($0.identity.pid))" }
         }
     }
 
     package func terminate(_ instance: InstanceID) async throws(ProvisionerError) {
-        let found = try await blocking { provisioner throws(SystemFailure) in
+        let found = try await blocking { provisioner throws(SystemError) in
             try provisioner.servers().filter { $0.id == instance }.map(\.identity)
         }
         for identity in found { try await end(identity, within: template.stopTimeMax) }
@@ -129,7 +130,7 @@ package final class ProcessProvisioner: Provisioner {
     /// Ends all servers at the same time. They get SIGKILL if they have not ended within `time`
     /// after SIGTERM.
     package func endAll(within time: Duration) async throws(ProvisionerError) {
-        let found = try await blocking { provisioner throws(SystemFailure) in
+        let found = try await blocking { provisioner throws(SystemError) in
             // Includes the children of this process, because one that has just been started does
             // not show its name yet.
             let others = try provisioner.servers().map(\.identity)
@@ -173,9 +174,9 @@ package final class ProcessProvisioner: Provisioner {
         kill(identity.pid, signal)
     }
 
-    private func servers() throws(SystemFailure) -> [ServerChild] {
+    private func servers() throws(SystemError) -> [ServerChild] {
         reap()
-        return try state.withLock { state throws(SystemFailure) in try state.table.servers() }
+        return try state.withLock { state throws(SystemError) in try state.table.servers() }
     }
 
     /// Collects the exit status of ended children, which would otherwise remain as zombies.
@@ -185,7 +186,7 @@ package final class ProcessProvisioner: Provisioner {
         }
     }
 
-    private func start(_ program: String, for request: LaunchRequest) throws(SystemFailure)
+    private func start(_ program: String, for request: LaunchRequest) throws(SystemError)
         -> String
     {
         let log = try ServerLog.open(request.instance.name, in: template.logFolder)
@@ -193,7 +194,7 @@ package final class ProcessProvisioner: Provisioner {
         let flags =
             template.flags + ["--name", request.instance.name]
             + request.join.flatMap { ["--join", $0] }
-        return try state.withLock { state throws(SystemFailure) -> String in
+        return try state.withLock { state throws(SystemError) -> String in
             if template.endWithScaler, state.lifeline == nil { state.lifeline = try LifelinePipe() }
             let lifeline = state.lifeline
             let pid = try Spawning(
@@ -210,7 +211,7 @@ package final class ProcessProvisioner: Provisioner {
     }
 
     private func blocking<Result: Sendable>(
-        _ body: @escaping @Sendable (ProcessProvisioner) throws(SystemFailure) -> Result
+        _ body: @escaping @Sendable (ProcessProvisioner) throws(SystemError) -> Result
     ) async throws(ProvisionerError) -> Result {
         do {
             return try await thread.runIfActive { try body(self) }
@@ -226,8 +227,8 @@ private final class LifelinePipe: Sendable {
     let readEnd: CInt
     private let writeEnd: CInt
 
-    init() throws(SystemFailure) {
-        (readEnd, writeEnd) = try Spawning.pipe()
+    init() throws(SystemError) {
+        (readEnd, writeEnd) = try File.pipe()
     }
 
     deinit {

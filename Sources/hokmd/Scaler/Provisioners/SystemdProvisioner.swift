@@ -1,4 +1,5 @@
 internal import JSON
+internal import Platform
 
 /// Runs servers as instances of a systemd template unit, `hokmd-server@NAME.service`. systemd
 /// starts, isolates and logs them. The unit, not the scaler, defines how a server is started and

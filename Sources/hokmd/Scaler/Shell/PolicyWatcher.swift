@@ -3,6 +3,7 @@ internal import Link
 package import Logging
 package import NIOCore
 package import NIOPosix
+internal import Platform
 package import Sockets
 
 /// Watches the policy file and reports each new version, valid or not.
@@ -129,7 +130,7 @@ package final class PolicyWatcher {
 
     private func listen() {
         let descriptor = inotify_init()
-        guard descriptor >= 0 else { return warnOfPolling("\(SystemFailure.last)") }
+        guard descriptor >= 0 else { return warnOfPolling("\(SystemError.last)") }
         _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC)
         _ = fcntl(descriptor, F_SETFL, O_NONBLOCK)
         let slash = path.lastIndex(of: "/")
@@ -139,7 +140,7 @@ package final class PolicyWatcher {
         // with them.
         let events = UInt32(IN_CLOSE_WRITE | IN_MOVED_TO)
         guard inotify_add_watch(descriptor, folder, events) >= 0 else {
-            warnOfPolling("\(SystemFailure.last)")
+            warnOfPolling("\(SystemError.last)")
             close(descriptor)
             return
         }

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import JSON
+internal import Platform
 package import Policy
 
 /// Reads and writes the files of `ClusterRecords`. Version 0.1.0 ignores all of them. Every call
@@ -78,7 +79,7 @@ package struct RecordStore: Sendable {
 
     private func readLines(of name: String, _ body: (JSONValue) -> Void) -> [HistoryStore.Fault] {
         let path = "\(files.folder)/\(name)"
-        let bytes = ProcFile.read(path, bytesMax: min(size(of: name), Self.eventsBytesMax)) ?? []
+        let bytes = (try? File.read(path, bytesMax: Self.eventsBytesMax)) ?? []
         var damaged = 0
         for line in bytes.split(separator: 0x0A) {
             if let json = try? JSONValue.parse(Array(line)) { body(json) } else { damaged += 1 }
@@ -94,7 +95,7 @@ package struct RecordStore: Sendable {
     // MARK: Writing
 
     func perform(_ write: ClusterRecords.Write) throws {
-        try ServerLog.makeFolder(files.folder)
+        try Folder.make(files.folder)
         switch write {
         case .minute(let minute, let values):
             try figures.append(FigureSegment.encode(values, of: minute), at: Moment(minute: minute))
@@ -113,7 +114,7 @@ package struct RecordStore: Sendable {
     }
 
     /// Replaces the lines of these days and keeps the others: with a wrong clock, `days` lacks some.
-    private func mergeCosts(_ days: [JSONValue]) throws(SystemFailure) {
+    private func mergeCosts(_ days: [JSONValue]) throws(SystemError) {
         var stored: [JSONValue] = []
         _ = readLines(of: Self.costs) { stored.append($0) }
         var byDay: [String: JSONValue] = [:]
@@ -125,7 +126,7 @@ package struct RecordStore: Sendable {
     }
 
     /// Writes the newest events. A quarter of the limit stays free, so that this is rarely needed.
-    private func rewrite(_ timeline: Timeline) throws(SystemFailure) {
+    private func rewrite(_ timeline: Timeline) throws(SystemError) {
         var lines: [[UInt8]] = []
         var space = Self.eventsBytesMax / 4 * 3
         for event in timeline.select({ _ in true }) {

@@ -1,6 +1,7 @@
 internal import CEpoll
 internal import Glibc
 package import NIOCore
+internal import Platform
 
 /// What a descriptor is ready for. The values are those of epoll(7).
 package struct Readiness: OptionSet, Sendable {
@@ -113,11 +114,11 @@ package final class Poller {
         // A socket must not be charged for the time of other processes. But the thread's clock
         // needs a system call, so only a crowded loop reads it and charges the sockets.
         let clock = isCrowded ? CLOCK_THREAD_CPUTIME_ID : CLOCK_MONOTONIC
-        let start = Self.nanoseconds(of: clock)
+        let start = SystemClock.nanoseconds(of: clock)
         var now = start
         for (tag, event) in waiting {
             entry(for: event)?.owner.handle(Readiness(rawValue: event.events))
-            let before = exchange(&now, with: Self.nanoseconds(of: clock))
+            let before = exchange(&now, with: SystemClock.nanoseconds(of: clock))
             if isCrowded {
                 let tag = shares.charge(tag, nanoseconds: now - before, sockets: entries.count)
                 if entry(for: event)?.tag != nil { entries[event.descriptor]?.tag = tag }
@@ -132,12 +133,6 @@ package final class Poller {
         return entry
     }
 
-    static func nanoseconds(of clock: clockid_t) -> Int64 {
-        var time = timespec()
-        clock_gettime(clock, &time)
-        return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
-    }
-
     func closeAll() {
         for entry in entries { entry?.owner.close() }
     }
@@ -145,4 +140,35 @@ package final class Poller {
 
 extension hokmd_epoll_event {
     fileprivate var descriptor: Int { Int(UInt32(truncatingIfNeeded: token)) }
+}
+
+/// Decides in which order a crowded event loop serves its clients' sockets.
+///
+/// This is start-time fair queueing (Goyal, Vin and Cheng, SIGCOMM 1996) of CPU time. Each socket
+/// has a tag that grows by the time that it takes, and the lowest tag goes first. So a socket that
+/// takes less than an equal share precedes all that take more, and none waits forever.
+struct FairShare {
+    /// Nanoseconds of CPU time.
+    typealias Tag = Int64
+
+    /// The tag of a socket that has taken exactly its share. A new socket starts with it, so a
+    /// client gains nothing by connecting again.
+    private(set) var par: Tag = 0
+
+    /// How much of its unused share a socket can save, in nanoseconds: hundreds of messages.
+    static let savingsMax: Tag = 10_000_000
+
+    /// Starts a turn.
+    ///
+    /// - Parameter lowest: the lowest tag of the sockets that are ready.
+    mutating func begin(lowest: Tag) { par = max(par, lowest) }
+
+    /// Returns a socket's tag after it was served.
+    ///
+    /// - Parameter sockets: at least the number of sockets that share the loop.
+    mutating func charge(_ tag: Tag, nanoseconds: Int64, sockets: Int) -> Tag {
+        // Without this, a steady stream of new sockets would precede an old one forever.
+        defer { par += nanoseconds / Int64(sockets) }
+        return max(tag, par - Self.savingsMax) + nanoseconds
+    }
 }

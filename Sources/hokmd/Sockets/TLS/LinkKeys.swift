@@ -1,4 +1,5 @@
 internal import COpenSSL
+internal import Core
 public import Gossip
 
 /// The TLS pre-shared keys of links, one for each of the cluster's keys (RFC 8446, section 2.2).
@@ -61,8 +62,6 @@ public struct LinkKeys: Sendable {
     }
 
     private static func identity(_ id: UInt32) -> [UInt8] {
-        let digits = String(id, radix: 16)
-        return Array(
-            (identityPrefix + String(repeating: "0", count: 8 - digits.count) + digits).utf8)
+        Array((identityPrefix + id.hexText).utf8)
     }
 }

@@ -1,5 +1,5 @@
 internal import COpenSSL
-internal import Glibc
+internal import Platform
 
 /// A file with certificates or a private key, as PEM (RFC 7468) or DER.
 ///
@@ -44,23 +44,12 @@ final class PEMFile {
     func error(_ reason: String) -> TLSError { .certificate(file: path, reason: reason) }
 
     private func read() throws(TLSError) {
-        let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-        guard descriptor >= 0 else { throw error(String(cString: strerror(errno))) }
-        defer { close(descriptor) }
-        var part = [UInt8](repeating: 0, count: 16 << 10)
-        defer { Self.wipe(&part) }
-        while bytes.count <= Self.bytesMax {
-            let count = Glibc.read(descriptor, &part, part.count)
-            if count == 0 { return }
-            if count < 0, errno == EINTR { continue }
-            guard count > 0 else { throw error(String(cString: strerror(errno))) }
-            var shorter = exchange(&bytes, with: [])
-            bytes.reserveCapacity(shorter.count + count)
-            bytes += shorter
-            bytes += part[..<count]
-            Self.wipe(&shorter)
+        do { bytes = try File.read(path, bytesMax: Self.bytesMax + 1) } catch {
+            throw self.error(error.text)
         }
-        throw error("the file is too large for certificates or a key")
+        guard bytes.count <= Self.bytesMax else {
+            throw error("the file is too large for certificates or a key")
+        }
     }
 
     private func find(_ word: String, in range: Range<Int>) -> Range<Int>? {

@@ -2,6 +2,7 @@ import Core
 import Glibc
 import NIOCore
 import NIOPosix
+import Platform
 import Testing
 
 @testable import Gossip
@@ -41,7 +42,7 @@ import Testing
             try await late.wait(for: "the others") { $0.present.count == 4 }
             // The key file has the keys that the cluster uses, and only its owner can read it.
             try await nodes[2].poll(for: "the key file") { [other] _ in
-                let bytes = try? AtomicFile.read(folder.path + "/keys", bytesMax: 4_096)
+                let bytes = try? File.read(folder.path + "/keys", bytesMax: 4_096)
                 let text = bytes.map { String(decoding: $0, as: UTF8.self) }
                 let ring = text.flatMap { try? Keyring(file: $0) }
                 return ring?.primary == other && ring?.generation == 1

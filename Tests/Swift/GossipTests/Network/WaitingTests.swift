@@ -4,6 +4,7 @@ import Glibc
 import Logging
 import NIOCore
 import NIOPosix
+import Platform
 import Synchronization
 import Testing
 
@@ -22,7 +23,7 @@ import Testing
         let done = loop.makePromise(of: Void.self)
         @Sendable func write(_ name: String) throws {
             let number = tries.add(1, ordering: .relaxed).newValue
-            if number < 3 { throw FileFailure(errno: EMFILE) }
+            if number < 3 { throw SystemError(number: EMFILE) }
             written.withLock { $0.append(name) }
         }
         let loop = loop
@@ -31,8 +32,8 @@ import Testing
             queue.write(.promises, { try write("older") }, report: { _ in Issue.record("older") })
             queue.write(.promises, { try write("newer") }) { error in
                 #expect(error == nil)
-                queue.write(.peers, { throw FileFailure(errno: EIO) }) { error in
-                    #expect(error as? FileFailure == FileFailure(errno: EIO))
+                queue.write(.peers, { throw SystemError(number: EIO) }) { error in
+                    #expect(error as? SystemError == SystemError(number: EIO))
                     done.succeed()
                 }
             }
@@ -57,7 +58,7 @@ import Testing
                 }
             }
             write(.peers) { disk.wait() }
-            write(.keys) { throw FileFailure(errno: EMFILE) }
+            write(.keys) { throw SystemError(number: EMFILE) }
             write(.promises) {}
             defer { disk.signal() }
             return queue.finish()

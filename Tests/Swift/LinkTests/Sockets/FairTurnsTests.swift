@@ -1,5 +1,6 @@
 import Glibc
 import NIOCore
+import Platform
 import Testing
 
 @testable import Link
@@ -25,8 +26,8 @@ import Testing
         }
 
         func received(_ bytes: UnsafeRawBufferPointer) {
-            let end = Poller.nanoseconds(of: CLOCK_THREAD_CPUTIME_ID) + nanoseconds
-            while Poller.nanoseconds(of: CLOCK_THREAD_CPUTIME_ID) < end {}
+            let end = SystemClock.nanoseconds(of: CLOCK_THREAD_CPUTIME_ID) + nanoseconds
+            while SystemClock.nanoseconds(of: CLOCK_THREAD_CPUTIME_ID) < end {}
             send(peer, "x", 1, CInt(MSG_NOSIGNAL))
             onRead()
         }

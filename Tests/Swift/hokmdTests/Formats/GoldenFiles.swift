@@ -1,5 +1,6 @@
 import Core
 import NIOCore
+import Platform
 import TestSupport
 import Testing
 
@@ -49,8 +50,8 @@ struct GoldenFiles: Sendable, CustomTestStringConvertible {
     }
 
     private func text(of name: String) throws -> String {
-        let bytes = try AtomicFile.read(
+        let bytes = try File.read(
             "\(Checkout.fixtures)/Formats/\(release)/\(name)", bytesMax: 1 << 18)
-        return String(decoding: try #require(bytes), as: UTF8.self)
+        return String(decoding: bytes, as: UTF8.self)
     }
 }

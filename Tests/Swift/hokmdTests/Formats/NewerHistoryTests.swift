@@ -1,4 +1,5 @@
 import Glibc
+import Platform
 import Policy
 import Testing
 
@@ -15,7 +16,7 @@ import Testing
         defer { for each in [path, "\(path).format-2", folder] { remove(each) } }
         try files.append([1, 1], at: day)
         let newer = Array("TEST".utf8) + [2, 1, 3, 0, 7, 7, 7]
-        try AtomicFile.write(newer, to: path, mode: 0o600)
+        try AtomicFile.write(newer, to: path)
 
         var faults: [DayFiles.Fault] = []
         let before = files.read(day: day, faults: &faults) { Array($0) }
@@ -23,6 +24,6 @@ import Testing
         let after = files.read(day: day, faults: &faults) { Array($0) }
         #expect(before.isEmpty && after == [[2, 2]] && files.days() == [day])
         #expect(faults.map(\.reason) == ["it has format 2 of a newer release"])
-        #expect(try AtomicFile.read("\(path).format-2", bytesMax: 100) == newer)
+        #expect(try File.read("\(path).format-2", bytesMax: 100) == newer)
     }
 }

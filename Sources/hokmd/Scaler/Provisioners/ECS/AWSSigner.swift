@@ -1,4 +1,5 @@
 internal import CSodium
+internal import Core
 internal import Policy
 
 /// Signs requests with AWS Signature Version 4.
@@ -33,7 +34,7 @@ struct AWSSigner {
         for part in scopeParts + [text.joined(separator: "\n")] { Self.derive(&key, part) }
         let fields = "Credential=\(credentials.keyID)/\(scope), SignedHeaders=\(names)"
         request.headers.append(
-            ("Authorization", "\(Self.algorithm) \(fields), Signature=\(Self.hex(key))"))
+            ("Authorization", "\(Self.algorithm) \(fields), Signature=\(key.hexText)"))
         request.secrets.append(credentials.secret)
     }
 
@@ -41,7 +42,7 @@ struct AWSSigner {
     static func digest(_ bytes: [UInt8]) -> String {
         var hash = [UInt8](repeating: 0, count: crypto_hash_sha256_bytes())
         crypto_hash_sha256(&hash, bytes, UInt64(bytes.count))
-        return hex(hash)
+        return hash.hexText
     }
 
     /// Replaces the key by the HMAC-SHA256 of the text under that key.
@@ -52,9 +53,5 @@ struct AWSSigner {
         sodium_memzero(&key, key.count)
         key = [UInt8](repeating: 0, count: crypto_auth_hmacsha256_bytes())
         crypto_auth_hmacsha256_final(&state, &key)
-    }
-
-    private static func hex(_ bytes: [UInt8]) -> String {
-        bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
     }
 }

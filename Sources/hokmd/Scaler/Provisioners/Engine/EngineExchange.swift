@@ -4,6 +4,7 @@ internal import Logging
 internal import NIOCore
 internal import NIOHTTP1
 internal import NIOPosix
+internal import Platform
 internal import Sockets
 
 /// One attempt of a request, on a connection of its own. With a reused connection, a request that
@@ -93,7 +94,7 @@ struct EngineExchange: Sendable {
 
     static func reason(_ error: any Error) -> String {
         switch error {
-        case let error as IOError: String(cString: strerror(error.errnoCode))
+        case let error as IOError: SystemError(number: error.errnoCode).text
         case let error as NIOConnectionError:
             error.connectionErrors.first.map { reason($0.error) } ?? "the host name was not found"
         default: "\(error)"

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import NIOPosix
+internal import Platform
 
 /// Reads the small files in which engines provide credentials, without blocking an event loop.
 enum EngineFile {
@@ -8,12 +9,14 @@ enum EngineFile {
 
     /// Returns the file's text without white space at its ends.
     static func text(_ path: String) async throws(ProvisionerError) -> String {
-        let result = try? await NIOThreadPool.singleton.runIfActive {
-            (bytes: ProcFile.read(path, bytesMax: bytesMax + 1), code: errno)
-        }
-        guard let bytes = result?.bytes else {
-            throw .failed(
-                "cannot read \(path): \(String(cString: strerror(result?.code ?? ECANCELED)))")
+        let bytes: [UInt8]
+        do {
+            bytes = try await NIOThreadPool.singleton.runIfActive {
+                try File.read(path, bytesMax: bytesMax + 1)
+            }
+        } catch {
+            let reason = error as? SystemError ?? SystemError(number: ECANCELED)
+            throw .failed("cannot read \(path): \(reason.text)")
         }
         guard bytes.count <= bytesMax else {
             throw .failed("\(path) is larger than \(bytesMax) bytes")

@@ -1,3 +1,4 @@
+internal import Core
 internal import JSON
 internal import NIOHTTP1
 
@@ -38,7 +39,7 @@ struct EngineRequest: Sendable {
             {
                 return String(character)
             }
-            return (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
+            return "%" + byte.hexText.uppercased()
         }.joined()
     }
 

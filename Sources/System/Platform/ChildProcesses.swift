@@ -18,9 +18,9 @@ package enum ChildProcesses {
 
     /// Registers the child that `spawn` starts. The lock is not held meanwhile: a program on a
     /// network disk can take long to start.
-    static func start(_ spawn: () throws(SystemFailure) -> pid_t) throws(SystemFailure) -> pid_t {
+    static func start(_ spawn: () throws(SystemError) -> pid_t) throws(SystemError) -> pid_t {
         state.withLock { $0.starting += 1 }
-        do throws(SystemFailure) {
+        do throws(SystemError) {
             let pid = try spawn()
             state.withLock { state in
                 state.starting -= 1
@@ -35,7 +35,7 @@ package enum ChildProcesses {
 
     /// The status of a child that has ended, as waitpid(2) stores it; nil while it runs. Only the
     /// first call after the end returns it.
-    static func status(of pid: pid_t) -> CInt? {
+    package static func status(of pid: CInt) -> CInt? {
         // Under the lock, since the kernel may give the number to another child as soon as this one
         // is gone.
         state.withLock { state in
@@ -47,7 +47,7 @@ package enum ChildProcesses {
     }
 
     /// Blocks until the child has ended.
-    static func waitForEnd(of pid: pid_t) {
+    package static func waitForEnd(of pid: CInt) {
         var information = siginfo_t()
         while waitid(P_PID, id_t(pid), &information, WEXITED | WNOWAIT) < 0, errno == EINTR {}
         _ = status(of: pid)
@@ -60,14 +60,29 @@ package enum ChildProcesses {
         guard waitid(P_ALL, 0, &information, flags) == 0, information.si_signo == SIGCHLD else {
             return
         }
-        reapOrphans(among: ProcessTable.endedChildren())
+        let ended = try? ProcessStatus.allIDs().filter { pid in
+            ProcessStatus(of: pid).map { $0.isZombie && $0.parent == getpid() } ?? false
+        }
+        reapOrphans(among: ended ?? [])
     }
 
-    static func reapOrphans(among ended: [pid_t]) {
+    package static func reapOrphans(among ended: [CInt]) {
         state.withLock { state in
             guard state.starting == 0 else { return }
             var status: CInt = 0
             for pid in ended where !state.running.contains(pid) { waitpid(pid, &status, WNOHANG) }
         }
+    }
+}
+
+/// How a process ended.
+package enum ProcessEnding: Equatable, Sendable {
+    case exit(CInt)
+    case signal(CInt)
+
+    /// - Parameter status: as waitpid(2) stores it.
+    package init(status: CInt) {
+        let signal = status & 0x7F
+        self = signal == 0 ? .exit(status >> 8 & 0xFF) : .signal(signal)
     }
 }

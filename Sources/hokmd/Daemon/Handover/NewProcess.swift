@@ -1,11 +1,12 @@
 import CKernel
 import Glibc
+import Platform
 
 /// The process that is to replace this one: the same path and arguments, and the same log.
 ///
 /// It is not a child of this process. systemd does not wait for a main process that was another's
 /// child when it was named, so `systemctl stop` would kill it without a drain.
-struct SuccessorProcess: Sendable {
+struct NewProcess: Sendable {
     private(set) var pid: pid_t = 0
     private var group: pid_t = 0
 
@@ -23,18 +24,9 @@ struct SuccessorProcess: Sendable {
         }
     }
 
-    /// `PF_EXITING` among the flags in /proc/PID/stat. The kernel sets it before it closes the
-    /// sockets of a process.
-    private static let exitingFlag = 4
-
     var hasEnded: Bool {
-        guard let status = try? TextFile.read("/proc/\(pid)/stat") else {
-            // A sandbox may hide other processes in /proc.
-            return kill(pid, 0) != 0
-        }
-        let fields = status.split(separator: UInt8(ascii: ")")).last ?? []
-        let flags = String(decoding: fields, as: UTF8.self).split(separator: " ").dropFirst(6).first
-        return flags.flatMap { Int($0) }.map { $0 & Self.exitingFlag != 0 } ?? false
+        // A sandbox may hide other processes in /proc.
+        ProcessStatus(of: pid)?.isExiting ?? (kill(pid, 0) != 0)
     }
 
     /// Sends a signal to the process and its children. Call it at most once.

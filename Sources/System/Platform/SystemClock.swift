@@ -1,0 +1,31 @@
+package import Core
+internal import Glibc
+
+/// The clocks of the kernel. The time of day counts from 1970 in UTC and can jump, so timers don't
+/// use it.
+package enum SystemClock {
+    package static var nanoseconds: Int64 { nanoseconds(of: CLOCK_REALTIME) }
+    package static var milliseconds: Int64 { nanoseconds / 1_000_000 }
+    package static var seconds: Int64 { Int64(time(nil)) }
+
+    /// The CPU time that the calling thread has used, including the kernel's part.
+    package static var threadTime: Duration {
+        .nanoseconds(nanoseconds(of: CLOCK_THREAD_CPUTIME_ID))
+    }
+
+    /// The CPU time that this process has used on all cores.
+    package static var processTime: Duration {
+        .nanoseconds(nanoseconds(of: CLOCK_PROCESS_CPUTIME_ID))
+    }
+
+    /// Reads one of the clocks of clock_gettime(2).
+    package static func nanoseconds(of clock: CInt) -> Int64 {
+        var time = timespec()
+        clock_gettime(clock, &time)
+        return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
+    }
+}
+
+extension HTTPDate {
+    package static var now: String { text(seconds: SystemClock.seconds) }
+}

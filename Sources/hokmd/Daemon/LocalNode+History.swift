@@ -15,7 +15,9 @@ extension LocalNode {
             return history.own.json(range: range, source: name, startedAt: startedAt)
                 .map(NodeAnswer.json)
                 ?? .refused(.invalid, "the range of a node's history must be live or 24h")
-        default: return .refused(.unavailable, "only a scaler has this information")
+        case .history, .events, .costs, .policies, .scaling, .switchPolicy, .rollout,
+            .changeRollout, .audit:
+            return .refused(.unavailable, "only a scaler has this information")
         }
     }
 }

@@ -122,7 +122,7 @@ import Testing
         let refusals = try #require(parsed.families["hokmd_gateway_refusals_total"]).samples
         let flow =
             ["connections", "requests", "upgrades", "messages", "lost", "loss_notices"]
-            + GatewayCounters.Event.allCases.filter(\.isUsage).map(\.name)
+            + GatewayCounters.Event.allCases.filter { $0.kind == .usage }.map(\.name)
         #expect(
             Set(refusals.compactMap { $0.labels["reason"] })
                 == Set(GatewayCounters.Event.allCases.map(\.name)).subtracting(flow))

@@ -11,10 +11,7 @@ package enum Collectors {
         func total(_ event: GatewayCounters.Event) -> Double {
             Double(loops.reduce(0) { $0 + $1[event] })
         }
-        let flow: Set<GatewayCounters.Event> = [
-            .connections, .requests, .upgrades, .messages, .lost, .lossNotices,
-        ]
-        let refusals = GatewayCounters.Event.allCases.filter { !flow.contains($0) && !$0.isUsage }
+        let refusals = GatewayCounters.Event.allCases.filter { $0.kind == .refusal }
         return [
             MetricFamily(
                 "hokmd_gateway_connections", .gauge, "Open connections to the player port.",

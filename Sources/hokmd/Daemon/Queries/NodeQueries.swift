@@ -123,7 +123,7 @@ extension AdminRefusal {
         case .noRoute:
             self.init(.unavailable, "\(name) is out of reach: no server has a link to it")
         case .busy: self.init(.unavailable, "too many queries are under way")
-        default: self.init(.unavailable, "\(name) did not answer")
+        case .noAnswer: self.init(.unavailable, "\(name) did not answer")
         }
     }
 }

@@ -4,7 +4,6 @@ internal import Core
 import Gateway
 import Glibc
 import Gossip
-import JSON
 import NIOCore
 import Platform
 
@@ -122,7 +121,7 @@ struct MachineCheck {
         guard settings.admin.port != 0 else { return nil }
         let tokens = settings.adminTokenFile.flatMap { try? TokenFile(path: $0.text) }
         let client = AdminClient(address: settings.admin, token: tokens?.lineForReading.bearer)
-        return (try? client.get("/v1/status"))?.value["self"]?.string
+        return try? client.get(.status).decoded(as: StatusReport.self).ownName
     }
 
     // MARK: Limits

@@ -1,3 +1,4 @@
+import Admin
 import ArgumentParser
 import JSON
 import Load
@@ -120,7 +121,7 @@ struct LoadTriggersCommand: AsyncParsableCommand {
     private static func waitForScaler(at client: AdminClient) async throws {
         do {
             try await until("an active scaler", within: scalerTimeMax) {
-                try await ask(client)["active"] == true
+                try await ask(client).active
             }
         } catch is ConditionNotMet {
             throw Failure(.unavailable, "no active scaler at \(client.address.text)")
@@ -131,7 +132,7 @@ struct LoadTriggersCommand: AsyncParsableCommand {
     private static func select(_ name: String, at client: AdminClient) async throws {
         try await waitForScaler(at: client)
         try await NIOThreadPool.singleton.runIfActive {
-            _ = try client.post("/v1/policy/switch", ["policy": .string(name)])
+            _ = try client.post(AdminPath.switchPolicy.rawValue, ["policy": .string(name)])
         }
     }
 
@@ -141,11 +142,11 @@ struct LoadTriggersCommand: AsyncParsableCommand {
     ) async throws {
         try await Self.waitForScaler(at: client)
         let report = try await Self.ask(client)
-        guard report["policy"] != .null else {
+        guard report.policy != nil else {
             throw Failure(
                 .unavailable,
                 "no scaler at \(client.address.text); set --admin to the port of "
-                    + "\(report["acting"]?.string ?? "the active scaler")")
+                    + "\(report.acting ?? "the active scaler")")
         }
         let run = TriggerRun(
             endpoint: endpoint, options: play.options(think: target.think),
@@ -182,8 +183,8 @@ struct LoadTriggersCommand: AsyncParsableCommand {
     }
 
     /// The client blocks, so it runs on a thread pool.
-    private static func ask(_ client: AdminClient) async throws -> JSONValue {
-        try await NIOThreadPool.singleton.runIfActive { try client.get("/v1/scaling").value }
+    private static func ask(_ client: AdminClient) async throws -> ScalingReport {
+        try await NIOThreadPool.singleton.runIfActive { try client.get(.scaling).decoded() }
     }
 
     private typealias Row = (TriggerPlan.Step, TriggerOutcome?)

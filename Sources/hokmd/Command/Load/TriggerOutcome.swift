@@ -1,4 +1,3 @@
-import JSON
 import Load
 
 /// How the scaler reacted to the load for one rule.
@@ -20,15 +19,13 @@ enum TriggerOutcome: Equatable {
     /// - Parameters:
     ///   - change: how many instances the rule adds, or removes if negative.
     ///   - seconds: how long ago the load began. Older decisions are ignored.
-    init?(_ report: JSONValue, rule: String, change: Int, seconds: Int) {
+    init?(_ report: ScalingReport, rule: String, change: Int, seconds: Int) {
         let action = change > 0 ? "add" : "remove"
         var held: TriggerOutcome?
-        for decision in report["decisions"]?.array ?? [] {
-            guard decision["rule"]?.string == rule,
-                (decision["age_seconds"]?.int ?? .max) <= seconds
-            else { continue }
-            let reason = decision["reason"]?.string ?? ""
-            if decision["action"]?.string == action {
+        for decision in report.decisions
+        where decision.rule == rule && decision.ageSeconds <= seconds {
+            let reason = decision.reason
+            if decision.action == action {
                 self = .acted(seconds: seconds, reason: reason)
                 return
             }

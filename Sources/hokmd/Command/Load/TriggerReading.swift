@@ -1,4 +1,3 @@
-import JSON
 import Policy
 
 /// The scaler's latest measurements, taken from its newest decision.
@@ -6,12 +5,12 @@ struct TriggerReading {
     private let metrics: [Metric: Double]
     let servers: Int
 
-    init(_ report: JSONValue) {
-        let shown = report["decisions"]?[0]?["figures"]
-        let ready = report["instances"]?.array?.count { $0["state"]?.string == "ready" }
-        servers = max(1, shown?["instances"]?.double.map { Int($0) } ?? ready ?? 1)
+    init(_ report: ScalingReport) {
+        let shown = report.decisions.first?.figures
+        let ready = report.instances.count { $0.state == "ready" }
+        servers = max(1, shown?["instances"].map { Int($0) } ?? ready)
         var metrics: [Metric: Double] = [:]
-        for metric in Metric.allCases { metrics[metric] = shown?[metric.name]?.double }
+        for metric in Metric.allCases { metrics[metric] = shown?[metric.name] }
         self.metrics = metrics
     }
 

@@ -1,4 +1,3 @@
-import JSON
 import Load
 import NIOCore
 import Policy
@@ -11,7 +10,7 @@ struct TriggerRun {
     let options: SimulatedClients.Options
     let patience: TimeAmount
     /// Requests the scaler's report.
-    let ask: () async throws -> JSONValue
+    let ask: () async throws -> ScalingReport
     /// The rules and the load that each one needs with this number of servers.
     let steps: (_ servers: Int) -> [TriggerPlan.Step]
     /// The largest number of players.
@@ -117,7 +116,7 @@ struct TriggerRun {
 
     /// The outcome if no decision named the rule in time.
     private func conclusion(
-        _ step: TriggerPlan.Step, _ report: JSONValue, seconds: Int
+        _ step: TriggerPlan.Step, _ report: ScalingReport, seconds: Int
     ) -> TriggerOutcome {
         let reading = TriggerReading(report)
         switch step.load {
@@ -128,7 +127,7 @@ struct TriggerRun {
         case .players, .rooms, .other: break
         }
         return .silent(
-            seconds: seconds, last: report["decisions"]?[0]?["reason"]?.string ?? "none")
+            seconds: seconds, last: report.decisions.first?.reason ?? "none")
     }
 
     private func tables(for players: Int) -> Int {

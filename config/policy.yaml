@@ -107,5 +107,5 @@ policies:
 provisioner: {type: process}
 
 # How servers of a new version replace the running ones: rolling, canary or blue-green. With this
-# section, a changed `version` or image starts that. docs/rollouts.md has all its keys.
+# section, a changed `version` or image starts that. docs/upgrading.md has all its keys.
 # rollout: {strategy: canary, steps: [5%, 25%, 50%], observe: 1m}

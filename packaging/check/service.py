@@ -155,7 +155,7 @@ def installed(machine):
 
 
 def clustered(machine):
-    """Sets up a balancer and two servers on one machine, as docs/joining.md describes."""
+    """Sets up a balancer and two servers on one machine, as docs/clusters.md describes."""
     certify(f"{root}/etc/hokmd/cert.pem", f"{root}/etc/hokmd/key.pem")
     machine.run("chown", "root:hokmd", "/etc/hokmd/key.pem")
     machine.run("chmod", "640", "/etc/hokmd/key.pem")
@@ -253,7 +253,7 @@ def holder(machine, room):
 
 
 def scaled(machine):
-    """Checks that the scaler controls servers through systemd, set up as in docs/installing.md."""
+    """Checks that the scaler controls servers through systemd, as in docs/provisioners.md."""
     machine.run("systemctl", "stop", "hokmd-server@s1", "hokmd-server@s2")
     machine.run("install", "-D", "-m", "644", "/usr/share/doc/hokmd/examples/50-hokmd-scaler.rules",
                 "/etc/polkit-1/rules.d/50-hokmd-scaler.rules")

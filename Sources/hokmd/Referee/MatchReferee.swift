@@ -5,8 +5,8 @@ public import JSON
 ///
 /// The caller passes on each message that a viewer sent or received, in that viewer's order. The
 /// order between viewers does not matter. Mistakes of the server are in `faults`. The time for a
-/// message does not grow with the length of the match. The referee implements docs/protocol.md,
-/// docs/protocol-tables.md and docs/house-rules.md, and shares no code with the server.
+/// message does not grow with the length of the match. The referee implements docs/protocol.md
+/// and docs/playing.md, and shares no code with the server.
 public struct MatchReferee: Sendable {
     /// Further faults are not stored, since they are usually consequences of the first ones.
     static let faultsMax = 200

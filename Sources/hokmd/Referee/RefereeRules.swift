@@ -1,6 +1,6 @@
 import JSON
 
-/// The rules that a table plays by: the standard ones, or those of docs/house-rules.md.
+/// The rules that a table plays by: the standard ones, or house rules (docs/playing.md).
 struct RefereeRules: Equatable {
     static let playerCounts = 2...4
     /// The cards from which the hakem names the trump.

@@ -1,7 +1,7 @@
 internal import JSON
 
 /// The people at a table and its options, derived from public events. `apply` reports the events
-/// that break the rules of docs/protocol-tables.md.
+/// that break the rules of docs/protocol.md.
 public struct SeatingChart: Sendable {
     public enum Phase: Sendable { case waiting, running, over }
 

@@ -54,7 +54,7 @@ public struct RoomSettings: Sendable {
     /// The time after which bots fill a table that `quick` opened.
     static let quickBotsAfterSeconds = 10
 
-    // The times of level 2 (docs/protocol-tables.md).
+    // The times of level 2 (docs/protocol.md).
 
     /// A bot stands in after this long without a connection. A change of network takes less.
     static let standInAfter: Milliseconds = 10_000

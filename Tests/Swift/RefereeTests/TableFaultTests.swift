@@ -4,7 +4,7 @@ import Testing
 
 @testable import Referee
 
-/// A server that breaks the rules of docs/protocol-tables.md.
+/// A server that breaks the rules of docs/protocol.md.
 @Suite struct TableFaultTests {
     private static let swap: JSONValue = ["type": "moved", "seats": [0, 2, 1, 3]]
     private static let rematch: JSONValue = ["type": "rematch", "match": 2]

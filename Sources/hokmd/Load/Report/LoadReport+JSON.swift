@@ -1,7 +1,7 @@
 package import JSON
 internal import NIOCore
 
-/// The report as JSON. docs/load.md describes the fields.
+/// The report as JSON.
 extension LoadReport {
     package func json(_ bounds: Bounds) -> JSONValue {
         let failures = failures(bounds)

@@ -3,7 +3,7 @@ internal import JSON
 
 /// Checks R5 for one viewer at a table of level 2, where seats, rules and secrets change.
 ///
-/// It deals each hand itself from the real seed, as docs/house-rules.md describes. A message may
+/// It deals each hand itself from the real seed, as docs/protocol.md describes. A message may
 /// contain only public cards and those that this deal shows to the viewer's seat. The referee checks
 /// that this is the viewer's own seat, and the only one in the match. A watcher who asks for a seat
 /// may see no card of the hand that was running then.

@@ -127,7 +127,7 @@ struct Friend {
         return request
     }
 
-    /// The errors that docs/protocol-tables.md allows for each request.
+    /// The errors that docs/protocol.md allows for each request.
     private static let errors: [String: Set<String>] = [
         "sit": ["seat_taken", "seats_locked", "room_full", "removed", "bad_message"],
         "arrange": ["not_the_host", "seats_locked", "seat_fixed", "bad_message"],

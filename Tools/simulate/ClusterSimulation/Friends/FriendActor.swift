@@ -92,7 +92,7 @@ final class FriendActor {
         if clients.faultsEndedAt != nil { updateStall(now: now) }
     }
 
-    /// Whether docs/protocol-tables.md lets this person have the seat before the next deal.
+    /// Whether docs/protocol.md lets this person have the seat before the next deal.
     private func maySitAtOnce(on seat: Int) -> Bool {
         let chart = table.referee.chart(of: viewer)
         let ticket = table.referee.name(of: viewer).flatMap { table.tickets[$0] }

@@ -57,8 +57,6 @@ public final class GatewayCounters: Sendable {
             case usage
         }
 
-        public var isUsage: Bool { kind == .usage }
-
         public var kind: Kind {
             switch self {
             case .connections, .requests, .upgrades, .messages, .lost, .lossNotices: .traffic

@@ -27,7 +27,7 @@ struct SessionMonitor {
     var phase = Phase.outside
     /// Whether the client asked for a seat in another's room and has not left it. If abandoned, that
     /// seat keeps the room open after its creator has left, so it then counts as a room.
-    var isGuest = false
+    var isInOthersRoom = false
 
     /// A resume counts as failed if its client gives up after waiting this long.
     private static let resumeWaitMax = Duration.seconds(3)
@@ -49,12 +49,12 @@ struct SessionMonitor {
         case .create(let name, _), .quick(let name):
             return screen(name: name, now: now) ?? begin(.newRoom, now: now)
         case .join(_, let name, _):
-            isGuest = true
+            isInOthersRoom = true
             return screen(name: name, now: now) ?? begin(.byCode, now: now)
         case .watch: return begin(.byCode, now: now)
         case .resume: return begin(.resume, now: now)
         case .input(.table(.sit(_, let name?, _))):
-            isGuest = true
+            isInOthersRoom = true
             return screen(name: name, now: now)
         case .input(.say(let text)), .input(.emote(let text)):
             guard moderation.filter.refuses(text, in: .chat) else { return nil }
@@ -69,7 +69,7 @@ struct SessionMonitor {
             counters.count(.namesReported)
         case .input(.leave):
             // A player who leaves keeps no room open. A resumed seat was counted earlier.
-            isGuest = false
+            isInOthersRoom = false
             guard case .inRoom(let request, let since) = phase, request != .byCode else {
                 return nil
             }
@@ -110,7 +110,9 @@ struct SessionMonitor {
         switch phase {
         case .inRoom(let request, let since):
             counters.count(stay: since.duration(to: now))
-            if request == .byCode, isGuest { withQuotas { $0.rooms.count(1, of: $1, now: now) } }
+            if request == .byCode, isInOthersRoom {
+                withQuotas { $0.rooms.count(1, of: $1, now: now) }
+            }
         case .asking(.resume, let since) where since.duration(to: now) < Self.resumeWaitMax: break
         // The client may have closed because the answer was late, so the try stays counted.
         case .asking(.byCode, _): break

@@ -340,7 +340,7 @@ extension HTTPHandler {
 
 // MARK: - Deadlines
 
-extension HTTPHandler: LoopMember {
+extension HTTPHandler: LoopConnection {
     func deadlineReached(now: Instant) {
         guard let context else { return }
         if now < departure, checkReadProgress() {

@@ -24,7 +24,7 @@ final class PlayerTransfer {
     }
 
     private var connections: [WebSocketConnection] {
-        loop.members.compactMap { $0 as? WebSocketConnection }
+        loop.connections.compactMap { $0 as? WebSocketConnection }
     }
 
     /// Whether a later `suspend` may find players, such as those who are in their handshake now.
@@ -39,7 +39,7 @@ final class PlayerTransfer {
                 else { continue }
                 player.session = session
                 player.usage = handler.session.monitor.phase
-                player.isGuest = handler.session.monitor.isGuest
+                player.isInOthersRoom = handler.session.monitor.isInOthersRoom
                 sessions.suspend(session.id)
                 held.append((socket, player))
             } else if let handler = connection.owner as? WebSocketHandler<EchoSession> {
@@ -84,7 +84,7 @@ final class PlayerTransfer {
             }
             let session = sessions.session(saved.id, for: player.address)
             session.monitor.phase = player.usage
-            session.monitor.isGuest = player.isGuest
+            session.monitor.isInOthersRoom = player.isInOthersRoom
             WebSocketHandler(session, loop: loop, peer: peer, now: now).resume(
                 socket, as: player)
             sessions.restore(saved)
@@ -107,8 +107,8 @@ final class PlayerTransfer {
     /// - Returns: the number of players who remain.
     func dismissAllButPlayers() -> Int {
         let now = loop.now
-        for member in loop.members where !member.isPlayer {
-            member.leave(.serviceRestart, at: now, now: now)
+        for connection in loop.connections where !connection.isPlayer {
+            connection.leave(.serviceRestart, at: now, now: now)
         }
         return connections.count(where: \.isOpen)
     }

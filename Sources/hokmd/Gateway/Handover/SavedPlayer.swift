@@ -15,7 +15,7 @@ package struct SavedPlayer: Sendable {
     /// `nil` for a client of the gateway's echo.
     var session: SavedSession?
     var usage = SessionMonitor.Phase.outside
-    var isGuest = false
+    var isInOthersRoom = false
 
     private enum Usage: UInt8 { case outside, asking, inRoom }
 
@@ -33,7 +33,7 @@ package struct SavedPlayer: Sendable {
 
     package func encode(into writer: inout WireWriter) {
         socket.encode(into: &writer)
-        writer.flags([address != nil, session != nil, isGuest])
+        writer.flags([address != nil, session != nil, isInOthersRoom])
         address?.encode(into: &writer)
         writer.count(Int(nextPing.nanoseconds))
         writer.bytes(unfinishedFrames)
@@ -58,7 +58,7 @@ extension SavedPlayer {
         nextPing = Instant(nanoseconds: Int64(try reader.count(max: .max)))
         unfinishedFrames = try reader.bytes(max: reader.remaining)
         session = flags[1] ? try SavedSession(from: &reader) : nil
-        isGuest = flags[2]
+        isInOthersRoom = flags[2]
         guard let kind = Usage(rawValue: try reader.byte()) else { throw .badValue }
         guard kind != .outside else { return }
         guard let request = SessionMonitor.Request(rawValue: try reader.byte()) else {

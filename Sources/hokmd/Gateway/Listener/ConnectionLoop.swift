@@ -13,12 +13,12 @@ public final class ConnectionLoop {
     let refusals: RefusalLog
     let timeScale: TimeScale
 
-    private(set) var members: [any LoopMember] = []
-    /// The next deadline of each member. They are stored apart from the members, so that a check of
+    private(set) var connections: [any LoopConnection] = []
+    /// The next deadline of each connection. They are stored apart from them, so that a check of
     /// 10,000 connections reads only 80 KB of memory.
     private var deadlines: [Instant] = []
     private var timer: Scheduled<Void>?
-    /// The accepted channels that have not closed yet. A channel closes one tick after its member
+    /// The accepted channels that have not closed yet. A channel closes one tick after its entry
     /// was removed.
     private(set) var channels = 0
     private var whenEmpty: [EventLoopPromise<Void>] = []
@@ -42,45 +42,45 @@ public final class ConnectionLoop {
     public var now: Instant { timeScale.instant(eventLoop.now) }
 
     /// The number of connections on this loop, including those that still use HTTP.
-    public var count: Int { members.count }
+    public var count: Int { connections.count }
 }
 
 // MARK: - Deadlines
 
 extension ConnectionLoop {
-    func join(_ member: any LoopMember, deadline: Instant) {
-        member.loopIndex = members.count
-        members.append(member)
+    func join(_ connection: any LoopConnection, deadline: Instant) {
+        connection.loopIndex = connections.count
+        connections.append(connection)
         deadlines.append(deadline)
         startTimer()
         if let departure {
             let now = now
-            let time = member.isPlayer ? now : max(now, departure.end)
-            member.leave(departure.code, at: time, now: now)
+            let time = connection.isPlayer ? now : max(now, departure.end)
+            connection.leave(departure.code, at: time, now: now)
         }
     }
 
-    func setDeadline(_ deadline: Instant, of member: some LoopMember) {
-        guard member.loopIndex >= 0 else { return }
-        deadlines[member.loopIndex] = deadline
+    func setDeadline(_ deadline: Instant, of connection: some LoopConnection) {
+        guard connection.loopIndex >= 0 else { return }
+        deadlines[connection.loopIndex] = deadline
     }
 
-    /// Moves the member's deadline forward if the new one is earlier.
-    func noLaterThan(_ deadline: Instant, of member: some LoopMember) {
-        guard member.loopIndex >= 0 else { return }
-        deadlines[member.loopIndex] = min(deadline, deadlines[member.loopIndex])
+    /// Moves the connection's deadline forward if the new one is earlier.
+    func noLaterThan(_ deadline: Instant, of connection: some LoopConnection) {
+        guard connection.loopIndex >= 0 else { return }
+        deadlines[connection.loopIndex] = min(deadline, deadlines[connection.loopIndex])
     }
 
-    func remove(_ member: some LoopMember) {
-        let index = member.loopIndex
-        precondition(index >= 0, "a member left the loop twice")
-        members[index] = members[members.count - 1]
-        deadlines[index] = deadlines[members.count - 1]
-        members[index].loopIndex = index
-        members.removeLast()
+    func remove(_ connection: some LoopConnection) {
+        let index = connection.loopIndex
+        precondition(index >= 0, "a connection left the loop twice")
+        connections[index] = connections[connections.count - 1]
+        deadlines[index] = deadlines[connections.count - 1]
+        connections[index].loopIndex = index
+        connections.removeLast()
         deadlines.removeLast()
-        member.loopIndex = -1
-        guard members.isEmpty else { return }
+        connection.loopIndex = -1
+        guard connections.isEmpty else { return }
         timer?.cancel()
         timer = nil
     }
@@ -98,7 +98,7 @@ extension ConnectionLoop {
     }
 
     private func startTimer() {
-        guard timer == nil, !members.isEmpty else { return }
+        guard timer == nil, !connections.isEmpty else { return }
         let interval = timeScale.amount(limits.tickInterval)
         timer = eventLoop.assumeIsolated().scheduleTask(in: interval) {
             self.timer = nil
@@ -107,16 +107,16 @@ extension ConnectionLoop {
         }
     }
 
-    /// Calls the members whose deadline has passed.
+    /// Calls the connections whose deadline has passed.
     ///
-    /// The loop runs from the last member to the first. A member that leaves is replaced by the
+    /// The loop runs from the last connection to the first. One that leaves is replaced by the
     /// last one, which was checked already.
     func reachDeadlines(now: Instant) {
-        var index = members.count - 1
+        var index = connections.count - 1
         while index >= 0 {
-            if index < members.count, deadlines[index] <= now {
+            if index < connections.count, deadlines[index] <= now {
                 deadlines[index] = .never
-                members[index].deadlineReached(now: now)
+                connections[index].deadlineReached(now: now)
             }
             index -= 1
         }
@@ -126,29 +126,29 @@ extension ConnectionLoop {
     /// all have closed.
     func leaveAll(_ code: WebSocketCloseCode, spread: Duration, promise: EventLoopPromise<Void>) {
         let start = now
-        let players = members.filter(\.isPlayer)
-        let others = members.filter { !$0.isPlayer }
+        let players = connections.filter(\.isPlayer)
+        let others = connections.filter { !$0.isPlayer }
         let end = players.isEmpty ? start : start.advanced(by: spread)
         departure = (code, end)
         guard channels > 0 else { return promise.succeed() }
         whenEmpty.append(promise)
-        for (index, member) in players.enumerated() {
+        for (index, connection) in players.enumerated() {
             let delay = spread * index / players.count
-            member.leave(code, at: start.advanced(by: delay), now: start)
+            connection.leave(code, at: start.advanced(by: delay), now: start)
         }
-        for member in others { member.leave(code, at: end, now: start) }
+        for connection in others { connection.leave(code, at: end, now: start) }
         reachDeadlines(now: start)
     }
 }
 
 /// A connection that has deadlines and that the loop can ask to close.
-protocol LoopMember: AnyObject {
-    /// The member's index in the loop's lists, or -1 if it is in none. Only the loop writes it.
+protocol LoopConnection: AnyObject {
+    /// The connection's index in the loop's lists, or -1 if it is in none. Only the loop writes it.
     var loopIndex: Int { get set }
     /// Whether this is a player's WebSocket. When the gateway stops, players are disconnected one
     /// after another, and all other connections at the end.
     var isPlayer: Bool { get }
-    /// Called when the deadline has passed. The member MUST call `setDeadline` or leave the loop.
+    /// Called when the deadline has passed. It MUST call `setDeadline` or leave the loop.
     func deadlineReached(now: Instant)
     /// Called when the gateway stops: close the connection at `time`. A later call replaces an
     /// earlier one.

@@ -266,7 +266,7 @@ extension WebSocketConnection {
 
 // MARK: - Deadlines
 
-extension WebSocketConnection: LoopMember {
+extension WebSocketConnection: LoopConnection {
     var isPlayer: Bool { true }
 
     func deadlineReached(now: Instant) {

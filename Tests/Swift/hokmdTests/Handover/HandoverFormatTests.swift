@@ -50,7 +50,7 @@ import Testing
             session: SavedSession(
                 id: id, profile: ClientProfile(level: 2, picture: 1, key: 6),
                 place: .room(membership)),
-            usage: .inRoom(.byCode, since: time), isGuest: true)
+            usage: .inRoom(.byCode, since: time), isInOthersRoom: true)
         let echo = SavedPlayer(
             socket: SocketState(descriptor: 4), address: nil, nextPing: time, unfinishedFrames: [])
         var (outside, queued) = (echo, echo)

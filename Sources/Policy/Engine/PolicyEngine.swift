@@ -1,3 +1,5 @@
+internal import Core
+
 /// Decides how many server instances should run.
 ///
 /// It is a value type that reads no clock and does no I/O. The caller passes in the metrics, the

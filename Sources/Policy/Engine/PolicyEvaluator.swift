@@ -1,3 +1,5 @@
+internal import Core
+
 /// Makes one scaling decision. It collects the proposals and then applies the holds, guards and
 /// limits, in the order that the comments of the policy file describe.
 ///

@@ -1,3 +1,5 @@
+internal import Core
+
 /// Forecasts one metric.
 ///
 /// It receives every sample, keeps a history of several weeks in minutes, and estimates two values:

@@ -1,3 +1,5 @@
+internal import Core
+
 /// Holt–Winters exponential smoothing with two seasons (J. W. Taylor, "Short-term electricity
 /// demand forecasting using double seasonal exponential smoothing", 2003). The seasons are
 /// additive, because multiplicative ones become unstable at low traffic:

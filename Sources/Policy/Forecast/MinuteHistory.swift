@@ -1,3 +1,5 @@
+internal import Core
+
 /// The history of one metric over several weeks, with one value per minute, in a ring buffer.
 /// Minutes without data are unknown, not zero.
 struct MinuteHistory: Equatable, Sendable {

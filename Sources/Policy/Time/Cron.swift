@@ -1,3 +1,4 @@
+internal import Core
 import YAML
 
 /// The start times of a schedule, in cron's five fields: minute, hour, day of the month, month,
@@ -53,7 +54,7 @@ package struct Cron: Equatable, Sendable {
     /// Returns the latest start at or before `moment` and after `moment - span`.
     package func lastStart(before moment: Moment, within span: Duration, zone: Zone) -> Moment? {
         let today = zone.civil(at: moment)
-        let dayNumber = CivilTime.dayNumber(year: today.year, month: today.month, day: today.day)
+        let dayNumber = Gregorian.dayNumber(year: today.year, month: today.month, day: today.day)
         let earliest = moment - span
         // A clock change can move a start by some hours, so search one more day.
         let daysBack = Int(span.wholeMilliseconds / 86_400_000) + 2
@@ -68,7 +69,7 @@ package struct Cron: Equatable, Sendable {
     }
 
     private func lastStart(onDay number: Int, before moment: Moment, zone: Zone) -> Moment? {
-        let (year, month, day) = CivilTime.date(ofDay: number)
+        let (year, month, day) = Gregorian.date(ofDay: number)
         if zone.changesClocks(nearDay: number) {
             return startsOfChangedDay(number, zone: zone).filter { $0 <= moment }.max()
         }
@@ -86,7 +87,7 @@ package struct Cron: Equatable, Sendable {
     /// Returns all starts of a day on which the clocks change, so that the order of local times may
     /// differ from the real order.
     private func startsOfChangedDay(_ number: Int, zone: Zone) -> [Moment] {
-        let (year, month, day) = CivilTime.date(ofDay: number)
+        let (year, month, day) = Gregorian.date(ofDay: number)
         var starts: [Moment] = []
         for hour in 0...23 where hours >> UInt64(hour) & 1 == 1 {
             for minute in 0...59 where minutes >> UInt64(minute) & 1 == 1 {
@@ -100,10 +101,10 @@ package struct Cron: Equatable, Sendable {
     }
 
     private func includes(day number: Int) -> Bool {
-        let (_, month, day) = CivilTime.date(ofDay: number)
+        let (_, month, day) = Gregorian.date(ofDay: number)
         guard months >> UInt64(month) & 1 == 1 else { return false }
         let byDay = days >> UInt64(day) & 1 == 1
-        let byWeekday = weekdays >> UInt64(CivilTime.weekday(ofDay: number)) & 1 == 1
+        let byWeekday = weekdays >> UInt64(Gregorian.weekday(ofDay: number)) & 1 == 1
         return anyDay || anyWeekday ? byDay && byWeekday : byDay || byWeekday
     }
 }

@@ -1,3 +1,5 @@
+internal import Core
+
 /// A point in real time, in milliseconds since 1970-01-01 UTC without leap seconds. The scaler uses
 /// real time because schedules and daily patterns depend on it.
 package struct Moment: Hashable, Comparable, Sendable {
@@ -38,10 +40,4 @@ extension Duration {
     }
 
     package var inSeconds: Double { Double(wholeMilliseconds) / 1000 }
-}
-
-/// Divides and rounds down, which is needed for dates before 1970.
-func floorDivide(_ value: Int64, _ divisor: Int64) -> Int64 {
-    let (quotient, rest) = value.quotientAndRemainder(dividingBy: divisor)
-    return rest < 0 ? quotient - 1 : quotient
 }

@@ -1,3 +1,5 @@
+internal import Core
+
 /// A parsed date with an optional time of day, in common formats: `2021-01-04T17:25:22.123+03:30`,
 /// `04.01.2021 17:25`, `1/4/2021 5:25 PM`. If the text does not show which number is the day, the
 /// caller decides.
@@ -54,7 +56,7 @@ struct TimeText: Equatable {
         let isMonthFirst = form == .yearFirst || form == .open && order == .monthFirst
         let (month, day) = isMonthFirst ? (first, second) : (second, first)
         guard (1900...2999).contains(year), (1...12).contains(month),
-            (1...CivilTime.daysInMonth(month, year: year)).contains(day)
+            (1...Gregorian.daysInMonth(month, year: year)).contains(day)
         else { return nil }
         let midnight = Moment(seconds: CivilTime(year: year, month: month, day: day).wallSeconds)
         return Moment(

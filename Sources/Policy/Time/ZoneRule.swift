@@ -1,3 +1,5 @@
+internal import Core
+
 /// The rule for all times after the last transition of a time zone file (POSIX.1-2017 section 8.3
 /// with the extensions of RFC 8536): `<+0330>-3:30`, `EST5EDT,M3.2.0,M11.1.0`.
 struct ZoneRule: Equatable, Sendable {
@@ -26,17 +28,17 @@ struct ZoneRule: Equatable, Sendable {
         let second: Int
 
         func wallSeconds(in year: Int) -> Int64 {
-            let newYear = CivilTime.dayNumber(year: year, month: 1, day: 1)
+            let newYear = Gregorian.dayNumber(year: year, month: 1, day: 1)
             let day: Int
             switch kind {
             case .ordinal(let ordinal): day = newYear + ordinal
             case .julian(let julian):
-                let isLeap = CivilTime.daysInMonth(2, year: year) == 29
+                let isLeap = Gregorian.daysInMonth(2, year: year) == 29
                 day = newYear + julian - 1 + (isLeap && julian >= 60 ? 1 : 0)
             case .weekday(let month, let week, let weekday):
-                let first = CivilTime.dayNumber(year: year, month: month, day: 1)
-                let ahead = (weekday - CivilTime.weekday(ofDay: first) + 7) % 7
-                let length = CivilTime.daysInMonth(month, year: year)
+                let first = Gregorian.dayNumber(year: year, month: month, day: 1)
+                let ahead = (weekday - Gregorian.weekday(ofDay: first) + 7) % 7
+                let length = Gregorian.daysInMonth(month, year: year)
                 var date = ahead + 7 * (week - 1)
                 while date >= length { date -= 7 }
                 day = first + date

@@ -2,6 +2,7 @@ import ArgumentParser
 internal import Core
 import Glibc
 import NIOCore
+import Platform
 import YAML
 
 /// `hokmd upgrade`: makes a balancer of this machine hand its players to a new process.

@@ -1,3 +1,4 @@
+import Core
 import Glibc
 import Rooms
 
@@ -74,7 +75,7 @@ extension Settings {
             let character = Character(Unicode.Scalar(byte))
             let isPlain = character.isLetter || character.isNumber || "/._-".contains(character)
             if character.isASCII, isPlain { return String(character) }
-            return (byte < 16 ? "%0" : "%") + String(byte, radix: 16)
+            return "%" + byte.hexText
         }.joined()
     }
 

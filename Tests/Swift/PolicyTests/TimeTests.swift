@@ -22,15 +22,15 @@ import Testing
     }
 
     @Test func `the calendar knows every day of four centuries`() {
-        var day = CivilTime.dayNumber(year: 1900, month: 1, day: 1)
+        var day = Gregorian.dayNumber(year: 1900, month: 1, day: 1)
         var (weekday, wrong) = (1, 0)
         for year in 1900..<2300 {
             for month in 1...12 {
-                for date in 1...CivilTime.daysInMonth(month, year: year) {
+                for date in 1...Gregorian.daysInMonth(month, year: year) {
                     let isRight =
-                        CivilTime.dayNumber(year: year, month: month, day: date) == day
-                        && CivilTime.date(ofDay: day) == (year, month, date)
-                        && CivilTime.weekday(ofDay: day) == weekday
+                        Gregorian.dayNumber(year: year, month: month, day: date) == day
+                        && Gregorian.date(ofDay: day) == (year, month, date)
+                        && Gregorian.weekday(ofDay: day) == weekday
                     if !isRight { wrong += 1 }
                     (day, weekday) = (day + 1, (weekday + 1) % 7)
                 }

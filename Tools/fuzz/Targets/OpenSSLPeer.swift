@@ -207,7 +207,7 @@ extension OpenSSLPeer: StreamReader {
     }
 
     /// Drops NIO's pipeline, as the upgrade to WebSocket does. The handshake must be delivered.
-    package func upgrade() { channel.handOver { $0.reader = self } }
+    package func upgrade() { channel.detach { $0.reader = self } }
 
     /// Continues with a new socket from the encoded state, as another process would.
     ///

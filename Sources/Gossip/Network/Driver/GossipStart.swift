@@ -1,6 +1,7 @@
 internal import Core
 internal import Glibc
 internal import Logging
+internal import Platform
 
 /// Everything that a node's gossip needs before its first packet: the stored state, an address and
 /// the sockets.
@@ -48,10 +49,10 @@ struct GossipStart: Sendable {
             isVolatile: state == nil || options.isLaunched, using: &generator)
         let promises = contents.promises ?? Promises(disk: disk)
         let instance = max(GossipStart.wallMicroseconds, contents.instance + 1)
-        do throws(FileFailure) {
+        do throws(SystemError) {
             try state?.save(instance: instance)
         } catch {
-            throw .stateDirectory(path: options.stateDirectory ?? "", errno: error.errno)
+            throw .stateDirectory(path: options.stateDirectory ?? "", errno: error.number)
         }
         sockets = try Sockets(try options.listen.ownAddress(), inheriting: options.inheritance)
         options.metadata.disk = options.isLaunched ? 0 : promises.disk
@@ -83,9 +84,5 @@ struct GossipStart: Sendable {
         return OwnAddress(bound: bound).towards(seeds: options.numericSeeds, members: peers)
     }
 
-    static var wallMicroseconds: UInt64 {
-        var time = timespec()
-        clock_gettime(CLOCK_REALTIME, &time)
-        return UInt64(time.tv_sec) * 1_000_000 + UInt64(time.tv_nsec) / 1_000
-    }
+    static var wallMicroseconds: UInt64 { UInt64(SystemClock.nanoseconds / 1_000) }
 }

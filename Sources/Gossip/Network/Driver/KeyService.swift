@@ -1,6 +1,7 @@
 internal import Core
 internal import Logging
 internal import NIOCore
+internal import Platform
 
 /// Runs an operator's key changes, keeps the key file current, and passes removed keys on.
 final class KeyService {
@@ -74,7 +75,7 @@ final class KeyService {
     private func writeKeyFile(_ keyring: Keyring, driver: GossipDriver) {
         guard let path = driver.options.keyFile else { return }
         driver.store.queue.write(.keys) {
-            try AtomicFile.write(Array(keyring.fileText.utf8), to: path, mode: 0o600)
+            try AtomicFile.write(Array(keyring.fileText.utf8), to: path)
         } report: { error in
             self.isKeyFileReadOnly = error != nil
             if let error {

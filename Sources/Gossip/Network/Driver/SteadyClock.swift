@@ -1,5 +1,5 @@
-import Glibc
 import NIOCore
+internal import Platform
 import Synchronization
 
 /// The time of day for the expiry of removed keys. It follows a jump ahead of the system's clock only
@@ -10,7 +10,8 @@ struct SteadyClock {
     /// Seconds since 1970.
     static var seconds: UInt64 {
         let uptime = Int64(NIODeadline.now().uptimeNanoseconds / 1_000_000_000)
-        return UInt64(max(0, shared.withLock { $0.read(wall: Int64(time(nil)), uptime: uptime) }))
+        return UInt64(
+            max(0, shared.withLock { $0.read(wall: SystemClock.seconds, uptime: uptime) }))
     }
 
     /// A smaller step is a correction, and is followed at once.

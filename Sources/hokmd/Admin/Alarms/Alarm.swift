@@ -1,3 +1,5 @@
+internal import Core
+
 /// A problem that an operator should look at, as reports show it.
 package struct Alarm: Codable, Equatable, Sendable {
     package enum Severity: String, Codable, Sendable, CaseIterable {

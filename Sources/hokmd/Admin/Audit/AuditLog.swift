@@ -1,5 +1,7 @@
+internal import Core
 package import Logging
 internal import NIOPosix
+internal import Platform
 internal import Synchronization
 
 /// The node's audit log. A thread of its own writes the entries one after the other, so that no

@@ -1,6 +1,8 @@
+internal import Core
 internal import Gateway
 internal import NIOCore
 internal import NIOHTTP1
+internal import Platform
 
 /// Handles a connection to the admin port: collects a request, passes it to the responder, and
 /// writes the response. NIO's pipelining handler in front of it delivers one request at a time.

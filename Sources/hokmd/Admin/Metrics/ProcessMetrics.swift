@@ -1,4 +1,5 @@
 internal import Glibc
+internal import Platform
 
 /// Resource usage of this process as the kernel reports it, under the names that Prometheus' own
 /// clients use.
@@ -16,7 +17,7 @@ package struct ProcessMetrics: Equatable, Sendable {
         getrusage(__rusage_who_t(RUSAGE_SELF.rawValue), &usage)
         var limit = rlimit()
         getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
-        let status = AuditFiles.read("/proc/self/status") ?? []
+        let status = (try? File.read("/proc/self/status", bytesMax: 64 << 10)) ?? []
         return ProcessMetrics(
             cpuSeconds: seconds(usage.ru_utime) + seconds(usage.ru_stime),
             residentBytes: (number("VmRSS:", in: status) ?? 0) << 10,
@@ -56,11 +57,7 @@ package struct ProcessMetrics: Equatable, Sendable {
     }
 
     private static func entriesCount(_ folder: String) -> Int {
-        guard let stream = opendir(folder) else { return 0 }
-        defer { closedir(stream) }
-        var count = 0
-        while readdir(stream) != nil { count += 1 }
-        // Excludes `.`, `..` and the descriptor that reads the folder.
-        return max(0, count - 3)
+        // Excludes the descriptor that reads the folder.
+        max(0, ((try? Folder.names(in: folder))?.count ?? 0) - 1)
     }
 }

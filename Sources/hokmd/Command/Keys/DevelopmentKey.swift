@@ -1,5 +1,6 @@
 import Glibc
 import Gossip
+import Platform
 
 /// The cluster key of nodes that have no key file: one for each user and cluster on this machine.
 /// The first node that needs the key creates it. So these nodes find each other, and other users

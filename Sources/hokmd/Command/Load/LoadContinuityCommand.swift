@@ -2,6 +2,7 @@ import ArgumentParser
 import Glibc
 import Load
 import NIOCore
+import Platform
 
 /// `hokmd load continuity`: starts a test cluster, and plays in it while servers are killed,
 /// drained, added and scaled.

@@ -2,6 +2,7 @@ import Admin
 import Glibc
 import JSON
 import Link
+import Platform
 import Sockets
 
 /// A blocking HTTP client for a node's admin port. It opens a new connection for each request.

@@ -1,6 +1,7 @@
 import Admin
 import ArgumentParser
 import Glibc
+import Platform
 
 /// `hokmd audit`: lists and checks audit logs.
 struct AuditCommand: ParsableCommand {
@@ -77,8 +78,9 @@ struct AuditPart {
     let bytes: [UInt8]
 
     init(file: String) throws(Failure) {
-        guard let bytes = AuditFiles.read(file) else {
-            throw Failure(.failed, "\(file): \(SystemError.last)")
+        let bytes: [UInt8]
+        do { bytes = try File.read(file, bytesMax: .max) } catch {
+            throw Failure(.failed, "\(file): \(error)")
         }
         guard !AuditFiles.isCompressed(bytes) else {
             throw Failure(.failed, "\(file) is compressed: name it as <(zcat \(file))")

@@ -1,4 +1,5 @@
 import Glibc
+import Platform
 
 /// Shows text that is updated: on a terminal on the whole screen, otherwise as one output after the
 /// other.
@@ -56,11 +57,6 @@ struct LiveScreen {
     }
 
     private func put(_ text: String) {
-        var rest = Array(text.utf8)[...]
-        while !rest.isEmpty {
-            let count = rest.withUnsafeBytes { write(STDOUT_FILENO, $0.baseAddress, $0.count) }
-            guard count > 0 || errno == EINTR else { return }
-            rest = rest.dropFirst(max(0, count))
-        }
+        try? File(descriptor: STDOUT_FILENO).write(Array(text.utf8))
     }
 }

@@ -2,6 +2,7 @@ import Glibc
 import Gossip
 import NIOCore
 import NIOPosix
+import Platform
 import Scaler
 
 /// Stops a server when the scaler that launched it exits. The server's standard input is a pipe

@@ -5,6 +5,7 @@ import Gateway
 import Gossip
 import Link
 import NIOCore
+import Platform
 import Policy
 import Rooms
 import Scaler

@@ -1,4 +1,5 @@
 import Admin
+import Core
 import JSON
 import Link
 import Policy

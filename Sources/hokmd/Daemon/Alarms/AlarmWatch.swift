@@ -2,6 +2,7 @@ import Admin
 internal import Core
 import Gossip
 import Link
+import Platform
 import Rooms
 import Scaler
 import Synchronization

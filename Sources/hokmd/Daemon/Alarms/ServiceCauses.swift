@@ -1,4 +1,5 @@
 import Admin
+import Core
 import Link
 
 /// Finds the alarms that follow from the figures in the nodes' reports.

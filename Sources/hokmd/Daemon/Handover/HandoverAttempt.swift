@@ -3,6 +3,7 @@ import Glibc
 import Gossip
 import Logging
 import NIOCore
+import Platform
 
 /// The old process's side of one handover (docs/decisions/handover.md).
 struct HandoverAttempt: Sendable {

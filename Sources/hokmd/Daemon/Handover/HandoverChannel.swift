@@ -3,6 +3,7 @@ internal import Core
 import Glibc
 import NIOCore
 import NIOPosix
+import Platform
 
 /// A connected Unix socket that carries `HandoverMessage`s with their descriptors.
 final class HandoverChannel: Sendable {

@@ -1,4 +1,5 @@
 import Glibc
+import Platform
 
 /// The abstract Unix socket on which a balancer waits for `hokmd upgrade`.
 ///

@@ -5,6 +5,7 @@ internal import Gossip
 internal import Link
 internal import NIOCore
 internal import NIOPosix
+import Platform
 internal import Policy
 internal import Rooms
 internal import Scaler

@@ -1,4 +1,5 @@
 import Admin
+import Core
 import JSON
 
 /// Keeps several series over a fixed number of equal steps. A new step replaces the oldest.

@@ -1,5 +1,6 @@
 import Admin
 import Link
+import Platform
 import Synchronization
 
 extension LocalNode {

@@ -3,6 +3,7 @@ internal import Core
 import Gossip
 import Link
 import NIOCore
+import Platform
 import Synchronization
 
 /// Sends this node's events to every scaler, and repeats them until they are acknowledged.

@@ -4,6 +4,7 @@ import Link
 import Logging
 import NIOCore
 import NIOHTTP1
+internal import Platform
 import Sockets
 
 /// Handles HTTP/1.1 on a new connection until the connection closes or becomes a WebSocket.
@@ -320,7 +321,7 @@ extension HTTPHandler {
             // The removal takes effect in the next tick, when the decoder forwards its remaining
             // bytes.
             let isRemoved = pipeline.removeHandler(context: decoder)
-            isRemoved.assumeIsolated().whenComplete { _ in self.channel.handOver(webSocket.attach) }
+            isRemoved.assumeIsolated().whenComplete { _ in self.channel.detach(webSocket.attach) }
         } catch {
             context.close(mode: .all, promise: nil)
         }

@@ -3,6 +3,7 @@ public import Game
 public import Gossip
 public import Link
 public import NIOCore
+internal import Platform
 public import PlayerProtocol
 public import Sockets
 
@@ -83,7 +84,7 @@ extension PlayerSessions {
 
     func received(_ text: RawSpan, from session: PlayerSession, now: Instant) {
         gateway.sessions.received(
-            text, from: session.id, now: now, wallClock: WallClock.milliseconds,
+            text, from: session.id, now: now, wallClock: SystemClock.milliseconds,
             using: &generator
         ) { session.monitor.screen($0, now: now) }
         performEffects()

@@ -247,7 +247,7 @@ final class LinkOpening: ChannelInboundHandler {
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         guard let done = event as? TLSHandshakeDone else { return }
-        channel.handOver { connection.secured($0, keyID: done.keyID) }
+        channel.detach { connection.secured($0, keyID: done.keyID) }
     }
 
     func channelInactive(context: ChannelHandlerContext) { connection.closed(nil) }

@@ -3,6 +3,7 @@ internal import Glibc
 internal import Gossip
 internal import Logging
 internal import NIOCore
+internal import Platform
 internal import Sockets
 
 /// Opens the TCP sockets of a hub, and counts them so that the hub can wait until all are closed.
@@ -38,7 +39,7 @@ final class LinkSockets {
                 connection.end(.unreachable("no answer"))
             case .failure(let error):
                 connection.end(
-                    .unreachable(String(cString: strerror(error.errnoCode)).lowercased()))
+                    .unreachable(SystemError(number: error.errnoCode).description))
             }
         }
         connection.cancelOpening = dialler.close

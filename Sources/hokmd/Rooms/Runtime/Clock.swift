@@ -1,8 +1,8 @@
 internal import Core
 internal import Game
-internal import Glibc
 internal import Gossip
 internal import NIOCore
+internal import Platform
 
 /// The clocks that `RoomsLoop` passes to its state machine.
 struct Clock {
@@ -14,7 +14,7 @@ struct Clock {
     }
 
     /// Seconds since 1970, which the time scale of tests does not change.
-    var wallSeconds: UInt64 { UInt64(max(0, time(nil))) }
+    var wallSeconds: UInt64 { UInt64(max(0, SystemClock.seconds)) }
 
     /// The duration of a timer, with the time scale of tests applied.
     func amount(_ milliseconds: Milliseconds) -> TimeAmount {

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import NIOPosix
+internal import Platform
 internal import Policy
 internal import Synchronization
 
@@ -12,12 +13,6 @@ final class ComparisonThread: Sendable {
     /// The limit is CPU time, so that on a busy machine a comparison ends late and not never.
     private static let timeMax = Duration.seconds(60)
 
-    private static var threadTime: Duration {
-        var time = timespec()
-        clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
-        return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
-    }
-
     /// The name of the thread in /proc/self/task; nil before the first run.
     var id: String? { threadID.withLock { $0 } }
 
@@ -29,9 +24,9 @@ final class ComparisonThread: Sendable {
         pool.submit { [self] state in
             guard case .active = state else { return }
             lowerPriority()
-            let (began, limit) = (ContinuousClock.now, Self.threadTime + Self.timeMax)
+            let (began, limit) = (ContinuousClock.now, SystemClock.threadTime + Self.timeMax)
             var result = PolicyComparison(policy, history: history, startTime: startTime, at: now) {
-                !isStopped.load(ordering: .relaxed) && Self.threadTime < limit
+                !isStopped.load(ordering: .relaxed) && SystemClock.threadTime < limit
             }
             result.took = ContinuousClock.now - began
             if !isStopped.load(ordering: .relaxed) { deliver(result) }
@@ -46,7 +41,7 @@ final class ComparisonThread: Sendable {
     private func lowerPriority() {
         // On Linux each thread has its own nice value. The service's sandbox forbids SCHED_IDLE.
         _ = nice(40)
-        let number = ProcFile.read("/proc/thread-self/stat", bytesMax: 32)?.prefix { $0 != 0x20 }
+        let number = (try? File.read("/proc/thread-self/stat", bytesMax: 32))?.prefix { $0 != 0x20 }
         threadID.withLock { $0 = String(decoding: number ?? [], as: UTF8.self) }
     }
 }

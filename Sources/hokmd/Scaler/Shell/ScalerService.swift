@@ -3,6 +3,7 @@ package import Link
 package import Logging
 internal import NIOCore
 package import NIOPosix
+internal import Platform
 internal import Policy
 package import Sockets
 internal import Synchronization
@@ -30,7 +31,7 @@ package final class ScalerService: Sendable {
         disk: NIOThreadPool, log: Logger
     ) async throws -> ScalerService {
         let (store, machine, minutes, loaded) = try await disk.runIfActive {
-            let store = try options.stateFolder.map { path throws(SystemFailure) in
+            let store = try options.stateFolder.map { path throws(SystemError) in
                 try ScalerStore(path)
             }
             if let file = try store?.putNewerStateAside() {

@@ -1,7 +1,7 @@
 package import NIOCore
 
 /// A NIO channel over a `StreamSocket`, for the handlers that open a connection: the PROXY header,
-/// the TLS handshake and HTTP. After `handOver`, messages pass no pipeline. Used on its loop only.
+/// the TLS handshake and HTTP. After `detach`, messages pass no pipeline. Used on its loop only.
 package final class OpeningChannel: Channel, @unchecked Sendable {
     // `@unchecked` is safe: the channel is never passed to another thread.
     package let socket: StreamSocket
@@ -32,9 +32,9 @@ package final class OpeningChannel: Channel, @unchecked Sendable {
     /// if the channel has closed.
     ///
     /// - Parameter attach: must set the socket's reader, which then gets what no handler took.
-    package func handOver(_ attach: (StreamSocket) -> Void) {
+    package func detach(_ attach: (StreamSocket) -> Void) {
         guard isActive else { return }
-        socket.tls = tlsHandler?.handOver()
+        socket.tls = tlsHandler?.detach()
         dismantle()
         socket.isReading = true
         attach(socket)

@@ -120,8 +120,8 @@ extension TLSHandler {
     }
 
     /// Gives up an open connection, whose socket encrypts and decrypts by itself from now on.
-    func handOver() -> StreamTLS {
-        precondition(state == .open, "only an open connection can be handed over")
+    func detach() -> StreamTLS {
+        precondition(state == .open, "only an open connection can be detached")
         markClosed()
         return StreamTLS(machine, loop: loop)
     }

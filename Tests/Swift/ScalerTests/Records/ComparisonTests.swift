@@ -1,5 +1,6 @@
 import JSON
 import Link
+import Platform
 import Policy
 import Testing
 
@@ -123,7 +124,8 @@ import Testing
             }
         }
         #expect(result.rows.count == 6)
-        let status = ProcFile.read("/proc/self/task/\(thread.id ?? "")/stat", bytesMax: 1_000) ?? []
+        let status =
+            (try? File.read("/proc/self/task/\(thread.id ?? "")/stat", bytesMax: 1_000)) ?? []
         let fields = String(decoding: status, as: UTF8.self).split(separator: ")").last
         #expect(fields?.split(separator: " ")[16] == "19")
     }

@@ -2,6 +2,7 @@ import Core
 import Glibc
 import JSON
 import Link
+import Platform
 import Policy
 import TestSupport
 import Testing
@@ -48,7 +49,7 @@ import Testing
         try load("Released/0.2.0/state", at: "2026-12-25T23:30Z")
         func answered(_ name: String) throws -> JSONValue {
             let path = "\(Checkout.fixtures)/Released/0.2.0/\(name).json"
-            return try JSONValue.parse(try #require(ProcFile.read(path, bytesMax: 1_000)))
+            return try JSONValue.parse(try File.read(path, bytesMax: 1_000))
         }
         #expect(try fixture.ask(.events)["events"] == answered("events")["events"])
         let (day, expected) = (
@@ -81,7 +82,7 @@ import Testing
         #expect((figures.counts[.matchesCompleted], figures.counts[.returnedWithinWeek]) == (2, 17))
         #expect(
             FigureSegment.layout.header + FigureSegment.encode(figures, of: monday.minute)
-                == ProcFile.read(path, bytesMax: 1_000))
+                == (try? File.read(path, bytesMax: 1_000)))
         #expect(try fixture.sentences() == ["3 → 4 servers: ready after 41 s", "Drained b2"])
         #expect(try fixture.ask(.costs, ["days": "400"])["days"]?[0]?["cost"] == 21.5)
     }

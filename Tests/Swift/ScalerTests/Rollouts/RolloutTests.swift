@@ -1,4 +1,5 @@
 import Link
+import Platform
 import Policy
 import TestSupport
 import Testing
@@ -160,7 +161,7 @@ import Testing
 
     @Test func `the stored form of a rollout does not change`() throws {
         let path = "\(Checkout.root)/Tools/fuzz/corpus/scalerState/rollout"
-        let golden = try #require(ProcFile.read(path, bytesMax: 1 << 16))
+        let golden = try File.read(path, bytesMax: 1 << 16)
         let state = try #require(ScalerState(decoding: golden))
         #expect(state.rollouts.active?.share == 0.25 && state.instances.last?.rollout == 2)
         #expect(

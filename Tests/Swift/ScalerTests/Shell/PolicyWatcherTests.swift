@@ -3,6 +3,7 @@ import Link
 import Logging
 import NIOCore
 import NIOPosix
+import Platform
 import Sockets
 import Testing
 
@@ -50,7 +51,7 @@ private final class Changes {
                 log: Logger(label: "test"),
                 read: { path in
                     .refused(
-                        ProcFile.read(path, bytesMax: 100).map {
+                        (try? File.read(path, bytesMax: 100)).map {
                             String(decoding: $0, as: UTF8.self)
                         } ?? "unreadable")
                 },

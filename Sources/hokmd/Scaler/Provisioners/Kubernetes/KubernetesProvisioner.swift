@@ -1,5 +1,5 @@
-internal import Glibc
 internal import NIOCore
+internal import Platform
 internal import Synchronization
 
 /// Runs servers as the pods of a Deployment (docs/decisions/kubernetes.md).
@@ -97,7 +97,9 @@ final class KubernetesProvisioner: Provisioner {
             if workload.replicas <= workload.named.count {
                 _ = try await api.scale(workload, to: workload.named.count + 1)
             } else if let pod = workload.nextUnnamed {
-                if try await api.assign(pod, to: request, atSeconds: time(nil)) { return pod }
+                if try await api.assign(pod, to: request, atSeconds: Int(SystemClock.seconds)) {
+                    return pod
+                }
             } else {
                 looks += 1
                 if looks >= Self.looksBeforeFailure { try await api.requirePodCreation() }

@@ -1,5 +1,6 @@
 import COpenSSL
 import Gossip
+import Platform
 import Testing
 
 @testable import Link

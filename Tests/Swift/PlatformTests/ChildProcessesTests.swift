@@ -1,7 +1,6 @@
 import Glibc
+import Platform
 import Testing
-
-@testable import Scaler
 
 @Suite struct ChildProcessesTests {
     @Test(.timeLimit(.minutes(1)))

@@ -1,4 +1,0 @@
-internal import Platform
-
-// Former names of what `Core` and `Platform` now provide.
-typealias WallClock = SystemClock

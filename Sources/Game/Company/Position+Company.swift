@@ -5,7 +5,7 @@ extension Position {
     public var isWaiting: Bool { if case .waiting = phase { true } else { false } }
     public var isOver: Bool { if case .over = phase { true } else { false } }
 
-    /// Whether the match waits because no person is present.
+    /// Whether the match waits because no player is present.
     public var isPaused: Bool {
         company?.identity.options.hasStandIn == true && isRunning
             && Seat.all.allSatisfy { seats[$0.index]?.isPlayedByBot ?? true }
@@ -21,7 +21,7 @@ extension Position {
             return try apply(action, by: seat, of: identity)
         }
         switch action {
-        case .sit: throw .notAllowed  // It would seat a person without a number.
+        case .sit: throw .notAllowed  // It would seat a player without a number.
         case .play where !isPaused: return try apply(action, by: seat, of: identity)
         default: break
         }
@@ -95,7 +95,7 @@ extension Position {
         return []
     }
 
-    /// What a person who takes a seat during a hand needs to play it.
+    /// What a player who takes a seat during a hand needs to play it.
     private func privateEvents(forNewcomerOn seat: Seat) -> [Event] {
         guard let hand else { return [] }
         let cards = Event.cards(seat, hand.visibleCards(of: seat))

@@ -2,13 +2,13 @@ internal import Core
 
 /// An action that only tables of level 2 have. The room decides who may ask for it.
 public enum TableChange: Hashable, Sendable {
-    /// A person takes the seat, which is free or open.
+    /// A player takes the seat, which is free or open.
     case seat(name: String, Guest)
     /// The seat's bot leaves between matches.
     case dismissBot
     case move(SeatOrder)
     case options(TableOptions)
-    /// The seat's person becomes host.
+    /// The seat's player becomes host.
     case host
     case absence(Guest.Absence)
     case ready(Bool)

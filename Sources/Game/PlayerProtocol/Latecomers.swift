@@ -1,14 +1,14 @@
 public import Game
 internal import JSON
 
-/// The `latecomers` message: the watchers who wait for a seat, and those who got one during the
+/// The `latecomers` message: the spectators who wait for a seat, and those who got one during the
 /// match and so have seen its cards.
 public struct Latecomers: Equatable, Sendable {
     public struct Waiting: Equatable, Sendable {
-        /// Names this watcher in `admit`.
+        /// Names this spectator in `admit`.
         public let ticket: Int
         public let name: String
-        /// The seat that the watcher would get now; `nil` if none is open to this watcher.
+        /// The seat that the spectator would get now; `nil` if none is open to this spectator.
         public let seat: Seat?
 
         public init(ticket: Int, name: String, seat: Seat?) {
@@ -21,9 +21,9 @@ public struct Latecomers: Equatable, Sendable {
     public struct Seated: Equatable, Sendable {
         public let seat: Seat
         public let name: String
-        /// The first hand whose cards the person got.
+        /// The first hand whose cards the player got.
         public let hand: Int
-        /// Whether the host admitted the person during that hand.
+        /// Whether the host admitted the player during that hand.
         public let isAdmitted: Bool
 
         public init(seat: Seat, name: String, hand: Int, isAdmitted: Bool) {
@@ -48,18 +48,18 @@ public struct Latecomers: Equatable, Sendable {
         ServerMessage.message("latecomers", re: nil) { writer in
             writer.key("waiting")
             writer.beginArray()
-            for watcher in waiting {
-                writer.beginPerson(watcher.name, on: watcher.seat)
-                writer.number("ticket", watcher.ticket)
+            for spectator in waiting {
+                writer.beginPlayer(spectator.name, on: spectator.seat)
+                writer.number("ticket", spectator.ticket)
                 writer.endObject()
             }
             writer.endArray()
             writer.key("seated")
             writer.beginArray()
-            for person in seated {
-                writer.beginPerson(person.name, on: person.seat)
-                writer.number("hand", person.hand)
-                writer.flag("admitted", person.isAdmitted)
+            for player in seated {
+                writer.beginPlayer(player.name, on: player.seat)
+                writer.number("hand", player.hand)
+                writer.flag("admitted", player.isAdmitted)
                 writer.endObject()
             }
             writer.endArray()
@@ -68,7 +68,7 @@ public struct Latecomers: Equatable, Sendable {
 }
 
 extension JSONWriter {
-    fileprivate mutating func beginPerson(_ name: String, on place: Seat?) {
+    fileprivate mutating func beginPlayer(_ name: String, on place: Seat?) {
         beginObject()
         key("name")
         string(name)

@@ -3,10 +3,10 @@ public struct Occupant: Hashable, Sendable {
     public var name: String
     public var isBot: Bool
     public var isOnline: Bool
-    /// Set for a person at a table of level 2.
+    /// Set for a player at a table of level 2.
     public var guest: Guest?
 
-    /// The pictures among which a person chooses.
+    /// The pictures among which a player chooses.
     public static let pictureRange = 0...6
 
     public init(name: String, isBot: Bool, isOnline: Bool = true) {

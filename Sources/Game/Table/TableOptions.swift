@@ -9,7 +9,7 @@ public struct TableOptions: Hashable, Sendable {
     public var botsAfterSeconds: Int?
     /// Whether a host arranges the seats and starts the match.
     public var isHosted = false
-    /// Whether bots stand in for absent persons, and watchers may take seats during a match.
+    /// Whether bots stand in for absent players, and spectators may take seats during a match.
     public var hasStandIn = false
     /// Whether players who ask for any free seat (`quick`) may get one here.
     public var isPublic = false

@@ -167,11 +167,11 @@ import Testing
             (byte < 16 ? "0" : "") + String(byte, radix: 16)
         }.joined()
         func expected(_ head: String, _ cards: CardSet) -> String {
-            let person = #"{"name":"x","bot":false,"online":true}"#
+            let player = #"{"name":"x","bot":false,"online":true}"#
             let counts = Seat.all.map { $0 == hakem ? "12" : "13" }.joined(separator: ",")
             let names = cards.map { #""\#($0)""# }.joined(separator: ",")
             return #"{"type":"joined",\#(head),"version":7,"resumed":false,"state":{"#
-                + #""phase":"playing","seats":[\#(person),\#(person),\#(person),\#(person)],"#
+                + #""phase":"playing","seats":[\#(player),\#(player),\#(player),\#(player)],"#
                 + #""target":7,"score":[0,0],"hand":1,"hakem":\#(hakem.index),"trump":"C","#
                 + #""cards":[\#(names)],"counts":[\#(counts)],"turn":\#(hakem.next.index),"#
                 + #""deadline_ms":25000,"trick":[{"seat":\#(hakem.index),"card":"\#(card)"}],"#

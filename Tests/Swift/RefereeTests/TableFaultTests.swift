@@ -77,7 +77,8 @@ import Testing
         #expect(found.contains(rule))
     }
 
-    @Test(arguments: [false, true]) func `a watcher may take only an open seat`(isOpen: Bool) throws
+    @Test(arguments: [false, true]) func `a spectator may take only an open seat`(isOpen: Bool)
+        throws
     {
         let found = try broken { script in
             try script.play(moves: 3)
@@ -119,7 +120,7 @@ import Testing
         #expect(found == [.dealing])
     }
 
-    @Test func `a person who gets the cards of a second seat is found`() throws {
+    @Test func `a player who gets the cards of a second seat is found`() throws {
         let found = try broken { script in
             try script.play(moves: 0)
             let hakem = try #require(script.referee.turn(of: 4)).seat
@@ -130,7 +131,7 @@ import Testing
         #expect(found == [.twoHands])
     }
 
-    @Test func `only a person is host, and only the host starts`() throws {
+    @Test func `only a player is host, and only the host starts`() throws {
         #expect(try broken { $0.accept("start", from: 1) } == [.host])
         let found = try broken { script in
             script.give(1, seat: .null)

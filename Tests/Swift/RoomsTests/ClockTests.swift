@@ -149,12 +149,12 @@ import Testing
         let stage = Stage()
         stage.seatFour(options(turnSeconds: 0))
         stage.playFirstHand()
-        for person in 0..<4 { stage.detach(person) }
+        for player in 0..<4 { stage.detach(player) }
         stage.wait(4 * 3_600_000 - 1)
         #expect(stage.manager.roomCount == 1)
         // A visitor restarts the time.
-        let person = stage.resume(stage.people[0].token)
-        stage.detach(person)
+        let player = stage.resume(stage.people[0].token)
+        stage.detach(player)
         stage.wait(4 * 3_600_000 - 1)
         #expect(stage.manager.roomCount == 1)
         stage.wait(1)

@@ -15,19 +15,19 @@ extension Stage {
         }
     }
 
-    /// A person starts a match with bots in a room of its own.
+    /// A player starts a match with bots in a room of its own.
     fileprivate func playAlone(in code: String) -> Int {
-        let person = connect()
-        attach(person, .create(name: "Ana", options(turnSeconds: 0)), to: RoomCode(code))
-        input(person, .bots)
-        return person
+        let player = connect()
+        attach(player, .create(name: "Ana", options(turnSeconds: 0)), to: RoomCode(code))
+        input(player, .bots)
+        return player
     }
 
     fileprivate var codes: [String] { manager.rooms.sortedCodes.map(\.description) }
 }
 
 @Suite struct ClosedTabTests {
-    @Test func `a disconnected person counts as a player for fifteen seconds`() {
+    @Test func `a disconnected player counts as a player for fifteen seconds`() {
         let stage = Stage()
         stage.seatFour(options(turnSeconds: 0))
         stage.detach(0)
@@ -81,8 +81,8 @@ extension Stage {
     @Test func `a full server ends its longest-deserted room for each new player`() {
         let stage = Stage(capacity: 3)
         let people = ["AAAAAA", "BBBBBB", "CCCCCC"].map(stage.playAlone)
-        for person in [people[1], people[0]] {
-            stage.detach(person)
+        for player in [people[1], people[0]] {
+            stage.detach(player)
             stage.wait(1_000)
         }
         let early = stage.connect()
@@ -97,19 +97,19 @@ extension Stage {
         #expect(stage.codes == ["CCCCCC", "DDDDDD", "EEEEEE"] && stage.manager.freeCapacity == 0)
     }
 
-    @Test func `a watcher does not keep a deserted room on a full server`() {
+    @Test func `a spectator does not keep a deserted room on a full server`() {
         let stage = Stage(capacity: 1)
         stage.detach(stage.playAlone(in: "ABC234"))
-        let watcher = stage.watch()
+        let spectator = stage.watch()
         stage.wait(15_000)
         _ = stage.playAlone(in: "BBBBBB")
-        #expect(stage.received(watcher).suffix(2) == ["notice", "closed 1000"])
+        #expect(stage.received(spectator).suffix(2) == ["notice", "closed 1000"])
     }
 
     @Test func `closed pages at a table that still plays keep no player out`() {
         let stage = Stage(capacity: 4)
         stage.seatFour(options(turnSeconds: 0))
-        for person in 1..<4 { stage.detach(person) }
+        for player in 1..<4 { stage.detach(player) }
         stage.wait(15_000)
         _ = stage.playAlone(in: "BBBBBB")
         #expect(stage.codes == ["ABC234", "BBBBBB"])
@@ -119,7 +119,7 @@ extension Stage {
     func `a room that is left in its first hand ends after ten minutes`(turnSeconds: Int) {
         let stage = Stage()
         stage.seatFour(options(target: 25, turnSeconds: turnSeconds))
-        for person in 0..<4 { stage.detach(person) }
+        for player in 0..<4 { stage.detach(player) }
         stage.wait(599_999)
         #expect((stage.table.position.handNumber > 1) == (turnSeconds > 0))
         stage.wait(1)

@@ -84,7 +84,7 @@ import Testing
         stage.input(3, .leave)
         #expect(stage.received(0) == ["\(version + 1): left"])
         #expect(stage.received(stage.resume(token)) == ["refused bad_token"])
-        for person in 0..<3 { stage.input(person, .leave) }
+        for player in 0..<3 { stage.input(player, .leave) }
         #expect(stage.manager.roomCount == 0)
         #expect(stage.manager.counters.players == 0)
         #expect(stage.manager.counters.roomsEnded == 1)

@@ -13,8 +13,8 @@ import Testing
         #expect(stage.manager.listing.isEmpty)
         let ana = stage.connect()
         stage.attach(ana, .create(name: "Ana", options()))
-        let watcher = stage.connect()
-        stage.attach(watcher, .watch)
+        let spectator = stage.connect()
+        stage.attach(spectator, .watch)
         #expect(
             stage.manager.listing == [
                 RoomListing(
@@ -41,16 +41,16 @@ import Testing
         let stage = Stage()
         let ana = stage.connect()
         stage.attach(ana, .create(name: "Ana", options()))
-        let watcher = stage.connect(gateway: 2)
-        stage.attach(watcher, .watch)
+        let spectator = stage.connect(gateway: 2)
+        stage.attach(spectator, .watch)
         let ben = stage.connect()
         stage.attach(ben, .create(name: "Ben", options()), to: RoomCode("ZZZZZZ")!)
         let version = stage.table.version
         stage.forget()
         stage.announce("Tea at five")
-        for person in [ana, watcher, ben] {
+        for player in [ana, spectator, ben] {
             #expect(
-                stage.messages(person) == [["type": "notice", "text": "Tea at five"]])
+                stage.messages(player) == [["type": "notice", "text": "Tea at five"]])
         }
         #expect(stage.table.version == version)
     }

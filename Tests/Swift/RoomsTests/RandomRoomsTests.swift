@@ -133,9 +133,9 @@ struct SimulatedClients {
         case 82..<86:
             stage.attach(
                 stage.connect(), .join(name: "late", Seat.all.randomElement(using: &generator)))
-        case 86..<89: if watchers < 5 { _ = stage.watch() }
-        case 89..<90: if let person = randomPerson() { stage.input(person, .leave) }
-        case 90..<92: if let person = randomPerson() { stage.input(person, .bots) }
+        case 86..<89: if spectators < 5 { _ = stage.watch() }
+        case 89..<90: if let player = randomPerson() { stage.input(player, .leave) }
+        case 90..<92: if let player = randomPerson() { stage.input(player, .bots) }
         default: wait(.random(in: 1...4_000, using: &generator))
         }
         check()
@@ -143,11 +143,11 @@ struct SimulatedClients {
 
     mutating func leaveAll() {
         for seat in Seat.all where stage.manager.roomCount > 0 {
-            guard let token = tokens[seat], stage.person(on: seat) == nil else { continue }
+            guard let token = tokens[seat], stage.player(on: seat) == nil else { continue }
             _ = stage.resume(token)
         }
-        while let person = stage.people.indices.first(where: { stage.people[$0].isIn }) {
-            stage.input(person, .leave)
+        while let player = stage.people.indices.first(where: { stage.people[$0].isIn }) {
+            stage.input(player, .leave)
         }
     }
 
@@ -174,11 +174,11 @@ struct SimulatedClients {
         stage.wait(max(0, end - stage.now))
     }
 
-    private func isSeated(_ person: Int) -> Bool {
-        stage.people[person].isIn && stage.people[person].seat != nil
+    private func isSeated(_ player: Int) -> Bool {
+        stage.people[player].isIn && stage.people[player].seat != nil
     }
 
-    private var watchers: Int { stage.people.count { $0.isIn && $0.seat == nil } }
+    private var spectators: Int { stage.people.count { $0.isIn && $0.seat == nil } }
 
     private mutating func randomPerson() -> Int? {
         stage.people.indices.filter { stage.people[$0].isIn }.randomElement(using: &generator)
@@ -186,14 +186,14 @@ struct SimulatedClients {
 
     private mutating func move() {
         guard stage.manager.roomCount > 0, let (seat, input) = stage.move(),
-            let person = stage.person(on: seat)
+            let player = stage.player(on: seat)
         else { return wait(700) }
-        stage.input(person, input, id: chance(4) ? nil : 5)
-        if chance(5) { stage.input(person, input) }
+        stage.input(player, input, id: chance(4) ? nil : 5)
+        if chance(5) { stage.input(player, input) }
     }
 
     private mutating func sendInvalidInput() {
-        guard let person = randomPerson() else { return }
+        guard let player = randomPerson() else { return }
         let card = Card(index: .random(in: 0..<52, using: &generator))
         let mark = TurnMark(
             hand: .random(in: 0...3, using: &generator), ply: .random(in: 0...51, using: &generator)
@@ -201,11 +201,11 @@ struct SimulatedClients {
         let inputs: [PlayerInput] = [
             .play(card, nil), .play(card, mark), .trump(.hearts), .say("hm"), .emote("hm"), .bots,
         ]
-        stage.input(person, inputs.randomElement(using: &generator)!)
+        stage.input(player, inputs.randomElement(using: &generator)!)
     }
 
     private mutating func detach() {
-        if let person = randomPerson() { stage.detach(person) }
+        if let player = randomPerson() { stage.detach(player) }
     }
 
     private mutating func comeBack() {
@@ -216,8 +216,8 @@ struct SimulatedClients {
         let last = stage.people.last { $0.seat == seat && $0.token != nil }
         var version = last?.version ?? 0
         if chance(2) { version -= min(version, .random(in: 0...60, using: &generator)) }
-        let person = stage.resume(token, version: version)
-        if stage.people[person].isIn { resumed += 1 }
+        let player = stage.resume(token, version: version)
+        if stage.people[player].isIn { resumed += 1 }
     }
 
     private mutating func chance(_ count: Int) -> Bool {
@@ -227,21 +227,21 @@ struct SimulatedClients {
     /// Compares the events since the last check with the table.
     private mutating func check() {
         for index in stage.people.indices {
-            let person = stage.people[index]
-            if let seat = person.seat, person.isIn, let token = person.token {
+            let player = stage.people[index]
+            if let seat = player.seat, player.isIn, let token = player.token {
                 tokens[seat] = token
             }
-            guard !person.received.isEmpty else { continue }
+            guard !player.received.isEmpty else { continue }
             guard stage.manager.roomCount > 0 else { continue }
-            let viewer = person.seat.map { Viewer.seat($0) } ?? .spectator
+            let viewer = player.seat.map { Viewer.seat($0) } ?? .spectator
             // Only the frame of the present version: earlier ones show another state of the table.
-            if let bytes = person.frames[stage.table.version], person.isIn {
+            if let bytes = player.frames[stage.table.version], player.isIn {
                 framesChecked += 1
                 if let leak = Leak.find(in: bytes, for: viewer, stage.table) {
                     leaks.append("\(viewer) at \(stage.table.version): \(leak)")
                 }
             }
-            for case .message(let message) in person.received where message["state"]?.members != nil
+            for case .message(let message) in player.received where message["state"]?.members != nil
             {
                 guard message["version"] == .int(Int64(stage.table.version)) else { continue }
                 framesChecked += 1

@@ -21,10 +21,10 @@ import Testing
         #expect(end >= 2 * 29)
         var (resumed, token) = (0, stage.people[2].token)
         for version in 0...end + 3 {
-            let person = stage.resume(token, version: version)
-            token = stage.people[person].token
-            #expect(stage.people[person].seat == north)
-            let received = stage.messages(person)
+            let player = stage.resume(token, version: version)
+            token = stage.people[player].token
+            #expect(stage.people[player].seat == north)
+            let received = stage.messages(player)
             if received.first?["resumed"] == true {
                 resumed += 1
                 #expect(received[0]["state"] == .null)
@@ -53,10 +53,10 @@ import Testing
         let seat = try #require(stage.table.turn?.seat)
         let version = stage.people[seat.index].version
         stage.now += 7_000
-        let person = stage.resume(stage.people[seat.index].token, version: version - 2)
-        let turns = stage.messages(person).compactMap { $0.event("turn")?["deadline_ms"]?.int }
+        let player = stage.resume(stage.people[seat.index].token, version: version - 2)
+        let turns = stage.messages(player).compactMap { $0.event("turn")?["deadline_ms"]?.int }
         #expect(turns == [20_000, 13_000])
-        let other = stage.resume(stage.people[person].token)
+        let other = stage.resume(stage.people[player].token)
         #expect(stage.messages(other).first?["state"]?["deadline_ms"] == 13_000)
     }
 
@@ -67,8 +67,8 @@ import Testing
         #expect(stage.table.version == 6)
         let token = stage.people[1].token
         // The return itself creates version 7, so the player cannot have seen it.
-        let person = stage.resume(token, version: 7)
-        #expect(stage.received(person) == ["joined seat 1 at 7"])
+        let player = stage.resume(token, version: 7)
+        #expect(stage.received(player) == ["joined seat 1 at 7"])
         let far = stage.resume(token, version: .max)
         #expect(stage.received(far) == ["joined seat 1 at 7"])
         let zero = stage.resume(token, version: 0)
@@ -82,9 +82,9 @@ import Testing
         stage.seatFour()
         stage.detach(2)
         #expect(stage.received(0) == ["6: presence"])
-        let person = stage.resume(stage.people[2].token, version: 5)
+        let player = stage.resume(stage.people[2].token, version: 5)
         #expect(
-            stage.received(person) == ["joined seat 2 at 5 resumed", "6: presence", "7: presence"])
+            stage.received(player) == ["joined seat 2 at 5 resumed", "6: presence", "7: presence"])
         let last = stage.messages(0).last?.event("presence")
         #expect(last == ["type": "presence", "seat": 2, "online": true])
         // A second detach changes nothing.
@@ -95,17 +95,17 @@ import Testing
     @Test func `a newer connection takes the seat over and the others see nothing`() {
         let stage = Stage()
         stage.seatFour()
-        let person = stage.resume(stage.people[1].token, version: 5, gateway: 3)
+        let player = stage.resume(stage.people[1].token, version: 5, gateway: 3)
         #expect(stage.received(1) == ["closed 4001"])
-        #expect(stage.received(person) == ["joined seat 1 at 5 resumed"])
+        #expect(stage.received(player) == ["joined seat 1 at 5 resumed"])
         #expect(stage.received(0) == [])
         // The end of the old socket does not affect the seat.
         stage.detach(1)
         #expect(stage.received(0) == [])
         stage.input(1, .say("ghost"), id: 3)
         #expect(stage.received(1) == ["error no_such_room"])
-        stage.input(person, .say("me"))
-        #expect(stage.received(person) == ["6: said", "ok at 6"])
+        stage.input(player, .say("me"))
+        #expect(stage.received(player) == ["6: said", "ok at 6"])
     }
 
     @Test func `a token is good until the one after the next was given`() {

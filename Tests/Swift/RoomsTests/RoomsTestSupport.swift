@@ -27,7 +27,7 @@ enum Received: Equatable {
 }
 
 /// A player's connection, as its gateway sees it.
-struct Person {
+struct StagePlayer {
     let gateway: GatewayID
     let session: SessionID
     var room: RoomCode
@@ -52,7 +52,7 @@ final class Stage {
     let code = RoomCode("ABC234")!
     var now: Milliseconds = 5_000
     var wallClock: UInt64 = 1_700_000_000
-    private(set) var people: [Person] = []
+    private(set) var people: [StagePlayer] = []
     var botRequests: [BotMoveRequest] = []
     var stopped: [RoomCode] = []
     var vacancies: [Int] = []
@@ -84,22 +84,22 @@ final class Stage {
 
     func connect(gateway: Int = 1) -> Int {
         people.append(
-            Person(
+            StagePlayer(
                 gateway: GatewayID(gateway), session: SessionID(UInt64(people.count + 1)),
                 room: code))
         return people.count - 1
     }
 
-    func attach(_ person: Int, _ attach: Attach, to room: RoomCode? = nil) {
+    func attach(_ player: Int, _ attach: Attach, to room: RoomCode? = nil) {
         nextID += 1
-        people[person].room = room ?? code
-        let who = people[person]
+        people[player].room = room ?? code
+        let who = people[player]
         put(.attach(who.session, id: nextID, who.room, attach), from: who.gateway)
     }
 
-    func detach(_ person: Int) {
-        people[person].isIn = false
-        let who = people[person]
+    func detach(_ player: Int) {
+        people[player].isIn = false
+        let who = people[player]
         put(.detach(who.session, who.room), from: who.gateway)
     }
 
@@ -113,15 +113,15 @@ final class Stage {
     }
 
     /// Has a gateway report that this player never received his seat.
-    func withdraw(_ person: Int, by gateway: Int) {
-        people[person].isIn = false
-        let who = people[person]
+    func withdraw(_ player: Int, by gateway: Int) {
+        people[player].isIn = false
+        let who = people[player]
         put(.withdraw(who.session, who.room), from: GatewayID(gateway))
     }
 
-    func input(_ person: Int, _ input: PlayerInput, id: Int64? = 1) {
-        people[person].inputs += 1
-        let who = people[person]
+    func input(_ player: Int, _ input: PlayerInput, id: Int64? = 1) {
+        people[player].inputs += 1
+        let who = people[player]
         put(
             .input(who.session, id: id, who.room, index: who.inputs, input), from: who.gateway)
     }
@@ -154,21 +154,21 @@ final class Stage {
 
     // MARK: What they were told
 
-    /// Returns a summary of each message that a person received since the last call.
-    func received(_ person: Int) -> [String] {
-        defer { people[person].received = [] }
-        return people[person].received.map(\.brief)
+    /// Returns a summary of each message that a player received since the last call.
+    func received(_ player: Int) -> [String] {
+        defer { people[player].received = [] }
+        return people[player].received.map(\.brief)
     }
 
-    func messages(_ person: Int) -> [JSONValue] {
-        defer { people[person].received = [] }
-        return people[person].received.compactMap {
+    func messages(_ player: Int) -> [JSONValue] {
+        defer { people[player].received = [] }
+        return people[player].received.compactMap {
             if case .message(let message) = $0 { message } else { nil }
         }
     }
 
     func forget() {
-        for person in people.indices { people[person].received = [] }
+        for player in people.indices { people[player].received = [] }
         outputs = []
     }
 
@@ -192,22 +192,22 @@ final class Stage {
     private func forward(_ frame: RoomFrame, through gateway: GatewayID) {
         switch frame {
         case .attached(let session, let attached, let message):
-            let person = index(session, gateway)
-            people[person].isIn = true
-            people[person].room = attached.room
-            people[person].seat = attached.seat
-            if let message { receive(message, person) }
+            let player = index(session, gateway)
+            people[player].isIn = true
+            people[player].room = attached.room
+            people[player].seat = attached.seat
+            if let message { receive(message, player) }
         case .output(let sessions, _, let message):
             outputs.append((gateway, sessions, message))
             for session in sessions { receive(message, index(session, gateway)) }
         case .acknowledged(let session, let index, let message):
-            let person = self.index(session, gateway)
-            #expect(index <= people[person].inputs)
-            if let message { receive(message, person) }
+            let player = self.index(session, gateway)
+            #expect(index <= people[player].inputs)
+            if let message { receive(message, player) }
         case .close(let session, let code):
-            let person = index(session, gateway)
-            people[person].isIn = false
-            people[person].received.append(.closed(code))
+            let player = index(session, gateway)
+            people[player].isIn = false
+            people[player].received.append(.closed(code))
         case .refused(let session, let code):
             people[index(session, gateway)].received.append(.refused(code))
         case .codeTaken(let session):
@@ -223,7 +223,7 @@ final class Stage {
         return index
     }
 
-    private func receive(_ bytes: [UInt8], _ person: Int) {
+    private func receive(_ bytes: [UInt8], _ player: Int) {
         guard let message = try? JSONValue.parse(bytes), let type = message["type"]?.string else {
             Issue.record("not a message: \(String(decoding: bytes, as: UTF8.self))")
             return
@@ -231,23 +231,23 @@ final class Stage {
         let version = message["version"]?.int.map { UInt64($0) }
         switch type {
         case "joined":
-            people[person].token = message["token"]?.string ?? people[person].token
-            people[person].version = version!
-            people[person].floor = version!
+            people[player].token = message["token"]?.string ?? people[player].token
+            people[player].version = version!
+            people[player].floor = version!
         case "events":
             // Each version has public events, so no version is skipped.
-            #expect(version == people[person].version + 1, "\(message)")
-            #expect(version! > people[person].floor, "an ok came before its own frame")
-            #expect(people[person].isIn, "told after it was gone: \(message)")
-            people[person].version = version!
-            people[person].frames[version!] = bytes
-            compare(message, version!, of: people[person])
+            #expect(version == people[player].version + 1, "\(message)")
+            #expect(version! > people[player].floor, "an ok came before its own frame")
+            #expect(people[player].isIn, "told after it was gone: \(message)")
+            people[player].version = version!
+            people[player].frames[version!] = bytes
+            compare(message, version!, of: people[player])
         case "ok":
-            #expect(version! >= people[person].version, "an ok for less than was told")
-            people[person].floor = max(people[person].floor, version!)
+            #expect(version! >= people[player].version, "an ok for less than was told")
+            people[player].floor = max(people[player].floor, version!)
         default: break
         }
-        people[person].received.append(.message(message))
+        people[player].received.append(.message(message))
     }
 }
 
@@ -260,12 +260,12 @@ extension Stage {
     }
 
     /// Checks that all sessions receive the same events of a version, at once or after a return.
-    private func compare(_ frame: JSONValue, _ version: UInt64, of person: Person) {
-        guard let instance = manager.rooms[person.room]?.room.state.instance else { return }
+    private func compare(_ frame: JSONValue, _ version: UInt64, of player: StagePlayer) {
+        guard let instance = manager.rooms[player.room]?.room.state.instance else { return }
         let events = frame.eventsWithoutClock
         let (own, all) = (events.filter(\.isCards), events.filter { !$0.isCards })
         var parts = [(nil as Seat?, all)]
-        if let seat = person.seat { parts.append((seat, own)) } else { #expect(own == []) }
+        if let seat = player.seat { parts.append((seat, own)) } else { #expect(own == []) }
         for (seat, events) in parts {
             let key = EventMessage(instance: instance, version: version, seat: seat)
             if let before = delivered[key] { #expect(before == events) }

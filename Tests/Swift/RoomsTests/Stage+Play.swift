@@ -19,7 +19,7 @@ func options(
 }
 
 extension Stage {
-    /// Four players whose match has begun. Person n has seat n.
+    /// Four players whose match has begun. Player n has seat n.
     func seatFour(_ options: TableOptions = TableOptions()) {
         let first = connect()
         attach(first, .create(name: "P0", options))
@@ -38,7 +38,7 @@ extension Stage {
     }
 
     /// The connected player on a seat.
-    func person(on seat: Seat) -> Int? {
+    func player(on seat: Seat) -> Int? {
         people.indices.first { people[$0].isIn && people[$0].seat == seat }
     }
 
@@ -58,7 +58,7 @@ extension Stage {
     /// Plays a legal move for the seat on turn.
     func playOne() {
         guard let (seat, input) = move() else { return }
-        if let person = person(on: seat) { self.input(person, input) } else { wait(1) }
+        if let player = player(on: seat) { self.input(player, input) } else { wait(1) }
     }
 
     func play(_ count: Int) {
@@ -71,18 +71,18 @@ extension Stage {
 
     /// A player who returns with his token on a new connection.
     func resume(_ token: String?, version: UInt64 = 0, gateway: Int = 1) -> Int {
-        let person = connect(gateway: gateway)
+        let player = connect(gateway: gateway)
         guard let token, let claim = tokens.open(token) else {
             Issue.record("not a token")
-            return person
+            return player
         }
-        attach(person, .resume(claim, version: version))
-        return person
+        attach(player, .resume(claim, version: version))
+        return player
     }
 
     func watch() -> Int {
-        let person = connect()
-        attach(person, .watch)
-        return person
+        let player = connect()
+        attach(player, .watch)
+        return player
     }
 }

@@ -54,13 +54,13 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
 
     // Bugs at tables of level 2, which `FriendBugs` injects.
 
-    /// The room does not recognise a person who returns, and gives that person another seat's cards.
+    /// The room does not recognise a player who returns, and gives that player another seat's cards.
     case personForgotten
-    /// A watcher gets the cards of the running hand although no host has admitted the watcher.
+    /// A spectator gets the cards of the running hand although no host has admitted the spectator.
     case admittedWithoutHost
     /// A player who moves is not sent the new seat.
     case seatNotSent
-    /// A token becomes invalid when its person moves.
+    /// A token becomes invalid when its player moves.
     case tokenLostWithMove
     /// A state contains a card of the stock or of another hand.
     case foreignCardInState

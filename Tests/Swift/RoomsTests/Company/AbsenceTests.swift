@@ -7,10 +7,10 @@ import Testing
 @testable import Rooms
 
 @Suite struct AbsenceTests {
-    /// A match in which the person on seat 1 is on turn.
-    private func match(persons: Int = 4, turnSeconds: Int = 0, level: Int = 2) -> TableStage {
-        let stage = TableStage(persons: 1, thinking: 1_400) { $0.turnSeconds = turnSeconds }
-        for _ in 1..<persons { stage.join(level: level) }
+    /// A match in which the player on seat 1 is on turn.
+    private func match(players: Int = 4, turnSeconds: Int = 0, level: Int = 2) -> TableStage {
+        let stage = TableStage(players: 1, thinking: 1_400) { $0.turnSeconds = turnSeconds }
+        for _ in 1..<players { stage.join(level: level) }
         stage.ask(stage[0], .start)
         stage.play { stage.room.table.turn?.seat == east && stage.room.table.turn?.kind == .play }
         return stage
@@ -53,7 +53,7 @@ import Testing
     }
 
     @Test func `a late friend whose answer was lost gets the cards by resuming`() {
-        let stage = match(persons: 2)
+        let stage = match(players: 2)
         let friend = stage.watch()
         stage.sit(friend, on: west)
         stage.framesLeft = 1
@@ -72,8 +72,8 @@ import Testing
         #expect(stage[0].seats[1]["stand_in"] == false)
     }
 
-    @Test func `without the option no bot stands in and no watcher sits down`() {
-        let stage = TableStage(persons: 2) { $0.hasStandIn = false }
+    @Test func `without the option no bot stands in and no spectator sits down`() {
+        let stage = TableStage(players: 2) { $0.hasStandIn = false }
         stage.ask(stage[0], .start)
         stage.disconnect(stage[1])
         stage.wait(600_000)
@@ -81,8 +81,8 @@ import Testing
         #expect(stage.sit(stage.watch(), on: west) == "seats_locked")
     }
 
-    @Test func `the match pauses while no person is present`() throws {
-        let stage = match(persons: 2, turnSeconds: 30)
+    @Test func `the match pauses while no player is present`() throws {
+        let stage = match(players: 2, turnSeconds: 30)
         stage.wait(90_000)
         let turn = stage.room.table.turn
         try stage.takeOver()
@@ -98,7 +98,7 @@ import Testing
     }
 
     @Test func `a late friend gets a bot's cards, and no second hand`() throws {
-        let stage = match(persons: 2)
+        let stage = match(players: 2)
         #expect(stage.join().refusal == .roomFull)
         let friend = stage.watch()
         #expect(stage.sit(friend, on: east) == "seat_taken")
@@ -114,7 +114,7 @@ import Testing
         #expect(stage.sit(secondPage) == "joined" && secondPage.seat == west)
     }
 
-    @Test func `an absent person's seat opens after three minutes`() throws {
+    @Test func `an absent player's seat opens after three minutes`() throws {
         let stage = match()
         let friend = stage.watch()
         stage.disconnect(stage[1])

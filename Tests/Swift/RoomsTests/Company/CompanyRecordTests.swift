@@ -8,9 +8,9 @@ import Testing
 @testable import Rooms
 
 @Suite struct CompanyRecordTests {
-    /// The second match of a table with moved, removed and absent persons and a watcher in line.
+    /// The second match of a table with moved, removed and absent players and a spectator in line.
     private func evening() -> TableStage {
-        let stage = TableStage(persons: 4)
+        let stage = TableStage(players: 4)
         stage.playMatch()
         stage.ask(stage[0], .arrange(SeatOrder([0, 2, 1, 3])!))
         stage.ask(stage[0], .remove(west))
@@ -104,7 +104,7 @@ import Testing
     }
 
     @Test func `copies stay small in a long match, and a crowded room fits a record`() {
-        let stage = TableStage(persons: 4) { $0.target = 25 }
+        let stage = TableStage(players: 4) { $0.target = 25 }
         stage.ask(stage[0], .start)
         let codec = CopyCodec()
         var (base, sizes) = ([UInt8](), [Int]())

@@ -8,7 +8,7 @@ import Testing
 
 @Suite struct HostTests {
     @Test func `only the host starts and arranges, and not during a match`() {
-        let stage = TableStage(persons: 4)
+        let stage = TableStage(players: 4)
         #expect(stage[0].reply["level"] == 2 && stage[0].reply["state"]?["host"] == 0)
         let requests: [TableRequest] = [
             .start, .remove(north), .options(options()), .arrange(SeatOrder([0, 2, 1, 3])!),
@@ -24,21 +24,21 @@ import Testing
     }
 
     @Test func `a full table without a host starts by itself`() {
-        let stage = TableStage(persons: 4) { $0.isHosted = false }
+        let stage = TableStage(players: 4) { $0.isHosted = false }
         #expect(stage.position.isRunning && stage.position.hostSeat == nil)
     }
 
     @Test func `a room without the new options has level 1`() {
-        let stage = TableStage(persons: 1) { $0 = TableOptions() }
+        let stage = TableStage(players: 1) { $0 = TableOptions() }
         #expect(stage[0].reply["level"]?.int == nil)
         #expect(stage.ask(stage[0], .start) == "needs_level_2")
     }
 
     @Test(arguments: [false, true])
-    func `the person seated longest replaces the host until the creator returns in time`(
+    func `the player seated longest replaces the host until the creator returns in time`(
         starts: Bool
     ) throws {
-        let stage = TableStage(persons: 3)
+        let stage = TableStage(players: 3)
         stage.sit(stage[1], on: west)
         stage.disconnect(stage[0])
         stage.wait(59_999)
@@ -52,13 +52,13 @@ import Testing
     }
 
     @Test func `a host who leaves is replaced at once`() {
-        let stage = TableStage(persons: 2)
+        let stage = TableStage(players: 2)
         stage.send(stage[0], .leave)
         #expect(stage[1].state["host"] == 1)
     }
 
-    @Test func `a token follows its person to another seat`() {
-        let stage = TableStage(persons: 4)
+    @Test func `a token follows its player to another seat`() {
+        let stage = TableStage(players: 4)
         stage.disconnect(stage[1])
         stage.ask(stage[0], .arrange(SeatOrder([0, 2, 3, 1])!))
         #expect(stage[2].seat == east && stage[2].names == ["P0", "P2", "P3", "P1"])
@@ -68,8 +68,8 @@ import Testing
         #expect(stage.resume(stage[1]).refusal == .badToken)
     }
 
-    @Test func `no number of resumes reaches the tokens of the next person`() {
-        let stage = TableStage(persons: 2)
+    @Test func `no number of resumes reaches the tokens of the next player`() {
+        let stage = TableStage(players: 2)
         for serial in UInt32(1)...3_986 {
             _ = stage.room.state.players.connect(stage[0].session, to: south, tokenSerial: serial)
         }
@@ -78,8 +78,8 @@ import Testing
         #expect(client.seat == south && stage[1].isIn)
     }
 
-    @Test func `a removed person can only watch`() throws {
-        let stage = TableStage(persons: 2)
+    @Test func `a removed player can only watch`() throws {
+        let stage = TableStage(players: 2)
         stage.ask(stage[0], .remove(east))
         #expect(stage[1].messages.last?["code"] == "removed" && stage[1].closeCode == .left)
         try stage.takeOver()
@@ -91,7 +91,7 @@ import Testing
 
     @Test(arguments: [false, true])
     func `a seat lapses after two minutes and returns if it is free`(isTaken: Bool) throws {
-        let stage = TableStage(persons: 1)
+        let stage = TableStage(players: 1)
         stage.disconnect(stage[0])
         stage.wait(119_999)
         #expect(stage.room.state.players.count == 1)
@@ -103,8 +103,8 @@ import Testing
         #expect(isTaken ? back.refusal == .badToken : back.seat == south && back.state["host"] == 0)
     }
 
-    @Test func `a smaller table keeps its persons if they fit`() {
-        let stage = TableStage(persons: 3)
+    @Test func `a smaller table keeps its players if they fit`() {
+        let stage = TableStage(players: 3)
         stage.sit(stage[1], on: west)
         stage.send(stage[0], .bots)
         var small = options(target: 3)
@@ -125,7 +125,7 @@ import Testing
         var small = options()
         small.houseRules.players = 3
         for request in [TableRequest.options(small), .remove(east)] {
-            let stage = TableStage(persons: 2) { $0.isPublic = true }
+            let stage = TableStage(players: 2) { $0.isPublic = true }
             #expect(stage.room.announcedVacancy == 2)
             stage.ask(stage[0], request)
             #expect(stage.room.announcedVacancy == 0)
@@ -135,7 +135,7 @@ import Testing
     @Test func `a client whose level changed gets the state, also if the first answer was lost`()
         throws
     {
-        let stage = TableStage(persons: 1)
+        let stage = TableStage(players: 1)
         let old = stage.join(level: 1)
         for _ in 0..<2 {
             #expect(stage.resume(old, level: 2).reply["state"]?["host"] == 0)
@@ -143,8 +143,8 @@ import Testing
         }
     }
 
-    @Test func `an old watcher that missed a new target is closed`() throws {
-        let stage = TableStage(persons: 1)
+    @Test func `an old spectator that missed a new target is closed`() throws {
+        let stage = TableStage(players: 1)
         let old = stage.watch(level: 1)
         stage.framesLeft = 0
         stage.ask(stage[0], .options(options(target: 2)))
@@ -153,7 +153,7 @@ import Testing
     }
 
     @Test func `a name is reported once`() throws {
-        let stage = TableStage(persons: 2)
+        let stage = TableStage(players: 2)
         #expect(stage.ask(stage.watch(), .report(east)) == "ok")
         try stage.takeOver()
         #expect(stage.ask(stage[0], .report(east)) == "ok")
@@ -162,7 +162,7 @@ import Testing
     }
 
     @Test func `an old client stays on its seat and sees moves as left and seated`() {
-        let stage = TableStage(persons: 2)
+        let stage = TableStage(players: 2)
         let old = stage.join(level: 1)
         #expect(stage.ask(stage[0], .arrange(SeatOrder([0, 2, 1, 3])!)) == "seat_fixed")
         #expect(stage.ask(stage[0], .options(options(target: 2))) == "seat_fixed")

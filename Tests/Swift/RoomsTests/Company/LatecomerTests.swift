@@ -7,10 +7,10 @@ import Testing
 @testable import Rooms
 
 extension TableStage {
-    /// Sends `admit` for a watcher, by default as the first client.
+    /// Sends `admit` for a spectator, by default as the first client.
     @discardableResult
-    func admit(_ watcher: TableClient, by host: TableClient? = nil) -> String {
-        let ticket = room.state.spectators[watcher.session]?.ticket ?? 0
+    func admit(_ spectator: TableClient, by host: TableClient? = nil) -> String {
+        let ticket = room.state.spectators[spectator.session]?.ticket ?? 0
         return ask(host ?? self[0], .admit(ticket: ticket))
     }
 
@@ -30,10 +30,10 @@ extension TableClient {
 
 @Suite struct LatecomerTests {
     /// A table in the middle of its first hand.
-    private func match(persons: Int = 2, _ configure: (inout TableOptions) -> Void = { _ in })
+    private func match(players: Int = 2, _ configure: (inout TableOptions) -> Void = { _ in })
         -> TableStage
     {
-        let stage = TableStage(persons: persons) {
+        let stage = TableStage(players: players) {
             $0.target = 25
             configure(&$0)
         }
@@ -57,7 +57,7 @@ extension TableClient {
         #expect(stage.sit(stage.watch(level: 1), on: west) == "needs_level_2")
     }
 
-    @Test func `a watcher gets the chosen seat at the next deal, also after a failover`() throws {
+    @Test func `a spectator gets the chosen seat at the next deal, also after a failover`() throws {
         let stage = match()
         let (friend, oldClient) = (stage.watch(), stage.watch(level: 1))
         stage.sit(friend, on: west)
@@ -79,11 +79,11 @@ extension TableClient {
         #expect(stage.resume(stage[1]).latecomers?["seated"] == line)
     }
 
-    @Test func `only the host of a private table admits a watcher at once`() throws {
+    @Test func `only the host of a private table admits a spectator at once`() throws {
         let stage = match()
         let (friend, stranger) = (stage.watch(), stage.watch())
         #expect(stage.admit(friend) == "stale")
-        for watcher in [stranger, friend] { stage.sit(watcher, on: west) }
+        for spectator in [stranger, friend] { stage.sit(spectator, on: west) }
         try stage.takeOver()
         let ticket = try #require(stage[0].latecomers?["waiting"]?[1]?["ticket"]?.int)
         #expect(stage.ask(stage[1], .admit(ticket: ticket)) == "not_the_host")
@@ -98,8 +98,8 @@ extension TableClient {
         #expect(open.admit(visitor) == "not_allowed" && !visitor.hasSeenCards)
     }
 
-    @Test func `an admitted watcher gets the top of the stock`() {
-        let stage = TableStage(persons: 1, thinking: 1_000) { $0.houseRules.players = 2 }
+    @Test func `an admitted spectator gets the top of the stock`() {
+        let stage = TableStage(players: 1, thinking: 1_000) { $0.houseRules.players = 2 }
         stage.ask(stage[0], .start)
         stage.play { stage.room.table.turn?.seat == east && stage.room.table.turn?.kind == .draw }
         let friend = stage.watch()
@@ -122,7 +122,7 @@ extension TableClient {
     }
 
     @Test func `a seat that opens during a hand waits for the next deal`() {
-        let stage = match(persons: 4)
+        let stage = match(players: 4)
         let visitor = stage.watch()
         stage.sit(visitor)
         stage.send(stage[1], .leave)
@@ -131,10 +131,10 @@ extension TableClient {
         #expect(stage[0].seats[2]["open"] == true && !visitor.hasSeenCards)
     }
 
-    @Test func `a table without persons, which would never deal again, seats the line`() {
-        let stage = match(persons: 1)
+    @Test func `a table without players, which would never deal again, seats the line`() {
+        let stage = match(players: 1)
         let (first, second) = (stage.watch(), stage.watch())
-        for watcher in [first, second] { stage.sit(watcher) }
+        for spectator in [first, second] { stage.sit(spectator) }
         stage.send(stage[0], .leave)
         #expect(first.seat == south && !second.hasSeenCards)
     }
@@ -152,11 +152,11 @@ extension TableClient {
     }
 
     @Test func `a room's bad_message names its field`() {
-        let stage = TableStage(persons: 1) { $0.houseRules.players = 2 }
-        let watcher = stage.watch()
+        let stage = TableStage(players: 1) { $0.houseRules.players = 2 }
+        let spectator = stage.watch()
         let cases: [(TableClient, TableRequest, JSONValue)] = [
-            (watcher, .sit(nil, name: nil, picture: 0), "name"),
-            (watcher, .sit(west, name: "a", picture: 0), "seat"),
+            (spectator, .sit(nil, name: nil, picture: 0), "name"),
+            (spectator, .sit(west, name: "a", picture: 0), "seat"),
             (stage[0], .sit(west, name: nil, picture: 0), "seat"),
             (stage[0], .arrange(SeatOrder([0, 1, 2])!), "seats"),
             (stage[0], .remove(south), "seat"), (stage[0], .report(east), "seat"),

@@ -14,9 +14,9 @@ import Testing
     func `a takeover after every step changes nothing for the clients`(run: Int) throws {
         let seed = testSeed &+ UInt64(run)
         var seeds = SplitMix64(seed: seed)
-        let stages = (0..<2).map { _ in TableStage(persons: 3) { $0.turnSeconds = 30 } }
+        let stages = (0..<2).map { _ in TableStage(players: 3) { $0.turnSeconds = 30 } }
         let (steady, moving) = (stages[0], stages[1])
-        // This watcher keeps the room from ending.
+        // This spectator keeps the room from ending.
         for stage in stages { stage.watch() }
         for number in 0..<500 {
             let stepSeed = seeds.next()

@@ -8,7 +8,7 @@ import Testing
 
 @Suite struct RematchTests {
     @Test func `each rematch starts when all are ready and has new deals`() {
-        let stage = TableStage(persons: 2)
+        let stage = TableStage(players: 2)
         #expect(stage.ask(stage[0], .again(isReady: true)) == "not_started")
         let firstToken = stage[1].token
         for _ in 0..<3 {
@@ -25,8 +25,9 @@ import Testing
         #expect(stage.resume(stage[1], token: firstToken).seat == east)
     }
 
-    @Test func `after 30 seconds bots stand in, and watchers get the free seats in order`() throws {
-        let stage = TableStage(persons: 3)
+    @Test func `after 30 seconds bots stand in, and spectators get the free seats in order`() throws
+    {
+        let stage = TableStage(players: 3)
         let old = stage.join(level: 1)
         stage.ask(stage[0], .start)
         let line = (0..<9).map { _ in stage.watch() }
@@ -50,10 +51,10 @@ import Testing
     }
 
     @Test(arguments: [TableRequest.again(isReady: false), .arrange(SeatOrder([0, 1, 2, 3])!)])
-    func `the countdown can be stopped, and the room lasts while persons are connected`(
+    func `the countdown can be stopped, and the room lasts while players are connected`(
         request: TableRequest
     ) {
-        let stage = TableStage(persons: 2)
+        let stage = TableStage(players: 2)
         stage.playMatch()
         stage.ask(stage[0], .again(isReady: true))
         stage.ask(stage[0], request)
@@ -67,7 +68,7 @@ import Testing
 
     @Test(arguments: [2, 3, 4])
     func `a replay has the events of each hand and opens its commitment`(players: Int) throws {
-        let stage = TableStage(persons: 1) { ($0.target, $0.houseRules.players) = (4, players) }
+        let stage = TableStage(players: 1) { ($0.target, $0.houseRules.players) = (4, players) }
         stage.playMatch()
         let earlier = stage[0].messages.count
         stage.ask(stage[0], .again(isReady: true))
@@ -75,17 +76,17 @@ import Testing
         #expect(stage.ask(stage[0], .replay(hand: 1)) == "no_replay")
         stage.playMatch()
         try stage.takeOver()
-        let (watcher, hands) = (stage.watch(), stage.position.handNumber)
+        let (spectator, hands) = (stage.watch(), stage.position.handNumber)
         var replayed: [JSONValue] = []
         for hand in 1...hands {
-            #expect(stage.ask(watcher, .replay(hand: hand)) == "replay")
-            let reply = watcher.reply
+            #expect(stage.ask(spectator, .replay(hand: hand)) == "replay")
+            let reply = spectator.reply
             #expect(reply["hands"]?.int == hands && reply["match"] == 2)
             #expect(Set(reply.events.filter(\.isCards).map { $0["seat"]?.int }).count == players)
             let seed = Seed(bytes: Hex.decode(reply.event("hand")!["reveal"]!["seed"]!.string!)!)!
             let commitment = Commitment(seed: seed, room: stage.room.state.code, hand: hand)
             #expect(reply.event("deal")?["commitment"]?.string == Hex.encode(commitment.bytes))
-            let summary = watcher.state["hands"]?[hand - 1]
+            let summary = spectator.state["hands"]?[hand - 1]
             #expect(summary?["trump"] == reply.event("trump")?["suit"])
             #expect(summary?["points"] == reply.event("hand")?["points"])
             replayed += reply.events
@@ -98,7 +99,7 @@ import Testing
             replayed.filter(isCompared)
                 == stage[0].messages[earlier...].flatMap(\.events).filter(isCompared))
         for hand in [0, hands + 1] {
-            #expect(stage.ask(watcher, .replay(hand: hand)) == "no_replay")
+            #expect(stage.ask(spectator, .replay(hand: hand)) == "no_replay")
         }
     }
 }

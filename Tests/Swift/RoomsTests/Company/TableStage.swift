@@ -19,9 +19,9 @@ final class TableStage {
     private var settings = RoomSettings()
     private let gateway = GatewayID(1)
 
-    /// Seats persons with the names "P0", "P1" and so on.
+    /// Seats players with the names "P0", "P1" and so on.
     init(
-        persons: Int, thinking: Milliseconds = 0,
+        players: Int, thinking: Milliseconds = 0,
         _ configure: (inout TableOptions) -> Void = { _ in }
     ) {
         var options = options(target: 1, turnSeconds: 0)
@@ -31,7 +31,7 @@ final class TableStage {
         let identity = TableIdentity(
             room: RoomCode("ABC234")!, options: options, secret: Seed(bytes: Array(1...32))!)
         room = Room(identity, settings: settings, now: now)
-        for _ in 0..<persons { join() }
+        for _ in 0..<players { join() }
     }
 
     subscript(index: Int) -> TableClient { clients[index] }
@@ -91,7 +91,7 @@ final class TableStage {
         now = end
     }
 
-    /// Makes a move for the person on turn, if that person is connected.
+    /// Makes a move for the player on turn, if that player is connected.
     func playOne() {
         guard let seat = room.table.turn?.seat,
             let client = clients.last(where: { $0.isIn && $0.seat == seat })

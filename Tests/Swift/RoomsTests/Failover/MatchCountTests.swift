@@ -41,7 +41,7 @@ import Testing
         stage.seatFour(options(target: 1))
         #expect(counts(stage.manager.counters) == [1, 0, 0, 0])
         stage.playMatch()
-        for person in 0..<4 { stage.input(person, .leave) }
+        for player in 0..<4 { stage.input(player, .leave) }
         #expect(stage.manager.roomCount == 0)
         #expect(counts(stage.manager.counters) == [1, 1, 0, 0])
     }
@@ -49,7 +49,7 @@ import Testing
     @Test func `a match that all players leave is abandoned, and a waiting room is no match`() {
         let stage = Stage()
         stage.seatFour()
-        for person in 0..<4 { stage.input(person, .leave) }
+        for player in 0..<4 { stage.input(player, .leave) }
         #expect(counts(stage.manager.counters) == [1, 0, 1, 0])
         let waiting = Stage()
         waiting.attach(waiting.connect(), .create(name: "P0", options()))
@@ -72,7 +72,7 @@ import Testing
         for request in [TableRequest.start, .again(isReady: true), .again(isReady: true)] {
             index += 1
             send(.input(SessionID(1), id: nil, code, index: index, .table(request)))
-            // The turn timer plays the person's cards.
+            // The turn timer plays the player's cards.
             while manager.rooms[code]?.room.table.position.isRunning == true {
                 now = try #require(manager.nextDeadline)
                 manager.advance(to: now)

@@ -5,7 +5,7 @@ internal import JSON
 ///
 /// It deals each hand itself from the real seed, as docs/protocol.md describes. A message may
 /// contain only public cards and those that this deal shows to the viewer's seat. The referee checks
-/// that this is the viewer's own seat, and the only one in the match. A watcher who asks for a seat
+/// that this is the viewer's own seat, and the only one in the match. A spectator who asks for a seat
 /// may see no card of the hand that was running then.
 struct SightCheck {
     private var players = 4
@@ -23,7 +23,7 @@ struct SightCheck {
     /// The fields whose cards all viewers may see, by the type of their event.
     private static let publicFields = ["played": "card", "hakem": "draw", "redeal": "cards"]
 
-    /// The viewer, a watcher, sends `sit`.
+    /// The viewer, a spectator, sends `sit`.
     mutating func askForSeat() {
         if !isInLine { (barredSeed, isInLine) = (seed, true) }
     }

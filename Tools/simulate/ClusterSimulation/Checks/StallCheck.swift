@@ -24,19 +24,19 @@ struct StallCheck {
     }
 
     private static func duties(_ chart: SeatingChart, _ turn: (seat: Int, ply: Int)?) -> [String] {
-        let persons = chart.seats.compactMap { $0?.isBot == false ? $0 : nil }
+        let players = chart.seats.compactMap { $0?.isBot == false ? $0 : nil }
         var duties: [String] = []
-        if chart.isHosted, chart[chart.host]?.isOnline != true, persons.contains(where: \.isOnline)
+        if chart.isHosted, chart[chart.host]?.isOnline != true, players.contains(where: \.isOnline)
         {
             duties.append("a new host")
         }
         if !chart.ready.isEmpty { duties.append("the rematch") }
         guard chart.phase == .running else { return duties }
-        for person in persons where chart.hasStandIns && !person.isOnline && !person.hasStandIn {
-            duties.append("a stand-in for \(person.name)")
+        for player in players where chart.hasStandIns && !player.isOnline && !player.hasStandIn {
+            duties.append("a stand-in for \(player.name)")
         }
         if chart.isPaused {
-            if persons.contains(where: { !$0.hasStandIn }) { duties.append("the end of the pause") }
+            if players.contains(where: { !$0.hasStandIn }) { duties.append("the end of the pause") }
         } else if let turn, let holder = chart[turn.seat], holder.isBot || holder.hasStandIn {
             duties.append("the bot's move \(turn.ply) on seat \(turn.seat)")
         }

@@ -3,7 +3,7 @@ internal import JSON
 internal import Referee
 internal import Simulation
 
-/// Decides what one person at a table of level 2 does besides playing cards. Some of its requests
+/// Decides what one player at a table of level 2 does besides playing cards. Some of its requests
 /// are forbidden on purpose.
 ///
 /// The creator never leaves for long, and only the creator removes others. So the room must go on
@@ -21,11 +21,11 @@ struct Friend {
     static let pause = 200...2_000
 
     let hasLevelTwo: Bool
-    /// Whether this person comes to watch, asks for a seat, and soon leaves to come again.
+    /// Whether this player comes to watch, asks for a seat, and soon leaves to come again.
     let isVisitor: Bool
-    /// Without a key, the room takes each visit for that of another person.
+    /// Without a key, the room takes each visit for that of another player.
     let hasKey: Bool
-    /// The tickets of the watchers in line, by the latest `latecomers`.
+    /// The tickets of the spectators in line, by the latest `latecomers`.
     var tickets: [JSONValue] = []
     /// Whether the next connection without a token asks to watch.
     var watchesFirst: Bool
@@ -49,7 +49,7 @@ struct Friend {
         watchesFirst = isVisitor || viewer > 0 && generator.chance(0.3)
     }
 
-    /// Whether this person has used the name.
+    /// Whether this player has used the name.
     func isCalled(_ name: String?) -> Bool { name?.hasPrefix("t\(table)p\(viewer)n") == true }
 
     /// Adds the fields of level 2 to a request for a seat. Each request has a new name, since an

@@ -11,7 +11,7 @@ final class FriendActor {
     private let viewer: Int
     private unowned let table: PlayerTable
     private var sight = SightCheck()
-    /// The seats on which the table has shown this person.
+    /// The seats on which the table has shown this player.
     private var ownSeats: Set<Int> = []
     private(set) var stall = StallCheck()
     private(set) var nextStepAt = Instant.never
@@ -77,9 +77,9 @@ final class FriendActor {
         case "latecomers":
             let waiting = message["waiting"]?.array ?? []
             friend.tickets = waiting.compactMap { $0["ticket"] }
-            for watcher in waiting {
-                guard let name = watcher["name"]?.string else { continue }
-                table.tickets[name] = watcher["ticket"]?.int
+            for spectator in waiting {
+                guard let name = spectator["name"]?.string else { continue }
+                table.tickets[name] = spectator["ticket"]?.int
             }
         case "joined":
             scheduleStep(now: now)
@@ -92,7 +92,7 @@ final class FriendActor {
         if clients.faultsEndedAt != nil { updateStall(now: now) }
     }
 
-    /// Whether docs/protocol.md lets this person have the seat before the next deal.
+    /// Whether docs/protocol.md lets this player have the seat before the next deal.
     private func maySitAtOnce(on seat: Int) -> Bool {
         let chart = table.referee.chart(of: viewer)
         let ticket = table.referee.name(of: viewer).flatMap { table.tickets[$0] }
@@ -130,7 +130,7 @@ final class FriendActor {
         return true
     }
 
-    /// Checks R2 for seats: a token is valid as long as the room shows its person. A player who
+    /// Checks R2 for seats: a token is valid as long as the room shows its player. A player who
     /// leaves is not checked: a gateway confirms `leave` itself if no server has the room.
     private func loseSeat(_ how: String) {
         if !friend.expectsClose, let name = table.referee.name(of: viewer),

@@ -10,7 +10,7 @@ struct TablePlan {
     let latecomers: Int
     /// Whether some friends have clients of level 1. Such a table has the standard rules.
     let hasOldClients: Bool
-    /// Whether a match lasts until the seats of absent persons are open.
+    /// Whether a match lasts until the seats of absent players are open.
     let isLong: Bool
     private let isHosted: Bool
     private let hasStandIns: Bool

@@ -19,7 +19,7 @@ final class PlayerTable {
     /// The error code with which the server told the players that the room no longer exists.
     private(set) var ending: String?
     private(set) var isConcluded = false
-    /// The tickets of the watchers in line by their names, and those that a host has sent `admit`.
+    /// The tickets of the spectators in line by their names, and those that a host has sent `admit`.
     var tickets: [String: Int] = [:]
     var admittedTickets: Set<Int> = []
     private var texts = 0
@@ -149,7 +149,7 @@ final class PlayerTable {
         return clients.faultsEndedAt == nil && referee.chart(of: 0).match >= plan.matches
     }
 
-    /// Whether a room of level 2 may have ended because it had no person left. The creator's seat
+    /// Whether a room of level 2 may have ended because it had no player left. The creator's seat
     /// becomes free after two minutes, and a client notices a lost connection within one.
     private var mayBeDeserted: Bool { plan != nil && creatorAbsence.longest >= .seconds(60) }
 

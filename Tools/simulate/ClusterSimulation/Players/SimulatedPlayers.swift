@@ -320,7 +320,7 @@ package final class SimulatedPlayers: ExternalClients {
         return nil
     }
 
-    /// Whether a person has a seat in the newest state of a room. False while no server runs that
+    /// Whether a player has a seat in the newest state of a room. False while no server runs that
     /// state.
     func hasSeat(_ name: String, in code: RoomCode) -> Bool {
         let tables = runningNodes.values.compactMap { $0.actor.rooms?.manager.table(of: code) }

@@ -155,7 +155,7 @@ struct Daemon: Sendable {
     /// Raises the limit of open files, and returns how many players' connections the node can
     /// accept.
     private func raiseDescriptors(_ log: Logger) -> Int {
-        let wanted = settings.connectionsMax
+        let wanted = settings.gatewayLimits.connectionsMax
         let allowed = DescriptorLimit.raise(to: DescriptorLimit.expected(connections: wanted))
         let connections = DescriptorLimit.connections(wanted, allowed: allowed)
         if connections < wanted {
@@ -192,7 +192,7 @@ struct Daemon: Sendable {
         keyring: Keyring, output: LogOutput, supervisor: Supervisor?, inheritance: NodeInheritance?
     ) -> (all: [any Service], admin: AdminService) {
         var settings = settings
-        settings.connectionsMax = connectionsMax
+        settings.gatewayLimits.connectionsMax = connectionsMax
         let source = NodeAdminSource(
             settings: settings, node: node, gossip: gossip, output: output,
             alarms: AlarmWatch(node: node, gossip: gossip, founders: settings.bootstrapExpect))
@@ -221,7 +221,7 @@ struct Daemon: Sendable {
             node.reloadCertificates()
             log.notice("reloaded", metadata: ["log-level": "\(settings.logLevel.text)"])
             let waiting = Settings.table.filter {
-                $0.name != "log-level" && $0.texts(settings) != $0.texts(self.settings)
+                !$0.sets(\.logLevel) && $0.texts(settings) != $0.texts(self.settings)
             }
             guard !waiting.isEmpty else { return }
             log.warning(

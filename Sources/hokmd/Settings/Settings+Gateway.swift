@@ -43,11 +43,4 @@ extension Settings {
     }
 
     var originPolicy: OriginPolicy { OriginPolicy(allowed: origins.map(\.text)) }
-
-    var connectionsMax: Int {
-        get { gatewayLimits.connectionsMax }
-        set { gatewayLimits.connectionsMax = newValue }
-    }
-    var capacity: Int { rooms.capacity }
-    var weight: UInt32 { rooms.weight }
 }

@@ -29,6 +29,7 @@ enum Layers {
         Row("Game", "Sources/Game", ["Core", "CSodium"]),
         // JSON, since each decision is recorded and can be repeated from its record.
         Row("Policy", "Sources/Policy", ["Core", "JSON", "SVG", "Text", "YAML"]),
+        Row("EmbeddedFiles", "Sources/hokmd/EmbeddedFiles", []),
         Row("Platform", "Sources/System/Platform", ["Core", "CKernel"], isShell: true),
         Row("Gossip", "Sources/Gossip", ["Core", "CSodium", "Platform"], isShell: true),
         Row(
@@ -52,7 +53,7 @@ enum Layers {
             [
                 "Game", "PlayerProtocol", "Gossip", "Link", "Sockets", "Platform", "Core", "JSON",
                 "CSodium", "COpenSSL",
-                "CWebClient", "CZlib",
+                "EmbeddedFiles", "CZlib",
             ],
             isShell: true),
         // Runs gossip and views on virtual time; nothing of the product imports it.
@@ -61,7 +62,7 @@ enum Layers {
             "Scaler", "Sources/hokmd/Scaler",
             [
                 "Policy", "Gossip", "Link", "Sockets", "Platform", "JSON", "Core", "YAML",
-                "CPolicy", "CSodium",
+                "EmbeddedFiles", "CSodium",
             ],
             isShell: true),
         // Simulates rooms, gateways, players and scalers with the state machines of the targets
@@ -78,7 +79,7 @@ enum Layers {
             [
                 "Game", "Policy", "Gossip", "PlayerProtocol", "Link", "Sockets", "Platform",
                 "Rooms", "Gateway", "Scaler",
-                "Core", "JSON", "Text", "CDashboard", "CSodium",
+                "Core", "JSON", "Text", "EmbeddedFiles", "CSodium",
             ], isShell: true),
         // Plays from outside: it uses the protocol as any client does, and imports nothing of the
         // nodes.
@@ -157,8 +158,8 @@ enum Layers {
 
     private static func isOurs(_ module: String) -> Bool {
         [
-            "CSodium", "CLZ4", "COpenSSL", "CYAML", "CWebClient", "CDashboard", "CKernel",
-            "CPolicy", "CZlib", "CEpoll",
+            "CSodium", "CLZ4", "COpenSSL", "CYAML", "CKernel",
+            "CZlib", "CEpoll",
         ].contains(module)
     }
 }

@@ -148,7 +148,8 @@ struct MachineCheck {
 
     private var descriptors: CheckFinding {
         Self.descriptors(
-            connectionsMax: settings.connectionsMax, allowed: DescriptorLimit.attainable)
+            connectionsMax: settings.gatewayLimits.connectionsMax,
+            allowed: DescriptorLimit.attainable)
     }
 
     static func descriptors(connectionsMax: Int, allowed: Int) -> CheckFinding {

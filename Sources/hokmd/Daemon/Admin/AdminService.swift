@@ -137,7 +137,7 @@ actor AdminService: Service {
         let subscription = gossip.subscribe { auditor?.record($0) }
         let measuring = try await NodeSampler.start(
             node, gossip: gossip, alarms: source.alarms,
-            connectionsMax: source.settings.connectionsMax, on: group.next())
+            connectionsMax: source.settings.gatewayLimits.connectionsMax, on: group.next())
         stopServing = { [node] grace in
             await server.stop(grace: grace)
             measuring.cancel()

@@ -115,7 +115,7 @@ struct NodeAdminSource: AdminSource {
         node.reports.store(
             NodeReport.Load(
                 players: totals.counters.players, capacity: totals.capacity,
-                weight: UInt32(clamping: settings.weight), rooms: totals.rooms,
+                weight: settings.rooms.weight, rooms: totals.rooms,
                 unreplicatedRooms: totals.unreplicatedRooms, pausedRooms: totals.pausedRooms,
                 queue: totals.queueLength), of: gossip.snapshot.own.id)
     }

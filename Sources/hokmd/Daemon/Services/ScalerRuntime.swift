@@ -74,7 +74,8 @@ final class ScalerRuntime: Service {
         let (policy, signature) = (policy.policy, policy.signature)
         var scaling = try ProvisionerPlan(policy.provisioner).scalerSettings
         scaling.isDryRun = settings.dryRun
-        scaling.launchedShare = Double(settings.capacity) * Double(NodeReport.Load.usualWeight)
+        scaling.launchedShare =
+            Double(settings.rooms.capacity) * Double(NodeReport.Load.usualWeight)
         var options = ScalerOptions(
             policy: policy, policyFile: settings.policy?.text, policySignature: signature,
             settings: scaling, stateFolder: settings.stateDirectory?.text,

@@ -27,7 +27,7 @@ extension Stage {
 }
 
 @Suite struct ClosedTabTests {
-    @Test func `a disconnected player counts as a player for fifteen seconds`() {
+    @Test func `a disconnected player counts as present for fifteen seconds`() {
         let stage = Stage()
         stage.seatFour(options(turnSeconds: 0))
         stage.detach(0)

@@ -134,8 +134,8 @@ struct SimulatedClients {
             stage.attach(
                 stage.connect(), .join(name: "late", Seat.all.randomElement(using: &generator)))
         case 86..<89: if spectators < 5 { _ = stage.watch() }
-        case 89..<90: if let player = randomPerson() { stage.input(player, .leave) }
-        case 90..<92: if let player = randomPerson() { stage.input(player, .bots) }
+        case 89..<90: if let player = randomPlayer() { stage.input(player, .leave) }
+        case 90..<92: if let player = randomPlayer() { stage.input(player, .bots) }
         default: wait(.random(in: 1...4_000, using: &generator))
         }
         check()
@@ -180,7 +180,7 @@ struct SimulatedClients {
 
     private var spectators: Int { stage.people.count { $0.isIn && $0.seat == nil } }
 
-    private mutating func randomPerson() -> Int? {
+    private mutating func randomPlayer() -> Int? {
         stage.people.indices.filter { stage.people[$0].isIn }.randomElement(using: &generator)
     }
 
@@ -193,7 +193,7 @@ struct SimulatedClients {
     }
 
     private mutating func sendInvalidInput() {
-        guard let player = randomPerson() else { return }
+        guard let player = randomPlayer() else { return }
         let card = Card(index: .random(in: 0..<52, using: &generator))
         let mark = TurnMark(
             hand: .random(in: 0...3, using: &generator), ply: .random(in: 0...51, using: &generator)
@@ -205,7 +205,7 @@ struct SimulatedClients {
     }
 
     private mutating func detach() {
-        if let player = randomPerson() { stage.detach(player) }
+        if let player = randomPlayer() { stage.detach(player) }
     }
 
     private mutating func comeBack() {

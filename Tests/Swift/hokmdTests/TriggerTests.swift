@@ -1,4 +1,3 @@
-import JSON
 import Policy
 import TestSupport
 import Testing
@@ -82,23 +81,22 @@ import Testing
         #expect(totals == [2, 4, 6, 8, 10, 12, 14, 16, 18, 20, 20, 20])
     }
 
-    private func report(_ decisions: JSONValue...) -> JSONValue { ["decisions": .array(decisions)] }
+    private func report(_ decisions: DecisionReport...) -> ScalingReport {
+        ScalingReport(active: true, decisions: decisions)
+    }
 
-    private func decision(
-        _ rule: String, _ action: String, _ reason: String, age: Int64
-    ) -> JSONValue {
-        [
-            "rule": .string(rule), "action": .string(action), "reason": .string(reason),
-            "age_seconds": .int(age),
-        ]
+    private func decision(_ rule: String, _ action: String, _ reason: String, age: Int)
+        -> DecisionReport
+    {
+        DecisionReport(
+            at: "", ageSeconds: age, action: action, count: 1, rule: rule, reason: reason)
     }
 
     @Test func `what was measured says whether a rule should have spoken`() throws {
         let rules = TriggerPlan(try policy(), servers: 2, playersAtATable: 4, most: 1_000).steps
-        let report: JSONValue = [
-            "decisions": [["figures": ["instances": 2, "cpu": 0.93, "memory": 0.5, "players": 40]]]
-        ]
-        let reading = TriggerReading(report)
+        var newest = decision("", "none", "", age: 0)
+        newest.figures.values = [("instances", 2), ("cpu", 0.93), ("memory", 0.5), ("players", 40)]
+        let reading = TriggerReading(report(newest))
         func holds(_ name: String) -> Bool? {
             rules.first { $0.rule == name }.map { reading.holds($0.condition) }
         }
@@ -125,6 +123,6 @@ import Testing
             outcome("crowded")
                 == .heldBack(seconds: 10, reason: "rule crowded (players > 3, it is 4) wants 3"))
         #expect(outcome("idle") == nil && outcome("late") == nil && outcome("other") == nil)
-        #expect(TriggerOutcome(.null, rule: "crowded", change: 1, seconds: 10) == nil)
+        #expect(TriggerOutcome(self.report(), rule: "crowded", change: 1, seconds: 10) == nil)
     }
 }

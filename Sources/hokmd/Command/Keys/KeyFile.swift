@@ -15,6 +15,13 @@ enum KeyFile {
     /// Reads the keys. Refuses a file that other users may read, because its keys are no longer
     /// secret.
     static func read(_ path: String) throws(Failure) -> Keyring {
+        var status = stat()
+        guard stat(path, &status) == 0 else { throw failure(path, SystemError.last.description) }
+        guard
+            PrivateFile.isPrivate(mode: status.st_mode, owner: status.st_uid, group: status.st_gid)
+        else {
+            throw failure(path, "others may read it; restrict it with chmod 600")
+        }
         var bytes = try contents(path)
         do throws(TextError) {
             if var text = try TextDecoder.changed(bytes) {
@@ -39,12 +46,9 @@ enum KeyFile {
     private static let bytesMax = 64 << 10
 
     private static func contents(_ path: String) throws(Failure) -> [UInt8] {
-        let bytes: [UInt8]?
-        do { bytes = try PrivateFile.read(path, bytesMax: bytesMax) } catch {
+        let bytes: [UInt8]
+        do { bytes = try File.read(path, bytesMax: bytesMax) } catch {
             throw failure(path, error.description)
-        }
-        guard let bytes else {
-            throw failure(path, "others may read it; restrict it with chmod 600")
         }
         guard bytes.count < bytesMax else { throw failure(path, "it is longer than 64 KiB") }
         return bytes

@@ -119,8 +119,9 @@ lint/api: FORCE
 lint/faults: FORCE
 	$(STEP) --idle Tests/System/Lint/run
 
+# The fuzzers are built beside the other steps, which mostly wait.
 ci-debug:
-	@$(MAKE) $(AT_ONCE) --jobs=1 lint/api lint/faults $(CONFORMANCE) example fuzz/fixed-inputs
+	@$(MAKE) $(AT_ONCE) --jobs=2 fuzz/fixed-inputs lint/api lint/faults $(CONFORMANCE) example
 
 # Fixed seeds and counts, so that the result depends neither on the commit's name nor on the machine's speed.
 ci-optimised:

@@ -6,18 +6,19 @@ import Testing
     private let repository = Repository()
 
     /// The page names a function as in "`Room.swift`, `commit`".
-    @Test func `the files and functions that the architecture names exist`() throws {
+    @Test(arguments: [("docs/architecture.md", 30), ("CONTRIBUTING.md", 10)])
+    func `the files and functions that a page names exist`(page: String, count: Int) throws {
         let files = repository.sources(below: "Sources", "Tests", "Tools")
-        let text = try #require(repository.text("docs/architecture.md"))
+        let text = try #require(repository.text(page))
         let references = text.matches(of: /`([\w\/+]+\.swift)`(?:,\s+`(\w+)`)?/)
-        #expect(references.count > 30)
+        #expect(references.count > count)
         for reference in references {
             let (whole, path, function) = reference.output
             let exists = files.contains { file in
                 "/\(file.path)".hasSuffix("/\(path)")
                     && function.map { file.holds("func \($0)(") } ?? true
             }
-            #expect(exists, "docs/architecture.md names \(whole)")
+            #expect(exists, "\(page) names \(whole)")
         }
     }
 

@@ -56,7 +56,7 @@ struct PolicyEvaluator {
         clampTimesToNow()
         addCost()
         updateGuards()
-        var proposer = Proposer(plan, input, current: current, isWidened: isWidened)
+        var proposer = PolicyProposer(plan, input, current: current, isWidened: isWidened)
         let damping = damping(of: step)
         let wanted = proposer.desiredInstances(of: step)
         // Emergency rules are not delayed, whatever the policy.

@@ -22,7 +22,7 @@ package struct ScalerMachine: Sendable {
     var ledger: Ledger
     private(set) var rollouts = RolloutDriver()
     var orders = RolloutOrders()
-    var alarms = AlarmWatch()
+    var alarms = ScalerAlarmWatch()
     private var failedServers = FailedServers()
     /// The state as it was last shared or received.
     private var shared: ScalerState

@@ -1,6 +1,6 @@
 /// Computes the numbers of instances that a policy and the emergency rules ask for, before any hold,
 /// guard or limit.
-struct Proposer {
+struct PolicyProposer {
     let plan: Plan
     let input: DecisionInput
     /// See `PolicyEvaluator.current`.

@@ -2,7 +2,7 @@ internal import Link
 import Policy
 
 /// Finds the causes of the scaler's alarms, in the last decision and in the ledger.
-struct AlarmWatch: Sendable {
+struct ScalerAlarmWatch: Sendable {
     private var register = AlarmRegister()
     private var collapse = CollapseWatch()
 

@@ -53,10 +53,10 @@ import Testing
 
     @Test func `a decision without numbers of servers has no result`() throws {
         var decision = Sample.decision
-        decision.figures.values = [("queueLength", 2), ("cpu", 0.5)]
+        decision.figures.values = [("queue_length", 2), ("cpu", 0.5)]
         #expect(
             String(decoding: decision.encodedJSON, as: UTF8.self).hasSuffix(
-                #""figures":{"queueLength":2,"cpu":0.5}}"#))
-        #expect(try DecisionReport(json: decision.encodedJSON).figures["queueLength"] == 2)
+                #""figures":{"queue_length":2,"cpu":0.5}}"#))
+        #expect(try DecisionReport(json: decision.encodedJSON).figures["queue_length"] == 2)
     }
 }

@@ -107,9 +107,9 @@ struct DecisionReport: Codable {
 
 extension DecisionReport.Figures: Codable {
     init(from decoder: any Decoder) throws {
-        values = try [String: Double?](from: decoder).compactMap { name, value in
-            value.map { (name, $0) }
-        }
+        // The decoder leaves keys unchanged only in a dictionary that it decodes itself.
+        let figures = try decoder.singleValueContainer().decode([String: Double?].self)
+        values = figures.compactMap { name, value in value.map { (name, $0) } }
     }
 
     func encode(to encoder: any Encoder) throws {

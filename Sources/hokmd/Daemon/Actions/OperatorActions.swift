@@ -67,7 +67,7 @@ struct OperatorActions {
                 throw AdminRefusal(.conflict, "\(name) is \(snapshot[id]?.status ?? .failed)")
             }
             guard member.modes.contains(.server) else {
-                throw AdminRefusal(.unsupported, "\(name) runs no rooms: stop it with SIGTERM")
+                throw AdminRefusal(.unsupported, "\(name) hosts no rooms: stop it with SIGTERM")
             }
             return member
         }

@@ -3,7 +3,7 @@ internal import JSON
 internal import Platform
 package import Policy
 
-/// Reads and writes the files of `ClusterRecords`. Version 0.1.0 ignores all of them. Every call
+/// Reads and writes the files of `ClusterRecords`. Every call
 /// blocks on the disk, and calls MUST NOT overlap.
 package struct RecordStore: Sendable {
     private let files: ScalerStore

@@ -25,7 +25,9 @@ final class FakeScaler: Sendable {
                 """
             let decisions = number > count ? decision : ""
             return """
-                {"active":true,"acting":"b1","policy":{},"instances":[],"decisions":[\(decisions)]}
+                {"active":true,"acting":"b1","instances":[],\
+                "policy":{"name":"watched","file":"policy.yaml","loaded_at":"2026-01-01T00:00:00Z"},\
+                "decisions":[\(decisions)]}
                 """
         }
         let channel = try await ServerBootstrap(group: NIOSingletons.posixEventLoopGroup)

@@ -235,4 +235,14 @@ import Testing
         stage.wait(1)
         #expect(stage.table.position.isRunning)
     }
+
+    @Test func `at a table of level 1 a bot's seat is taken`() throws {
+        let stage = Stage()
+        stage.attach(stage.connect(), .create(name: "Ana", options()))
+        // Only a record from another release has a bot beside free seats at this level.
+        try #require(stage.manager.rooms[stage.code]).room.state.apply(.sitBot, by: east)
+        let ben = stage.connect()
+        stage.attach(ben, .join(name: "Ben", east))
+        #expect(stage.received(ben) == ["refused seat_taken"])
+    }
 }

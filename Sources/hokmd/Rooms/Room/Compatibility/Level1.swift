@@ -10,6 +10,8 @@ extension TableOptions {
     var hasRematch: Bool { isLevel2 }
     /// Whether a player who stays offline before the match loses the seat.
     var freesSeatsOfOfflinePlayers: Bool { isLevel2 }
+    /// Whether `join` may take a bot's seat between matches.
+    var letsPlayersReplaceBots: Bool { isLevel2 }
     /// Players of such a table never change seats, so it does not number them. A token names a seat,
     /// and the seat counts its tokens on from player to player. It also keeps its last session, so
     /// that a `leave` that is resent after a failover gets its answer.

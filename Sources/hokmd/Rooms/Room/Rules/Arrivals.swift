@@ -39,7 +39,9 @@ enum Arrivals {
             return welcome(arrival, to: seat, in: &room)
         }
         let player = Player(key: arrival.key, level: arrival.level)
-        let seats = room.position.seatsWithoutPlayer
+        let seats =
+            room.options.letsPlayersReplaceBots
+            ? room.position.seatsWithoutPlayer : room.position.freeSeats
         guard room.position.isWaiting || (room.position.isOver && player.hasControls),
             let first = seats.first
         else { throw .roomFull }

@@ -32,7 +32,8 @@ import Testing
     @Test func `a rule holds only where it should`() {
         #expect(
             Tidy.findings(in: file("print(1)\n", path: "Sources/hokmd/Command/A.swift")).isEmpty)
-        #expect(Tidy.findings(in: file("let x = y!\n", path: "Tests/Swift/GameTests/A.swift")).isEmpty)
+        #expect(
+            Tidy.findings(in: file("let x = y!\n", path: "Tests/Swift/GameTests/A.swift")).isEmpty)
         #expect(Tidy.findings(in: file("import Foundation\n", path: "Tests/A/A.swift")).count == 1)
     }
 

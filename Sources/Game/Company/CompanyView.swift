@@ -5,7 +5,7 @@ public struct CompanyView: Sendable {
     public let host: Seat?
     public let ready: [Seat]
     public let isPaused: Bool
-    /// The finished hands of this match.
+    /// The finished and the void hands of this match, in the order of their numbers.
     public let hands: [FinishedHand]
     /// The time until the rematch, while its countdown runs.
     public let startsIn: Milliseconds?

@@ -12,6 +12,9 @@ public struct FinishedHand: Sendable {
     /// The trump, the moves of house rules and 52 cards.
     static let movesMax = 1 + HouseMove.perHandMax + 52
 
+    /// Whether the hand was dealt anew after a restart. It has no moves, and `winner` means nothing.
+    public var isVoid: Bool { points == 0 }
+
     /// What the hakem chose. Only a new deal can come before that move.
     public var call: (trump: Suit?, noTrump: NoTrumpCall?) {
         for move in moves.prefix(2) {

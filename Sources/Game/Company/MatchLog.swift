@@ -3,6 +3,7 @@ internal import Core
 /// All moves of a table's latest match, for its replay. A move takes one byte, and bytes are only
 /// appended, so the log adds little to a compressed copy of the room.
 public struct MatchLog: Sendable {
+    /// One for each hand number, so a void hand has one too.
     public private(set) var hands: [FinishedHand] = []
     /// The moves of the hand in progress.
     private var moves: [UInt8] = []
@@ -30,9 +31,15 @@ public struct MatchLog: Sendable {
         }
     }
 
+    /// Ends the hand in progress without a result. Its moves are dropped, so it has no replay.
+    mutating func recordVoidHand(hakem: Seat) {
+        hands.append(FinishedHand(hakem: hakem, winner: .even, kot: .none, points: 0, moves: []))
+        moves = []
+    }
+
     /// The events of a hand, with those that were private.
     ///
-    /// - Returns: `nil` before the end of the match, or if it has no such hand.
+    /// - Returns: `nil` before the end of the match, or if it has no such hand or the hand is void.
     public func events(ofHand number: Int) -> [Event]? {
         guard let identity = end?.company?.identity, hands.indices.contains(number - 1) else {
             return nil

@@ -50,7 +50,7 @@ extension JSONWriter {
         options(company.options)
         key("hands")
         beginArray()
-        for (index, hand) in company.hands.enumerated() {
+        for (index, hand) in company.hands.enumerated() where !hand.isVoid {
             beginObject()
             number("hand", index + 1)
             seat("hakem", hand.hakem)

@@ -96,8 +96,9 @@ extension Position {
 
     /// The target is at most 25, and the last hand can add 3 points to a score of 24.
     private static let scoreMax = 27
-    /// The longest match: three players get to 24 in hands of one point, then one hand decides.
-    static let handNumberMax = 73
+    /// The longest match has 73 hands: three players get to 24 in hands of one point, then one hand
+    /// decides. The rest is for void hands, of 2 bytes each. Release 0.2.0 reads numbers up to 73.
+    static let handNumberMax = 255
 
     private static func occupant(
         _ seat: Seat, from reader: inout WireReader

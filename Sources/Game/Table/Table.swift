@@ -65,6 +65,30 @@ public struct Table: Sendable {
         return events
     }
 
+    /// Continues from an outdated checkpoint. Players may have seen later versions and later cards,
+    /// so the history begins anew at a higher version, and a hand in progress is void: its hakem
+    /// gets the hand with the next number, which has another seed.
+    ///
+    /// - Returns: `false` if the rest of the match might need more hand numbers than a snapshot
+    ///   can store. The table is unchanged then.
+    package mutating func restart(skipping versions: UInt64, at now: Milliseconds) -> Bool {
+        precondition(versions > 0, "a version must not stand for two positions")
+        if let hand = position.hand {
+            let pointsLeft = identity.variant.teams.map {
+                identity.options.target - 1 - position.score[$0]
+            }
+            guard hand.number + pointsLeft.reduce(1, +) <= Position.handNumberMax else {
+                return false
+            }
+            if position.company != nil { log.recordVoidHand(hakem: hand.hakem) }
+            position.lastPlays = Plays()
+            _ = position.deal(to: hand.hakem, draw: [], identity)
+            startClock(at: now)
+        }
+        history = TableHistory(base: position, version: version + versions)
+        return true
+    }
+
     private mutating func startClock(at now: Milliseconds) {
         guard position.isRunning, !position.isPaused, let limit = identity.turnMilliseconds else {
             deadline = nil

@@ -84,7 +84,7 @@ extension Target {
 /// The folders in `Sources/hokmd` that are not part of the target `hokmd`.
 let otherFolders = [
     "Admin", "Dashboard", "EmbeddedFiles", "Gateway", "Link", "Load", "Referee", "Rooms",
-    "Scaler", "Sockets", "WebClient",
+    "Scaler", "Sockets", "Store", "WebClient",
 ]
 
 /// A target imports only targets above it. docs/architecture.md describes each.
@@ -92,6 +92,7 @@ let sources: [Target] = [
     .system("CSodium", pkgConfig: "libsodium", apt: "libsodium-dev"),
     .system("CLZ4", pkgConfig: "liblz4", apt: "liblz4-dev"),
     .system("COpenSSL", pkgConfig: "openssl", apt: "libssl-dev"),
+    .system("CSQLite", pkgConfig: "sqlite3", apt: "libsqlite3-dev"),
     .system("CYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
     .system("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"),
     .target(name: "CEpoll", path: "Sources/System/CEpoll"),
@@ -120,7 +121,9 @@ let sources: [Target] = [
     .module(
         "Sockets", "Sources/hokmd/Sockets", ["CEpoll", "COpenSSL", "Gossip", "HeapModule"] + io),
     .module("Link", "Sources/hokmd/Link", ["PlayerProtocol", "Sockets"] + io),
-    .module("Rooms", "Sources/hokmd/Rooms", ["CLZ4", "Link", "DequeModule", "HeapModule"] + io),
+    .module("Store", "Sources/hokmd/Store", ["CKernel", "CSQLite", "Gossip"]),
+    .module(
+        "Rooms", "Sources/hokmd/Rooms", ["CLZ4", "Link", "Store", "DequeModule", "HeapModule"] + io),
     .module(
         "Gateway", "Sources/hokmd/Gateway",
         ["CZlib", "EmbeddedFiles", "Link", "DequeModule", "NIOHTTP1"] + io),
@@ -134,7 +137,7 @@ let sources: [Target] = [
     .program(
         "hokmd", "Sources/hokmd",
         [
-            "Admin", "CKernel", "Load", "Scaler", "ArgumentParser", "ServiceLifecycle",
+            "Admin", "CKernel", "Load", "Scaler", "Store", "ArgumentParser", "ServiceLifecycle",
             "UnixSignals",
         ],
         exclude: otherFolders),
@@ -204,6 +207,7 @@ let tests: [Target] = [
     .tests("PolicyTests", ["Policy"]),
     .tests("GossipTests", ["Gossip"]),
     .tests("LinkTests", ["Link", "hokmd-bench", "NIOEmbedded"]),
+    .tests("StoreTests", ["Store"]),
     .tests("RoomsTests", ["Rooms"]),
     .tests("GatewayTests", ["Gateway", "NIOEmbedded"]),
     .tests("ScalerTests", ["Scaler"]),

@@ -2,12 +2,14 @@
 #include "CKernel.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <sched.h>
 #include <sys/auxv.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/random.h>
 #include <sys/resource.h>
+#include <sys/stat.h>
 #include <sys/sysinfo.h>
 #include <sys/timex.h>
 #include <unistd.h>
@@ -19,6 +21,14 @@ int hokmd_forbid_dumps(void) {
 
 int hokmd_hide_memory(void) {
     return prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
+}
+
+int hokmd_file_identity(int folder, const char *name, unsigned long long *identity) {
+    struct statx status;
+    if (statx(folder, name, AT_SYMLINK_NOFOLLOW, STATX_BTIME | STATX_INO, &status) != 0) return -1;
+    const unsigned long long birth = status.stx_btime.tv_sec * 1000000000ULL + status.stx_btime.tv_nsec;
+    *identity = (status.stx_mask & STATX_BTIME) && birth != 0 ? birth : status.stx_ino;
+    return 0;
 }
 
 double hokmd_memory_bytes(void) {

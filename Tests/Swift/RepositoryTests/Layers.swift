@@ -41,11 +41,14 @@ enum Layers {
             ["Game", "PlayerProtocol", "Gossip", "Core", "CSodium", "Sockets", "Platform"],
             isShell: true),
         Row(
+            "Store", "Sources/hokmd/Store",
+            ["Gossip", "Platform", "CKernel", "CSodium", "CSQLite"], isShell: true),
+        Row(
             "Rooms", "Sources/hokmd/Rooms",
             [
                 "Core", "Game", "PlayerProtocol", "Gossip", "Link", "Sockets", "Platform", "JSON",
                 "CSodium",
-                "CLZ4",
+                "CLZ4", "Store",
             ],
             isShell: true),
         Row(
@@ -92,7 +95,7 @@ enum Layers {
                 "Core", "JSON", "YAML", "Game", "Policy", "Gossip", "PlayerProtocol", "Link",
                 "Sockets", "Platform",
                 "Rooms",
-                "Gateway", "Scaler", "Admin", "CKernel", "Load", "Text",
+                "Gateway", "Scaler", "Admin", "CKernel", "Load", "Text", "Store",
             ], isShell: true),
     ]
 
@@ -159,7 +162,7 @@ enum Layers {
     private static func isOurs(_ module: String) -> Bool {
         [
             "CSodium", "CLZ4", "COpenSSL", "CYAML", "CKernel",
-            "CZlib", "CEpoll",
+            "CZlib", "CEpoll", "CSQLite",
         ].contains(module)
     }
 }

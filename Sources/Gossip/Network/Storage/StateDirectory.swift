@@ -152,7 +152,7 @@ final class StateDirectory: Sendable {
     }
 
     func save(instance: UInt64) throws(SystemError) {
-        try AtomicFile.rewrite(Array("\(instance)\n".utf8), to: path + "/instance")
+        try InstanceFile.save(instance, in: path)
     }
 
     /// The names follow the addresses in the same file. Earlier releases skip lines without a colon.

@@ -27,6 +27,10 @@ int hokmd_entropy_is_ready(void);
    none for a process with CAP_IPC_LOCK. */
 int hokmd_may_lock_memory(long bytes);
 
+/* A number that differs between a file and a copy of it, and that chown and a remount keep: its time of
+   birth in nanoseconds or, if the file system has none, its inode. 0 when the kernel has the file. */
+int hokmd_file_identity(int folder, const char *name, unsigned long long *identity);
+
 /* The program's name and its arguments, and NULL after the last. Swift's CommandLine searches for them
    in front of `environ`, and finds none if a preloaded library has called setenv. */
 char *const *hokmd_arguments(void);

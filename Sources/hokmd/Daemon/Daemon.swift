@@ -216,7 +216,9 @@ struct Daemon: Sendable {
         do {
             let settings = try reload()
             let keyring = try KeyFile.keyring(of: settings)
-            if settings.keyFile == self.settings.keyFile { gossip.setKeyring(keyring) }
+            if settings.keyFile != nil, settings.keyFile == self.settings.keyFile {
+                gossip.setKeyring(keyring)
+            }
             output.level = settings.logLevel
             node.reloadCertificates()
             log.notice("reloaded", metadata: ["log-level": "\(settings.logLevel.text)"])

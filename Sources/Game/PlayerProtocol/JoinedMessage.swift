@@ -48,6 +48,11 @@ public struct JoinedMessage {
         writer.key("version")
         writer.int(version)
         if company != nil { writer.number("level", 2) }
+        // The client's deadline is outdated if the room was paused or restored in the meantime.
+        if company != nil, state == nil, let remaining {
+            writer.key("deadline_ms")
+            writer.int(remaining)
+        }
         writer.key("resumed")
         writer.bool(state == nil)
         writer.key("state")

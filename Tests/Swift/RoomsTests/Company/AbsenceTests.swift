@@ -44,6 +44,14 @@ import Testing
         #expect(stage[0].seats[1]["stand_in"] == false)
     }
 
+    @Test func `a player who resumes without a state gets the time left for the turn`() {
+        let stage = match(turnSeconds: 30)
+        stage.disconnect(stage[1])
+        stage.wait(4_000)
+        let reply = stage.resume(stage[1]).reply
+        #expect(reply["resumed"] == true && reply["deadline_ms"] == 26_000)
+    }
+
     @Test func `a silent socket brings a stand-in at once, and never an error`() {
         let stage = match()
         for client in [stage[1], stage[1], stage.watch()] {

@@ -17,8 +17,10 @@ struct StoreSession {
         case failed(StoreProblem)
     }
 
-    /// A checkpoint delays the next write, so it must take only a few milliseconds.
-    private static let logPagesMax = 256
+    /// A checkpoint delays the next write, so it must take only a millisecond or two.
+    private static let logPagesMax = 64
+    /// A shorter log is reused, because to sync a file that grows takes longer.
+    private static let keptLogPagesMax = 512
 
     private let directory: String
     private var keyring: Keyring
@@ -83,8 +85,7 @@ struct StoreSession {
             try? renewMarker(of: file.records, in: folder)
             file.markedAt = .now
         }
-        // A log of the usual size is reused: to sync a file that grows takes longer.
-        try? file.records.database.checkpoint(truncatesLog: pages > 2 * Self.logPagesMax)
+        try? file.records.database.checkpoint(truncatesLog: pages > Self.keptLogPagesMax)
         do { (file.stamp, sizeBytes) = try folder.measure() } catch { return fail(error) }
         state = .open(file)
     }

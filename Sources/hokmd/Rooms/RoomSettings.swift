@@ -13,6 +13,7 @@ public struct RoomSettings: Sendable {
     public var weight: UInt32 = NodeReport.Load.usualWeight
     /// Whether the server takes no rooms until the scaler assigns it another role.
     public var startsOnStandby = false
+    public var durability = Durability.auto
     public var botStrength = BotStrength.normal
     /// The delay before a bot's move is shown; 0...0 in tests.
     public var botThinkMilliseconds: ClosedRange<Milliseconds> = 500...1_400
@@ -37,6 +38,8 @@ public struct RoomSettings: Sendable {
     static let endAfterMatch: Milliseconds = 600_000
     /// A token is valid for a day: longer than any room exists without its players.
     static let tokenLifetimeSeconds: UInt64 = 86_400
+    /// The longest time without a server that does not count against rooms and tokens.
+    static let downtimeMaxSeconds: UInt64 = 86_400
     /// How long the room waits for a session whose gateway connection was lost before it tells the
     /// other players that this one is offline.
     static let absenceMax: Milliseconds = 5_000

@@ -130,4 +130,7 @@ extension Metadata {
 
     /// Whether the node announces its broken links, and leaves servers out of a view for them.
     var supportsBrokenLinks: Bool { canLink && version != "0.2.0" }
+
+    /// Whether the node stores rooms, and as a server accepts the links of nodes that do.
+    public var supportsKeepers: Bool { supportsBrokenLinks }
 }

@@ -78,4 +78,6 @@ public struct LinkPurpose: RawRepresentable, Hashable, Sendable {
     /// From one event loop of a gateway: players' sessions.
     public static let gateway = LinkPurpose(rawValue: 2)
     public static let scaler = LinkPurpose(rawValue: 3)
+    /// From a node that stores rooms. A server of release 0.2.0 would take it for another server.
+    public static let keeper = LinkPurpose(rawValue: 4)
 }

@@ -55,4 +55,8 @@ extension FrameType {
     public static let weight = FrameType(rawValue: 22)
     /// Between any two nodes: a `QueryFrame`.
     static let query = FrameType(rawValue: 23)
+    /// From a server to a keeper: a batch of `FeedFrame`.
+    public static let feed = FrameType(rawValue: 24)
+    /// From a keeper to a server: a batch of `KeeperFrame`.
+    public static let keeper = FrameType(rawValue: 25)
 }

@@ -3,10 +3,13 @@ internal import Link
 
 // This server becomes the owner of a room and continues it from the newest copy.
 extension RoomManager {
-    /// Whether no other server can have a copy of a room that is not here.
-    func knowsAllCopies(of room: RoomCode) -> Bool {
+    /// Whether no other server or keeper can have a copy of a room that is not here.
+    ///
+    /// - Parameter isNew: whether the code was just drawn. Such a room does not wait for keepers.
+    func knowsAllCopies(of room: RoomCode, isNew: Bool = false) -> Bool {
         guard instance != nil else { return true }
         return takeovers.pending[room] == nil && takeovers.hasAllOffers(in: map, at: instance)
+            && (isNew || !restorer.isWaiting)
     }
 
     /// Keeps a player's frame until the room is here, or is known not to exist.
@@ -58,16 +61,18 @@ extension RoomManager {
 
     /// Takes a room over if no newer copy can arrive.
     mutating func decideTakeover(of code: RoomCode) {
-        guard let takeover = takeovers.pending[code] else { return }
+        guard let takeover = takeovers.pending[code], !isParked else { return }
         let decision = TakeoverDecision(
             on: takeover, of: takeovers, ownCopy: copies[code]?.offer(of: code), at: instance,
             in: map)
         switch decision {
         case .wait: break
         case .noCopy:
+            if restoreIfStored(code, of: takeover, copy: nil) { return }
             takeovers.pending[code] = nil
             handle(takeover.waiting)
         case .possiblyStale(let best):
+            if restoreIfStored(code, of: takeover, copy: best), rooms[code] != nil { return }
             takeovers.pending[code]?.possiblyStaleSince = takeover.possiblyStaleSince ?? turn.now
             storeForDraining(best, offers: takeover.offers)
         case .takeOver(let best): takeOver(best, of: takeover)
@@ -101,18 +106,33 @@ extension RoomManager {
             turn.counters.recordsUnusable += 1
             return giveUp(code, takeover, epoch: offer.epoch)
         }
+        var ownerLostAt: Milliseconds?
+        if let owner = offer.pair.first, owner != instance, !map.contains(owner) {
+            ownerLostAt = peers.lossTime(of: owner) ?? turn.now
+        }
+        turn.counters.roomsTakenOver += 1
+        start(
+            room, revision: offer.revision, formerHolders: offer.pair, ownerLostAt: ownerLostAt,
+            of: takeover)
+    }
+
+    /// Ends a takeover: runs the room, and handles the frames that waited for it.
+    mutating func start(
+        _ room: Room, revision: UInt64, formerHolders: [ServerInstance],
+        ownerLostAt: Milliseconds? = nil, of takeover: Takeover
+    ) {
+        let code = room.state.code
         let running = ReplicatedRoom(
             room,
             RoomReplication(
                 epoch: map.number, holders: map.holders(of: code),
-                formerHolders: Set(takeover.offers.keys).union(offer.pair)
+                formerHolders: Set(takeover.offers.keys).union(formerHolders)
                     .filter { $0 != instance },
-                committed: offer.revision, isConnected: { peers.isConnected($0) }))
-        if let owner = offer.pair.first, owner != instance, !map.contains(owner) {
-            running.ownerLostAt = peers.lossTime(of: owner) ?? turn.now
-        }
+                committed: revision, isConnected: { peers.isConnected($0) }))
+        running.ownerLostAt = ownerLostAt
         copies[code] = nil
         takeovers.pending[code] = nil
+        restorer.forget(code)
         rooms.takeOver(running, in: &turn)
         handle(takeover.waiting)
     }
@@ -137,7 +157,8 @@ extension RoomManager {
     private mutating func giveUp(_ code: RoomCode, _ takeover: Takeover, epoch: UInt64) {
         countLostMatch(
             in: takeover.offers.values + [copies[code]?.offer(of: code)].compactMap { $0 })
-        rooms.recordEnd(of: code, epoch: epoch, at: turn.now)
+        rooms.recordEnd(of: code, epoch: epoch, in: &turn)
+        restorer.forget(code)
         copies[code] = nil
         takeovers.pending[code] = nil
         turn.counters.roomsEnded += 1

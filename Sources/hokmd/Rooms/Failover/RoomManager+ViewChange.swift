@@ -13,7 +13,7 @@ extension RoomManager {
     /// Installs a newer view. Rooms whose owner changes stop, and their copies are offered to the
     /// new owner. This server takes over the rooms that the view assigns to it.
     public mutating func install(_ view: View, now: Milliseconds) {
-        guard let instance, view.number > map.number else { return }
+        guard let instance, view.number > map.number, !isParked else { return }
         turn.advance(to: now)
         let previous = map.number
         let wasInView = map.contains(instance)
@@ -22,6 +22,10 @@ extension RoomManager {
         let interrupted = takeovers.restart()
         peers.forgetOldLosses(now: turn.now)
         history.installed(map, after: before, now: turn.now)
+        if settings.durability != .off {
+            restorer.installed(map, after: before, now: turn.now)
+            if map.contains(instance) { turn.feed.setWriter(instance, lineage: view.lineage) }
+        }
         replicationState.forget(before: map.remembered.lowerBound)
         // A server that missed a view cannot know who held its rooms in it.
         let missedNone = wasInView && map.contains(instance) && previous + 1 == view.number
@@ -112,6 +116,7 @@ extension RoomManager {
             copies[code] = rooms.stop(running, validated: map.number, in: &turn)
         }
         instance = newer
+        turn.feed.setWriter(nil, lineage: 0)
         for each in takeovers.interrupt() { handleAgain(each.waiting, for: each.room) }
     }
 

@@ -14,6 +14,12 @@ public struct RoomCounters: Equatable, Sendable {
     public internal(set) var roomsTakenOver = 0
     /// Rooms that went to another server.
     public internal(set) var roomsGivenAway = 0
+    /// Rooms that continue from a keeper's record.
+    public internal(set) var roomsRestored = 0
+    /// Those among them whose hand was dealt anew.
+    public internal(set) var roomsDealtAnew = 0
+    /// Stored rooms that were not restored, because no server ran for more than a day.
+    public internal(set) var roomsStoredTooLong = 0
     public internal(set) var copiesSent: UInt64 = 0
     /// Compressed, without the frames around them.
     public internal(set) var copyBytesSent: UInt64 = 0
@@ -39,7 +45,9 @@ public struct RoomCounters: Equatable, Sendable {
     public internal(set) var matchesLost = 0
 
     /// Rooms that could not continue on this server.
-    public var roomsLost: Int { roomsWithStaleCopies + recordsUnusable + roomsVanished }
+    public var roomsLost: Int {
+        roomsWithStaleCopies + recordsUnusable + roomsVanished + roomsStoredTooLong
+    }
 
     public init() {}
 }

@@ -9,7 +9,7 @@ public import PlayerProtocol
 /// released before the room's successors hold the state that it shows.
 ///
 /// `Replication` keeps copies of each room on other servers. `Failover` handles lost servers and
-/// newer views, and continues rooms from their copies.
+/// newer views, and continues rooms from their copies. `Durability` stores rooms on disks.
 public struct RoomManager {
     let settings: RoomSettings
     let newSecret: @Sendable () -> Seed
@@ -27,6 +27,9 @@ public struct RoomManager {
     var takeovers = Takeovers()
     var history: ViewHistory
     var deferred = DeferredFrames()
+    var restorer = Restorer()
+    /// Takeovers that the next turns decide, some at a time.
+    var restoreQueue: [RoomCode] = []
     /// The instance numbers of the rooms that `roomsVanished` has counted.
     var vanished: Set<UInt64> = []
 
@@ -44,7 +47,8 @@ public struct RoomManager {
         self.settings = settings
         self.instance = instance
         self.newSecret = newSecret
-        turn = RoomsTurn(tokens: tokens, failoverTimesMax: settings.capacity)
+        turn = RoomsTurn(
+            tokens: tokens, durability: settings.durability, failoverTimesMax: settings.capacity)
         rooms = RunningRooms(seed: seed, isClustered: instance != nil)
         map = ServerMap(replicas: replicas)
         history = ViewHistory(wasSingleNode: wasSingleNode)
@@ -79,15 +83,26 @@ public struct RoomManager {
     /// installed newer views.
     public var seesMajority: Bool {
         get { peers.seesMajority }
-        set { peers.seesMajority = newValue }
+        set {
+            guard newValue != peers.seesMajority else { return }
+            peers.seesMajority = newValue
+            turn.feed.lease.loseMajority()
+            restorer.requestReview()
+        }
     }
 
     // MARK: Turns
 
     public var nextDeadline: Milliseconds? {
-        var next = rooms.nextDeadline
-        if let deadline = takeovers.giveUpDeadline { next = min(deadline, next ?? deadline) }
-        if let deadline = history.awaitedUntil { next = min(deadline, next ?? deadline) }
+        var next = restoreQueue.isEmpty ? rooms.nextDeadline : turn.now
+        func consider(_ time: Milliseconds?) {
+            if let time { next = min(next ?? time, time) }
+        }
+        consider(takeovers.giveUpDeadline)
+        consider(history.awaitedUntil)
+        consider(restorer.deadline.map { max($0, turn.now) })
+        consider(turn.feed.deadline)
+        consider(turn.feed.lease.deadline)
         return next
     }
 
@@ -95,6 +110,7 @@ public struct RoomManager {
     public mutating func advance(to now: Milliseconds) {
         turn.advance(to: now)
         if history.endWait(now: turn.now) { decideTakeovers() }
+        advanceDurability()
         giveUpExpiredTakeovers()
         rooms.runTimers(in: &turn)
     }
@@ -103,6 +119,10 @@ public struct RoomManager {
     /// is.
     public mutating func endTurn() {
         rooms.replicateChanges(in: &turn)
+        while turn.feed.hasWork {
+            flushRecords()
+            rooms.replicateChanges(in: &turn)
+        }
         announceReplicatedView()
     }
 
@@ -123,6 +143,7 @@ public struct RoomManager {
     ) {
         turn.advance(to: now)
         turn.tokens.wallClock = wallClock
+        guard !isParked else { return }
         guard instance == nil || view <= map.number else {
             if !deferred.add(frame, from: gateway, view: view) {
                 turn.send(.moved(frame.session), to: gateway)
@@ -137,7 +158,7 @@ public struct RoomManager {
         switch frame {
         case .attach(let session, let id, let code, let attach, let profile):
             guard isOwner(of: code) else { return turn.send(.moved(session), to: gateway) }
-            guard rooms[code] != nil || knowsAllCopies(of: code) else {
+            guard rooms[code] != nil || knowsAllCopies(of: code, isNew: attach.opensRoom) else {
                 return waitForTakeover(frame, from: gateway, of: code)
             }
             let arrival = Arrival(gateway: gateway, session: session, id: id, profile: profile)
@@ -234,6 +255,16 @@ public struct RoomManager {
             rooms.change(code, in: &turn) { room, _ in
                 room.state.audience.send(message, to: room.state.audience.connections)
             }
+        }
+    }
+}
+
+extension Attach {
+    fileprivate var opensRoom: Bool {
+        switch self {
+        case .create: true
+        case .quick(_, let isNew): isNew
+        case .join, .resume, .watch, .rejoin: false
         }
     }
 }

@@ -8,12 +8,14 @@ struct RoomsTurn {
     private(set) var now = Milliseconds.min
     var tokens: TokenIssuer
     var effects: [RoomEffect] = []
+    var feed: KeeperFeed
     var counters = RoomCounters()
     private var failoverTimes: [Milliseconds] = []
     /// More times than this are not kept: the shell may never collect them.
     private let failoverTimesMax: Int
 
-    init(tokens: SeatTokens, failoverTimesMax: Int) {
+    init(tokens: SeatTokens, durability: Durability, failoverTimesMax: Int) {
+        feed = KeeperFeed(durability)
         self.tokens = TokenIssuer(sealer: tokens)
         self.failoverTimesMax = failoverTimesMax
     }

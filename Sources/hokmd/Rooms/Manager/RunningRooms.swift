@@ -1,4 +1,5 @@
 internal import Core
+internal import DequeModule
 internal import Game
 internal import Link
 internal import PlayerProtocol
@@ -13,6 +14,8 @@ struct RunningRooms {
     private var timers = TimerQueue()
     /// Rooms that may have something to send at the end of the turn.
     private var changed: [ReplicatedRoom] = []
+    /// Rooms that wait for a disk, with the number of their batch, in its order.
+    private var unstored: Deque<(sequence: UInt64, room: ReplicatedRoom)> = []
     private var generator: SplitMix64
     private let codec = CopyCodec()
     private let isClustered: Bool
@@ -50,7 +53,6 @@ struct RunningRooms {
         running.room.state.audience.markChanged()
         all[running.room.state.code] = running
         unreplicated.insert(running.room.state.code)
-        turn.counters.roomsTakenOver += 1
         running.room.begin(at: turn.now, tokens: turn.tokens)
         finishChange(of: running, since: nil, in: &turn)
     }
@@ -93,7 +95,7 @@ struct RunningRooms {
         if running.room.metrics().isInMatch { turn.counters.matchesAbandoned += 1 }
         guard isClustered else { return }
         let epoch = running.replication.epoch
-        recordEnd(of: code, epoch: epoch, at: turn.now)
+        recordEnd(of: code, epoch: epoch, in: &turn)
         let others = Set(running.replication.holders.dropFirst())
             .union(running.replication.formerHolders)
         for other in others.sorted() { turn.send(.drop(code, epoch: epoch), to: other) }
@@ -103,7 +105,7 @@ struct RunningRooms {
     mutating func endLongestAbandoned(in turn: inout RoomsTurn) {
         var longest: (since: Milliseconds, code: RoomCode)?
         // A room that waits for its successor may run on another server by now.
-        for (code, running) in all where running.replication.pendingSince == nil {
+        for (code, running) in all where running.pendingSince == nil {
             guard let since = running.room.occupancy.abandonedSince else { continue }
             if let longest, (longest.since, longest.code.number) < (since, code.number) { continue }
             longest = (since, code)
@@ -115,8 +117,9 @@ struct RunningRooms {
     }
 
     /// Remembers the end of a room, which may have run on another server.
-    mutating func recordEnd(of code: RoomCode, epoch: UInt64, at now: Milliseconds) {
-        ended.add(code, epoch: epoch, at: now)
+    mutating func recordEnd(of code: RoomCode, epoch: UInt64, in turn: inout RoomsTurn) {
+        ended.add(code, epoch: epoch, at: turn.now)
+        turn.feed.remove(code, through: epoch)
     }
 
     private mutating func remove(_ code: RoomCode) {
@@ -157,7 +160,11 @@ struct RunningRooms {
         let wasInMatch = (before ?? running.room.metrics()).isInMatch
         running.room.finish(using: &generator, effects: &turn.effects)
         let after = running.room.metrics()
-        turn.counters.commits += before.map { after.version - $0.version } ?? 0
+        let versions = before.map { after.version - $0.version } ?? 0
+        turn.counters.commits += versions % Restoration.versionStep
+        if versions >= Restoration.versionStep, after.isInMatch {
+            turn.counters.roomsDealtAnew += 1
+        }
         turn.counters.players += after.players - (before?.players ?? 0)
         turn.counters.heldSeats += after.heldSeats - (before?.heldSeats ?? 0)
         if after.isInMatch != wasInMatch {
@@ -179,7 +186,7 @@ struct RunningRooms {
         while budget > 0, let code = timers.popDue(at: now) {
             budget -= 1
             guard let running = all[code] else { continue }
-            if running.replication.pendingSince != nil {
+            if running.pendingSince != nil {
                 running.announceLongPause(in: &turn)
                 markChanged(running)
             } else if !running.isMarkedChanged, running.plannedDeadline ?? .max > now {
@@ -209,6 +216,7 @@ struct RunningRooms {
             running.isMarkedChanged = false
             let code = running.room.state.code
             guard !running.room.hasEnded, all[code] === running else { continue }
+            if running.store(in: &turn) { unstored.append((turn.feed.sequence, running)) }
             running.replicate(compressedBy: codec, in: &turn)
             if running.replication.isSafe, !unreplicated.isEmpty { unreplicated.remove(code) }
             running.plannedDeadline = running.nextDeadline
@@ -216,6 +224,18 @@ struct RunningRooms {
             if running.room.canEnd() { change(code, in: &turn) { _, _ in } }
         }
         changed.removeAll(keepingCapacity: true)
+    }
+
+    /// Lets the rooms continue whose records are on disk, and has all rooms decide again if the
+    /// keepers need other records now.
+    mutating func reviewStorage(in turn: inout RoomsTurn) {
+        if turn.feed.review(now: turn.now) {
+            for code in sortedCodes { if let running = all[code] { markChanged(running) } }
+        }
+        while let first = unstored.first, first.sequence <= turn.feed.confirmed {
+            unstored.removeFirst()
+            markChanged(first.room)
+        }
     }
 
     /// Gives a room other holders, or the same holders under a newer epoch.

@@ -1,12 +1,13 @@
 internal import Game
 internal import Link
 
-/// A running room together with the state of its copies on the successors.
+/// A running room together with the state of its copies on the successors and on disks.
 ///
 /// This is a class because a room is large: it is changed in place and never copied.
 final class ReplicatedRoom {
     var room: Room
     var replication: RoomReplication
+    private var storage = RoomStorage()
     /// Whether the players were told that the room is paused.
     private(set) var isPauseAnnounced = false
     /// When the connection to the previous owner was lost; nil after the first commit on this
@@ -23,10 +24,12 @@ final class ReplicatedRoom {
         self.replication = replication
     }
 
-    /// The next time at which the room needs attention. The game is paused while a copy is
-    /// unacknowledged.
+    /// Since when the game has been paused because a copy or a record is unacknowledged.
+    var pendingSince: Milliseconds? { replication.pendingSince ?? storage.pendingSince }
+
+    /// The next time at which the room needs attention.
     var nextDeadline: Milliseconds? {
-        guard let since = replication.pendingSince else { return room.ownDeadline() }
+        guard let since = pendingSince else { return room.ownDeadline() }
         let notice = isPauseAnnounced ? nil : since + RoomSettings.pauseNoticeDelay
         guard let notice, let retry = replication.retryAt else {
             return notice ?? replication.retryAt
@@ -34,10 +37,48 @@ final class ReplicatedRoom {
         return min(notice, retry)
     }
 
+    /// Closes the room's revision, and writes its record if one is due.
+    ///
+    /// - Returns: whether the room now waits for the batch of this turn.
+    func store(in turn: inout RoomsTurn) -> Bool {
+        room.state.audience.closeRevision()
+        if let pause = storage.confirm(through: turn.feed.confirmed, now: turn.now) {
+            if isPauseAnnounced, pendingSince == nil {
+                turn.effects.append(.committed(after: pause, endsPause: true))
+            }
+            endPause(after: pause, in: &turn)
+        }
+        let (policy, isLeaseOver) = (turn.feed.policy, turn.feed.lease.isOver(at: turn.now))
+        guard policy.isActive || isLeaseOver else {
+            storage.forget()
+            return false
+        }
+        // A room that waits for its players stays exact, so that another crash costs no further deal.
+        let isExact =
+            replication.hasSuccessor && room.state.restoration.heldUntil == nil
+            ? policy.isExactWithSuccessor : policy.isExactWithoutSuccessor
+        let isDue = storage.needsRecord(
+            revision: room.state.audience.revision, epoch: replication.epoch, isExact: isExact,
+            eachRevision: isExact || isLeaseOver)
+        guard isDue || room.state.needsCheckpoint else { return false }
+        room.state.needsCheckpoint = false
+        storage.wrote(
+            epoch: replication.epoch, isExact: isExact, in: turn.feed.sequence, now: turn.now)
+        turn.feed.put(record(in: turn))
+        return true
+    }
+
+    /// The room's present state for the keepers.
+    func record(in turn: borrowing RoomsTurn) -> StoredRoom? {
+        turn.feed.record(
+            storage.isExact ? .exact : .checkpoint, of: room.state.code, epoch: replication.epoch,
+            revision: room.state.audience.revision, savedAt: turn.tokens.wallClock,
+            room.ownRecord(at: turn.now))
+    }
+
     /// Sends the newest state to the successors that lack it, and releases the frames of every
     /// state that all successors hold.
     func replicate(compressedBy codec: CopyCodec, in turn: inout RoomsTurn) {
-        room.state.audience.closeRevision()
         let now = turn.now
         if let pause = replication.commitWithoutSuccessor(room.state.audience.revision, now: now) {
             if isPauseAnnounced { turn.effects.append(.committed(after: pause, endsPause: true)) }
@@ -63,14 +104,17 @@ final class ReplicatedRoom {
     /// Releases the frames of committed states. Once a state is committed under this epoch, the
     /// former holders are told to drop their copies.
     private func releaseCommitted(in turn: inout RoomsTurn) {
-        room.state.audience.release(through: replication.committed, into: &turn.effects)
+        let released = min(replication.committed, storage.released)
+        room.state.audience.release(through: released, into: &turn.effects)
         matches.commit(through: replication.committed, into: &turn.counters)
         guard replication.isSafe else { return }
         if let lost = ownerLostAt {
             ownerLostAt = nil
             turn.recordFailover(after: turn.now - lost)
         }
-        guard !replication.formerHolders.isEmpty else { return }
+        guard !replication.formerHolders.isEmpty, storage.hasStoredEpoch else {
+            return
+        }
         for holder in replication.takeFormerHolders().sorted() {
             turn.send(.drop(room.state.code, epoch: replication.epoch), to: holder)
         }
@@ -88,7 +132,7 @@ final class ReplicatedRoom {
     /// Tells the players that the room is paused once a copy has been unacknowledged for long
     /// enough.
     func announceLongPause(in turn: inout RoomsTurn) {
-        guard let since = replication.pendingSince, !isPauseAnnounced,
+        guard let since = pendingSince, !isPauseAnnounced,
             turn.now >= since + RoomSettings.pauseNoticeDelay
         else { return }
         isPauseAnnounced = true
@@ -98,7 +142,7 @@ final class ReplicatedRoom {
 
     private func endPause(after pause: Milliseconds, in turn: inout RoomsTurn) {
         if pause > RoomSettings.ignoredPauseMax { room.postpone(by: pause, at: turn.now) }
-        guard isPauseAnnounced else { return }
+        guard isPauseAnnounced, pendingSince.map({ $0 == turn.now }) ?? true else { return }
         isPauseAnnounced = false
         announcePause(false, in: &turn)
     }

@@ -9,6 +9,7 @@ extension RoomManager {
         _ frame: PeerFrame, from peer: ServerInstance, view: UInt64, now: Milliseconds
     ) {
         turn.advance(to: now)
+        guard !isParked else { return }
         switch frame {
         case .copy(let copy): store(copy, from: peer)
         case .copied(let room, let epoch, let revision):
@@ -22,7 +23,10 @@ extension RoomManager {
             running.replication.refused(by: peer, revision: revision, reason, now: turn.now)
             rooms.markChanged(running)
         case .drop(let room, let epoch):
-            if !map.isFenced(peer) { copies.drop(room, through: epoch) }
+            guard !map.isFenced(peer), let copy = copies[room] else { return }
+            // A new owner that stores nothing has not replaced the room's record.
+            if copy.epoch < epoch { turn.feed.remove(room, through: epoch - 1) }
+            copies.drop(room, through: epoch)
         case .offer, .offered, .replicated:
             // These hold for one view only.
             if view == map.number {

@@ -36,6 +36,10 @@ struct Room {
 
     /// Begins a change with the server's present time and keys.
     mutating func begin(at now: Milliseconds, tokens: TokenIssuer) {
+        if state.restoration.heldUntil != nil {
+            postpone(by: now - state.now, at: now)
+            state.restartClocks(at: now)
+        }
         state.begin(at: now, tokens: tokens)
     }
 
@@ -71,6 +75,7 @@ struct Room {
     /// The next time at which something happens without an input.
     var nextDeadline: Milliseconds? {
         guard !hasEnded else { return nil }
+        if let until = state.restoration.heldUntil { return until }
         var next = expiry.deadline(of: state.table)
         func consider(_ time: Milliseconds?) {
             if let time { next = min(next ?? time, time) }
@@ -88,7 +93,9 @@ struct Room {
     mutating func advance(using generator: inout some RandomNumberGenerator) {
         let now = state.now
         func isDue(_ time: Milliseconds?) -> Bool { time ?? .max <= now }
-        if isDue(bots.fillAt) {
+        if let until = state.restoration.heldUntil {
+            if isDue(until) { Restarts.endHold(in: &state) }
+        } else if isDue(bots.fillAt) {
             bots.fill(&state)
         } else if isDue(bots.moveAt) {
             bots.move(in: &state, using: &generator)

@@ -197,6 +197,7 @@ final class RoomsLoop {
         case .sendToGateway(let batch, .link(let link)): hub.send(.rooms, batch, on: link)
         case .sendToGateway(_, .disconnected): break
         case .sendToPeer(let batch, _, let link): hub.send(.peers, batch, on: link)
+        case .sendToKeeper(let batch, let link): hub.send(.feed, batch, on: link)
         case .send(let type, let payload, let link): hub.send(type, payload.span.bytes, on: link)
         case .closeLink(let link, let reason): hub.closeMisbehavingLink(link, reason)
         case .processBacklog(afterPause: false): processBacklog(of: &server, now: now)

@@ -1,4 +1,5 @@
 internal import Core
+internal import DequeModule
 internal import Link
 
 /// Builds the load reports of a server, and tracks the scalers that receive them.
@@ -13,7 +14,7 @@ struct LoadReporter {
     /// The latest measurements of this node.
     var ownReport: NodeReport?
     /// Links of scalers. They receive load reports, and each other's messages.
-    private(set) var scalers: [LinkID] = []
+    private var scalers: [LinkID] = []
     /// The reports of balancers and scalers since this server's last report. A node may report to
     /// another server next, and then the old report must not be repeated.
     private var forwarded: [NodeID: NodeReport.Status] = [:]
@@ -42,7 +43,33 @@ struct LoadReporter {
 
     /// Includes the report of a node without rooms in this server's next report.
     mutating func include(_ report: NodeReport) { forwarded[report.id] = report.status }
-    mutating func startNextInterval() { forwarded = [:] }
+
+    /// Sends one report to gateways, other servers and the scalers.
+    mutating func report(
+        _ load: NodeReport.Load, to gateways: [GatewayID], and servers: [LinkID],
+        effects: inout Deque<RoomServerEffect>
+    ) {
+        let encoded = load.encode()
+        for gateway in gateways { effects.append(Self.sending(load, to: gateway)) }
+        for link in servers { effects.append(.send(.load, encoded, on: link)) }
+        sendToScalers(.load, encoded, effects: &effects)
+        if !scalers.isEmpty, let ownReport {
+            sendToScalers(.nodeReport, ownReport.encode(), effects: &effects)
+        }
+        forwarded = [:]
+    }
+
+    static func sending(_ load: NodeReport.Load, to gateway: GatewayID) -> RoomServerEffect {
+        gateway.link.map { .send(.load, load.encode(), on: $0) }
+            ?? .sendLoadToLocalGateway(load, gateway)
+    }
+
+    func sendToScalers(
+        _ type: FrameType, _ payload: [UInt8], except sender: LinkID? = nil,
+        effects: inout Deque<RoomServerEffect>
+    ) {
+        for link in scalers where link != sender { effects.append(.send(type, payload, on: link)) }
+    }
 
     /// The part of the load that the lobby needs to place players.
     func load(players: Int) -> NodeReport.Load {

@@ -94,8 +94,10 @@ public struct RoomServer {
     ///   - balancers: those that a joining server waits for (`BrokenPaths.awaitedBalancers`).
     public mutating func updateCluster(
         views: [View], draining: Set<ServerInstance>, seesMajority: Bool,
-        regions: [NodeID: String] = [:], balancers: Set<NodeID> = [], now: Milliseconds
+        regions: [NodeID: String] = [:], balancers: Set<NodeID> = [],
+        roster: KeeperRoster = KeeperRoster(), now: Milliseconds
     ) {
+        manager.update(roster)
         self.balancers = balancers
         gateways.regions = regions
         manager.seesMajority = seesMajority
@@ -143,6 +145,17 @@ public struct RoomServer {
     /// - Parameter hasOtherServer: whether another server is present that can take over rooms.
     public func isDrained(hasOtherServer: Bool) -> Bool { manager.holdsNothing || !hasOtherServer }
 
+    /// Stops all rooms for good and sends them to the keepers. Wait for `hasParked` afterwards.
+    public mutating func park(now: Milliseconds) {
+        manager.park(now: now)
+        finishTurn(now)
+    }
+
+    public var hasParked: Bool { manager.hasParked }
+
+    /// Call this at the start and then regularly: records carry the time, in seconds since 1970.
+    public mutating func setWallClock(_ seconds: UInt64) { manager.turn.tokens.wallClock = seconds }
+
     // MARK: Links
 
     public mutating func linkUp(_ link: ServerLink, now: Milliseconds) {
@@ -151,6 +164,9 @@ public struct RoomServer {
             register(GatewayID(link: link.id), on: link.peer.id)
             announceIfReady()
         case .scaler: reporter.addScaler(link.id)
+        case .keeper:
+            manager.keeperLinkUp(link.id, from: link.peer.id)
+            finishTurn(now)
         default:
             if let replaced = peers.connectedServer(link.peer.id) { lost(replaced, now: now) }
             guard let earlyBatches = peers.add(link) else { return }
@@ -166,6 +182,9 @@ public struct RoomServer {
         switch link.purpose {
         case .gateway: unregister(GatewayID(link: link.id))
         case .scaler: reporter.removeScaler(link.id)
+        case .keeper:
+            manager.keeperLinkDown(link.id)
+            finishTurn(now)
         default: if let peer = peers.remove(link) { lost(peer, now: now) }
         }
     }
@@ -186,6 +205,10 @@ public struct RoomServer {
                     .closeLink(link, reason: "too many frames before both links were up"))
             case (.kept, _)?, nil: break
             }
+        case .keeper(let batch):
+            fetchIfNewer(batch.view, from: node)
+            manager.receive(batch, on: link, from: node, now: now)
+            finishTurn(now)
         case .load(let load):
             lobby.record(load, of: node)
             effects.append(.storeLoad(load, of: node))
@@ -193,10 +216,10 @@ public struct RoomServer {
         case .nodeReport(let report, let encoded):
             reporter.include(report)
             effects.append(.storeNodeReport(report))
-            sendToScalers(.nodeReport, encoded, except: link)
+            reporter.sendToScalers(.nodeReport, encoded, except: link, effects: &effects)
         case .scaler(let message, let encoded):
             effects.append(.sendToLocalScaler(message))
-            sendToScalers(.scaler, encoded, except: link)
+            reporter.sendToScalers(.scaler, encoded, except: link, effects: &effects)
         case .weight(let factor): reporter.weightFactor = factor
         case .role(let role): setRole(role, now: now)
         case .unknown: break
@@ -233,7 +256,7 @@ public struct RoomServer {
     /// Adds an event loop of a gateway, and sends it this server's load.
     public mutating func register(_ gateway: GatewayID, on node: NodeID? = nil) {
         gateways.add(gateway, on: node ?? instance.id)
-        send(load, to: gateway)
+        effects.append(LoadReporter.sending(load, to: gateway))
     }
 
     /// Handles the loss of a gateway. Its earlier frames still count: it does not resend a player's
@@ -307,6 +330,7 @@ public struct RoomServer {
         if lobby.queueLength > 0 { updateLobby { $0.assignSeats(using: &$1) } }
         gateways.flush(view: manager.map.number, effects: &effects)
         peers.flush(view: manager.map.number, effects: &effects)
+        manager.turn.feed.takeOutgoing(view: manager.map.number, effects: &effects)
     }
 
     private mutating func route(_ effect: consuming RoomEffect) {
@@ -366,32 +390,9 @@ public struct RoomServer {
     /// Sends this server's load to all gateways, servers and scalers that are linked to it.
     public mutating func reportLoad(now: Milliseconds) {
         let load = load
-        let encoded = load.encode()
         effects.append(.storeLoad(load, of: instance.id))
-        for gateway in gateways.sorted { send(load, to: gateway) }
-        for link in peers.dialledLinks { effects.append(.send(.load, encoded, on: link)) }
-        sendToScalers(.load, encoded)
-        if !reporter.scalers.isEmpty, let report = reporter.ownReport {
-            sendToScalers(.nodeReport, report.encode())
-        }
-        reporter.startNextInterval()
+        reporter.report(load, to: gateways.sorted, and: peers.dialledLinks, effects: &effects)
         // Players in the queue may get seats that became free on other servers.
         if lobby.queueLength > 0 { finishTurn(now) }
-    }
-
-    private mutating func send(_ load: NodeReport.Load, to gateway: GatewayID) {
-        if let link = gateway.link {
-            effects.append(.send(.load, load.encode(), on: link))
-        } else {
-            effects.append(.sendLoadToLocalGateway(load, gateway))
-        }
-    }
-
-    private mutating func sendToScalers(
-        _ type: FrameType, _ payload: [UInt8], except sender: LinkID? = nil
-    ) {
-        for link in reporter.scalers where link != sender {
-            effects.append(.send(type, payload, on: link))
-        }
     }
 }

@@ -19,6 +19,7 @@ public enum RoomServerEffect: Equatable, Sendable {
 
     case sendToGateway(FrameBatch<RoomFrame>, GatewayRoute)
     case sendToPeer(FrameBatch<PeerFrame>, ServerInstance, on: LinkID)
+    case sendToKeeper(FrameBatch<FeedFrame>, on: LinkID)
     /// Sends a frame that is encoded already.
     case send(FrameType, [UInt8], on: LinkID)
     /// Closes a link whose peer misbehaved. The peer resends its frames on the next one.

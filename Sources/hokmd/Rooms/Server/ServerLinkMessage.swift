@@ -8,6 +8,7 @@ public import Link
 public enum ServerLinkMessage: Sendable {
     case sessions(FrameBatch<GatewayFrame>)
     case peers(FrameBatch<PeerFrame>)
+    case keeper(FrameBatch<KeeperFrame>)
     case load(NodeReport.Load)
     indirect case nodeReport(NodeReport, encoded: [UInt8])
     indirect case scaler(ScalerMessage, encoded: [UInt8])
@@ -20,6 +21,7 @@ public enum ServerLinkMessage: Sendable {
         switch type {
         case .sessions: self = .sessions(try FrameBatch(decoding: bytes))
         case .peers: self = .peers(try FrameBatch(decoding: bytes))
+        case .keeper: self = .keeper(try FrameBatch(decoding: bytes))
         case .load: self = .load(try NodeReport.Load(decoding: bytes))
         case .nodeReport:
             self = .nodeReport(try NodeReport(decoding: bytes), encoded: Self.array(bytes))

@@ -7,12 +7,16 @@ internal import Link
 //
 // Format 1: the format's number; the snapshot; four seats (the generation of the tokens, the
 // session, its latest input and which earlier ones were refused); the remaining and elapsed times;
-// a byte with a bit for each player who `awaitsBots` and one for `wasBarelyPlayed`; `Level2Record`.
+// a byte with a bit for each player who `awaitsBots`, one for `wasBarelyPlayed` and three for
+// `Restoration`; `Level2Record`.
 // A table of level 1 has no `Level2Record`, and no byte without a bit. Readers skip the bits that
 // they do not know, and what a newer version adds at the end.
 extension Room {
     private static let format: UInt8 = 1
     private static let barelyPlayedBit: UInt8 = 0x10
+    private static let restoredBit: UInt8 = 0x20
+    private static let dealtAnewBit: UInt8 = 0x40
+    private static let heldBit: UInt8 = 0x80
 
     /// - Parameter now: the present time on the clock that the room uses.
     func record(at now: Milliseconds) -> [UInt8] {
@@ -20,6 +24,11 @@ extension Room {
         writer.byte(Self.format)
         writer.bytes(state.table.snapshot(at: now))
         var bits = expiry.wasBarelyPlayed ? Self.barelyPlayedBit : 0
+        if state.restoration.wasRestored {
+            bits |= Self.restoredBit
+            if state.restoration.isDealtAnew { bits |= Self.dealtAnewBit }
+            if state.restoration.heldUntil != nil { bits |= Self.heldBit }
+        }
         for seat in Seat.all {
             let place = state.players.places[seat.index]
             let generation = TokenIssuer.generation(
@@ -85,6 +94,9 @@ extension Room {
         // A clock that contradicts the position would be due forever.
         state.updateClocks()
         state.audience = Audience(revision: revision)
+        state.restoration.wasRestored = bits & Self.restoredBit != 0
+        state.restoration.isDealtAnew = bits & Self.dealtAnewBit != 0
+        state.restoration.heldUntil = bits & Self.heldBit != 0 ? now + Restoration.holdMax : nil
         for seat in Seat.all where state.players[seat] != nil {
             state.players[seat]?.awaitsBots = bits >> seat.rawValue & 1 == 1
             guard let session = places[seat.index].inputs?.session,

@@ -42,8 +42,11 @@ struct TokenIssuer {
     }
 
     /// - Returns: `nil` if the token has expired, or is for another room with the same code.
-    func read(_ claim: SeatClaim, at table: borrowing Table) -> (Holder, serial: UInt32)? {
-        guard claim.expires > wallClock else { return nil }
+    func read(_ claim: SeatClaim, at table: borrowing Table, wasRestored: Bool) -> (
+        Holder, serial: UInt32
+    )? {
+        let downtime = wasRestored ? min(wallClock, RoomSettings.downtimeMaxSeconds) : 0
+        guard claim.expires > wallClock - downtime else { return nil }
         guard let company = table.position.company else {
             return claim.roomInstance == table.instance
                 ? (.seat(claim.seat), claim.generation) : nil

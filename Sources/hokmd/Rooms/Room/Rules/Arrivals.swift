@@ -48,6 +48,7 @@ enum Arrivals {
         let seat = wanted ?? first
         guard seats.contains(seat) else { throw .seatTaken }
         if let refusal = room.refusal(of: player.key) { throw Level1.code(refusal, for: player) }
+        Restarts.endHold(in: &room)
         room.seat(
             player, arrival.session, name: name, picture: arrival.profile.picture ?? 0, on: seat)
         Hosts.update(in: &room)
@@ -75,6 +76,8 @@ enum Arrivals {
         // Checked before the player's return creates a new version.
         let wasReached = version > 0 && version <= room.table.version
         let seat = try takeSeat(with: claim, for: arrival.session, in: &room)
+        try Restarts.playerReturns(to: seat, from: version, isTrusted: false, in: &room)
+        defer { Restarts.explain(to: arrival.connection(to: seat), from: version, in: &room) }
         room.players[seat]?.resume(level: arrival.level, atVersion: room.table.version)
         room.setOnline(true, seat)
         // A client whose level, seat or match has changed starts from the present state.
@@ -85,7 +88,7 @@ enum Arrivals {
         else { return welcome(arrival, to: seat, in: &room) }
         var answer = JoinedMessage(
             re: arrival.id, room: room.code, seat: seat, token: room.token(for: seat),
-            version: version, state: nil, remaining: nil)
+            version: version, state: nil, remaining: room.table.remaining(at: room.now))
         if arrival.level > 1 { answer.company = CompanyView(room.table, startsIn: nil) }
         attach(arrival, to: seat, version: version, answer: answer.json(), in: &room)
         send(missed, to: arrival.connection(to: seat), in: &room)
@@ -94,7 +97,10 @@ enum Arrivals {
     private static func takeSeat(
         with claim: SeatClaim, for session: SessionID, in room: inout RoomState
     ) throws(ErrorCode) -> Seat {
-        guard let (holder, serial) = room.tokens?.read(claim, at: room.table) else {
+        guard
+            let (holder, serial) = room.tokens?.read(
+                claim, at: room.table, wasRestored: room.restoration.wasRestored)
+        else {
             throw .badToken
         }
         let seat: Seat? =
@@ -113,6 +119,8 @@ enum Arrivals {
         }
         if let previous { room.audience.stopAwaiting(previous) }
         room.audience.markChanged()
+        // An older record would refuse the token that the player gets now.
+        room.needsCheckpoint = true
         return seat
     }
 
@@ -128,8 +136,13 @@ enum Arrivals {
         var seat = room.players.seat(of: session)
         if arrival.level == 1 {
             seat = try Level1.seat(of: session, claimed: rejoin.viewer, in: room)
-        } else if seat == nil, room.spectators[session] == nil {
+        } else if seat == nil, room.spectators[session] == nil,
+            !(room.restoration.wasRestored && rejoin.version < room.table.history.baseVersion)
+        {
             throw .badToken
+        }
+        if let seat {
+            try Restarts.playerReturns(to: seat, from: rejoin.version, isTrusted: true, in: &room)
         }
         room.audience.remove(session)
         // Holds the answer back until the successor confirms that this server still owns the room.

@@ -71,6 +71,10 @@ struct Audience {
         awaited.append((session, now + RoomSettings.absenceMax))
     }
 
+    mutating func restartAwaiting(now: Milliseconds) {
+        for index in awaited.indices { awaited[index].until = now + RoomSettings.absenceMax }
+    }
+
     mutating func stopAwaiting(_ session: SessionID) { awaited.removeAll { $0.session == session } }
 
     // MARK: Revisions

@@ -20,6 +20,9 @@ struct RoomState {
     private(set) var rematchAt: Milliseconds?
     /// Set from a deal until `WaitingLine` has used it, at the end of the same change.
     var isDealFresh = false
+    /// Set by a change that no restart may undo, until the room's record is written.
+    var needsCheckpoint = false
+    var restoration = Restoration()
     /// The time of the present change, and the keys for its tokens.
     private(set) var now: Milliseconds
     private(set) var tokens: TokenIssuer?
@@ -57,6 +60,37 @@ struct RoomState {
         rematchAt = rematchAt.map { min($0 + pause, now + RoomSettings.rematchAfter) }
     }
 
+    // MARK: After a restart
+
+    /// Prepares a room that was read from a keeper's record.
+    ///
+    /// - Parameter versions: how far the version jumps if players have seen a later state.
+    /// - Returns: false if the match can't continue.
+    mutating func restore(from kind: StoredRoom.Kind, skipping versions: UInt64) -> Bool {
+        (restoration.wasRestored, restoration.heldUntil) = (true, now + Restoration.holdMax)
+        if kind == .exact { restoration.doubt = Restoration.Doubt(skip: versions) }
+        return kind != .checkpoint || dealAnew(skipping: versions)
+    }
+
+    /// Continues from an outdated state. Connected sessions start again, since no events lead there.
+    mutating func dealAnew(skipping versions: UInt64) -> Bool {
+        guard table.restart(skipping: versions, at: now) else { return false }
+        (restoration.wasOutdated, restoration.isDealtAnew) = (true, position.isRunning)
+        bans.beginHand()
+        for each in audience.connections {
+            audience.remove(each.session)
+            audience.put(.close(each.session, .restart), to: each.gateway)
+        }
+        return true
+    }
+
+    /// Gives the turn and the returning players their full time from now on.
+    mutating func restartClocks(at now: Milliseconds) {
+        table.postponeDeadline(
+            by: Milliseconds(table.identity.turnMilliseconds ?? 0) + Restoration.holdMax, at: now)
+        audience.restartAwaiting(now: now)
+    }
+
     // MARK: Actions
 
     /// Applies an action that a client asked for, and sends its events.
@@ -68,6 +102,10 @@ struct RoomState {
         if position.handNumber > hand {
             bans.beginHand()
             isDealFresh = true
+            (needsCheckpoint, restoration.isDealtAnew) = (true, false)
+        } else if action.isLasting(endsMatch: !position.isRunning) {
+            needsCheckpoint = true
+            if !position.isRunning { restoration.isDealtAnew = false }
         }
         if case .change(let change) = action { announceSeats(isRematch: change == .rematch) }
         audience.broadcast(events, version: table.version, startsIn: startsIn)
@@ -169,6 +207,17 @@ struct RoomState {
         guard !order.moves.isEmpty else { return }
         players.rearrange(order)
         apply(.change(.move(order)))
+    }
+}
+
+extension Action {
+    /// Whether the action changes more than the running hand, the chat or who is online.
+    fileprivate func isLasting(endsMatch: Bool) -> Bool {
+        switch self {
+        case .trump, .play, .house: endsMatch
+        case .say, .emote, .presence: false
+        case .sit, .sitBot, .start, .leave, .change: true
+        }
     }
 }
 

@@ -1,0 +1,83 @@
+public import Core
+public import Gossip
+internal import Link
+
+/// The members of the cluster, as far as they decide who stores rooms and which servers have ended.
+public struct KeeperRoster: Equatable, Sendable {
+    private struct Node: Equatable {
+        let instance: UInt64
+        let status: MemberStatus
+        let lineage: UInt64
+        let isServer: Bool
+        let isDraining: Bool
+        let isSupported: Bool
+        let hasDisk: Bool
+
+        var canLink: Bool { status.isPresent && isSupported }
+
+        func takesPart(in view: View) -> Bool {
+            canLink && Lineage.areRelated(lineage, view.lineage)
+        }
+    }
+
+    private var nodes: [NodeID: Node] = [:]
+
+    /// With fewer, one lost disk would lose all stored rooms.
+    private static let disksMin = 2
+
+    public init() {}
+
+    public init(_ members: [ClusterMember]) {
+        for each in members { update(each.id, instance: each.instance, each.status, each.metadata) }
+    }
+
+    public mutating func update(
+        _ id: NodeID, instance: UInt64, _ status: MemberStatus, _ metadata: Metadata
+    ) {
+        nodes[id] = Node(
+            instance: instance, status: status, lineage: metadata.lineage,
+            isServer: metadata.modes.contains(.server), isDraining: metadata.state == .draining,
+            isSupported: metadata.supportsKeepers,
+            hasDisk: metadata.disk != 0 && !VoterID(node: id, disk: metadata.disk).isVolatile)
+    }
+
+    /// The nodes that must be linked to the servers as keepers. Empty if no node has a disk.
+    func keepers(in view: View) -> Set<NodeID> {
+        let present = nodes.filter { $0.value.takesPart(in: view) }
+        let disks = present.filter(\.value.hasDisk).keys.sorted()
+        let voters = view.voters.members.filter { voter in
+            // Gossip may learn of a voter later than of the view.
+            nodes[voter.node].map(\.canLink) ?? true
+        }
+        guard !disks.isEmpty || voters.contains(where: { !$0.isVolatile }) else { return [] }
+        var keepers = Set(voters.map(\.node))
+        let takesRooms = present.values.contains { $0.isServer && !$0.isDraining }
+        let lacking = takesRooms ? Self.disksMin - voters.count { !$0.isVolatile } : disks.count
+        keepers.formUnion(disks.filter { !keepers.contains($0) }.prefix(max(0, lacking)))
+        return keepers
+    }
+
+    /// The servers that a keeper can link to. A new one is dialled before it has announced a view.
+    func servers(in view: View) -> Set<NodeID> {
+        let servers = nodes.filter { _, node in
+            node.isServer && (node.takesPart(in: view) || (node.canLink && node.lineage == 0))
+        }
+        return Set(servers.keys)
+    }
+
+    /// Whether the server's node has left or started again. A failed one may run behind a cut.
+    func hasEnded(_ server: ServerInstance) -> Bool {
+        guard let node = nodes[server.id] else { return false }
+        return node.instance > server.instance
+            || (node.instance == server.instance && node.status == .left)
+    }
+
+    func isDraining(_ server: ServerInstance) -> Bool { node(of: server)?.isDraining ?? false }
+
+    /// Whether the server has a release that stores no rooms.
+    func isUnsupported(_ server: ServerInstance) -> Bool { node(of: server)?.isSupported == false }
+
+    private func node(of server: ServerInstance) -> Node? {
+        nodes[server.id].flatMap { $0.instance == server.instance ? $0 : nil }
+    }
+}

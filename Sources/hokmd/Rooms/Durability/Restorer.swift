@@ -1,0 +1,175 @@
+internal import Core
+internal import Game
+internal import Gossip
+internal import Link
+
+/// Collects the keepers' orphans for this server, and decides which of them are current and when
+/// they may be restored (docs/decisions/durability.md).
+struct Restorer {
+    private struct Inventory {
+        let node: NodeID
+        let view: UInt64
+        let header: KeeperHeader
+        var orphans: [RoomCode: StoredRoom]
+        /// Also those of other servers.
+        let orphanCount: Int
+    }
+
+    var roster = KeeperRoster() { didSet { if roster != oldValue { requestReview() } } }
+    private var inventories: [LinkID: Inventory] = [:]
+    /// The orphans of inventories that are still arriving.
+    private var arriving: [LinkID: [RoomCode: StoredRoom]] = [:]
+    private(set) var horizon: Horizon?
+    /// The servers that the view no longer has, and since when.
+    private var departed: [ServerInstance: Milliseconds] = [:]
+    /// Keepers that did not answer in time, and are not waited for until they do.
+    private var silent: Set<NodeID> = []
+    private var viewInstalledAt: Milliseconds = 0
+    /// Since when it has been possible that only an absent keeper has the rooms of some server.
+    private var incompleteSince: Milliseconds?
+    /// When `review` must be called next.
+    private(set) var deadline: Milliseconds?
+
+    // The results of the latest review.
+
+    /// Whether a keeper may still send an orphan.
+    private(set) var isWaiting = false
+    /// The newest record of each room that has neither ended nor moved since.
+    private(set) var orphans: [RoomCode: StoredRoom] = [:]
+    /// The servers outside of the view that may still run rooms.
+    private(set) var unproven: [ServerInstance] = []
+    private(set) var mayRestore = false
+
+    /// Keepers answer within milliseconds, unless their link is broken.
+    private static let answerWaitMax: Milliseconds = 3_000
+
+    // MARK: Events
+
+    mutating func requestReview() { deadline = .min }
+
+    /// - Parameter before: the servers of the previous view.
+    mutating func installed(_ map: ServerMap, after before: [ServerInstance], now: Milliseconds) {
+        for server in before where !map.contains(server) { departed[server] = now }
+        for server in map.servers { departed[server] = nil }
+        (orphans, mayRestore, viewInstalledAt) = ([:], false, now)
+        isWaiting = map.view.map { !roster.keepers(in: $0).isSubset(of: silent) } ?? false
+        requestReview()
+    }
+
+    mutating func add(_ orphan: StoredRoom, on link: LinkID) {
+        arriving[link, default: [:]][orphan.room] = orphan
+    }
+
+    mutating func completeInventory(
+        _ header: KeeperHeader, orphanCount: Int, view: UInt64, on link: LinkID, from node: NodeID
+    ) {
+        inventories[link] = Inventory(
+            node: node, view: view, header: header,
+            orphans: arriving.removeValue(forKey: link) ?? [:],
+            orphanCount: orphanCount)
+        silent.remove(node)
+        requestReview()
+    }
+
+    mutating func linkDown(_ link: LinkID) {
+        (inventories[link], arriving[link]) = (nil, nil)
+        requestReview()
+    }
+
+    /// Call this when the room runs here or has been given up.
+    mutating func forget(_ room: RoomCode) {
+        orphans[room] = nil
+        for link in inventories.keys { inventories[link]?.orphans[room] = nil }
+    }
+
+    // MARK: Decisions
+
+    /// Decides anew by all that is known.
+    ///
+    /// - Returns: the orphans that are outdated, in the order of their codes.
+    mutating func review(
+        at own: ServerInstance?, in map: ServerMap, seesMajority: Bool, now: Milliseconds
+    ) -> [StoredRoom] {
+        deadline = nil
+        guard let view = map.view, let own, map.contains(own) else { return [] }
+        let answers = inventories.values.filter {
+            $0.view == view.number && Lineage.areRelated($0.header.lineage, view.lineage)
+        }
+        for each in answers where each.header.horizon?.isNewer(than: horizon) == true {
+            horizon = each.header.horizon
+        }
+        let keepers = roster.keepers(in: view)
+        let answered = Set(answers.map(\.node))
+        silent.formIntersection(keepers)
+        let missing = keepers.subtracting(answered)
+        isWaiting =
+            !missing.isSubset(of: silent) && wait(until: viewInstalledAt + Self.answerWaitMax, now)
+        if !isWaiting { silent.formUnion(missing) }
+        let writers = answers.flatMap(\.header.writers).filter { horizon?.outdates($0) != true }
+        findUnproven(among: writers, in: map, now: now)
+        // Only a voter is sure to have been there when the rooms last ran.
+        let voters = keepers.intersection(view.voters.members.map(\.node))
+        mayRestore =
+            !isWaiting && seesMajority && unproven.isEmpty
+            && (voters.isEmpty || !voters.isDisjoint(with: answered))
+        if mayRestore, missing.isEmpty, !answers.isEmpty,
+            answers.allSatisfy({ $0.orphanCount == 0 }), Horizon(view).isNewer(than: horizon),
+            knowsAllRooms(writers, in: map, now: now)
+        {
+            (horizon, incompleteSince) = (Horizon(view), nil)
+        }
+        return sortOrphans(of: answers)
+    }
+
+    /// - Returns: whether that time is still to come. If so, a review follows then.
+    private mutating func wait(until time: Milliseconds, _ now: Milliseconds) -> Bool {
+        if time > now { deadline = min(deadline ?? time, time) }
+        return time > now
+    }
+
+    private mutating func findUnproven(
+        among writers: [WriterProgress], in map: ServerMap, now: Milliseconds
+    ) {
+        let ended = Set(writers.filter(\.hasEnded).map(\.server))
+        let reported = Set(writers.map(\.server))
+        for server in reported where !map.contains(server) {
+            departed[server] = departed[server] ?? now
+        }
+        departed = departed.filter { server, since in
+            !ended.contains(server) && !roster.hasEnded(server)
+                && (reported.contains(server) || since + RoomLease.awaited > now)
+        }
+        unproven = departed.filter { wait(until: $0.value + RoomLease.awaited, now) }.keys.sorted()
+    }
+
+    /// Whether the keepers that have answered would know each room since the horizon. If not, the
+    /// horizon waits as long for an absent keeper as a room waits for a lost copy.
+    private mutating func knowsAllRooms(
+        _ writers: [WriterProgress], in map: ServerMap, now: Milliseconds
+    ) -> Bool {
+        let known = Set(writers.filter { $0.sequence > 0 }.map(\.server))
+        let isComplete =
+            horizon?.servers.allSatisfy { map.contains($0) || known.contains($0) }
+            ?? (map.missing == nil)
+        let since = incompleteSince ?? now
+        incompleteSince = isComplete ? nil : since
+        return isComplete || !wait(until: since + RoomSettings.newestCopyWaitMax, now)
+    }
+
+    private mutating func sortOrphans(of answers: [Inventory]) -> [StoredRoom] {
+        orphans = [:]
+        for each in answers { orphans.merge(each.orphans) { $0.isOlder(than: $1) ? $1 : $0 } }
+        let outdated = orphans.values.filter { stored in
+            horizon?.isOrphan(stored) == true
+                || answers.contains { keeper in
+                    // This keeper has received the record, and has deleted it since.
+                    keeper.orphans[stored.room] == nil
+                        && keeper.header.writers.contains {
+                            $0.server == stored.writer && $0.sequence >= stored.sequence
+                        }
+                }
+        }
+        for each in outdated { forget(each.room) }
+        return outdated.sorted { $0.room.number < $1.room.number }
+    }
+}

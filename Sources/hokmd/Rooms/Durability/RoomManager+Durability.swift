@@ -1,0 +1,225 @@
+public import Core
+internal import Game
+internal import Gossip
+internal import Link
+
+/// How the rooms of a server are stored, for alarms.
+public struct StorageStatus: Equatable, Sendable {
+    /// The keepers that the rooms wait for.
+    public var keepers: [NodeID] = []
+    /// Keepers whose disks are slow or fail.
+    public var lateKeepers: [NodeID] = []
+    /// Nodes that should be keepers, but have no link to this server.
+    public var unlinkedKeepers: [NodeID] = []
+    /// Stored rooms that this server must not restore yet.
+    public var heldRooms = 0
+    /// The nodes for which they wait, because these may still run rooms.
+    public var unprovenServers: [NodeID] = []
+    /// Whether the rooms are paused because this server has seen no majority for too long.
+    public var isLeaseOver = false
+
+    public init() {}
+}
+
+// This server's rooms go to the keepers, and come back from them if no other server has a copy.
+extension RoomManager {
+    /// More would leave the links silent for too long.
+    private static let restoresPerTurnMax = 256
+    /// An older record is not restored: a day without a server, and the lifetime of a deserted room.
+    private static let recordAgeMaxSeconds =
+        RoomSettings.downtimeMaxSeconds + UInt64(RoomSettings.endAfterDesertion / 1_000)
+
+    public var storageStatus: StorageStatus {
+        var status = StorageStatus()
+        guard settings.durability != .off, let view = map.view else { return status }
+        let links = turn.feed.links
+        status.keepers = links.filter(\.isAwaited).map(\.node).sorted()
+        status.lateKeepers = links.filter { $0.hasDisk && !$0.isAwaited }.map(\.node).sorted()
+        status.unlinkedKeepers =
+            restorer.roster.keepers(in: view).subtracting(links.map(\.node)).sorted()
+        status.heldRooms = restorer.mayRestore ? 0 : restorer.orphans.count
+        status.unprovenServers = restorer.unproven.map(\.id)
+        status.isLeaseOver = turn.feed.lease.isOver(at: turn.now)
+        return status
+    }
+
+    // MARK: Keepers
+
+    mutating func update(_ roster: KeeperRoster) {
+        guard settings.durability != .off else { return }
+        restorer.roster = roster
+    }
+
+    mutating func keeperLinkUp(_ link: LinkID, from node: NodeID) {
+        guard let instance else { return }
+        guard settings.durability != .off else {
+            return turn.feed.send(.abstain(instance), on: link)
+        }
+        turn.feed.linkUp(link, from: node)
+        if let horizon = restorer.horizon { turn.feed.send(.horizon(horizon), on: link) }
+    }
+
+    mutating func keeperLinkDown(_ link: LinkID) {
+        turn.feed.linkDown(link)
+        restorer.linkDown(link)
+    }
+
+    mutating func receive(
+        _ batch: FrameBatch<KeeperFrame>, on link: LinkID, from node: NodeID, now: Milliseconds
+    ) {
+        guard turn.feed.links.contains(where: { $0.id == link }) else { return }
+        turn.advance(to: now)
+        for frame in batch.frames {
+            switch frame {
+            case .status(let disk, let isStopping):
+                turn.feed.update(link, disk: disk, isStopping: isStopping)
+            case .stored(let sequence): turn.feed.acknowledged(sequence, on: link, now: turn.now)
+            case .orphan(let stored): restorer.add(stored, on: link)
+            case .inventory(let header, let orphans):
+                restorer.completeInventory(
+                    header, orphanCount: orphans, view: batch.view, on: link, from: node)
+            }
+        }
+    }
+
+    // MARK: Storing
+
+    /// Does what is due for the lease, for late keepers and for orphans.
+    mutating func advanceDurability() {
+        let now = turn.now
+        if turn.feed.lease.deadline ?? .max <= now || turn.feed.deadline ?? .max <= now {
+            turn.feed.lease.renew(seesMajority: seesMajority, now: now)
+            turn.feed.requestReview()
+        }
+        if restorer.deadline ?? .max <= now { reviewOrphans() }
+        if turn.feed.needsReview { rooms.reviewStorage(in: &turn) }
+        guard !restoreQueue.isEmpty else { return }
+        let codes = restoreQueue.suffix(Self.restoresPerTurnMax)
+        restoreQueue.removeLast(codes.count)
+        for code in codes { decideTakeover(of: code) }
+    }
+
+    /// Sends the records of this turn to the keepers.
+    mutating func flushRecords() {
+        turn.feed.flush(all: turn.feed.needsAllRecords ? allRecords() : [], now: turn.now)
+        // Without a keeper to wait for, the batch is confirmed at once.
+        rooms.reviewStorage(in: &turn)
+    }
+
+    /// The records of the running rooms, and of those that wait here for their new owner.
+    private func allRecords() -> [StoredRoom] {
+        rooms.sortedCodes.compactMap { rooms[$0]?.record(in: turn) }
+            + copies.sortedCodes.compactMap { code in
+                guard let copy = copies[code], isParked || copy.holders.first == instance else {
+                    return nil
+                }
+                return turn.feed.record(
+                    isParked ? .final : .exact, of: code, epoch: copy.epoch,
+                    revision: copy.revision,
+                    savedAt: turn.tokens.wallClock, copy.record)
+            }
+    }
+
+    // MARK: A clean stop
+
+    /// Whether the server has stopped its rooms for good. It then ignores players and other servers.
+    public var isParked: Bool { turn.feed.hasEnded }
+
+    /// Stops all rooms, and stores them and all copies as they are. Sessions are not sent elsewhere:
+    /// the links end soon.
+    mutating func park(now: Milliseconds) {
+        guard settings.durability != .off, !isParked else { return }
+        turn.advance(to: now)
+        let sent = turn.effects.count
+        for code in rooms.sortedCodes {
+            guard let running = rooms[code] else { continue }
+            copies[code] = rooms.stop(running, validated: map.number, in: &turn)
+        }
+        turn.effects.removeLast(turn.effects.count - sent)
+        _ = takeovers.interrupt()
+        turn.feed.end()
+        for stored in allRecords() { turn.feed.put(stored) }
+    }
+
+    /// Whether every keeper has stored what `park` sent, or can't.
+    var hasParked: Bool {
+        guard settings.durability != .off, turn.feed.writer != nil else { return true }
+        let hasAllLinks = copies.isEmpty || storageStatus.unlinkedKeepers.isEmpty
+        return hasAllLinks
+            && turn.feed.links.allSatisfy { link in
+                link.disk != nil && (link.disk != .working || link.stored == link.sent)
+            }
+    }
+
+    // MARK: Restoring
+
+    private mutating func reviewOrphans() {
+        let (horizon, wasWaiting) = (restorer.horizon, restorer.isWaiting)
+        let outdated = restorer.review(
+            at: instance, in: map, seesMajority: seesMajority, now: turn.now)
+        guard let instance, let view = map.view, !isParked else { return }
+        // No view can be chosen without the only voter, so that node needs no lease.
+        if view.voters.members.map(\.node) == [instance.id] {
+            turn.feed.lease = RoomLease()
+        } else if !restorer.roster.keepers(in: view).isEmpty {
+            turn.feed.lease.begin(now: turn.now)
+        }
+        if let newer = restorer.horizon, newer != horizon {
+            for link in turn.feed.links { turn.feed.send(.horizon(newer), on: link.id) }
+        }
+        // The keepers' status may have arrived in this turn.
+        rooms.reviewStorage(in: &turn)
+        for stored in outdated where rooms[stored.room] == nil {
+            turn.feed.remove(stored.room, through: stored.epoch)
+        }
+        for code in restorer.orphans.keys where rooms[code] == nil && isOwner(of: code) {
+            takeovers.pending[code] = takeovers.pending[code] ?? Takeover()
+        }
+        guard wasWaiting || !outdated.isEmpty || !takeovers.pending.isEmpty else { return }
+        restoreQueue = takeovers.sortedCodes
+    }
+
+    /// Restores a room of which no server has a sure copy, if it is stored and the time has come.
+    ///
+    /// - Parameter copy: the best copy, which is possibly stale.
+    /// - Returns: false if the room is not stored.
+    mutating func restoreIfStored(_ code: RoomCode, of takeover: Takeover, copy: RoomOffer?) -> Bool
+    {
+        guard let stored = restorer.orphans[code] else { return false }
+        let hasEnded = rooms.ended.epoch(of: code).map { $0 >= stored.epoch } ?? false
+        guard restorer.mayRestore || hasEnded else { return true }
+        restorer.forget(code)
+        guard !hasEnded, let (room, revision) = room(from: stored, or: copy) else {
+            turn.feed.remove(code, through: stored.epoch)
+            return false
+        }
+        turn.counters.roomsRestored += 1
+        if room.state.restoration.isDealtAnew, room.state.restoration.wasOutdated {
+            turn.counters.roomsDealtAnew += 1
+        }
+        start(room, revision: revision, formerHolders: [], of: takeover)
+        return true
+    }
+
+    private mutating func room(from stored: StoredRoom, or copy: RoomOffer?) -> (Room, UInt64)? {
+        guard stored.savedAt + Self.recordAgeMaxSeconds > turn.tokens.wallClock else {
+            turn.counters.roomsStoredTooLong += 1
+            return nil
+        }
+        var (record, revision, kind) = (stored.record, stored.revision, stored.kind)
+        if let copy, (copy.epoch, copy.revision) > (stored.epoch, stored.revision) {
+            (record, revision, kind) = (copy.record, copy.revision, .checkpoint)
+        }
+        // Each view restores a room at most once, so no two histories get the same versions.
+        let views = map.number - min(stored.epoch, map.number - 1)
+        guard
+            var room = try? Room(
+                record: record, revision: revision, settings: settings, now: turn.now),
+            room.state.restore(from: kind, skipping: views * Restoration.versionStep)
+        else {
+            turn.counters.recordsUnusable += 1
+            return nil
+        }
+        return (room, revision)
+    }
+}

@@ -1,0 +1,31 @@
+internal import Game
+
+/// What a room remembers of having been restored from a keeper's record.
+struct Restoration {
+    /// A record that should be exact, but may be outdated because its server went on without keepers.
+    struct Doubt {
+        /// How far the version must jump if it is.
+        let skip: UInt64
+        /// The seats whose players have named a later version.
+        var witnesses: Set<Seat> = []
+    }
+
+    /// Its tokens are then valid for longer, by the time that the servers may have been down.
+    var wasRestored = false
+    /// Whether the running hand replaces one that was interrupted.
+    var isDealtAnew = false
+    /// Whether this server has found the record outdated.
+    var wasOutdated = false
+    /// Until when the room's time stands still, unless a player returns first.
+    var heldUntil: Milliseconds?
+    var doubt: Doubt?
+    /// The seats that were told of the new deal, as bits.
+    var informed: UInt8 = 0
+
+    /// Longer than clients take to reconnect.
+    static let holdMax: Milliseconds = 60_000
+    /// Far more versions than a room has between two records.
+    static let versionStep: UInt64 = 1 << 20
+    static let notice =
+        "the server restarted during the hand, so it is dealt anew; the score stands"
+}

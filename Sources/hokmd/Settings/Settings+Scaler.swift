@@ -16,8 +16,10 @@ extension Settings {
     }
 
     /// Whether servers that the scaler launches as processes end with it. They do if there is no
-    /// state directory, because a restarted scaler could not recognize them.
-    var serversEndWithScaler: Bool { stateDirectory == nil }
+    /// state directory, because a restarted scaler could not recognize them, and under `make run`.
+    var serversEndWithScaler: Bool {
+        stateDirectory == nil || getenv("HOKMD_INSTANCE_END_WITH_SCALER") != nil
+    }
 
     /// How to launch servers of the same cluster on this machine.
     func serverTemplate(_ plan: ProvisionerPlan.Process) -> ProcessProvisioner.Template {

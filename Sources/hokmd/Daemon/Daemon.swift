@@ -143,6 +143,9 @@ struct Daemon: Sendable {
             predecessor?.report(error)
             Failure.exit(with: error)
         }
+        if predecessor != nil, let keeper = parts.node.game?.keeper {
+            await GameService.open(keeper, settings)
+        }
         guard let upgrader else { return }
         await upgrader.run()
         await group.triggerGracefulShutdown()

@@ -1,6 +1,7 @@
 import Game
 import Gateway
 import Gossip
+import Rooms
 import YAML
 
 /// The role of a node in its cluster.
@@ -26,6 +27,8 @@ enum LogLevel: String, SettingValue, CaseIterable {
 }
 
 extension BotStrength: SettingValue {}
+
+extension Durability: SettingValue {}
 
 extension ProxyProtocolUse: SettingValue {}
 

@@ -36,6 +36,16 @@ extension Settings {
         }
     }
 
+    /// The folder in which this node stores rooms; nil if it stores none.
+    var storeFolder: String? { rooms.durability == .off ? nil : stateDirectory?.text }
+
+    func checkDurability() throws(SettingsError) {
+        guard rooms.durability == .move, stateDirectory == nil, join.isEmpty else { return }
+        throw .flag(
+            "durability is move, but no disk could store the moves: "
+                + "set state-dir, or join a node that has one")
+    }
+
     /// How this node identifies itself on links, with its current instance number.
     func linkIdentity(_ purpose: LinkPurpose, of gossip: GossipService) -> LinkIdentity {
         let own = gossip.snapshot.own

@@ -36,6 +36,7 @@ extension Settings {
         if auditLog != nil { auditsAtScaler = false }
         try requireTest(variable)
         try checkLocation()
+        try checkDurability()
     }
 
     private mutating func apply(_ flags: FlagParser) throws(SettingsError) {

@@ -116,7 +116,11 @@ struct Settings: Sendable {
         ),
         Setting(
             "state-dir", optional: \.stateDirectory, absent: "none", inherited: .never,
-            "The folder in which a node stores its votes and the data to rejoin its cluster. Without it, the node is a new voter after each start."
+            "The folder in which a node stores its votes, the cluster's rooms and the data to rejoin. Without it, the node is a new voter after each start."
+        ),
+        Setting(
+            "durability", \.rooms.durability, inherited: .always,
+            "When rooms are written to a `state-dir` of the cluster. `auto`: after each hand, and each move of a room without a copy. `move`: each move, and games wait while no disk works. `off`: never."
         ),
         Setting(
             "bootstrap-expect", \.bootstrapExpect, in: 0...200, inherited: .never,

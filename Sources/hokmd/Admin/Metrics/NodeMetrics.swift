@@ -7,6 +7,8 @@ package struct NodeMetrics: Sendable {
     package let failovers: HistogramCell
     /// How long rooms were paused, for any reason.
     package let pauses: HistogramCell
+    /// How long the node's store took for a write.
+    package let storeWrites: HistogramCell
     package let tlsFailures: CounterCell
     package let scalings: CounterCell
     package let scalingFailures: CounterCell
@@ -29,6 +31,8 @@ package struct NodeMetrics: Sendable {
         pauses = registry.histogram(
             "hokmd_room_pause_seconds", "How long rooms were paused.",
             bounds: Self.pauseBounds)
+        storeWrites = registry.histogram(
+            "hokmd_store_write_seconds", "Time of a write to the store of rooms, with its fsync.")
         tlsFailures = registry.counter(
             "hokmd_tls_failures_total", "TLS handshakes that failed.")
         func scaling(_ outcome: String) -> CounterCell {

@@ -13,6 +13,7 @@ final class LocalNode: Sendable {
         var rooms: RoomsService?
         /// Nil if the node has no player port.
         var players: PlayersRuntime?
+        var keeper: KeeperService?
 
         var playerPort: (listener: PlayerListener, address: HostPort)? {
             players.map { ($0.listener, $0.address) }

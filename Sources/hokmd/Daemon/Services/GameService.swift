@@ -2,9 +2,12 @@ import Gossip
 import Link
 import Logging
 import PlayerProtocol
+import Rooms
 import ServiceLifecycle
+import Sockets
+import Store
 
-/// Runs what a node does for players: its rooms, its gateway, or both.
+/// Runs what a node does for players: its keeper, and its rooms, its gateway, or both.
 struct GameService: Service {
     let settings: Settings
     let node: LocalNode
@@ -17,32 +20,76 @@ struct GameService: Service {
     /// higher number than the node's clock gives. The node must adopt a newer one before it has
     /// rooms or links.
     private static let settlingMax = Duration.seconds(2)
+    /// How long the start waits for the store. A node whose disk hangs starts without it.
+    private static let loadingMax = Duration.seconds(5)
+    /// The part of the stop time that is left for gossip to leave.
+    private static let leavingTime = Duration.seconds(1)
+    /// The time to close the store if the rooms and the players have used up the stop time.
+    private static let closingMin = Duration.milliseconds(300)
 
     func run() async throws {
         guard let tokens = keyring.seatTokens else {
             throw Failure(.failed, "there is no locked memory for keys")
         }
         await gossip.waitForView(within: Self.settlingMax)
-        let rooms =
-            settings.mode.hasRooms
-            ? try await RoomsRuntime.start(
-                settings, tokens: tokens, keyring: keyring, gossip: gossip, node: node,
-                log: log) : nil
+        // The loop is not shut down, because the admin port may still ask it for its totals.
+        let loop = SocketLoop()
+        node.loops.add(loop)
+        defer { node.loops.remove(loop) }
+        let keeper = try await KeeperService(
+            folder: settings.storeFolder, identity: settings.linkIdentity(.keeper, of: gossip),
+            keyring: keyring, gossip: gossip, loop: loop, logger: log,
+            observeWrite: { [counted = node.counted] in counted.storeWrites.record($0) })
+        // In a handover the old process has the store until this one has taken over.
+        if inheritance == nil { await Self.open(keeper, settings) }
+        var rooms: RoomsRuntime?
         do {
+            if settings.mode.hasRooms {
+                rooms = try await RoomsRuntime.start(
+                    settings, on: loop, tokens: tokens, keyring: keyring, gossip: gossip,
+                    node: node, log: log)
+            }
+            if let rooms { await keeper.attach(rooms.service) }
             let players = try await startPlayers(rooms, tokens)
             node.markRunning(
-                LocalNode.Game(
-                    rooms: rooms?.service, players: players))
+                LocalNode.Game(rooms: rooms?.service, players: players, keeper: keeper))
             try? await gracefulShutdown()
             node.markStopping()
             // The task is cancelled if the node has failed, for example because it is fenced. No
             // view would take its rooms, and it must not go on serving them.
-            await players?.stop(spread: Task.isCancelled ? .zero : settings.playersSpread)
+            await stop(players, rooms, keeper, isOrderly: !Task.isCancelled)
         } catch {
-            await rooms?.stop(drainTime: .zero)
+            await stop(nil, rooms, keeper, isOrderly: false)
             throw error
         }
-        await rooms?.stop(drainTime: Task.isCancelled ? .zero : settings.roomsDrainTime)
+    }
+
+    static func open(_ keeper: KeeperService, _ settings: Settings) async {
+        if settings.storeFolder == nil, let folder = settings.stateDirectory?.text {
+            SealedStore.discard(directory: folder)
+        }
+        await keeper.open(within: loadingMax)
+    }
+
+    private func stop(
+        _ players: PlayersRuntime?, _ rooms: RoomsRuntime?, _ keeper: KeeperService,
+        isOrderly: Bool
+    ) async {
+        let end = ContinuousClock.now + settings.stopTimeMax - Self.leavingTime
+        var timeLeft: Duration { max(Self.closingMin, end - .now) }
+        let isReplaced = node.isReplaced
+        if isReplaced { await keeper.stop(within: timeLeft, flushes: false) }
+        // Rooms that no server takes over stop first, so that no timer plays for their players.
+        let parksFirst = isOrderly ? await rooms?.mustParkFirst ?? false : false
+        if parksFirst { await rooms?.park(within: timeLeft) }
+        await players?.stop(spread: isOrderly && !parksFirst ? settings.playersSpread : .zero)
+        if isOrderly, !parksFirst {
+            await rooms?.drain(within: settings.roomsDrainTime)
+            await rooms?.park(within: timeLeft)
+        }
+        await rooms?.stop()
+        guard !isReplaced else { return }
+        await keeper.stop(within: isOrderly ? timeLeft : Self.closingMin, flushes: isOrderly)
     }
 
     private func startPlayers(

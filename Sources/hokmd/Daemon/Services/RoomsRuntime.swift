@@ -9,25 +9,24 @@ import PlayerProtocol
 import Rooms
 import Sockets
 
-/// The rooms of a node, with their event loop, the threads of the bots, and the links to other
-/// nodes.
+/// The rooms of a node, with the threads of the bots and the links to other nodes.
 struct RoomsRuntime {
     let service: RoomsService
-    private let loop: SocketLoop
     private let botThreads: NIOThreadPool
     private let gossip: GossipService
     private let log: Logger
-    private let live: LiveLoops
+
+    /// How long a stopping server waits for its keepers.
+    private static let parkTimeMax = Duration.seconds(3)
 
     static func start(
-        _ settings: Settings, tokens: SeatTokens, keyring: Keyring, gossip: GossipService,
-        node: LocalNode, log: Logger
+        _ settings: Settings, on loop: SocketLoop, tokens: SeatTokens, keyring: Keyring,
+        gossip: GossipService, node: LocalNode, log: Logger
     ) async throws -> RoomsRuntime {
         let listen = settings.listening(settings.link)
         guard let address = try? listen.seed.ownAddress() else {
             throw ListenError.unknownHost(listen.host)
         }
-        let loop = SocketLoop()
         let botThreads = NIOThreadPool(numberOfThreads: max(1, Machine().threads / 2))
         botThreads.start()
         do {
@@ -42,13 +41,9 @@ struct RoomsRuntime {
             log.info("listening", metadata: ["link": "\(service.linkAddress)"])
             let port = settings.advertiseLinkPort?.number ?? service.linkAddress.port
             gossip.update { $0.linkPort = port }
-            node.loops.add(loop)
-            return RoomsRuntime(
-                service: service, loop: loop, botThreads: botThreads, gossip: gossip, log: log,
-                live: node.loops)
+            return RoomsRuntime(service: service, botThreads: botThreads, gossip: gossip, log: log)
         } catch {
             try? await botThreads.shutdownGracefully()
-            try? await loop.shutdownGracefully()
             if let error = error as? IOError {
                 throw Failure.listening(listen, flag: "--link", error)
             }
@@ -56,18 +51,30 @@ struct RoomsRuntime {
         }
     }
 
-    /// Stops running rooms. If another server can take over the rooms, waits until all have moved,
-    /// but not longer than `drainTime`.
-    func stop(drainTime: Duration) async {
-        if gossip.snapshot.hasOtherServer {
-            let isEmpty = await service.drained(within: drainTime)
-            log.log(
-                level: isEmpty ? .info : .warning, "drained",
-                metadata: ["rooms-left": isEmpty ? "0" : "some"])
+    /// Whether only keepers can take the rooms.
+    var mustParkFirst: Bool {
+        get async {
+            guard !gossip.snapshot.hasOtherServer else { return false }
+            return (try? await service.totals().get())?.storage.keepers.isEmpty == false
         }
+    }
+
+    /// If another server can take over the rooms, waits until all have moved.
+    func drain(within time: Duration) async {
+        guard gossip.snapshot.hasOtherServer else { return }
+        let isEmpty = await service.drained(within: time)
+        log.log(
+            level: isEmpty ? .info : .warning, "drained",
+            metadata: ["rooms-left": isEmpty ? "0" : "some"])
+    }
+
+    /// Stops the remaining rooms and leaves them with the keepers.
+    func park(within time: Duration) async {
+        await service.park(within: min(time, Self.parkTimeMax))
+    }
+
+    func stop() async {
         await service.stop()
-        live.remove(loop)
-        // The event loop is not shut down, because the admin port may still ask it for its totals.
         try? await botThreads.shutdownGracefully()
     }
 }

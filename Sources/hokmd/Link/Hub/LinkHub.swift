@@ -114,16 +114,21 @@ extension LinkHub {
 
     /// Keeps a link to every present server, and to no other node.
     ///
-    /// - Parameter excluded: the server of this process, which is reached without a link.
-    public func keepLinks(to snapshot: ClusterSnapshot, except excluded: NodeID?) {
+    /// - Parameters:
+    ///   - excluded: the server of this process, which is reached without a link.
+    ///   - wanted: limits the links to these servers.
+    public func keepLinks(
+        to snapshot: ClusterSnapshot, except excluded: NodeID?, only wanted: Set<NodeID>? = nil
+    ) {
         eventLoop.preconditionInEventLoop()
         if !keepsInstance { adoptNewerInstance(snapshot.own.instance) }
         log.names = snapshot.members.reduce(into: [:]) { $0[$1.id] = $1.name }
         for member in snapshot.members where member.id != excluded {
+            let address = wanted?.contains(member.id) == false ? nil : member.linkAddress
             perform(
                 registry.updateMember(
                     member.id, instance: member.instance, status: member.status,
-                    modes: member.modes, address: member.linkAddress, now: now))
+                    modes: member.modes, address: address, now: now))
         }
     }
 

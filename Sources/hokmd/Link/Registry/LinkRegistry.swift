@@ -177,6 +177,8 @@ package struct LinkRegistry: Sendable {
         var replaced: [LinkID] = []
         for (otherID, entry) in links {
             guard let other = entry.remote, other.node == remote.node else { continue }
+            // After a handover, a balancer's gateway keeps an older number than its keeper has.
+            guard (other.purpose == .keeper) == (remote.purpose == .keeper) else { continue }
             if other.instance > remote.instance { return .refused(.formerInstance) }
             let isDuplicate = isIncoming && entry.role == .accepted && other == remote
             if other.instance < remote.instance || isDuplicate { replaced.append(otherID) }

@@ -11,6 +11,8 @@ internal import Sockets
 /// effects. Confined to that loop.
 final class RoomsLoop {
     let hub: LinkHub
+    /// The keeper of this process.
+    weak var keeper: KeeperLoop?
     private var server: RoomServer
     private let gossip: GossipService
     private let reports: ReportStore
@@ -23,6 +25,9 @@ final class RoomsLoop {
     private var timer: (task: Scheduled<Void>, deadline: Milliseconds)?
     private var reporting: RepeatedTask?
     private var drainWaiters: [EventLoopPromise<Bool>] = []
+    private var parked: EventLoopPromise<Void>?
+    /// The counters when restored rooms were last logged.
+    private var logged = RoomCounters()
     private var reportedNames = LogThrottle(interval: .seconds(60))
 
     /// After a failure thousands of players may return at once, and each needs the missed events.
@@ -48,6 +53,7 @@ final class RoomsLoop {
             settings: settings, tokens: tokens, instance: instance,
             wasSingleNode: gossip.wasSingleNode,
             using: &system, newSecret: Seed.random)
+        server.setWallClock(clock.wallSeconds)
         hub.carry(reports.queries)
         hub.onEvent = { [unowned self] in handle($0) }
         hub.onFrame = { [unowned self] in receive($0, $1, on: $2, from: $3) }
@@ -65,6 +71,25 @@ final class RoomsLoop {
         return hub.stop()
     }
 
+    func park(within time: TimeAmount) -> EventLoopFuture<Void> {
+        let promise = loop.makePromise(of: Void.self)
+        parked = promise
+        loop.scheduleTask(in: time) { promise.succeed() }
+        run { $0.park(now: $1) }
+        return promise.futureResult.assumeIsolated().map { self.logParking() }.nonisolated()
+    }
+
+    private func logParking() {
+        let (rooms, storage) = (server.manager.copyCount, server.manager.storageStatus)
+        let keepers = storage.keepers.map(gossip.snapshot.name(of:)).joined(separator: ",")
+        guard rooms > 0, server.manager.isParked else { return }
+        if !keepers.isEmpty, server.hasParked {
+            logger.info("rooms saved", metadata: ["rooms": "\(rooms)", "keepers": "\(keepers)"])
+        } else if !(storage.keepers + storage.lateKeepers + storage.unlinkedKeepers).isEmpty {
+            logger.warning("rooms not saved by every keeper", metadata: ["rooms": "\(rooms)"])
+        }
+    }
+
     // MARK: Queries
 
     var totals: RoomsTotals {
@@ -77,13 +102,17 @@ final class RoomsLoop {
             }
             + awaited.balancers.map { MissingLink(server: $0, isDialled: true, reason: nil) }
         let manager = server.manager
-        return RoomsTotals(
+        var totals = RoomsTotals(
             counters: manager.counters, rooms: manager.roomCount,
             unreplicatedRooms: manager.unreplicatedCount, pausedRooms: manager.pausedCount,
             copies: manager.copyCount, capacity: server.reporter.capacity,
             queueLength: server.queueLength, links: hub.counters, missingLinks: missingLinks,
             spectators: manager.spectatorCount, pausedPlayers: manager.pausedPlayerCount)
+        totals.storage = manager.storageStatus
+        return totals
     }
+
+    var instance: ServerInstance { server.instance }
 
     var listing: [RoomListing] { server.manager.listing }
 
@@ -104,6 +133,15 @@ final class RoomsLoop {
 
     func receive(_ frames: [GatewayFrame], from gateway: GatewayID) {
         run { server, _ in server.receive(frames, from: gateway) }
+    }
+
+    func localKeeperLink(isUp: Bool) {
+        let link = ServerLink(id: .local, peer: instance, purpose: .keeper, direction: .accepted)
+        run { isUp ? $0.linkUp(link, now: $1) : $0.linkDown(link, now: $1) }
+    }
+
+    func receive(fromLocalKeeper batch: FrameBatch<KeeperFrame>) {
+        run { $0.receive(.keeper(batch), on: .local, from: $0.instance.id, now: $1) }
     }
 
     func announce(_ text: String) { run { $0.announce(text, now: $1) } }
@@ -144,8 +182,10 @@ final class RoomsLoop {
         run {
             $0.updateCluster(
                 views: views, draining: Set(draining), seesMajority: snapshot.seesMajority,
-                regions: regions, balancers: balancers, now: $1)
+                regions: regions, balancers: balancers, roster: KeeperRoster(snapshot.members),
+                now: $1)
         }
+        keeper?.updateLocalLink()
     }
 
     private func handle(_ event: LinkEvent) {
@@ -171,7 +211,21 @@ final class RoomsLoop {
 
     private func reportLoad() {
         refreshOwnReport()
+        server.setWallClock(clock.wallSeconds)
         run { $0.reportLoad(now: $1) }
+        logRestoredRooms()
+    }
+
+    private func logRestoredRooms() {
+        let counters = server.manager.counters
+        guard counters.roomsRestored > logged.roomsRestored else { return }
+        logger.notice(
+            "rooms restored",
+            metadata: [
+                "rooms": "\(counters.roomsRestored - logged.roomsRestored)",
+                "dealt-anew": "\(counters.roomsDealtAnew - logged.roomsDealtAnew)",
+            ])
+        logged = counters
     }
 
     private func refreshOwnReport() { server.reporter.ownReport = reports.own }
@@ -188,6 +242,7 @@ final class RoomsLoop {
             completeDrain()
         }
         scheduleTimer(now: now)
+        if let parked, server.hasParked { parked.succeed() }
     }
 
     private func perform(_ effect: RoomServerEffect, now: Milliseconds) {
@@ -197,6 +252,7 @@ final class RoomsLoop {
         case .sendToGateway(let batch, .link(let link)): hub.send(.rooms, batch, on: link)
         case .sendToGateway(_, .disconnected): break
         case .sendToPeer(let batch, _, let link): hub.send(.peers, batch, on: link)
+        case .sendToKeeper(let batch, .local): keeper?.receive(batch, on: .local)
         case .sendToKeeper(let batch, let link): hub.send(.feed, batch, on: link)
         case .send(let type, let payload, let link): hub.send(type, payload.span.bytes, on: link)
         case .closeLink(let link, let reason): hub.closeMisbehavingLink(link, reason)

@@ -52,7 +52,7 @@ public final class RoomsService: RoomsPort {
     /// 0.
     public let linkAddress: Address
     private let loop: SocketLoop
-    private let state: NIOLoopBound<RoomsLoop>
+    let state: NIOLoopBound<RoomsLoop>
     private let subscription: ClusterSubscription
 
     /// - Parameters:
@@ -122,6 +122,11 @@ public final class RoomsService: RoomsPort {
         loop.execute { self.state.value.whenDrained(promise) }
         loop.scheduleTask(in: TimeAmount(time)) { promise.succeed(false) }
         return (try? await promise.futureResult.get()) ?? false
+    }
+
+    /// Stops all rooms for good, and waits at most this long until the keepers have stored them.
+    public func park(within time: Duration) async {
+        try? await loop.flatSubmit { self.state.value.park(within: TimeAmount(time)) }.get()
     }
 
     /// Closes all links. Call this once, at the end.

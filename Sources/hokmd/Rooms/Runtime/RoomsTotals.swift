@@ -20,6 +20,7 @@ public struct RoomsTotals: Sendable {
     public var spectators: Int
     /// Players whose room is paused.
     public var pausedPlayers: Int
+    public var storage = StorageStatus()
 
     public init(
         counters: RoomCounters = RoomCounters(), rooms: Int = 0, unreplicatedRooms: Int = 0,

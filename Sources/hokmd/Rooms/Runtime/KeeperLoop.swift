@@ -1,0 +1,183 @@
+internal import Core
+internal import Game
+internal import Gossip
+internal import Link
+internal import Logging
+internal import NIOCore
+internal import Sockets
+internal import Store
+
+/// Runs a `Keeper` on an event loop, with its links and its store. Confined to that loop.
+final class KeeperLoop {
+    private let hub: LinkHub
+    /// Gets no event before the store is loaded.
+    private var keeper: Keeper
+    private let store: KeeperStore
+    private let gossip: GossipService
+    private let clock: Clock
+    private var keyring: Keyring?
+    private var subscription: ClusterSubscription?
+    private var snapshot: ClusterSnapshot?
+    /// The servers to which the keeper wants links.
+    private var servers: Set<NodeID> = []
+    /// The server of this process, and its instance while it is linked.
+    private var local: (rooms: RoomsLoop, linked: ServerInstance?)?
+    private var timer: (task: Scheduled<Void>, deadline: Milliseconds)?
+    private var stopped: EventLoopPromise<Void>?
+
+    init(hub: LinkHub, store: KeeperStore, gossip: GossipService) {
+        (self.hub, self.store, self.gossip) = (hub, store, gossip)
+        clock = Clock(timeScale: gossip.timeScale)
+        keeper = Keeper(node: gossip.snapshot.own.id, hasDisk: false)
+        // Gossip gets no hints: the other links of this node and of the server give enough.
+        hub.onEvent = { [unowned self] in handle($0) }
+        hub.onFrame = { [unowned self] type, payload, link, _ in receive(type, payload, on: link) }
+    }
+
+    private var loop: SocketLoop { hub.eventLoop }
+
+    var totals: KeeperTotals {
+        var totals = store.totals
+        (totals.rooms, totals.orphans) = (keeper.roomCount, keeper.orphanCount)
+        return totals
+    }
+
+    // MARK: Start and stop
+
+    /// Loads the store, and completes the promise when the keeper has the state of the cluster.
+    func open(_ opened: EventLoopPromise<Void>) {
+        store.open(as: gossip.snapshot.own.id) { [self] loaded in
+            guard stopped == nil else { return opened.succeed() }
+            keeper = loaded
+            let bound = NIOLoopBound(self, eventLoop: loop)
+            subscription = gossip.subscribe(on: loop) {
+                bound.value.handle($0)
+                opened.succeed()
+            }
+        }
+    }
+
+    /// - Parameters:
+    ///   - time: how long the servers and the disk may take.
+    ///   - flushes: whether the servers are asked for their last records.
+    func stop(within time: TimeAmount, flushes: Bool) -> EventLoopFuture<Void> {
+        let (stopped, closed) = (loop.makePromise(of: Void.self), loop.makePromise(of: Void.self))
+        self.stopped = stopped
+        loop.scheduleTask(in: time) {
+            stopped.succeed()
+            closed.succeed()
+        }
+        if flushes { run { $0.beginStop(now: $1) } } else { stopped.succeed() }
+        stopped.futureResult.assumeIsolated().whenComplete { [self] _ in
+            subscription?.cancel()
+            timer?.task.cancel()
+            let rooms = keeper.roomCount
+            keeper = Keeper(node: gossip.snapshot.own.id, hasDisk: false)
+            hub.stop().and(store.close(rooms: rooms)).whenComplete { _ in closed.succeed() }
+        }
+        return closed.futureResult
+    }
+
+    // MARK: The server of this process
+
+    func attach(_ rooms: RoomsLoop) {
+        local = (rooms, nil)
+        rooms.keeper = self
+        updateLocalLink()
+    }
+
+    /// Links the keeper to the present instance of the local server, if it wants that link.
+    func updateLocalLink() {
+        guard let (rooms, linked) = local else { return }
+        let wanted = servers.contains(rooms.instance.id) ? rooms.instance : nil
+        guard wanted != linked else { return }
+        local?.linked = wanted
+        if linked != nil {
+            keeper.linkDown(.local)
+            rooms.localKeeperLink(isUp: false)
+        }
+        guard let wanted else { return }
+        // Both sides have the link before the effects of either are carried out.
+        keeper.linkUp(.local, to: wanted, now: clock.now)
+        rooms.localKeeperLink(isUp: true)
+        run { _, _ in }
+    }
+
+    func receive(_ batch: FrameBatch<FeedFrame>, on link: LinkID) {
+        run { $0.receive(batch, on: link, now: $1) }
+    }
+
+    // MARK: Events
+
+    private func handle(_ update: ClusterUpdate) {
+        if update.keyring != keyring {
+            keyring = update.keyring
+            hub.use(update.keyring)
+            store.use(update.keyring)
+        }
+        let snapshot = update.snapshot
+        self.snapshot = snapshot
+        hub.view = snapshot.view?.number ?? 0
+        run { $0.update(view: snapshot.view, roster: KeeperRoster(snapshot.members), now: $1) }
+        keepLinks()
+    }
+
+    private func handle(_ event: LinkEvent) {
+        switch event {
+        case .up(let link): run { $0.linkUp(link.id, to: ServerLink(link).peer, now: $1) }
+        case .down(let link, _): run { keeper, _ in keeper.linkDown(link.id) }
+        case .incompatible, .broken: break
+        }
+    }
+
+    private func receive(_ type: FrameType, _ payload: RawSpan, on link: LinkID) {
+        guard type == .feed else { return }
+        do throws(WireError) {
+            receive(try FrameBatch(decoding: payload), on: link)
+        } catch {
+            hub.closeMisbehavingLink(link, "\(error)")
+        }
+    }
+
+    // MARK: Effects
+
+    /// Passes an event to the keeper and carries out the effects. Calls may nest.
+    private func run(_ event: (inout Keeper, _ now: Milliseconds) -> Void) {
+        let now = clock.now
+        event(&keeper, now)
+        while let effect = keeper.popEffect() { perform(effect) }
+        scheduleTimer(now: now)
+        if keeper.hasStopped { stopped?.succeed() }
+    }
+
+    private func perform(_ effect: KeeperEffect) {
+        switch effect {
+        case .send(let batch, .local): local?.rooms.receive(fromLocalKeeper: batch)
+        case .send(let batch, let link): hub.send(.keeper, batch, on: link)
+        case .write(let write):
+            store.write(write) { [self] hasSucceeded in
+                run { $0.written(hasSucceeded: hasSucceeded, now: $1) }
+            }
+        case .link(let servers):
+            self.servers = servers
+            keepLinks()
+        case .fetchView(let number, let node): gossip.newerView(number, at: node)
+        case .discardedForeignRooms: store.discarded("rooms.db belongs to another cluster")
+        }
+    }
+
+    private func keepLinks() {
+        if let snapshot { hub.keepLinks(to: snapshot, except: snapshot.own.id, only: servers) }
+        updateLocalLink()
+    }
+
+    private func scheduleTimer(now: Milliseconds) {
+        guard let next = keeper.nextDeadline, next < timer?.deadline ?? .max else { return }
+        timer?.task.cancel()
+        let task = loop.assumeIsolated().scheduleTask(in: clock.amount(max(0, next - now))) {
+            self.timer = nil
+            self.run { $0.advance(to: $1) }
+        }
+        timer = (task, next)
+    }
+}

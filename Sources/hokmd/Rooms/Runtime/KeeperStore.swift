@@ -1,0 +1,125 @@
+internal import Core
+internal import Gossip
+internal import Logging
+internal import NIOCore
+internal import Store
+
+/// The metrics of a node's keeper, and the problems of its store.
+public struct KeeperTotals: Equatable, Sendable {
+    /// The state directory; nil if the node stores no rooms.
+    public var folder: String?
+    public var rooms = 0
+    /// Stored rooms that no server runs.
+    public var orphans = 0
+    public var bytes = 0
+    /// Why the latest write failed.
+    public var failure: String?
+    /// Why the stored rooms were not loaded, and how long ago that was.
+    public var discarded: String?
+    public var discardedAge = Duration.zero
+    /// The time of the latest access to the disk, or of the running one if that is longer.
+    public var writeTime = Duration.zero
+
+    public init() {}
+}
+
+/// Connects a keeper's event loop with the thread of its store, and logs what happens there.
+/// Confined to that loop.
+final class KeeperStore {
+    private let store: SealedStore?
+    private let loop: any EventLoop
+    private let logger: Logger
+    private let observeWrite: @Sendable (Duration) -> Void
+    private var state = KeeperTotals()
+    private var busySince: ContinuousClock.Instant?
+    private var discardedAt = ContinuousClock.now
+
+    /// - Parameter folder: nil for a keeper without a disk.
+    init(
+        folder: String?, keyring: Keyring, loop: any EventLoop, logger: Logger,
+        observeWrite: @escaping @Sendable (Duration) -> Void
+    ) {
+        store = folder.map { SealedStore(directory: $0, keyring: keyring) }
+        (state.folder, self.loop, self.observeWrite) = (folder, loop, observeWrite)
+        var logger = logger
+        logger[metadataKey: "file"] = folder.map { "\($0)/rooms.db" }
+        self.logger = logger
+    }
+
+    var totals: KeeperTotals {
+        var totals = state
+        totals.bytes = store?.sizeBytes ?? 0
+        totals.discardedAge = discardedAt.duration(to: .now)
+        totals.writeTime = max(state.writeTime, busySince?.duration(to: .now) ?? .zero)
+        return totals
+    }
+
+    func use(_ keyring: Keyring) { store?.use(keyring) }
+
+    /// Calls `body` with a keeper that has the stored records.
+    func open(as node: NodeID, _ body: @escaping (Keeper) -> Void) {
+        guard let store else { return body(Keeper(node: node, hasDisk: false)) }
+        let (start, loaded) = (ContinuousClock.now, loop.makePromise(of: SealedStore.Contents.self))
+        busySince = start
+        store.open { loaded.succeed($0) }
+        loaded.futureResult.assumeIsolated().whenSuccess { [self] contents in
+            busySince = nil
+            var (keeper, problem) = (Keeper(node: node, hasDisk: true), contents.discarded)
+            if let header = contents.header {
+                do {
+                    keeper = try Keeper(node: node, header: header, records: contents.records)
+                } catch { problem = .damaged }
+            }
+            if let problem { discarded(problem.description) }
+            let milliseconds = Int(start.duration(to: .now) / .milliseconds(1))
+            logger.info(
+                "store opened",
+                metadata: ["rooms": "\(keeper.roomCount)", "milliseconds": "\(milliseconds)"])
+            body(keeper)
+        }
+    }
+
+    func discarded(_ reason: String) {
+        (state.discarded, discardedAt) = (reason, .now)
+        logger.error("stored rooms discarded", metadata: ["reason": "\(reason)"])
+    }
+
+    func write(_ write: KeeperWrite, _ completion: @escaping (_ hasSucceeded: Bool) -> Void) {
+        let (start, done) = (ContinuousClock.now, NIOLoopBound((self, completion), eventLoop: loop))
+        busySince = start
+        let change = SealedStore.Change(
+            replacesAll: write.replacesAll, header: write.header, records: write.records)
+        store?.write(change) { result in
+            done.eventLoop.execute {
+                let (owner, completion) = done.value
+                owner.finish(result)
+                completion(owner.state.failure == nil)
+            }
+        }
+    }
+
+    private func finish(_ result: Result<Duration, StoreProblem>) {
+        busySince = nil
+        switch result {
+        case .success(let time):
+            if state.failure != nil { logger.notice("store written again") }
+            (state.failure, state.writeTime) = (nil, time)
+            observeWrite(time)
+        case .failure(let problem):
+            if state.failure != problem.description {
+                logger.error("store not written", metadata: ["reason": "\(problem)"])
+            }
+            (state.failure, state.writeTime) = (problem.description, .zero)
+        }
+    }
+
+    func close(rooms: Int) -> EventLoopFuture<Void> {
+        guard let store else { return loop.makeSucceededVoidFuture() }
+        let closed = loop.makePromise(of: Void.self)
+        store.close { [logger, saved = state.failure == nil ? rooms : 0] in
+            logger.info("store closed", metadata: ["rooms": "\(saved)"])
+            closed.succeed()
+        }
+        return closed.futureResult
+    }
+}

@@ -1,4 +1,4 @@
-"""A cluster of a balancer and three servers on loopback."""
+"""A cluster of a balancer and servers on loopback."""
 
 import contextlib
 import tempfile
@@ -27,12 +27,12 @@ class Cluster:
 
 
 @contextlib.contextmanager
-def cluster_of(binary: str) -> Iterator[Cluster]:
+def cluster_of(binary: str, servers: int = 3) -> Iterator[Cluster]:
     with tempfile.TemporaryDirectory(prefix="hokmd-browser-") as top:
         folder = f"{top}/cluster"
         nodes = [Node(folder, "b1", "balancer", None, BOT_THINK, patience=CLUSTER_PATIENCE)]
         nodes += [Node(folder, name, "server", nodes[0], BOT_THINK, patience=CLUSTER_PATIENCE)
-                  for name in ("s1", "s2", "s3")]
+                  for name in ("s1", "s2", "s3")[:servers]]
         with cluster(binary, folder, nodes):
             for node in nodes:
                 node.start(binary)

@@ -14,6 +14,7 @@ HANDS = [{"hand": index + 1, "hakem": index % 2, "trump": trump, "winner": int(w
           "kot": "kot" if points == "2" else "none"}
          for index, (trump, winner, points) in enumerate("S01 H11 S02 D11 C11 C01 H11 D01 S02".split())]
 WAITING = {"phase": "waiting", "turn": None, "trump": None, "cards": [], "hand": 0, "hands": []}
+DEALT_ANEW = {"type": "notice", "code": "dealt_anew"}
 NO_LATECOMERS = {"type": "latecomers", "waiting": [], "seated": []}
 
 
@@ -54,5 +55,7 @@ def situations(names: tuple[str, ...] = NAMES) -> dict[str, list[Frame]]:
         "hand": table(taken, {"type": "hand", "winner": 0, "points": 3, "kot": "hakem_kot", "score": [6, 2]}, trick=last),
         "end": table(**over, score=[7, 4], ready=[1, 2], starts_ms=24_000),
         "end-three": table(**over, **three),
+        "anew-trump": [*table(**NAMING, hand=6), DEALT_ANEW],
+        "anew-trick": [*table(cards=CARDS + ["2S", "2C", "2H"], trick=TRICK, tricks=[0, 0], turn=0, hand=6), DEALT_ANEW],
         "latecomers": table(trick=TRICK, turn=0, late=late),
     }

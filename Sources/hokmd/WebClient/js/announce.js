@@ -2,7 +2,7 @@
 
 import { cardName, counted, digits, isolate, playerName, t } from "./i18n.js";
 import { suitOf, winning } from "./rules.js";
-import { discardsLeft, hasPartners, hasStandIn, isBetweenMatches, isHost, isMine, isMuted, myTeam, seatAt, seatsOf, teamsOf } from "./state.js";
+import { discardsLeft, hasPartners, hasStandIn, isBetweenMatches, isHost, isMine, isMuted, myTeam, ordinalOf, seatAt, seatsOf, teamsOf } from "./state.js";
 
 export const nameOf = (state, seat) =>
   seat === state.seat ? t("you") : isolate(playerName(state.seats[seat]));
@@ -58,7 +58,7 @@ const SENTENCES = {
   hakem: (state, { seat, draw }) => draw?.length
     ? t("say.draw", { name: nameOf(state, seat), card: cardName(draw.at(-1).card) })
     : t("say.hakem", { name: nameOf(state, seat) }),
-  deal: (state, { hand }) => t("say.deal", { n: hand }),
+  deal: (state, { hand }) => t("say.deal", { n: ordinalOf(state, hand) }),
   trump: (state, { seat, suit }) => t("say.trump", { name: nameOf(state, seat), suit: t(`suit.${suit}`) }),
   played: (state, { seat, card }) => t("say.played", { name: nameOf(state, seat), card: cardName(card) }),
   trick: (state, { winner, tricks }) => t("say.trick", { name: nameOf(state, winner), score: scoreText(state, tricks) }),

@@ -11,18 +11,18 @@ import { linkTo, share } from "./links.js";
 import { Moves } from "./moves.js";
 import { Pacer } from "./pacer.js";
 import { sound } from "./sound.js";
-import { applyEvent, canPlay, earlyCard, initial, isInMatch, isOtherPerson, reduce, remembered } from "./state.js";
+import { applyEvent, canPlay, earlyCard, initial, isInMatch, panelIn, reduce, remembered } from "./state.js";
 import * as storage from "./storage.js";
 import { reportVisit } from "./visit.js";
 
 const TOAST_LASTS = 3500;
 // How long to wait for the reply to `leave`. A paused room replies only when it continues.
 const LEAVE_LASTS = 3000;
-// These panels are about the person in the seat `model.subject`.
-const PERSON_PANELS = ["person", "remove"];
 
 // A device without a network still reaches a server that runs on it.
 const isLocal = () => ["localhost", "127.0.0.1", "[::1]"].includes(location.hostname);
+
+const stateOf = ({ room, seat, kept }) => ({ ...initial, ...kept, room, seat });
 
 export class App {
   #connection = null;
@@ -53,15 +53,15 @@ export class App {
     for (const type of ["online", "offline"]) addEventListener(type, () => this.set({ online: type === "online" }));
   }
 
-  /// Starts with this tab's seat, with the invitation in the address, or in the lobby.
+  /// Starts at this tab's table, with the invitation in the address, or in the lobby.
   start({ code }) {
     const seat = storage.seatOfTab();
-    const kept = storage.seatOfBrowser();
-    if (seat?.token && (!code || code === seat.room)) {
-      this.resume(seat);
-    } else {
-      this.set({ invitation: code, kept });
-    }
+    const gone = storage.goneTable();
+    if (seat && (!code || code === seat.room)) return this.resume(seat);
+    if (gone?.room !== code) return this.set({ invitation: code, kept: storage.seatOfBrowser() });
+    // An operator may have brought the table back since.
+    this.#askFor(code, storage.forgetGone);
+    this.set({ screen: "gone", state: stateOf(gone) });
   }
 
   set(changes) {
@@ -122,10 +122,10 @@ export class App {
     this.#enter(first, () => bots && this.company.start());
   }
 
-  resume({ token, room, seat, version = 0, kept = null }) {
-    const state = kept ? { ...initial, ...kept, room, seat } : { ...initial, room, seat };
-    this.#connect({ token, version });
-    this.set({ state, busy: true, refusal: null, kept: null });
+  /// Returns to a stored seat, or without a token to watching its table.
+  resume(seat) {
+    this.#connect({ token: seat.token, first: { type: "watch", room: seat.room }, isReturning: true });
+    this.set({ state: stateOf(seat), busy: true, refusal: null, kept: null });
   }
 
   #enter(first, joined) {
@@ -240,41 +240,54 @@ export class App {
   // MARK: Messages from the server
 
   #status(status) {
-    const { kind } = status;
+    const { kind, cause } = status;
+    if (this.#way.onFound) return kind === "open" && this.#way.onFound();
     if (kind === "reconnecting" && this.model.screen !== "lobby") this.#wasLost = true;
     if (kind === "open" && this.#wasLost) {
       this.#wasLost = false;
       this.toast(t("reconnected"), "good");
       this.announce(t("reconnected"));
     }
-    if (kind === "reconnecting" && status.code !== undefined) this.announce(t("reconnecting"));
+    if (status.code !== undefined && cause !== this.model.status.cause) {
+      this.#pacer.push({ type: "disconnected" }, this.now());
+      this.announce(t(cause));
+    }
     this.set({ status });
     if (kind === "taken") {
       storage.forgetTab();
       this.set({ screen: "taken", panel: null });
     }
-    const { phase, level } = this.model.state;
-    if (kind === "ended" && this.model.screen !== "lobby" && (phase !== "over" || level >= 2)) {
-      this.toast(t("ended"));
-      this.home();
-    }
   }
 
-  // Handles the loss of a room. If one of its servers returns, the player can resume from the
-  // lobby.
-  #lost() {
-    this.#disconnect();
-    storage.forgetTab();
-    this.#history.setAddress("/");
+  // Replaces the table by the screen "lost" while its room may return, or by "gone".
+  #showLoss(screen) {
+    this.#pacer.finish();
     this.toast(null);
-    this.set({ screen: "lost", status: { kind: "idle" }, panel: null, result: null, pending: null });
-    this.announce(t("lost.title"));
+    this.set({ screen, panel: null, busy: false, invitation: null });
+  }
+
+  #gone(room) {
+    this.#showLoss("gone");
+    this.#disconnect();
+    storage.keepGone({ ...this.model.state, room });
+    this.#history.setAddress(`/?room=${room}`);
+    this.set({ status: { kind: "idle" }, pending: null });
+  }
+
+  // Finds out whether a table exists, by watching it for a moment. If so, the lobby invites to it.
+  #askFor(room, then) {
+    const onFound = () => {
+      this.home();
+      this.set({ invitation: room });
+      then();
+    };
+    this.#connect({ first: { type: "watch", room }, isReturning: true, onFound });
   }
 
   #receive(frame, asked) {
     const now = this.now();
     if (frame.type === "notice" && frame.code === "room_lost") {
-      this.#lost();
+      this.#showLoss("lost");
     } else if (frame.type === "notice" && frame.code === "removed") {
       storage.forgetSeat(this.token);
       this.home();
@@ -305,11 +318,18 @@ export class App {
     }
     const { first } = this.#way;
     if (frame.code === "room_full" && first?.type === "join") return this.watch(first.room, { wantsSeat: true });
-    if (["bad_token", "no_such_room"].includes(frame.code)) storage.forgetSeat(this.token);
-    // A player whose seat is gone can ask for another one.
-    const invitation = ["bad_token", "seat_taken"].includes(frame.code) ? this.model.state.room : this.model.invitation;
+    this.#pacer.finish();
+    // The room is null for a code that the player has typed.
+    const room = this.model.state.room ?? this.model.invitation;
+    if (frame.code === "no_such_room" && room) return this.#gone(room);
+    if (frame.code === "bad_token") {
+      // The seat or the whole table is gone.
+      storage.forgetSeat(this.token);
+      this.#askFor(room, () => this.set({ refusal: errorText(frame) }));
+      return this.keep();
+    }
     this.home();
-    this.set({ invitation, refusal: errorText(frame) });
+    this.set({ invitation: room, refusal: errorText(frame) });
   }
 
   #show({ event, frame, version, at }) {
@@ -327,22 +347,14 @@ export class App {
     if (event.type === "match") changes.result = "match";
     if (["hakem", "deal", "rematch"].includes(event.type)) changes.result = null;
     if (state.chat !== before.chat && event.seat !== state.seat && this.model.panel !== "chat") changes.unread = this.model.unread + 1;
-    this.set({ ...changes, panel: this.#panelIn(state) });
+    this.set({ ...changes, panel: panelIn(state, this.model) });
     this.announce(sentence(state, event, before));
     if (this.model.settings.sound) sound(event, this.model.settings.speed);
   }
 
-  // Returns the open panel, or null if its person has left the seat or its match has been replaced.
-  #panelIn(state) {
-    const { panel, subject, state: before } = this.model;
-    if (panel === "replay") return state.phase === "over" && state.matchNumber === before.matchNumber ? panel : null;
-    const isSame = isOtherPerson(state, subject) && state.seats[subject].name === before.seats[subject]?.name;
-    return PERSON_PANELS.includes(panel) && !isSame ? null : panel;
-  }
-
   #showFrame(frame, at) {
     const state = reduce(this.model.state, frame, at);
-    const changes = { state, panel: this.#panelIn(state) };
+    const changes = { state, panel: panelIn(state, this.model) };
     if (frame.type === "joined") {
       Object.assign(changes, { screen: "table", busy: false, invitation: null });
       // After a resume, a pending move stays pending. Its result follows.
@@ -361,17 +373,18 @@ export class App {
     if (frame.type === "queued" && state.room) this.announce(t("line.position", { n: state.queued }));
     if (frame.type === "waiting") this.announce(t("paused"));
     if (frame.type === "running") this.announce(t("running"));
-    if (frame.type === "notice") {
+    // The table has a line for a new deal, which also explains an interrupted move.
+    if (frame.code === "dealt_anew") this.toast(null);
+    else if (frame.type === "notice") {
       this.toast(state.notice.text);
       this.announce(state.notice.text);
     }
     this.keep();
   }
 
-  /// Stores the seat, so that it survives a reload.
+  /// Stores the seat or the watched table, so that it survives a reload.
   keep() {
     const { state } = this.model;
-    if (state.spectator || !this.token || !state.room) return;
-    storage.keepSeat({ token: this.token, room: state.room, seat: state.seat, kept: remembered(state) });
+    if (state.room) storage.keepSeat({ token: this.token, room: state.room, seat: state.seat, kept: remembered(state) });
   }
 }

@@ -26,6 +26,7 @@ export class TurnCall {
   #model = null;
   // Identifies the player's current turn, so that a reconnect does not call twice.
   #key = null;
+  #turn = null;
   #warning = null;
   // The room whose notification is shown, or null.
   #notified = null;
@@ -45,9 +46,9 @@ export class TurnCall {
     // An absent player is called once, and not for each turn of the bot.
     const turn = hasStandIn(state) ? null : state.turn;
     const key = isMine ? [state.room, turn?.hand, turn?.action, turn?.ply].join() : null;
+    this.#warnOf(isMine && !model.early ? turn : null);
     if (key === this.#key) return;
     this.#key = key;
-    clearTimeout(this.#warning);
     this.#withdraw();
     if (isMine && !model.early) this.#call();
   }
@@ -58,8 +59,15 @@ export class TurnCall {
     if (settings.vibration && navigator.userActivation?.hasBeenActive !== false) navigator.vibrate?.(VIBRATION);
     if (settings.sound) sound({ type: "call" });
     if (document.hidden && isReminding(settings)) this.#notify(state);
-    if (hasStandIn(state)) return;
-    const delay = (state.turn.endsAt ?? 0) - Date.now() - WARNING_SECONDS * 1000;
+  }
+
+  // A turn's countdown can stop, and continue with another deadline.
+  #warnOf(turn) {
+    if (turn === this.#turn) return;
+    this.#turn = turn;
+    clearTimeout(this.#warning);
+    if (!turn || turn.left !== undefined) return;
+    const delay = (turn.endsAt ?? 0) - Date.now() - WARNING_SECONDS * 1000;
     if (delay > 0) this.#warning = setTimeout(() => this.announce(t("say.time", { n: WARNING_SECONDS })), delay);
   }
 

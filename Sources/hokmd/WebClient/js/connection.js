@@ -2,7 +2,7 @@
 // only the message envelopes of the protocol. It passes the game's frames to `onFrame` and its own
 // state to `onStatus`.
 
-import { backoff } from "./backoff.js";
+import { OVERLOADED, backoff } from "./backoff.js";
 
 // All times are in milliseconds. A connection attempt may take as long as the wait for an answer.
 // Both are so much shorter than the shortest turn that the player can reconnect and still play.
@@ -13,9 +13,13 @@ const PING_EVERY = 20_000;
 const UNSENT_MOST = 10;
 const RESUMABLE = new Set(["play", "trump", "no_trump", "redeal", "discard", "draw"]);
 const UNANSWERED = { type: "error", code: "unavailable" };
-// The seat exists but is temporarily unavailable, because its room is moving to another server.
-const PASSING = new Set(["unavailable", "overloaded"]);
-const PUT_OFF = 3001;
+const INTERRUPTED = { type: "error", code: "interrupted" };
+const RESTART = 1012, TRY_LATER = 1013, PUT_OFF = 3001, TAKEN = 4001;
+// The refusals after which a returning client tries again, with the close code that ends the attempt.
+const PASSING = { unavailable: PUT_OFF, overloaded: OVERLOADED, too_many_tries: OVERLOADED };
+// Browsers delay a new socket after many have failed: Chromium by up to 5 s, Firefox by up to 60 s
+// (RFC 6455, 7.2.3). So after this many failures in a row, HTTP requests wait for the server.
+const FAILED_SOCKETS_MOST = 3;
 
 export class Connection {
   #socket = null;
@@ -23,7 +27,11 @@ export class Connection {
   #client;
   #token;
   #version;
+  #isReturning;
   #attempt = 0;
+  #failedSockets = 0;
+  // Why there is no connection, as the key of a text.
+  #cause = "reconnecting";
   #nextId = 1;
   #greeting = 0;
   #waiting = new Map();
@@ -39,8 +47,9 @@ export class Connection {
 
   /// `first` is the message that requests a seat: create, join, quick or watch. To resume a seat
   /// instead, pass null with a `token` and the last `version` seen, or 0 for none. The fields of `client`
-  /// are added to both.
-  constructor({ first = null, token = null, version = 0, client = {}, onFrame, onStatus, url = playURL() }) {
+  /// are added to both. With a `token` or `isReturning`, the request is repeated while its room is out of reach.
+  constructor({ first = null, token = null, version = 0, isReturning = false, client = {}, onFrame, onStatus, url = playURL() }) {
+    this.#isReturning = isReturning || token !== null;
     this.#first = first;
     this.#client = client;
     this.#token = token;
@@ -61,8 +70,9 @@ export class Connection {
   ///
   /// If the connection breaks before the reply to a `play`, the message is sent again after the
   /// resume. Its `hand` and `ply` make this safe. A `trump` has neither, so it is sent again only
-  /// until `until`, when its turn ends. The server may have received any other message, so those
-  /// resolve to an error with the code `unavailable`.
+  /// until `until`, when its turn ends, and never after a complete state, which may be a new deal. A
+  /// move that is not sent again resolves to an error with the code `interrupted`. The server may have
+  /// received any other message, so those resolve to an error with the code `unavailable`.
   send(message, until = null) {
     return new Promise((resolve) => {
       const question = { message, until, resolve };
@@ -88,7 +98,8 @@ export class Connection {
 
   #open() {
     this.#silence();
-    this.onStatus({ kind: this.#attempt === 0 && !this.#token ? "connecting" : "reconnecting" });
+    this.onStatus(this.#attempt === 0 && !this.#isReturning ? { kind: "connecting" } : { kind: "reconnecting", cause: this.#cause });
+    this.#failedSockets++;
     const last = this.#socket;
     const socket = new WebSocket(this.url, "hokm.v1");
     this.#socket = socket;
@@ -100,6 +111,7 @@ export class Connection {
   }
 
   #opened() {
+    this.#failedSockets = 0;
     const message = this.#token
       ? { type: "resume", token: this.#token, version: this.#needsState ? 0 : this.#version }
       : this.#first;
@@ -112,11 +124,11 @@ export class Connection {
   #received(data) {
     let frame;
     try { frame = JSON.parse(data); } catch { return; }
-    const isReturning = this.#token || (this.#attempt > 0 && this.#first.type === "watch");
-    if (isReturning && frame.type === "error" && frame.re === this.#greeting && PASSING.has(frame.code)) {
-      this.#socket.close(PUT_OFF);
+    if (this.#isReturning && frame.type === "error" && frame.re === this.#greeting && frame.code in PASSING) {
+      this.#lose(PASSING[frame.code]);
       return;
     }
+    if (frame.type === "queued") this.#isReturning = true;
     if (frame.type === "joined") this.#take(frame);
     if (frame.type === "seat") {
       this.#needsState ||= !this.#token;
@@ -131,13 +143,15 @@ export class Connection {
     this.#heard();
     asked?.resolve(frame);
     if (frame.type !== "pong") this.onFrame(frame, Boolean(asked));
-    if (frame.type === "joined") this.#catchUp();
+    if (frame.type === "joined") this.#catchUp(frame.state);
   }
 
   #take(frame) {
     this.#joined = true;
     this.#needsState = false;
+    this.#isReturning = true;
     this.#attempt = 0;
+    this.#cause = "reconnecting";
     // A connection without a token returns as a watcher, also after it has lost a seat.
     this.#first = { type: "watch", room: frame.room };
     if (frame.token) this.#token = frame.token;
@@ -152,10 +166,11 @@ export class Connection {
     this.#expect();
   }
 
-  #catchUp() {
+  #catchUp(state) {
     for (const question of this.#unsent.splice(0)) {
-      const isLate = question.until !== null && question.until <= Date.now();
-      if (isLate) question.resolve({ type: "error", code: "stale" });
+      const { message, until } = question;
+      const isOfOtherHand = state && RESUMABLE.has(message.type) && message.hand !== state.hand;
+      if (isOfOtherHand || (until !== null && until <= Date.now())) question.resolve(INTERRUPTED);
       else this.#ask(question);
     }
   }
@@ -171,15 +186,26 @@ export class Connection {
     }
     this.#waiting.clear();
     this.#unsent.unshift(...kept);
-    if (code === 1000 || code === 4001) {
+    if (code === TAKEN) {
       this.#over = true;
       for (const question of this.#unsent.splice(0)) question.resolve(UNANSWERED);
-      this.onStatus({ kind: code === 4001 ? "taken" : "ended" });
+      this.onStatus({ kind: "taken" });
       return;
     }
-    const delay = backoff(this.#attempt++, code);
-    this.onStatus({ kind: "reconnecting", code, at: Date.now() + delay });
-    this.#timer = setTimeout(() => this.#open(), delay);
+    // After 1000 the room has probably ended. The answer to the next attempt tells for certain.
+    if (code === RESTART) this.#cause = "restarting";
+    if (this.#cause !== "restarting") this.#cause = code === TRY_LATER || code === PUT_OFF ? "awaiting.room" : "reconnecting";
+    this.#retry(code);
+    this.onStatus({ kind: "reconnecting", code, cause: this.#cause });
+  }
+
+  // A request to a machine that is down can hang, so the next one does not wait for it.
+  #retry(code) {
+    this.#timer = setTimeout(async () => {
+      if (this.#failedSockets < FAILED_SOCKETS_MOST) return this.#open();
+      this.#retry(code);
+      if (await isServerUp() && this.#timer !== null) this.#open();
+    }, backoff(this.#attempt++, code));
   }
 
   #write(message) {
@@ -210,11 +236,11 @@ export class Connection {
   }
 
   // The browser reports the end of a silent socket only much later, or never.
-  #lose() {
+  #lose(code = 1006) {
     const socket = this.#socket;
     this.#socket = null;
     socket.close();
-    this.#closed(1006);
+    this.#closed(code);
   }
 
   // A connection that was opened on another network, or before the device slept, may be dead
@@ -231,6 +257,15 @@ export class Connection {
     this.#timer = null;
     this.#calm();
   }
+}
+
+/**
+ * A proxy that forwards only some paths answers with 404, and with 502 or 503 while the server is down.
+ * @returns {Promise<boolean>}
+ */
+function isServerUp() {
+  const request = { method: "HEAD", cache: "no-store", redirect: "manual", signal: AbortSignal.timeout?.(OPEN_WITHIN) };
+  return fetch("/healthz", request).then(({ status }) => status < 500, () => false);
 }
 
 function playURL() {

@@ -59,6 +59,11 @@ export class Pacer {
     this.#run();
   }
 
+  /** Shows all that waits, without pauses. */
+  finish() {
+    while (this.#timer !== null) this.skip();
+  }
+
   clear() {
     clearTimeout(this.#timer);
     this.#timer = null;

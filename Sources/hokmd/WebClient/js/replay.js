@@ -39,7 +39,7 @@ function isFair(record, seen) {
 /// Reads a `replay` message. `seen` is the hand as this page saw it, if it did. The record must agree with
 /// its commitment and its cards, because the server could have made the record later.
 export const replayOf = (record, seen) => ({
-  hand: record.hand, hands: record.hands, seats: record.seats, hakem: first(record, "hakem").seat,
+  hand: record.hand, seats: record.seats, hakem: first(record, "hakem").seat,
   trump: first(record, "trump")?.suit ?? first(record, "no_trump").call,
   result: first(record, "hand"), steps: stepsOf(record), isFair: isFair(record, seen),
 });

@@ -15,7 +15,7 @@ function newMatch(players) {
     score: none, hand: 0, hakem: null, trump: null, cards: [], counts: Array(players).fill(0),
     turn: null, trick: [], tricks: none, commitment: null, draw: [], lastTrick: null, hands: [],
     stock: 0, offer: null, burned: null, redealt: false, returned: null, dealt: null,
-    began: null, match: null, ready: [], startsAt: null, deserted: false,
+    began: null, match: null, ready: [], startsAt: null, deserted: false, isDealtAnew: false,
   };
 }
 
@@ -26,11 +26,15 @@ export const initial = Object.freeze({
   latecomers: { waiting: [], seated: [] },
 });
 
-/// Returns the parts of the state that the server does not send again after a reload.
-export const remembered = ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted }) =>
-  ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted });
+/** Returns what the page needs if the table is gone: its last score, and the terms for a new one. */
+export const summary = ({ phase, seats, score, target, options }) => ({ phase, seats, score, target, options });
 
-/// Applies a frame from the server. Frames without news of the table leave the state unchanged.
+/// Returns the parts of the state that the server may not send again after a reload.
+export const remembered = ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted, ...rest }) =>
+  ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted, ...summary(rest) });
+
+/// Applies a frame from the server, or the page's own `disconnected`. Frames without news of the table
+/// leave the state unchanged.
 export function reduce(state, frame, now) {
   switch (frame.type) {
     case "joined": return joined(state, frame, now);
@@ -45,11 +49,23 @@ export function reduce(state, frame, now) {
     }
     case "queued": return { ...state, queued: frame.position };
     case "latecomers": return { ...state, latecomers: { waiting: frame.waiting, seated: frame.seated } };
-    case "waiting": return { ...state, paused: String(frame.reason ?? "") };
-    case "running": return { ...state, paused: null };
-    case "notice": return { ...state, notice: { text: String(frame.text ?? ""), at: now } };
+    case "disconnected": return { ...state, turn: stopped(state.turn, now) };
+    case "waiting": return { ...state, paused: String(frame.reason ?? ""), turn: stopped(state.turn, now) };
+    case "running": return { ...state, paused: null, turn: continued(state.turn, state.turn?.left, now) };
+    case "notice":
+      if (frame.code === "dealt_anew") return { ...state, isDealtAnew: true };
+      return { ...state, notice: { text: String(frame.text ?? ""), at: now } };
     default: return state;
   }
+}
+
+/** Stops a turn's countdown. It then has the milliseconds that are `left`. */
+const stopped = (turn, now) => (turn?.lasts ? { ...turn, left: turn.left ?? Math.max(0, turn.endsAt - now) } : turn);
+
+/** Continues a turn's countdown with `left` milliseconds, or else towards its old deadline. */
+function continued(turn, left, now) {
+  if (!turn) return turn;
+  return { ...turn, left: undefined, ...(typeof left === "number" && { endsAt: now + left, lasts: Math.max(turn.lasts, left) }) };
 }
 
 function joined(state, frame, now) {
@@ -60,7 +76,7 @@ function joined(state, frame, now) {
     ...(level < 2 && { host: null, options: {} }),
   };
   // The seat was resumed without a gap: the missed events follow.
-  if (frame.resumed && !frame.state) return { ...state, ...here };
+  if (frame.resumed && !frame.state) return { ...state, ...here, turn: continued(state.turn, frame.deadline_ms, now) };
   const table = frame.state;
   const matchNumber = table.match ?? 1;
   // What the page knows of this room and of this match, and the new state does not contain.
@@ -195,7 +211,7 @@ const EVENTS = {
   }),
 
   trick: (state, { winner, tricks }) => ({
-    ...state, tricks, trick: [], lastTrick: { winner, cards: state.trick },
+    ...state, tricks, trick: [], isDealtAnew: false, lastTrick: { winner, cards: state.trick },
   }),
 
   hand: (state, { winner, points, kot, score, reveal }) => ({
@@ -242,6 +258,9 @@ export const seatsOf = (state, team) => seatsInOrder(state).filter((seat) => tea
 export const isMine = (state, seat) => state.seat !== null && teamOf(state, seat) === myTeam(state);
 export const isMyTurn = (state) => state.turn !== null && state.turn.seat === state.seat;
 
+/** Returns the number by which players count a hand. The server's numbers skip a hand that was dealt anew. */
+export const ordinalOf = ({ level, hands }, hand) => (level < 2 ? hand : hands.filter((row) => row.hand < hand).length + 1);
+
 export const isBetweenMatches = ({ phase }) => phase === "waiting" || phase === "over";
 export const isHosted = (state) => Boolean(state.options.hosted);
 export const isHost = (state) => state.host !== null && state.host === state.seat;
@@ -277,6 +296,17 @@ export const discardsLeft = ({ cards, seat, hakem }) => cards.length - (seat ===
 
 /// Whether the page's model lets the player play or discard a card now.
 export const canPlay = ({ state, status }) => isMyCardDue(state) && status.kind === "open";
+
+// These panels are about the person in the seat `model.subject`.
+const PERSON_PANELS = ["person", "remove"];
+
+/// Returns the model's open panel, or null if in the next `state` its person has left the seat or its
+/// match has been replaced.
+export function panelIn(state, { panel, subject, state: before }) {
+  if (panel === "replay") return state.phase === "over" && state.matchNumber === before.matchNumber ? panel : null;
+  const isSame = isOtherPerson(state, subject) && state.seats[subject].name === before.seats[subject]?.name;
+  return PERSON_PANELS.includes(panel) && !isSame ? null : panel;
+}
 
 /// Returns the card that the player chose before the turn, or null if that choice no longer holds.
 export function earlyCard({ state, early }) {

@@ -3,8 +3,10 @@
 // that seat. If the browser refuses storage, nothing is kept.
 
 import { preferred } from "./i18n.js";
+import { summary } from "./state.js";
 
 const SEAT = "hokm.seat";
+const GONE = "hokm.gone";
 const SETTINGS = "hokm.settings";
 const NAME = "hokm.name";
 const KEY = "hokm.key";
@@ -25,18 +27,33 @@ function write(store, key, value) {
 const tab = () => sessionStorage;
 const browser = () => localStorage;
 
-/// Returns `{ token, room, seat, kept }` of this tab, or null.
+/// Returns `{ token, room, seat, kept }` of this tab, or null. A watcher has no token.
 export const seatOfTab = () => read(tab, SEAT);
 
-/// Returns the last seat that a tab of this browser had, or null.
-export function seatOfBrowser(now = Date.now()) {
-  const seat = read(browser, SEAT);
+function recent(key, now) {
+  const seat = read(browser, key);
   return seat && now - seat.at < SEAT_LASTS ? seat : null;
 }
 
+/// Returns the last seat that a tab of this browser had, or null.
+export const seatOfBrowser = (now = Date.now()) => recent(SEAT, now);
+
+/** Returns `{ room, seat, kept }` of the last table that a tab of this browser found gone, or null. */
+export const goneTable = (now = Date.now()) => recent(GONE, now);
+
+/** Replaces all seats at the table of `state` by the note that it is gone. */
+export function keepGone(state, now = Date.now()) {
+  const { room, seat } = state;
+  forgetTab();
+  if (read(browser, SEAT)?.room === room) write(browser, SEAT, null);
+  write(browser, GONE, { room, seat, kept: summary(state), at: now });
+}
+
+export const forgetGone = () => write(browser, GONE, null);
+
 export function keepSeat(seat, now = Date.now()) {
   write(tab, SEAT, seat);
-  write(browser, SEAT, { token: seat.token, room: seat.room, seat: seat.seat, at: now });
+  if (seat.token) write(browser, SEAT, { ...seat, kept: summary(seat.kept), at: now });
 }
 
 export function forgetSeat(token) {

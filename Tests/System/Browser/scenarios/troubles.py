@@ -44,17 +44,20 @@ def back_again(server, driver, draw):
 
 
 def room_lost(server, driver, draw):
-    """Who loses the table is told so, in his language, and nothing else after it; a button leads on."""
+    """Who loses the table is told so, in his language, and returns if it does; a button leads on."""
     page = at_table(driver, server, "fa")
     hear(page, {"type": "notice", "code": "room_lost", "text": "this room was lost"})
-    page.run("wire.onclose({ code: 1013 })")
+    page.run("sessionStorage.setItem('cut', 'yes'); wire.onclose({ code: 1013 })")
     page.until("m.screen === 'lost'")
     page.audit("a lost table", with_axe=True)
     page.shot("lost-fa-wide")
-    expect("از دست رفت" in page.text("h1"), "the loss is said")
+    expect("در دسترس نیست" in page.text("h1") and page.text(".last-score"), "the loss is said")
     expect(not page.text(".toast") and not page.text(".banner"), "and nothing beside it")
-    driver.refresh()
-    expect(page.see("m.screen === 'lobby' && !m.invitation"), "a reload does not go back there by itself")
+    page.run("sessionStorage.removeItem('cut')")
+    page.until("m.screen === 'table' && m.status.kind === 'open'")
+    hear(page, {"type": "notice", "code": "room_lost", "text": "this room was lost"})
+    page.press(".quiet .button:not(.primary)")
+    page.until("m.screen === 'lobby' && !m.invitation")
     expect(page.see("m.kept !== null"), "the way back is kept: one of the servers may come back")
     page.close()
 

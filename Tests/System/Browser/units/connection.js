@@ -5,7 +5,7 @@ const TIMERS = ["setTimeout", "clearTimeout", "setInterval", "clearInterval"];
 /// Sockets that go nowhere, and a clock that goes only when it is told to. `next()` gives the socket
 /// that was made since the last one, or undefined; `pass(ms)` lets time go by.
 const withSockets = async (body) => {
-  const real = Object.fromEntries(["WebSocket", ...TIMERS].map((name) => [name, globalThis[name]]));
+  const real = Object.fromEntries(["WebSocket", "fetch", ...TIMERS].map((name) => [name, globalThis[name]]));
   const { now } = Date;
   const made = [];
   const timers = new Map();
@@ -45,9 +45,9 @@ const withSockets = async (body) => {
         this.onclose({ code });
       }
       hear(frame) { this.onmessage({ data: JSON.stringify(frame) }); }
-      join() {
+      join(state = null) {
         this.open();
-        this.hear({ type: "joined", re: this.sent[0].id, token: "t", version: 7, resumed: true, state: null });
+        this.hear({ type: "joined", re: this.sent[0].id, token: "t", version: 7, resumed: !state, state });
         return this;
       }
       /// What was sent but greetings and pings.
@@ -55,12 +55,12 @@ const withSockets = async (body) => {
     },
   });
   Date.now = () => time;
-  const frames = [];
+  const frames = [], statuses = [];
   const connection = new Connection({
-    token: "t", version: 7, url: "ws://nowhere", onFrame: (frame) => frames.push(frame), onStatus: () => {},
+    token: "t", version: 7, url: "ws://nowhere", onFrame: (frame) => frames.push(frame), onStatus: (status) => statuses.push(status),
   });
   try {
-    await body({ connection, frames, next: () => made.shift(), pass });
+    await body({ connection, frames, statuses, next: () => made.shift(), pass });
   } finally {
     connection.close();
     Object.assign(globalThis, real);
@@ -165,7 +165,59 @@ test("a trump is not named after its turn: it would be the next hand's", () =>
     pass(RETRY);
     const socket = next().join();
     equal(socket.said, []);
-    equal((await late).code, "stale");
+    equal((await late).code, "interrupted");
+  }));
+
+test("an unanswered move is not sent to a new deal, and its sender learns that", () =>
+  withSockets(async ({ connection, next, pass }) => {
+    const first = next().join();
+    const replies = [connection.send(CARD), connection.send({ type: "trump", suit: "S" })];
+    first.close(1012);
+    pass(RETRY);
+    equal(next().join({ hand: 2 }).said, []);
+    equal((await Promise.all(replies)).map(({ code }) => code), ["interrupted", "interrupted"]);
+  }));
+
+test("an unanswered card is sent again after a complete state of the same hand", () =>
+  withSockets(({ connection, next, pass }) => {
+    const first = next().join();
+    connection.send(CARD);
+    first.close();
+    pass(RETRY);
+    equal(next().join({ hand: 1 }).said.map(({ card }) => card), ["AS"]);
+  }));
+
+test("a server that returns after ten minutes is found within two seconds, with few failed sockets", () =>
+  withSockets(async ({ statuses, next, pass }) => {
+    let answer, failed = 0;
+    globalThis.fetch = () => answer();
+    const wait = async (milliseconds) => {
+      pass(milliseconds);
+      for (let step = 0; step < 5; step++) await null;
+    };
+    next().join().close(1012);
+    const failures = [() => Promise.reject(new TypeError()), async () => ({ status: 502 }), () => new Promise(() => {})];
+    for (let second = 0; second < 600; second++) {
+      answer = failures[Math.floor(second / 200)];
+      await wait(1_000);
+      for (let socket; (socket = next()); failed++) socket.close();
+    }
+    equal([failed, statuses.at(-1).cause], [3, "restarting"]);
+    answer = async () => ({ status: 200 });
+    await wait(2_000);
+    next().join().close();
+    equal(statuses.at(-1).cause, "reconnecting");
+  }));
+
+test("a room that is unavailable for ten minutes is asked for every two seconds", () =>
+  withSockets(({ frames, statuses, next, pass }) => {
+    for (let time = 0; time < 600_000; time += 2_000) {
+      const socket = next();
+      socket.open();
+      socket.hear({ type: "error", re: socket.sent[0].id, code: "unavailable" });
+      pass(2_000);
+    }
+    equal([frames, statuses.at(-1).cause], [[], "awaiting.room"]);
   }));
 
 test("a reconnect uses the token of the latest seat, and watches after the seat was lost", () => withSockets(({ next, pass }) => {

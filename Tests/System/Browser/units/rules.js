@@ -1,5 +1,5 @@
 const { isCard, legalCards, sortHand, winning } = await import("/js/rules.js");
-const { backoff } = await import("/js/backoff.js");
+const { OVERLOADED, backoff } = await import("/js/backoff.js");
 const { readCode, roomInText } = await import("/js/links.js");
 const { asciiDigits, cardName, digits } = await import("/js/i18n.js");
 const { blake2b256 } = await import("/js/blake2b.js");
@@ -35,10 +35,10 @@ test("only cards are cards", () => {
 });
 
 test("waiting doubles, is drawn at random within its half, and has an end", () => {
-  equal([0, 1, 2, 3].map((n) => backoff(n, 1006, () => 1)), [300, 600, 1200, 2400]);
+  equal([0, 1, 2, 3].map((n) => backoff(n, 1006, () => 1)), [300, 600, 1200, 2000]);
   equal(backoff(0, 1006, () => 0), 150);
-  equal(backoff(40, 1006, () => 1), 10_000);
-  equal(backoff(0, 1013, () => 1), 5_000);
+  equal([40, 599, 600].map((n) => backoff(n, 1013, () => 1)), [2_000, 2_000, 10_000]);
+  equal([backoff(0, 4008, () => 1), backoff(0, OVERLOADED, () => 1), backoff(9, OVERLOADED, () => 1)], [5_000, 5_000, 10_000]);
 });
 
 test("a code forgives small letters, Persian digits and what looks alike", () => {

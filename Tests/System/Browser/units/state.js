@@ -1,4 +1,4 @@
-const { applyEvent, initial, isMyTurn, placeOf, reduce } = await import("/js/state.js");
+const { applyEvent, initial, isMyTurn, ordinalOf, placeOf, reduce } = await import("/js/state.js");
 
 const player = (name, bot = false) => ({ name, bot, online: true });
 const tableState = (changes = {}) => ({
@@ -91,6 +91,24 @@ test("a seat that is left is free before the match, and keeps its name after it"
 test("the match ends with its winner", () => {
   const state = applyEvent(joined(), { type: "match", winner: 1, score: [2, 7] }, 0);
   equal([state.phase, state.match.winner, state.score], ["over", 1, [2, 7]]);
+});
+
+test("a countdown stops without a connection, and continues with the time that the server names", () => {
+  const away = [4_000, 60_000].reduce((state, now) => reduce(state, { type: "disconnected" }, now), joined());
+  equal(away.turn.left, 6_000);
+  const back = (fields) => reduce(away, { type: "joined", room: "K7M2QX", seat: 0, resumed: true, ...fields }, 90_000).turn;
+  equal(back({ deadline_ms: 30_000 }), { ...joined().turn, endsAt: 120_000, lasts: 30_000 });
+  equal(back({}), joined().turn);
+});
+
+test("a countdown stops while the room is paused", () => {
+  const paused = reduce(joined(), { type: "waiting", reason: "successor" }, 4_000);
+  equal(reduce(paused, { type: "running" }, 20_000).turn, { ...joined().turn, endsAt: 26_000 });
+});
+
+test("players count the hands without those that were dealt anew", () => {
+  const state = joined({ hand: 5, hands: [{ hand: 2 }, { hand: 4 }] }, { level: 2 });
+  equal([2, 4, 5].map((hand) => ordinalOf(state, hand)), [1, 2, 3]);
 });
 
 test("a paused room says so until it goes on", () => {

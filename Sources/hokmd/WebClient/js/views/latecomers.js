@@ -1,9 +1,9 @@
 // The line at the top of the table about people who came during the match, and the host's buttons for
-// those who wait.
+// those who wait. During the first trick after a new deal, the line explains that instead.
 
 import { h, keyed } from "../dom.js";
 import { isolate, t } from "../i18n.js";
-import { admitsLatecomers, isHost } from "../state.js";
+import { admitsLatecomers, isHost, ordinalOf } from "../state.js";
 
 /** @typedef {{ticket: number, name: string, seat: number | null}} Waiting */
 /** @typedef {{name: string, hand: number, admitted: boolean}} Seated */
@@ -18,14 +18,16 @@ export class LatecomerLine {
     this.element = h("div", { class: "latecomers", role: "status" });
   }
 
-  /** @param {{state: {latecomers: {waiting: Waiting[], seated: Seated[]}}}} model */
+  /** @param {{state: {isDealtAnew: boolean, level: number, hands: {hand: number}[], latecomers: {waiting: Waiting[], seated: Seated[]}}}} model */
   update({ state }) {
     const { seated, waiting } = state.latecomers;
     const requests = isHost(state) && admitsLatecomers(state)
       ? waiting.filter(({ seat }) => seat !== null).slice(0, REQUESTS_SHOWN) : [];
-    const people = seated.map(({ name, hand, admitted }) => t(admitted ? "late.admitted" : "late.seated", { name: isolate(name), n: hand }));
-    keyed(this.element, [people, requests], () => [
-      people.length > 0 && h("p", { text: t("late.line", { people: people.join(t("comma")) }) }),
+    const people = seated.map(({ name, hand, admitted }) =>
+      t(admitted ? "late.admitted" : "late.seated", { name: isolate(name), n: ordinalOf(state, hand) }));
+    keyed(this.element, [people, requests, state.isDealtAnew], () => [
+      state.isDealtAnew ? h("p", { class: "anew", text: t("dealt.anew") })
+        : people.length > 0 && h("p", { text: t("late.line", { people: people.join(t("comma")) }) }),
       ...requests.map(({ name, ticket }) => {
         const title = t("late.admit.about", { name: isolate(name) });
         return h("button", {

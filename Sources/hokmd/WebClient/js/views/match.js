@@ -5,7 +5,7 @@ import { h, keyed, setText } from "../dom.js";
 import { icon } from "../faces/icons.js";
 import { medallion } from "../faces/medallion.js";
 import { counted, digits, t } from "../i18n.js";
-import { asPlayed, seatsOf, sideOf, teamsOf } from "../state.js";
+import { asPlayed, ordinalOf, seatsOf, sideOf, teamsOf } from "../state.js";
 import { tool } from "./controls.js";
 import { face } from "./person.js";
 import { handBars } from "./recap.js";
@@ -21,7 +21,7 @@ function story(app, state) {
   return h("button", { class: "story", type: "button", title: t("sheet"), onclick: () => app.open("sheet") },
     handBars(state),
     h("span", { class: "story-words" },
-      h("span", { text: counted("hands", state.hand) + (kots ? t("comma") + counted("kots", kots) : "") }),
+      h("span", { text: counted("hands", ordinalOf(state, state.hand)) + (kots ? t("comma") + counted("kots", kots) : "") }),
       began && match.at && h("span", { text: counted("minutes", Math.max(1, Math.round((match.at - began) / MINUTE))) })));
 }
 

@@ -1,8 +1,10 @@
 // Screens without a table: waiting in the queue, a seat that another connection took, a lost room.
 
+import { teamName } from "../announce.js";
 import { h, setText } from "../dom.js";
 import { picture, suitSign } from "../faces/deck.js";
-import { t } from "../i18n.js";
+import { digits, t } from "../i18n.js";
+import { remembered, sideOf, teamsOf } from "../state.js";
 import { seatOfBrowser } from "../storage.js";
 
 export function queueView(app) {
@@ -29,20 +31,32 @@ export function takenView(app) {
         const { room, seat } = app.model.state;
         const kept = seatOfBrowser();
         const token = kept && kept.room === room ? kept.token : app.token;
-        app.resume({ token, room, seat });
+        app.resume({ token, room, seat, kept: remembered(app.model.state) });
       } }),
       h("button", { class: "button", type: "button", text: t("home"), onclick: () => app.home() })));
   return { element, update: () => {} };
 }
 
-export function lostView(app) {
+/** Returns the score of a match that has begun, as far as this page has seen it. */
+function lastScore(state) {
+  if (state.phase === null || state.phase === "waiting") return null;
+  return h("section", { class: "last-score" }, h("h2", { text: t("gone.score") }),
+    h("dl", {}, teamsOf(state).map((team) => h("div", { class: sideOf(state, team) },
+      h("dt", { text: teamName(state, team) }), h("dd", { class: "final-points", text: digits(state.score[team]) })))));
+}
+
+/** @param {"lost" | "gone"} screen A lost table may still return, and the page keeps trying. */
+export function lostView(app, screen) {
+  const { state, name } = app.model;
+  const title = h("h1", { tabindex: -1, text: t(`${screen}.title`) });
+  // A guest without a name needs the lobby's field first.
+  const another = () => (name ? app.another() : app.home());
   const element = h("main", { class: "quiet" },
-    h("div", { class: "quiet-card", "aria-hidden": "true" }, picture(null)),
-    h("h1", { text: t("lost.title") }),
-    h("p", { class: "quiet-text", text: t("lost.about") }),
+    lastScore(state) ?? h("div", { class: "quiet-card", "aria-hidden": "true" }, picture(null)),
+    title,
+    h("p", { class: "quiet-text", text: t(`${screen}.about`) }),
     h("div", { class: "row" },
-      app.model.state.spectator ? null
-        : h("button", { class: "button primary", type: "button", text: t("lost.again"), onclick: () => app.another() }),
+      h("button", { class: "button primary", type: "button", text: t("lost.again"), onclick: another }),
       h("button", { class: "button", type: "button", text: t("home"), onclick: () => app.home() })));
-  return { element, update: () => {} };
+  return { element, title, update: () => {} };
 }

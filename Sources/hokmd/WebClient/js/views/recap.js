@@ -5,7 +5,7 @@ import { nameOf } from "../announce.js";
 import { h, keyed } from "../dom.js";
 import { picture, suitSign } from "../faces/deck.js";
 import { t } from "../i18n.js";
-import { sideOf } from "../state.js";
+import { ordinalOf, sideOf } from "../state.js";
 
 const trick = (state) => [
   h("h2", { text: t("last.trick") }),
@@ -20,7 +20,7 @@ export const handBars = (state) => h("span", { class: "recap-hands" }, state.han
     h("span", { class: "recap-points" }, Array.from({ length: points }, () => h("i"))), trump && suitSign(trump))));
 
 const hands = (state) => [
-  h("h2", { text: `${t("hand.number", { n: Math.max(1, state.hand) })} – ${t("score.of", { n: state.target })}` }),
+  h("h2", { text: `${t("hand.number", { n: Math.max(1, ordinalOf(state, state.hand)) })} – ${t("score.of", { n: state.target })}` }),
   handBars(state),
 ];
 

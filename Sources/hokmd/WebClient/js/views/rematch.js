@@ -49,7 +49,7 @@ export class Rematch {
     const { app } = this;
     const { state } = model;
     this.watcher.update(model);
-    this.#countDown(state);
+    this.#countDown(model.status.kind === "open" ? state : { ...state, startsAt: null });
     keyed(this.players, [state.seats, state.ready, state.seat], () =>
       teamsOf(state).flatMap((team) => seatsOf(state, team)).map((seat) => readiness(app, state, seat)));
     const next = nextTable(state);
@@ -59,7 +59,7 @@ export class Rematch {
     setText(this.again, next ? t("chat.join", { code: leftToRight(next) }) : t(isReady ? "rematch.ready" : "rematch"));
     keyed(this.actions, [isHost(state), state.level], () => [
       isHost(state) && button("partners", () => app.company.reopen(), { symbol: "swap", text: t(hasPartners(state) ? "partners" : "seats") }),
-      state.level >= 2 && button("replay", () => openReplay(app, 1), { symbol: "eye" }),
+      state.level >= 2 && button("replay", () => openReplay(app, app.model.state.hands[0]?.hand ?? 1), { symbol: "eye" }),
       button("home", () => app.leave(), { symbol: "leave", text: t("leave.short") }),
     ]);
   }

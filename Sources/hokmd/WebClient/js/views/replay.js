@@ -8,7 +8,7 @@ import { icon } from "../faces/icons.js";
 import { cardName, digits, errorText, t } from "../i18n.js";
 import { replayOf } from "../replay.js";
 import { sortHand } from "../rules.js";
-import { asPlayed, seatAt, sideOf, teamsOf } from "../state.js";
+import { asPlayed, ordinalOf, seatAt, sideOf, teamsOf } from "../state.js";
 import { button } from "./controls.js";
 import { face, nameTag } from "./person.js";
 
@@ -30,12 +30,13 @@ export async function openReplay(app, hand) {
   if (record.type === "error") return app.toast(errorText(record), "bad");
   const replay = replayOf(record, state.hands.find((seen) => seen.hand === hand));
   app.open("replay", { replay, step: 0 });
-  app.announce(`${t("hand.number", { n: hand })}. ${verdictOf(replay)}`);
+  app.announce(`${t("hand.number", { n: ordinalOf(state, hand) })}. ${verdictOf(replay)}`);
 }
 
 function changeHand(app, by) {
-  const { hand, hands } = app.model.subject.replay;
-  if (hand + by >= 1 && hand + by <= hands) openReplay(app, hand + by);
+  const { state, subject } = app.model;
+  const next = state.hands[ordinalOf(state, subject.replay.hand) - 1 + by];
+  if (next) openReplay(app, next.hand);
 }
 
 function changeTrick(app, by) {
@@ -83,7 +84,8 @@ function playerRow(table, { steps, trump, hakem }, step, seat) {
 }
 
 export function replayView(app, state, { replay, step }) {
-  const { hand, hands, trump, steps, isFair } = replay;
+  const { trump, steps, isFair } = replay;
+  const hand = ordinalOf(state, replay.hand), hands = state.hands.length;
   const table = tableOf(state, replay);
   const tricks = steps.length - 1;
   const verdict = isFair ? "fair" : "unfair";

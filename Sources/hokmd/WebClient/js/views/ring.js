@@ -28,12 +28,12 @@ export class Ring {
   }
 
   #draw() {
-    const { endsAt, lasts } = this.#turn ?? {};
-    const left = lasts ? Math.max(0, endsAt - Date.now()) : 0;
+    const { endsAt, lasts, left: stoppedWith } = this.#turn ?? {};
+    const left = lasts ? stoppedWith ?? Math.max(0, endsAt - Date.now()) : 0;
     const fraction = lasts ? left / lasts : 1;
     setAttribute(this.arc, "stroke-dashoffset", (100 - 100 * fraction).toFixed(1));
     this.arc.classList.toggle("hurry", fraction <= HURRY);
-    if (left === 0) return;
+    if (left === 0 || stoppedWith !== undefined) return;
     // A hidden page gets no animation frame until it is visible again.
     this.#timer = setTimeout(() => {
       this.#frame = requestAnimationFrame(() => this.element.isConnected && this.#draw());

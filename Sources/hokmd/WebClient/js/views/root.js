@@ -58,9 +58,10 @@ export class Root {
 
   #trouble({ screen, busy, status, state, online }) {
     if (screen === "lobby" && !online) return t("no.network");
-    if (screen === "lobby") return busy && status.kind === "reconnecting" ? t("connecting") : null;
-    if (screen === "taken" || screen === "lost") return null;
-    if (status.kind === "reconnecting") return t("reconnecting");
+    if (screen !== "table" && screen !== "queue") {
+      return busy && status.kind === "reconnecting" ? t(state.room ? "returning" : "connecting") : null;
+    }
+    if (status.kind === "reconnecting") return t(status.cause);
     return state.paused !== null && screen === "table" ? t("paused") : null;
   }
 
@@ -69,7 +70,7 @@ export class Root {
       case "table": return new (PHASE_VIEWS[state.phase] ?? TableView)(this.app, this.chat);
       case "queue": return queueView(this.app);
       case "taken": return takenView(this.app);
-      case "lost": return lostView(this.app);
+      case "lost": case "gone": return lostView(this.app, screen);
       default: return new Lobby(this.app);
     }
   }

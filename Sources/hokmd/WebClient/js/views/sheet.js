@@ -6,7 +6,7 @@ import { suitSign } from "../faces/deck.js";
 import { icon } from "../faces/icons.js";
 import { digits, t } from "../i18n.js";
 import { isAsPromised } from "../commitment.js";
-import { teamsOf } from "../state.js";
+import { ordinalOf, teamsOf } from "../state.js";
 
 // Shows whether the deal matched its commitment, if this page can check it.
 function promise(hand, room) {
@@ -28,7 +28,7 @@ export function sheetView(state) {
       h("th", { scope: "col", text: t("sheet.trump") }),
       ...teams.map((team) => h("th", { scope: "col", text: teamName(state, team) })))),
     h("tbody", {}, ...state.hands.map((hand) => h("tr", {},
-      h("th", { scope: "row" }, digits(hand.hand), promise(hand, state.room)),
+      h("th", { scope: "row" }, digits(ordinalOf(state, hand.hand)), promise(hand, state.room)),
       h("td", { class: "sheet-name", text: nameOf(state, hand.hakem) }),
       h("td", {}, hand.trump ? suitSign(hand.trump) : "", h("span", { class: "sr", text: hand.trump ? t(`suit.${hand.trump}`) : "" })),
       ...teams.map((team) => cell(hand, team))))),

@@ -69,6 +69,8 @@ public struct Fault: Equatable, Sendable, CustomStringConvertible {
         case level
         /// The state in a `joined` contradicts the events so far.
         case stateDiffers
+        /// A hand was dealt anew, although the caller allows no new deal.
+        case newDeal
         /// A `joined` has wrong or missing fields, or came at the wrong time.
         case joining
         /// A request got no reply or two, or a reply refers to no request.

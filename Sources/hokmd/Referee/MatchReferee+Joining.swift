@@ -104,6 +104,9 @@ extension MatchReferee {
             report(.joining, "neither resumed nor a state: \(message)", index)
             return
         }
+        if version < viewers[index].viewVersion {
+            report(.versionOrder, "a state older than \(viewers[index].viewVersion)", index)
+        }
         viewers[index].viewVersion = version
         let findings = viewers[index].view.adopt(state: state)
         report(findings, index)
@@ -183,14 +186,24 @@ extension MatchReferee {
             report(.malformed, "the state is incomplete: \(state)", index)
             return
         }
-        let known = histories[viewers[index].history].match
         // Level 1 does not show the number of the match.
-        let isSameMatch =
-            fresh.chart.match == known.chart.match && viewers[index].hasLevelTwo == hasLevelTwo
-        if isSameMatch, zip(fresh.score, known.score).contains(where: <) {
-            report(.stateDiffers, "the score fell from \(known.score)", index, version: version)
+        if histories[viewers[index].history].log != nil, viewers[index].hasLevelTwo == hasLevelTwo {
+            checkGap(before: fresh, at: version, by: index)
         }
         histories[viewers[index].history].restart(from: fresh, at: version)
         if viewers[index].hasLevelTwo { playedHands.skipEvents() }
+    }
+
+    private mutating func checkGap(before fresh: MatchState, at version: Int, by index: Int) {
+        let known = histories[viewers[index].history].match
+        if fresh.chart.match < known.chart.match {
+            report(.stateDiffers, "match \(known.chart.match) is undone", index, version: version)
+        }
+        guard fresh.chart.match == known.chart.match else { return }
+        report(known.contradictions(in: fresh, leaving: leaving), index, version: version)
+        let count = known.newDeals(before: fresh)
+        guard count > 0 else { return }
+        voidHands += count
+        if !allowsNewDeals { report(.newDeal, "hand \(fresh.hand ?? 0)", index, version: version) }
     }
 }

@@ -16,6 +16,7 @@ extension MatchReferee {
         if message["type"]?.string == "resume" {
             viewers[index].resumeVersion = message["version"]?.int
         }
+        if message["type"] == "leave", let seat = viewers[index].view.seat { leaving.insert(seat) }
         guard let id = message["id"]?.int, id > viewers[index].lastID else { return }
         viewers[index].lastID = id
         var refusals = viewers[index].view.refusals(of: message)

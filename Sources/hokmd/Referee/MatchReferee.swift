@@ -21,6 +21,18 @@ public struct MatchReferee: Sendable {
     /// How many states came too late to be compared with the events before them.
     public internal(set) var uncheckedStatesTotal = 0
 
+    /// Whether a server may void the hand in progress and deal anew, as it does when it restores a
+    /// room from a checkpoint. Otherwise that is a fault.
+    public var allowsNewDeals = true
+    /// The void hands that the states have shown. The points of a kot that no viewer saw can hide one.
+    var voidHands = 0
+    /// How many notices `dealt_anew` the viewers got.
+    public private(set) var newDealNotices = 0
+    /// The seats whose players have sent `leave`.
+    var leaving: Set<Int> = []
+
+    /// How many hands were dealt anew, at least.
+    public var newDeals: Int { max(voidHands, min(newDealNotices, 1)) }
     /// Whether the room has level 2, where seats change hands and versions may have no events.
     var hasLevelTwo: Bool { histories[1].log != nil }
     /// The index of the history that is furthest ahead.
@@ -84,6 +96,9 @@ public struct MatchReferee: Sendable {
         case "joined": receivedJoined(message, by: viewer)
         case "seat": receivedSeat(message, by: viewer)
         case "ok", "error", "pong", "queued", "replay": receivedReply(message, type, by: viewer)
+        case "notice" where message["code"] == "dealt_anew":
+            newDealNotices += 1
+            if !allowsNewDeals { report(.newDeal, "\(message)", viewer) }
         // Pauses, announcements, and messages that later versions add.
         default: break
         }

@@ -216,7 +216,11 @@ import Testing
         let levelTwo: Set<Fault.Requirement> = [
             .houseRule, .stock, .seatsLocked, .ownSeat, .twoHands, .host, .rematch, .replay, .level,
         ]
-        #expect(delivery.union(rules).union(levelTwo) == Set(Fault.Requirement.allCases))
+        // In `NewDealTests`.
+        let restores: Set<Fault.Requirement> = [.newDeal]
+        #expect(
+            delivery.union(rules).union(levelTwo).union(restores) == Set(Fault.Requirement.allCases)
+        )
     }
 
     @Test func `a text that is not JSON is a fault`() {

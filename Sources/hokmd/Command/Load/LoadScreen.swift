@@ -27,6 +27,9 @@ struct LoadScreen {
             "pauses    \(Quantities.counted(statistics.waitingNotices, "notice"))",
             "own load  \(share) % of a processor",
         ]
+        if statistics.newDeals > 0 {
+            lines.append("void      \(Quantities.counted(statistics.newDeals, "hand")), dealt anew")
+        }
         for (reason, count) in statistics.refusals.sorted(by: { $0.key < $1.key }) {
             lines.append(style.text("refused   \(count) times: \(reason)", .warning))
         }

@@ -21,6 +21,9 @@ package struct ClientStatistics: Sendable {
     package internal(set) var movesOfEndedRooms = 0
     /// Ended rooms that the caller expected; they are no problems.
     package private(set) var allowedEndedRooms: [Int: [String]] = [:]
+    /// Hands that a restored room dealt anew. Their moves are void, and do not count as lost.
+    package private(set) var newDeals = 0
+    package private(set) var newDealNotices = 0
     /// Matches that were played to their end.
     package internal(set) var matches = 0
     package internal(set) var waitingNotices = 0
@@ -85,6 +88,13 @@ package struct ClientStatistics: Sendable {
 }
 
 extension ClientStatistics {
+    mutating func add(_ referee: MatchReferee) {
+        faults += referee.faults
+        uncheckedStates += referee.uncheckedStatesTotal
+        newDeals += referee.newDeals
+        newDealNotices += referee.newDealNotices
+    }
+
     /// Call this if the test made rooms end on purpose, so that they are no problems.
     package mutating func allowEndedRooms() {
         allowedEndedRooms = endedRooms

@@ -246,8 +246,6 @@ final class SimulatedTable: CustomStringConvertible {
 
     private func replace() {
         conclude()
-        pool.statistics.faults += referee.faults
-        pool.statistics.uncheckedStates += referee.uncheckedStatesTotal
         pool.replace(self)
     }
 }

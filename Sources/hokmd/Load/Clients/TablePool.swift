@@ -42,6 +42,7 @@ final class TablePool {
         guard options.playsAgain, let place = tables.firstIndex(where: { $0 === table }) else {
             return
         }
+        statistics.add(table.referee)
         tables[place] = SimulatedTable(table.index, pool: self)
         tables[place].begin()
     }
@@ -50,8 +51,7 @@ final class TablePool {
     func currentStatistics() -> ClientStatistics {
         var statistics = statistics
         for table in tables {
-            statistics.faults += table.referee.faults
-            statistics.uncheckedStates += table.referee.uncheckedStatesTotal
+            statistics.add(table.referee)
             statistics.slowMoves += table.unanswered
         }
         return statistics

@@ -8,7 +8,7 @@ package final class Fleet {
     /// The path of the `hokmd` program.
     private let binary: String
     /// A temporary folder with the key, the nodes' state and logs. It is deleted with the fleet.
-    let folder: String
+    package let folder: String
     package let network: VirtualNetwork?
     private let flags: [String]
     /// The `--time-scale` of the nodes.
@@ -65,10 +65,11 @@ package final class Fleet {
     ///
     /// - Parameters:
     ///   - name: the name of an earlier node, to restart it; nil for a new one.
+    ///   - hasDisk: whether the node gets a state directory.
     ///   - more: further options of this node.
     @discardableResult
     package func start(
-        _ mode: Node.Mode, name: String? = nil, flags more: [String] = []
+        _ mode: Node.Mode, name: String? = nil, hasDisk: Bool = true, flags more: [String] = []
     ) async throws -> Node {
         numbers[mode, default: 0] += 1
         let name = name ?? "\(mode.letter)\(numbers[mode, default: 0])"
@@ -78,15 +79,16 @@ package final class Fleet {
             (namespace?.commandPrefix ?? []) + [binary, "--mode", mode.rawValue, "--name", name]
         words += ["--cluster", "fleet", "--key-file", "\(folder)/key"]
         words += ["--admin", "127.0.0.1:0"]
-        for flag in ["--gossip", "--link"] where !more.contains(flag) {
+        for flag in ["--gossip", "--link"] + (mode.hasPlayers ? ["--players"] : [])
+        where !more.contains(flag) {
             words += [flag, "\(host):0"]
         }
         // Without a state directory, the servers of a scaler always end with it.
-        if mode != .scaler { words += ["--state-dir", "\(folder)/\(name)"] }
+        if hasDisk, mode != .scaler { words += ["--state-dir", "\(folder)/\(name)"] }
         // The storm decides about the number of nodes, so the node's own scaler must not.
         if mode == .all { words.append("--dry-run") }
         if mode.hasPlayers {
-            words += ["--players", "\(host):0", "--connections-per-address-max", "20000"]
+            words += ["--connections-per-address-max", "20000"]
         }
         for other in running {
             if let address = other.address(of: "gossip") { words += ["--join", address] }

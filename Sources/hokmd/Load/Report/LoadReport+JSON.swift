@@ -20,6 +20,7 @@ extension LoadReport {
             ],
             "lost_moves": Self.number(statistics.lostMoveCount),
             "ended_rooms": Self.number(statistics.endedRooms.count),
+            "new_deals": Self.number(statistics.newDeals),
             "closed_sockets": Self.number(statistics.closedSockets.count),
             "faults": Self.number(statistics.faults.count),
             "strange": Self.number(statistics.unexpectedMessages.count),

@@ -32,6 +32,18 @@ struct CommittedDeal {
         self.hakem = hakem
     }
 
+    /// The hand of a state in which the hakem has not chosen yet. A hand that was dealt anew after
+    /// a restart has no event `deal`.
+    init?(state: JSONValue, match: Int) {
+        guard state["phase"] == "choosing_trump",
+            let deal = try? Self(
+                state, hakem: state["hakem"]?.int.flatMap { Seat($0) }, match: match)
+        else { return nil }
+        self = deal
+        isRedealt = state["redealt"] == true
+        hasTwoPlayers = state["seats"]?.array?.count == 2
+    }
+
     /// The hand after a client got a whole state instead of the events that it missed; nil if the
     /// hand ended meanwhile.
     func continued(by state: JSONValue, inMatch match: Int) -> CommittedDeal? {

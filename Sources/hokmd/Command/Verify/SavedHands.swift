@@ -56,7 +56,9 @@ enum SavedHands {
                 case "joined":
                     guard let state = event["state"], !state.isNull else { continue }
                     match = state["match"]?.int ?? 1
-                    committed = committed?.continued(by: state, inMatch: match)
+                    committed =
+                        committed?.continued(by: state, inMatch: match)
+                        ?? CommittedDeal(state: state, match: match)
                 case "hakem": hakem = event["seat"]?.int.flatMap { Seat($0) }
                 case "deal": committed = try CommittedDeal(event, hakem: hakem, match: match)
                 case "hand":

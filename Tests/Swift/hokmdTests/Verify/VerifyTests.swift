@@ -100,6 +100,19 @@ import Testing
         #expect(try verify(([lines[0]] + later).joined(separator: "\n")) == [])
     }
 
+    @Test func `a void hand is left out, and the new deal is verified from its state`() throws {
+        let lines = try saved(target: 4)
+        let second = try #require(lines.firstIndex { $0.contains(#""type":"deal","hand":2"#) })
+        let events = try SavedEvents.read(Array(lines[second].utf8))
+        var state = try #require(events.first { $0["type"] == "deal" })
+        state["phase"] = "choosing_trump"
+        state["hakem"] = events.first { $0["type"] == "hakem" }?["seat"]
+        let joined = #"{"type":"joined","state":\#(state)}"#
+        let verdicts = try verify(
+            (lines[..<10] + [joined] + lines[(second + 1)...]).joined(separator: "\n"))
+        #expect(verdicts == Array(try verify(lines.joined(separator: "\n")).dropFirst()))
+    }
+
     @Test func `hands and faults of a rematch have its number`() throws {
         let first = try saved(target: 1) + [#"{"type":"rematch","match":2}"#]
         let second = try redealt(players: 3)

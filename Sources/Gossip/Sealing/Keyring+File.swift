@@ -19,6 +19,11 @@ extension Keyring {
         case tooMany
     }
 
+    /// Where a node without a key file keeps its keys.
+    public static func developmentFile(in stateDirectory: String) -> String {
+        stateDirectory + "/development.key"
+    }
+
     public init(file text: String) throws(FileError) {
         var bytes = Array(text.utf8)
         try self.init(wiping: &bytes)

@@ -73,7 +73,8 @@ final class KeyService {
     /// Writes the key file, and tries again once a minute if that fails. Without the new keys in
     /// the file, this node could not join the cluster after a restart.
     private func writeKeyFile(_ keyring: Keyring, driver: GossipDriver) {
-        guard let path = driver.options.keyFile else { return }
+        let kept = driver.options.stateDirectory.map(Keyring.developmentFile)
+        guard let path = driver.options.keyFile ?? kept else { return }
         driver.store.queue.write(.keys) {
             try AtomicFile.write(Array(keyring.fileText.utf8), to: path)
         } report: { error in

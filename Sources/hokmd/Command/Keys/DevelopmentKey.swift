@@ -5,16 +5,38 @@ import Platform
 /// The cluster key of nodes that have no key file: one for each user and cluster on this machine.
 /// The first node that needs the key creates it. So these nodes find each other, and other users
 /// can't forge a seat token.
+///
+/// A reboot deletes the shared file. So a node with a state directory keeps the key there too, and
+/// shares it again if it is the first to start.
 struct DevelopmentKey {
+    /// The former keys that a node accepts. The keyring must keep room for an operator's keys.
+    private static let formerKeysMax = 3
+
     private let path: String
 
-    init(cluster: String) {
-        path = "\(RuntimeFolder.path)/hokmd-\(getuid())-\(cluster).key"
+    init(cluster: String, folder: String = RuntimeFolder.path) {
+        path = "\(folder)/hokmd-\(getuid())-\(cluster).key"
     }
 
-    func keyring() throws(Failure) -> Keyring {
+    /// The shared key is always the primary. If another node has created it, the kept keys still
+    /// open this node's store and its players' tokens.
+    func keyring(stateDirectory: String?) throws(Failure) -> Keyring {
+        guard let stateDirectory else { return try shared(proposing: nil) }
+        let file = Keyring.developmentFile(in: stateDirectory)
+        // Neither a damaged file nor a full disk prevents the start. The store reports the loss.
+        let kept = try? KeyFile.read(file)
+        let shared = try shared(proposing: kept?.primary)
+        if let kept, kept.primary == shared.primary { return kept }
+        let former = (kept?.keys ?? []).filter { $0 != shared.primary }.prefix(Self.formerKeysMax)
+        let keyring = Keyring(primary: shared.primary, accepted: Array(former))
+        try? Folder.make(stateDirectory)
+        try? AtomicFile.write(Array(keyring.fileText.utf8), to: file)
+        return keyring
+    }
+
+    private func shared(proposing proposed: Key?) throws(Failure) -> Keyring {
         if let keyring = try present() { return keyring }
-        guard let key = Key.generate() else {
+        guard let key = proposed ?? Key.generate() else {
             throw Failure(.failed, "there is no locked memory for keys")
         }
         // Creates the file under another name first. Otherwise a node that starts at the same time

@@ -9,7 +9,8 @@ enum KeyFile {
     /// configured.
     static func keyring(of settings: Settings) throws(Failure) -> Keyring {
         if let path = settings.keyFile?.text { return try read(path) }
-        return try DevelopmentKey(cluster: settings.cluster.text).keyring()
+        return try DevelopmentKey(cluster: settings.cluster.text)
+            .keyring(stateDirectory: settings.stateDirectory?.text)
     }
 
     /// Reads the keys. Refuses a file that other users may read, because its keys are no longer

@@ -163,7 +163,7 @@ var tools: [Target] = [
         ["CMalloc", "Gateway", "Load", "Policy", "ArgumentParser", "NIOWebSocket"],
         exclude: ["cluster", "peers"]),
 
-    .module("FuzzTargets", "Tools/fuzz/Targets", ["Gateway", "Scaler", "Simulation"]),
+    .module("FuzzTargets", "Tools/fuzz/Targets", ["Gateway", "Rooms", "Scaler", "Simulation"]),
 ]
 
 // Flags of the Makefile's release builds, each measured in docs/decisions/build-flags.md. Other

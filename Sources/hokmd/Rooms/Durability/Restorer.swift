@@ -43,6 +43,9 @@ struct Restorer {
     /// Keepers answer within milliseconds, unless their link is broken.
     private static let answerWaitMax: Milliseconds = 3_000
 
+    /// Whether no room can return any more, from a keeper or with a server that was cut off.
+    func hasAllRooms(in map: ServerMap) -> Bool { horizon?.view == map.number && departed.isEmpty }
+
     // MARK: Events
 
     mutating func requestReview() { deadline = .min }
@@ -137,7 +140,7 @@ struct Restorer {
         }
         departed = departed.filter { server, since in
             !ended.contains(server) && !roster.hasEnded(server)
-                && (reported.contains(server) || since + RoomLease.awaited > now)
+                && (reported.contains(server) || since + RoomSettings.newestCopyWaitMax > now)
         }
         unproven = departed.filter { wait(until: $0.value + RoomLease.awaited, now) }.keys.sorted()
     }

@@ -190,7 +190,8 @@ extension RoomManager {
         guard restorer.mayRestore || hasEnded else { return true }
         restorer.forget(code)
         guard !hasEnded, let (room, revision) = room(from: stored, or: copy) else {
-            turn.feed.remove(code, through: stored.epoch)
+            let epoch = max(stored.epoch, rooms.ended.epoch(of: code) ?? 0)
+            rooms.recordEnd(of: code, epoch: epoch, in: &turn)
             return false
         }
         turn.counters.roomsRestored += 1

@@ -101,7 +101,8 @@ extension RoomManager {
 
     /// Whether the room may have been lost with its holders.
     private func mayHaveLost(_ code: RoomCode) -> Bool {
-        guard let instance, rooms.ended.epoch(of: code) == nil else { return false }
+        guard let instance, rooms.ended.epoch(of: code) == nil, !restorer.hasAllRooms(in: map)
+        else { return false }
         return history.mayHaveLost(
             code, in: map, replicationState, at: instance, now: turn.now)
     }

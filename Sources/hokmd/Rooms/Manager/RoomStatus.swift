@@ -12,6 +12,8 @@ public struct RoomStatus: Equatable, Sendable {
     public var holders: [ServerInstance]
     /// Whether a revision was committed under this epoch.
     public var isSafe: Bool
+    /// Whether the room has ever continued from a keeper's record.
+    public var wasRestored: Bool
 }
 
 extension RoomManager {
@@ -23,7 +25,8 @@ extension RoomManager {
                     code: code, instance: running.room.state.instance,
                     version: running.room.metrics().version,
                     epoch: running.replication.epoch, holders: running.replication.holders,
-                    isSafe: running.replication.isSafe)
+                    isSafe: running.replication.isSafe,
+                    wasRestored: running.room.state.restoration.wasRestored)
             }
         }
     }

@@ -1,0 +1,337 @@
+import Core
+import Game
+import Gossip
+import JSON
+import Link
+import PlayerProtocol
+import Testing
+
+@testable import Rooms
+
+/// Servers and keepers with one room of four players. Frames arrive at once. The test chooses the
+/// views, and decides when disks hang or fail and when nodes die.
+final class DiskStage {
+    final class Node {
+        let id: NodeID
+        let hasDisk: Bool
+        let isServer: Bool
+        var number: UInt64 = 0
+        var status = MemberStatus.failed
+        var version = "0.3.0"
+        var server: RoomServer?
+        var keeper: Keeper?
+        var dialled: Set<NodeID> = []
+        var header: [UInt8]?
+        var records: [UInt32: [UInt8]] = [:]
+        var isHanging = false
+        var isFailing = false
+        var unfinished: KeeperWrite?
+        var writes = 0
+
+        init(_ id: UInt64, hasDisk: Bool, isServer: Bool) {
+            (self.id, self.hasDisk, self.isServer) = (NodeID(rawValue: id), hasDisk, isServer)
+        }
+
+        var instance: ServerInstance { ServerInstance(id: id, instance: number) }
+        var disk: UInt64 { hasDisk ? 1 : .max }
+    }
+
+    struct Player {
+        var session: SessionID
+        var token = ""
+        var version: UInt64 = 0
+        var inputs: UInt64 = 0
+        var refusal: ErrorCode?
+        var notices: [String] = []
+    }
+
+    let code = RoomCode("ABC234")!
+    let tokens = SeatTokens(key: [UInt8](repeating: 7, count: 32))
+    var durability: Durability
+    var lineage = GossipLimits.lineageMin
+    var wallClock: UInt64 = 1_700_000_000
+    var seesMajority = true
+    private(set) var now: Milliseconds = 1_000
+    private(set) var nodes: [Node] = []
+    var voters: [Node] = []
+    var players: [Player] = []
+    private var view: View?
+    private var sessions: UInt64 = 0
+    private let gateway = GatewayID(1)
+
+    init(_ durability: Durability = .auto) { self.durability = durability }
+
+    // MARK: Nodes
+
+    /// The first node is the voter.
+    @discardableResult
+    func add(hasDisk: Bool = true, isServer: Bool = true) -> Node {
+        let node = Node(UInt64(nodes.count + 1), hasDisk: hasDisk, isServer: isServer)
+        nodes.append(node)
+        if voters.isEmpty { voters = [node] }
+        start(node)
+        return node
+    }
+
+    func start(_ node: Node) {
+        (node.number, node.status, node.isHanging) = (node.number + 1, .alive, false)
+        node.keeper =
+            node.header.flatMap { try? Keeper(node: node.id, header: $0, records: node.records) }
+            ?? Keeper(node: node.id, hasDisk: node.hasDisk)
+        guard node.isServer else { return }
+        var settings = RoomSettings()
+        settings.durability = durability
+        var generator = SplitMix64(seed: 1)
+        node.server = RoomServer(
+            settings: settings, tokens: tokens, instance: node.instance,
+            wasSingleNode: nodes.count == 1, using: &generator,
+            newSecret: { Game.Seed(bytes: [UInt8](repeating: 3, count: 32))! })
+        node.server?.setWallClock(wallClock)
+        node.server?.register(gateway)
+        for other in nodes where other !== node && other.server != nil {
+            for (one, peer) in [(node, other), (other, node)] {
+                one.server?.linkUp(peerLink(to: peer, .dialled), now: now)
+                one.server?.linkUp(peerLink(to: peer, .accepted), now: now)
+            }
+        }
+    }
+
+    /// The write in progress is lost.
+    func kill(_ victims: Node...) {
+        for node in victims {
+            (node.server, node.keeper, node.unfinished) = (nil, nil, nil)
+            (node.status, node.dialled) = (.failed, [])
+            for other in nodes {
+                other.server?.linkDown(peerLink(to: node, .dialled), now: now)
+                other.server?.linkDown(keeperLink(from: node), now: now)
+                other.keeper?.linkDown(LinkID(node.id.rawValue))
+                other.dialled.remove(node.id)
+            }
+        }
+    }
+
+    func stop(_ node: Node) {
+        node.server?.park(now: now)
+        wait(50)
+        #expect(node.server?.hasParked ?? true)
+        node.keeper?.beginStop(now: now)
+        wait(50)
+        #expect(node.keeper?.hasStopped == true)
+        kill(node)
+        node.status = .left
+    }
+
+    func restart(_ all: Node...) {
+        for node in all where node.keeper != nil { kill(node) }
+        // The keepers learn of the old instances' end before they dial the new ones.
+        announce()
+        for node in all { start(node) }
+        agree()
+    }
+
+    /// Installs a view with all running servers.
+    func agree() {
+        view = View(
+            number: (view?.number ?? 0) + 1, lineage: lineage,
+            servers: nodes.filter { $0.server != nil }.map {
+                .init(id: $0.id, instance: $0.number)
+            },
+            voters: Voters(voters.map { VoterID(node: $0.id, disk: $0.disk) }))
+        announce()
+        wait(100)
+    }
+
+    /// Passes the members and the view to all nodes.
+    func announce() {
+        var roster = KeeperRoster()
+        for node in nodes {
+            let metadata = Metadata(
+                modes: node.isServer ? .server : .balancer, state: .ready, version: node.version,
+                disk: node.disk, lineage: lineage)
+            roster.update(node.id, instance: node.number, node.status, metadata)
+        }
+        for node in nodes {
+            node.server?.updateCluster(
+                views: view.map { [$0] } ?? [], draining: [], seesMajority: seesMajority,
+                roster: roster, now: now)
+            node.keeper?.update(view: view, roster: roster, now: now)
+        }
+        deliver()
+    }
+
+    func wait(_ time: Milliseconds) {
+        let end = now + time
+        repeat {
+            deliver()
+            let next = nodes.flatMap { [$0.server?.nextDeadline, $0.keeper?.nextDeadline] }
+            now = min(end, max(now + 1, next.compactMap { $0 }.min() ?? end))
+            for node in nodes {
+                node.server?.advance(to: now)
+                node.keeper?.advance(to: now)
+            }
+        } while now < end
+        deliver()
+    }
+
+    // MARK: Players
+
+    var owner: Node { nodes.first { $0.server?.manager.isOwner(of: code) == true }! }
+    var table: Table? { nodes.lazy.compactMap { $0.server?.manager.table(of: self.code) }.first }
+    var counters: RoomCounters { owner.server!.manager.counters }
+
+    func seatFour(turnSeconds: Int = 0) {
+        agree()
+        for number in 0..<4 {
+            players.append(Player(session: SessionID(0)))
+            let options = options(turnSeconds: turnSeconds)
+            attach(number, number == 0 ? .create(name: "P0", options) : .join(name: "P", nil))
+        }
+    }
+
+    func attach(_ player: Int, _ attach: Attach) {
+        sessions += 1
+        (players[player].session, players[player].inputs) = (SessionID(sessions), 0)
+        players[player].refusal = nil
+        send(.attach(SessionID(sessions), id: 1, code, attach))
+    }
+
+    func resume(_ player: Int, version: UInt64? = nil) {
+        let claim = tokens.open(players[player].token)!
+        attach(player, .resume(claim, version: version ?? players[player].version))
+    }
+
+    func resumeAll() { for player in players.indices { resume(player) } }
+
+    func input(_ player: Int, _ input: PlayerInput) {
+        players[player].inputs += 1
+        send(.input(players[player].session, id: 1, code, index: players[player].inputs, input))
+    }
+
+    func play(_ count: Int = 1) {
+        for _ in 0..<count {
+            guard let turn = table?.turn, let hand = table?.position.hand else { return }
+            let move: PlayerInput =
+                turn.kind == .trump
+                ? .trump(hand.firstPacket.lowest!.suit)
+                : .play(hand.legalPlays(of: turn.seat).lowest!, turn.mark)
+            input(turn.seat.index, move)
+        }
+    }
+
+    func finishHand() {
+        let number = table?.position.handNumber
+        for _ in 0..<60 where table?.position.handNumber == number { play() }
+    }
+
+    /// Whether the players have been sent the room's newest state.
+    var isShown: Bool { players.allSatisfy { $0.version == table?.version } }
+
+    private func send(_ frame: GatewayFrame) {
+        let owner = owner
+        owner.server?.receive([frame], from: gateway)
+        wait(25)
+    }
+
+    private func receive(_ frame: RoomFrame) {
+        for index in players.indices {
+            switch frame {
+            case .attached(players[index].session, let attached, let message?):
+                players[index].version = attached.version
+                players[index].token = (try? JSONValue.parse(message))?["token"]?.string ?? ""
+            case .refused(players[index].session, let code): players[index].refusal = code
+            case .output(let audience, let version, let message)
+            where audience.contains(players[index].session):
+                players[index].version = version ?? players[index].version
+                let notice = version == nil ? (try? JSONValue.parse(message))?["code"]?.string : nil
+                if let notice { players[index].notices.append(notice) }
+            default: break
+            }
+        }
+    }
+
+    // MARK: Delivery
+
+    private func peerLink(to peer: Node, _ direction: NodeLink.Direction) -> ServerLink {
+        let id = LinkID((direction == .dialled ? 100 : 200) + peer.id.rawValue)
+        return ServerLink(id: id, peer: peer.instance, purpose: .node, direction: direction)
+    }
+
+    private func keeperLink(from node: Node) -> ServerLink {
+        ServerLink(
+            id: LinkID(node.id.rawValue), peer: node.instance, purpose: .keeper,
+            direction: .accepted)
+    }
+
+    private func node(_ id: UInt64) -> Node { nodes[Int(id) - 1] }
+
+    private func deliver() {
+        var isBusy = true
+        while isBusy {
+            isBusy = false
+            for node in nodes {
+                while let effect = node.server?.popEffect() {
+                    perform(effect, of: node)
+                    isBusy = true
+                }
+                while let effect = node.keeper?.popEffect() {
+                    perform(effect, of: node)
+                    isBusy = true
+                }
+                if finishWrite(of: node) { isBusy = true }
+            }
+        }
+    }
+
+    private func perform(_ effect: RoomServerEffect, of node: Node) {
+        switch effect {
+        case .processBacklog: node.server?.processBacklog(now: now, wallClock: wallClock) { true }
+        case .sendToGateway(let batch, _): batch.frames.forEach(receive)
+        case .sendToPeer(let batch, let peer, _):
+            self.node(peer.id.rawValue).server?.receive(batch, from: node.instance, now: now)
+        case .sendToKeeper(let batch, let link):
+            self.node(link.rawValue).keeper?
+                .receive(sent(batch), on: LinkID(node.id.rawValue), now: now)
+        default: break
+        }
+    }
+
+    private func perform(_ effect: KeeperEffect, of node: Node) {
+        switch effect {
+        case .write(let write): node.unfinished = write
+        case .send(let batch, let link):
+            self.node(link.rawValue).server?
+                .receive(
+                    .keeper(sent(batch)), on: LinkID(node.id.rawValue), from: node.id, now: now)
+        case .link(let servers):
+            for other in nodes where servers.contains(other.id) != node.dialled.contains(other.id) {
+                if servers.contains(other.id) {
+                    other.server?.linkUp(keeperLink(from: node), now: now)
+                    node.keeper?.linkUp(LinkID(other.id.rawValue), to: other.instance, now: now)
+                } else {
+                    other.server?.linkDown(keeperLink(from: node), now: now)
+                }
+            }
+            node.dialled = servers
+        case .fetchView, .discardedForeignRooms: break
+        }
+    }
+
+    private func sent<Frame>(_ batch: FrameBatch<Frame>) -> FrameBatch<Frame> {
+        let bytes = FrameBatch.encode(batch.frames, view: batch.view)[0]
+        let decoded = try? FrameBatch<Frame>(decoding: bytes.span.bytes)
+        #expect(decoded == batch)
+        return decoded ?? batch
+    }
+
+    private func finishWrite(of node: Node) -> Bool {
+        guard let write = node.unfinished, !node.isHanging else { return false }
+        (node.unfinished, node.writes) = (nil, node.writes + 1)
+        if write.replacesAll || node.isFailing { (node.header, node.records) = (nil, [:]) }
+        if !node.isFailing {
+            node.header = write.header
+            for (key, value) in write.records { node.records[key] = value }
+        }
+        node.keeper?.written(hasSucceeded: !node.isFailing, now: now)
+        return true
+    }
+}

@@ -26,6 +26,8 @@ RELEASE := $(RELEASE_FLAGS) --product hokmd
 SIMULATE := $(RELEASE_FLAGS) --product hokmd-simulate
 # More flags for `make run` and the benchmarks, as in: make run FLAGS='--players 0.0.0.0:8080'
 FLAGS ?=
+# Where `make run` stores its games.
+STATE := .build/state
 
 # How long each parser is fuzzed, and how long fresh seeds are simulated.
 SECONDS ?= 60
@@ -35,10 +37,10 @@ export SEED ?= 1
 
 .PHONY: run debug simulate simulate-clusters profile fuzz bench mutations release deb image check-package \
 	lint check-api format clean dependencies package-dependencies test-dependencies image-dependencies \
-	engines-dependencies bench-dependencies ci-dependencies bench-peers bench-moves budgets
+	engines-dependencies bench-dependencies ci-dependencies bench-peers bench-moves bench-durability budgets
 
 run: debug
-	@exec .build/debug/hokmd --mode all $(FLAGS)
+	@exec Tools/run .build/debug/hokmd $(STATE) $(FLAGS)
 
 debug: dependencies
 	@swift build --product hokmd
@@ -99,6 +101,10 @@ bench-peers: bench-dependencies release
 # The CPU time of a move with 10,000 players.
 bench-moves: bench-dependencies release
 	Tools/bench/cluster/moves $(PROGRAM) $(FLAGS)
+
+# What stored rooms cost: CPU time, latency, and the time to restore them.
+bench-durability: bench-dependencies release
+	Tools/bench/cluster/durability $(PROGRAM) $(FLAGS)
 
 # Fails if a message costs more instructions or allocations than before. FLAGS=--update accepts them.
 budgets: bench-dependencies release

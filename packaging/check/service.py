@@ -24,6 +24,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[2] / "Tests/System"))
+import interruptions
 from support import waiting
 from support.admin import ready_members
 from support.keys import certify
@@ -45,9 +46,12 @@ class Machine:
 
     def __init__(self):
         self.output = open(f"{root}.console", "w+")
+        self.start("--private-network")
+
+    def start(self, network):
         # Nothing of it is registered with this machine's manager, which may be another than systemd.
         self.container = subprocess.Popen(
-            ["systemd-nspawn", "--register=no", "--keep-unit", "--private-network", "--quiet",
+            ["systemd-nspawn", "--register=no", "--keep-unit", network, "--quiet",
              "--resolv-conf=off", "--timezone=off", "--link-journal=no", "--console=pipe",
              "--directory", root, "--boot"],
             env={**os.environ, "SYSTEMD_NSPAWN_UNIFIED_HIERARCHY": "1"},
@@ -64,6 +68,15 @@ class Machine:
                 return True
             time.sleep(0.2)
         return False
+
+    def reboot(self):
+        """Keeps the container's network, in which the players wait. With --keep-unit, nspawn ends instead."""
+        network = os.open(f"/proc/{self.leader}/ns/net", os.O_RDONLY)
+        self.run("systemctl", "--no-block", "reboot", fails=True)
+        assert self.container.wait(PATIENCE) == 133, self.console()
+        self.start(f"--network-namespace-path=/proc/{os.getpid()}/fd/{network}")
+        assert self.boot(), self.console()
+        os.close(network)
 
     def child(self):
         try:
@@ -329,6 +342,7 @@ def upgraded(machine):
     units = machine.run("systemctl", "list-units", "--all", "--plain", "--no-legend", "hokmd*", fails=True)
     running = [line for line in units.splitlines() if " running " in line]
     assert not running, running
+    assert not os.path.exists(f"{root}/var/lib/hokmd"), "a purge leaves the stored rooms"
     assert "no such user" in machine.run("id", "hokmd", fails=True)
     say("an upgrade hands the balancer over and restarts the server, a purge ends it")
 
@@ -343,8 +357,9 @@ def main():
             say(f"no container boots here (systemd-nspawn: {code}): {machine.console()[-600:]}")
             sys.exit(77)
         installed(machine)
-        clustered(machine)
         machine.enter_network()
+        interruptions.check(machine, root, say)
+        clustered(machine)
         asyncio.run(played(machine))
         scaled(machine)
         refused(machine)

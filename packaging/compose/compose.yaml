@@ -67,7 +67,8 @@ services:
       - scaler:/var/lib/hokmd
       - ${DOCKER_SOCKET:-/var/run/docker.sock}:/var/run/docker.sock
 
-  # The scaler starts the containers of this service, as config/policy.yaml describes them.
+  # The scaler starts the containers of this service, as config/policy.yaml describes them. They stop
+  # before the balancers, which store their rooms.
   server:
     image: ${HOKMD_IMAGE}
     deploy: {replicas: 0}

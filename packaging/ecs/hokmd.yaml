@@ -119,7 +119,7 @@ Resources:
       Protocol: HTTP
       DefaultActions: [{Type: redirect, RedirectConfig: {Protocol: HTTPS, Port: "443", StatusCode: HTTP_301}}]
 
-  # State: the voters' promises, and the scaler's history and audit log.
+  # State: the voters' promises, the stored rooms, and the scaler's history and audit log.
   State:
     Type: AWS::EFS::FileSystem
     Properties: {Encrypted: true, BackupPolicy: {Status: ENABLED}}

@@ -18,7 +18,7 @@ spec:
   selector:
     matchLabels:
       {{- include "hokmd.selector" (list $ $mode) | nindent 6 }}
-  # With their votes on disk, these nodes continue the cluster after the loss of all pods.
+  # With their votes and the rooms on disk, these nodes continue the cluster after the loss of all pods.
   volumeClaimTemplates:
   - metadata: {name: state}
     spec:

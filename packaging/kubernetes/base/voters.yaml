@@ -21,7 +21,7 @@ spec:
       app.kubernetes.io/name: hokmd
       app.kubernetes.io/instance: "hokmd"
       app.kubernetes.io/component: balancer
-  # With their votes on disk, these nodes continue the cluster after the loss of all pods.
+  # With their votes and the rooms on disk, these nodes continue the cluster after the loss of all pods.
   volumeClaimTemplates:
   - metadata: {name: state}
     spec:
@@ -136,7 +136,7 @@ spec:
       app.kubernetes.io/name: hokmd
       app.kubernetes.io/instance: "hokmd"
       app.kubernetes.io/component: scaler
-  # With their votes on disk, these nodes continue the cluster after the loss of all pods.
+  # With their votes and the rooms on disk, these nodes continue the cluster after the loss of all pods.
   volumeClaimTemplates:
   - metadata: {name: state}
     spec:

@@ -33,7 +33,7 @@ def players(image: str, closed_max: int) -> Iterator[None]:
         report = json.loads(shell(f"docker logs load-{port}"))
         del report["samples"]
         assert code == "0" and report["moves"] > 0, report
-        assert report["lost_moves"] == report["ended_rooms"] == 0, report
+        assert report["lost_moves"] == report["ended_rooms"] == report["new_deals"] == 0, report
         print(f"compose: {report['moves']} moves, none lost, {report['closed_sockets']} sockets closed")
         shell(f"docker rm --volumes load-{port}")
 
@@ -54,7 +54,7 @@ def start() -> None:
 
 def stop() -> None:
     documented("compose-stop")
-    assert not shell("docker ps --all --quiet"), "down left containers"
+    assert not shell("docker ps --all --quiet --filter label=com.docker.compose.project"), "down left containers"
 
 
 def monitor() -> None:
@@ -125,13 +125,20 @@ def change_key() -> None:
     wait_until("the new key is the first", lambda: shell(f"{node} grep -v '^#' /secrets/cluster.key").startswith(key))
 
 
-def restart_and_restore() -> None:
+def down_and_up(image: str, is_brief: bool) -> None:
+    with players(image, closed_max=4 * PLAYERS):
+        if not is_brief:
+            shell("docker compose down")
+            start()
+            wait_for_players()
+        stop()
+        start()
+
+
+def restart_and_restore(image: str) -> None:
     key_file = "docker compose exec -T balancer-1 grep -v '^#' /secrets/cluster.key"
     key = shell(key_file)
-    shell("docker compose down")
-    start()
-    stop()
-    start()
+    down_and_up(image, is_brief=False)
     assert shell(key_file) == key, "the key did not survive down and up"
     documented("compose-backup")
     shell("docker compose down --remove-orphans --volumes")
@@ -161,7 +168,9 @@ def main(work: Path, archive: str, tools: str, *flags: str) -> None:
             upgrade(image)
         change_certificate()
         change_key()
-        restart_and_restore()
+        restart_and_restore(image)
+    else:
+        down_and_up(image, is_brief=True)
     stop()
     print("compose: ok")
 

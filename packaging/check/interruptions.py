@@ -1,0 +1,72 @@
+"""Checks that the package's own setup keeps all rooms when it is restarted, installed again and rebooted.
+
+service.py calls it. The players' referee compares each table before and after every interruption.
+"""
+
+import json
+import time
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+from support.load import Players, summary
+from support.waiting import wait
+
+ROOMS = 50
+PLAYERS = 4 * ROOMS
+FLAGS = ["--think", "300ms..900ms", "--max-closed", "100000"]
+
+
+def status(machine: Any) -> Any:
+    return json.loads(machine.run("hokmd", "status", "--json"))
+
+
+def wait_for_players(machine: Any, has_copies: bool) -> None:
+    def are_back() -> bool:
+        now = status(machine)
+        rooms = now["rooms"]
+        return bool(
+            now["players"] == now["connections"] == PLAYERS and rooms["total"] == ROOMS and rooms["paused"] == 0
+            and (not has_copies or (len(now["view"]["serving"]) > 1 and rooms["unreplicated"] == 0)))
+
+    wait(f"{PLAYERS} players are in {ROOMS} rooms", are_back, pause=0.2, tolerated=(AssertionError,),
+         details=lambda: machine.run("hokmd", "status", fails=True))
+
+
+def check(machine: Any, root: str, say: Callable[[str], None]) -> None:
+    """Leaves the service stopped, with the installed configuration and without state."""
+
+    def survive(what: str, action: Callable[[], object], has_copies: bool = True) -> None:
+        began = time.monotonic()
+        action()
+        wait_for_players(machine, has_copies)
+        say(f"{what}: {ROOMS} rooms continue after {time.monotonic() - began:.1f} s")
+
+    def restart() -> None:
+        machine.run("systemctl", "restart", "hokmd")
+
+    def reinstall() -> None:
+        machine.run("dpkg", "--install", "/hokmd.deb")
+
+    def remove_and_install() -> None:
+        machine.run("dpkg", "--remove", "hokmd")
+        reinstall()
+
+    with Players(f"{root}/usr/bin/hokmd", "ws://127.0.0.1:8080", PLAYERS, FLAGS) as players:
+        wait_for_players(machine, has_copies=False)
+        survive("a removal and an installation", remove_and_install, has_copies=False)
+        survive("a reboot", machine.reboot, has_copies=False)
+        machine.configure(dry_run="false")
+        survive("systemctl restart", restart)
+        survive("systemctl restart with launched servers", restart)
+        survive("a reinstallation with launched servers", reinstall)
+        survive("a reboot with launched servers", machine.reboot)
+        report = players.finish()
+    assert report["ended_rooms"] == report["lost_moves"] == report["new_deals"] == 0, report
+    assert report["tables"] == ROOMS and report["closed_sockets"] >= 6 * PLAYERS, report
+    say(summary(report))
+
+    machine.run("systemctl", "stop", "hokmd")
+    assert Path(root, "var/lib/hokmd/rooms.db").exists(), "the store is not where a purge deletes it"
+    machine.run("find", "/var/lib/hokmd", "-mindepth", "1", "-delete")
+    machine.configure(dry_run="true")

@@ -1,0 +1,88 @@
+"""Checks that a release without a store ignores it, and that no old room returns with the next upgrade."""
+
+import asyncio
+import re
+from typing import Any
+
+from support.nodes import BareNode, Node, agree, cluster
+from support.player import Player
+from support.waiting import wait
+
+
+def ask(node: BareNode, *requests: tuple[str, dict[str, Any]]) -> dict[str, Any]:
+    """Sends the requests on a new connection, and returns the first reply."""
+    async def exchange() -> dict[str, Any]:
+        async with Player(f"ws://{node.address('players')}/v1/play") as player:
+            return [await player.ask(kind, **fields) for kind, fields in requests][0]
+    return asyncio.run(exchange())
+
+
+def open_table(node: BareNode) -> dict[str, Any]:
+    joined = ask(node, ("create", {"name": "Ana", "options": {"turn_seconds": 0}}), ("bots", {}))
+    assert joined["type"] == "joined", joined
+    return joined
+
+
+def outcome(node: BareNode, table: dict[str, Any]) -> str:
+    """The answer to a spectator, once the node is sure whether the room exists."""
+    def answer() -> str | None:
+        reply = ask(node, ("watch", {"room": table["room"]}))
+        return None if reply.get("code") == "unavailable" else reply.get("code", reply["type"])
+    return wait(f"an answer for room {table['room']}", answer, pause=0.2, details=lambda: node.text()[-2000:])
+
+
+def check_single(folder: str, program: str, released: str) -> None:
+    node = BareNode(folder, "a1", "all", flags=["--dry-run", "--key-file", "cluster.key", "--state-dir", "state"])
+
+    def run(binary: str) -> None:
+        if node.process:
+            node.stop()
+        node.start(binary)
+        wait("the node is ready", node.is_ready)
+
+    with cluster(program, folder, [node]):
+        run(program)
+        old = open_table(node)
+        run(program)
+        assert outcome(node, old) == "joined", "the room was not stored"
+        run(released)
+        assert ask(node, ("watch", {"room": old["room"]}))["type"] == "error"
+        open_table(node)
+        run(program)
+        new = open_table(node)
+        run(program)
+        assert outcome(node, new) == "joined", "the store does not work again"
+        assert ask(node, ("resume", {"token": old["token"], "version": 0}))["type"] == "error"
+        assert node.get("/v1/status")["rooms"]["total"] == 1, "an old room is back"
+
+
+def check_cluster(folder: str, program: str, released: str) -> None:
+    """The balancer keeps today's program and its store, while a stored room ends on servers of the release."""
+    balancer = Node(folder, "b1", "balancer")
+    servers = [Node(folder, name, "server", balancer) for name in ("s1", "s2")]
+    nodes = [balancer, *servers]
+
+    def replace_servers(binary: str) -> None:
+        for server in servers:
+            server.stop()
+            server.start(binary)
+            wait(f"{server.name} is back", lambda: agree(nodes))
+
+    with cluster(program, folder, nodes):
+        for node in nodes:
+            node.start(program)
+        wait("all are ready", lambda: agree(nodes))
+        ending, lasting = open_table(balancer), open_table(balancer)
+        replace_servers(released)
+        joined = ask(balancer, ("resume", {"token": ending["token"], "version": 0}), ("leave", {}))
+        assert joined["type"] == "joined", joined
+        wait("the room ends", lambda: outcome(balancer, ending) == "no_such_room")
+        replace_servers(program)
+        for node in reversed(nodes):
+            node.stop()
+        for node in nodes:
+            node.start(program)
+        wait("all are ready", lambda: agree(nodes))
+        assert outcome(balancer, lasting) == "joined", "a room that came from the release is lost"
+        assert ask(balancer, ("watch", {"room": ending["room"]}))["type"] == "error", "an old room is back"
+        assert re.search(r" store opened .* rooms=1\b", balancer.process.text()), "an old room is still stored"

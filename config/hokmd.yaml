@@ -62,10 +62,15 @@ region-copies: same
 # --key-file FILE, HOKMD_KEY_FILE
 # key-file: FILE
 
-# The folder in which a node stores its votes and the data to rejoin its cluster. Without it, the
-# node is a new voter after each start.
+# The folder in which a node stores its votes, the cluster's rooms and the data to rejoin. Without
+# it, the node is a new voter after each start.
 # --state-dir DIR, HOKMD_STATE_DIR
 # state-dir: DIR
+
+# When rooms are written to a `state-dir` of the cluster. `auto`: after each hand, and each move of
+# a room without a copy. `move`: each move, and games wait while no disk works. `off`: never.
+# --durability auto|move|off, HOKMD_DURABILITY
+durability: auto
 
 # The number of nodes that must meet to create a new cluster. With 0, a node without `join` creates
 # one alone, and a node with `join` never does. From 0 to 200.

@@ -36,6 +36,21 @@ import YAML
         #expect(try settings(file: "# only a comment\n").players == Settings().players)
     }
 
+    @Test func `durability move needs a disk of its own or a cluster to join`() {
+        #expect(refusal(file: "durability: move")?.contains("set state-dir, or join") == true)
+        #expect(refusal(["--durability", "move", "--state-dir", "d"]) == nil)
+        #expect(refusal(["--durability", "move", "--join", "a:1"]) == nil)
+    }
+
+    @Test func `a launched server has its scaler's durability, but no store`() throws {
+        let scaler = try settings(["--durability", "move", "--state-dir", "d"])
+        let server = try settings(
+            ["--join", "a:1"], variables: [Settings.inheritedVariable: scaler.inheritedText])
+        #expect(scaler.storeFolder == "d" && server.storeFolder == nil)
+        #expect(server.rooms.durability == .move)
+        #expect(try settings(["--durability", "off", "--state-dir", "d"]).storeFolder == nil)
+    }
+
     @Test func `a server that the scaler starts keeps as many copies as this one`() throws {
         let settings = try settings(["--replicas", "3"])
         guard case .process(let plan) = try ProvisionerPlan(settings.scalingPolicy().provisioner)

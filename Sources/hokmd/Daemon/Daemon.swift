@@ -198,7 +198,9 @@ struct Daemon: Sendable {
         settings.gatewayLimits.connectionsMax = connectionsMax
         let source = NodeAdminSource(
             settings: settings, node: node, gossip: gossip, output: output,
-            alarms: AlarmWatch(node: node, gossip: gossip, founders: settings.bootstrapExpect))
+            alarms: AlarmWatch(
+                node: node, gossip: gossip, founders: settings.bootstrapExpect,
+                storesRooms: settings.rooms.durability != .off))
         let cluster = ClusterService(
             gossip: gossip, node: node, log: log, hasRooms: settings.mode.hasRooms)
         let admin = AdminService(

@@ -43,6 +43,17 @@ import Testing
                 """)
     }
 
+    @Test func `the status screen shows the stored rooms`() throws {
+        var status = Sample.status
+        status.storage = StatusReport.Storage(
+            rooms: 120, keepers: ["b1", "s1"], bytes: 1 << 18, writeP99Seconds: 0.00234,
+            restoredToday: 40, dealtAnewToday: 3, lostToday: 1)
+        #expect(
+            StatusScreen(status: try value(status), style: plain).lines[6]
+                == "stored   120 rooms on b1 s1, 256 KiB, write p99 2.3 ms; "
+                + "today 40 restored, 3 dealt anew, 1 lost")
+    }
+
     @Test func `the status screen shows problems`() throws {
         var status = Sample.status
         (status.ready, status.unreadyReason) = (false, "no quorum")

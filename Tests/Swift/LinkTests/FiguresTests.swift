@@ -33,11 +33,13 @@ import Testing
         15, 229, 50, 1, 1, 112, 3, 111, 112, 115, 232, 7, 0,
     ]
 
-    private static func golden(steering: [UInt8] = [], adding extra: [UInt8] = []) -> [UInt8] {
+    private static func golden(
+        storage: [UInt8] = [], steering: [UInt8] = [], adding extra: [UInt8] = []
+    ) -> [UInt8] {
         func sized(_ bytes: [UInt8]) -> [UInt8] {
             [UInt8(bytes.count + extra.count)] + bytes + extra
         }
-        return head + sized([0, 0] + sized(ofNode) + sized(ofCluster + steering))
+        return head + sized([0, 0] + sized(ofNode + storage) + sized(ofCluster + steering))
     }
 
     @Test func `the figures are part of the supplement, in a fixed format`() throws {
@@ -47,7 +49,8 @@ import Testing
     }
 
     @Test func `fields and counts of a newer version are skipped`() throws {
-        let newer = Self.golden(steering: [3, 97, 99, 116, 1, 112, 1, 114], adding: [9, 9])
+        let newer = Self.golden(
+            storage: [0, 0], steering: [3, 97, 99, 116, 1, 112, 1, 114], adding: [9, 9])
         var report = Self.report
         report.status.cluster?.steering = .init(
             mode: "act", fallback: .init(policy: "p", reason: "r"))
@@ -56,6 +59,16 @@ import Testing
         var reader = WireReader(bytes.span.bytes)
         let counts = try ActivityCounts(from: &reader)
         #expect(counts[.returnedWithinWeek] == 1 && counts.stays[0] == 6)
+    }
+
+    @Test func `the figures of a store follow those of earlier releases`() throws {
+        var report = Self.report
+        report.status.figures?.awaitedServers = [NodeID(rawValue: 5)]
+        report.status.figures?.store = .init(
+            rooms: 9, orphans: 2, bytes: 100, writeP99Seconds: 1e-5)
+        let golden = Self.golden(storage: [1, 5, 0, 0, 0, 0, 0, 0, 0, 1, 9, 2, 100, 11])
+        #expect(report.encode() == golden)
+        #expect(try NodeReport(decoding: golden.span.bytes) == report)
     }
 
     @Test func `a damaged report is refused, or survives another encoding`() throws {

@@ -110,6 +110,7 @@ extension GossipDriver {
         log.notice("member dismissed", metadata: ["node": "\(name(of: id))"])
         swim.dismiss(id, now: now)
         viewInputs.append(.dismiss(id))
+        publisher.events.append(.dismissed(id))
     }
 
     /// Starts to drain this node if the order is for its current instance. An operator requested

@@ -39,6 +39,8 @@ public enum ClusterEvent: Sendable, Equatable {
     case member(ClusterMember, was: MemberStatus?)
     /// A member that left or failed long ago was removed.
     case forgotten(NodeID)
+    /// An operator or a scaler has declared that the node is gone. It need not be a member.
+    case dismissed(NodeID)
     case installed(View)
     case majority(Bool)
     case isolated(Bool)

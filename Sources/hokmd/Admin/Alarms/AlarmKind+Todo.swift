@@ -25,6 +25,12 @@ extension AlarmKind {
         case .keyFileNotWritten: "Write the key into the key-file, then reload."
         case .unlinked: "Open the link ports between the two servers."
         case .diskSlow: "Move the state-dir to a faster disk, or take other load off this one."
+        case .storeNotWritable: "Free or repair that disk. The store is then written anew."
+        case .storeDiscarded: "Look for the reason. Rooms that no other node has are lost."
+        case .roomsNotStored: "Bring a node with a working state-dir back within reach."
+        case .roomsNotRestored:
+            "Run `hokmd forget NODE` for each one that has ended, or wait 150 s."
+        case .leaseOver: "Bring the missing voters back, or repair the network."
         case .policyRefused: "Correct that line of the policy file."
         case .scalerNotSaved: "Free the disk of the state-dir."
         case .scalerLaunchesFail: "Check the provisioner, and the logs of the launched servers."

@@ -26,6 +26,11 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case keyFileNotWritten = "key_file_not_written"
     case unlinked
     case diskSlow = "disk_slow"
+    case storeNotWritable = "store_not_writable"
+    case storeDiscarded = "store_discarded"
+    case roomsNotStored = "rooms_not_stored"
+    case roomsNotRestored = "rooms_not_restored"
+    case leaseOver = "lease_over"
     // Alarms of the active scaler.
     case policyRefused = "policy_refused"
     case scalerNotSaved = "scaler_not_saved"
@@ -49,12 +54,12 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     package var severity: Alarm.Severity {
         switch self {
         case .isolated, .nameTaken, .refused, .unlinked, .noCluster, .noQuorum, .noServers,
-            .roomsPaused, .auditNotWritable,
+            .roomsPaused, .auditNotWritable, .storeNotWritable, .roomsNotRestored, .leaseOver,
             .keyFileNotWritten, .scalerLaunchesFail, .scalerProvisionerSilent, .scalerAuditFails,
             .scalerPlayersCollapsed, .noScaler, .scalerAtMaximum, .playersLockedOut, .serverErrors:
             .critical
         case .answersSlow, .nodeFailed, .votingDisabled, .foundedApart, .roomsUnreplicated,
-            .policyRefused, .incompatibleVersion, .diskSlow,
+            .policyRefused, .incompatibleVersion, .diskSlow, .storeDiscarded, .roomsNotStored,
             .scalerNotSaved, .scalerTerminationsFail, .scalerDrainSlow, .scalerBadRelease,
             .scalerForeignInstances, .scalerBudgetSpent, .scalerBudgetBelowMinimum,
             .scalerFlapping, .scalerMetricsMissing:
@@ -72,6 +77,8 @@ package enum AlarmKind: String, CaseIterable, Sendable {
         case .playersLockedOut, .answersSlow: .seconds(60)
         // A server has links to all others within a second of its start.
         case .unlinked: .seconds(5)
+        // A restart causes both for a few seconds.
+        case .roomsNotStored, .roomsNotRestored: .seconds(10)
         default: .zero
         }
     }

@@ -32,6 +32,9 @@ package struct AlarmTracker: Sendable {
         package init(_ alarm: Alarm, on node: String) {
             self.alarm = Alarm(alarm.name, alarm.severity, "\(node): \(alarm.text)")
             self.alarm.node = node
+            if let todo = self.alarm.todo, alarm.text.hasSuffix(" \(todo)") {
+                self.alarm.summary = String(self.alarm.text.dropLast(todo.count + 1))
+            }
             (self.node, raisedAfter) = (node, .zero)
             age = alarm.ageSeconds.map { .seconds($0) }
         }

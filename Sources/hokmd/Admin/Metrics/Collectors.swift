@@ -75,7 +75,14 @@ package enum Collectors {
             ),
             (
                 "rooms_lost", "Rooms that ended because their newest state was lost.",
-                UInt64(counters.roomsWithStaleCopies + counters.recordsUnusable)
+                UInt64(
+                    counters.roomsWithStaleCopies + counters.recordsUnusable
+                        + counters.roomsStoredTooLong)
+            ),
+            ("rooms_restored", "Rooms that continued from a disk.", UInt64(counters.roomsRestored)),
+            (
+                "rooms_dealt_anew", "Restored rooms whose hand was dealt anew.",
+                UInt64(counters.roomsDealtAnew)
             ),
             ("room_pauses", "Pauses reported to players.", UInt64(counters.pauses)),
             ("commits", "Moves and other changes that were committed.", counters.commits),
@@ -103,6 +110,16 @@ package enum Collectors {
         return gauges.map { MetricFamily($0.0, .gauge, $0.1, Double($0.2)) }
             + totals.map { MetricFamily("hokmd_\($0.0)_total", .counter, $0.1, Double($0.2)) }
             + links(rooms.links) + UsageCollectors.matches(counters)
+    }
+
+    /// Metrics of this node's store; 0 if it has none.
+    package static func store(_ keeper: KeeperTotals) -> [MetricFamily] {
+        [
+            MetricFamily(
+                "hokmd_store_rooms", .gauge, "Rooms in this node's store.", Double(keeper.rooms)),
+            MetricFamily(
+                "hokmd_store_bytes", .gauge, "The size of this node's store.", Double(keeper.bytes)),
+        ]
     }
 
     /// Metrics of the links between the rooms of this node and other nodes.

@@ -12,7 +12,8 @@ struct StatusScreen {
         let node = "\(status.ownName), mode \(status.mode), version \(status.version), up \(uptime)"
         let table: KeyValuePairs<String, String?> = [
             "node": plain(node), "cluster": plain(status.cluster), "ready": readiness,
-            "quorum": quorum, "view": view.map(plain), "rooms": rooms, "players": plain(players),
+            "quorum": quorum, "view": view.map(plain), "rooms": rooms, "stored": stored,
+            "players": plain(players),
             "queue": plain("\(status.queue) waiting for a table"),
             "answers": availability.map(plain), "scaler": plain(scaler),
             "listens": plain(addresses),
@@ -53,6 +54,16 @@ struct StatusScreen {
             style.text("\(rooms.unreplicated) without", rooms.unreplicated > 0 ? .warning : .plain),
             style.text("\(rooms.paused) paused", rooms.paused > 0 ? .bad : .plain),
         ].joined(separator: ", ")
+    }
+
+    private var stored: String? {
+        guard let storage = status.storage else { return nil }
+        let write = storage.writeP99Seconds.map { ", write p99 \(($0 * 10_000).rounded() / 10) ms" }
+        return plain(
+            "\(Quantities.counted(storage.rooms, "room")) on \(storage.keepers.joined(separator: " ")), "
+                + "\(Quantities.bytes(storage.bytes))\(write ?? ""); today \(storage.restoredToday) "
+                + "restored, \(storage.dealtAnewToday) dealt anew, ")
+            + style.text("\(storage.lostToday) lost", storage.lostToday > 0 ? .warning : .plain)
     }
 
     private var players: String {

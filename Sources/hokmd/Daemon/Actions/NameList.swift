@@ -19,8 +19,12 @@ struct NameList {
 
     /// The ids of members, and of nodes that only the view still lists. An id in place of a name is
     /// accepted, because messages show it if the name is unknown.
-    func ids(in snapshot: ClusterSnapshot) throws(AdminRefusal) -> [NodeID] {
-        let known = snapshot.missing.union(snapshot.members.map(\.id))
+    ///
+    /// - Parameter others: more nodes that may be named.
+    func ids(in snapshot: ClusterSnapshot, or others: Set<NodeID> = []) throws(AdminRefusal)
+        -> [NodeID]
+    {
+        let known = snapshot.missing.union(snapshot.members.map(\.id)).union(others)
         return try names.map { name throws(AdminRefusal) in
             let named = NodeID(name: name)
             guard let id = known.first(where: { $0 == named || $0.description == name }) else {

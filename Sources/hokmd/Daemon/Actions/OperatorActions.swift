@@ -51,7 +51,8 @@ struct OperatorActions {
 
     private func ids(_ list: String, in snapshot: ClusterSnapshot) throws(AdminRefusal) -> [NodeID]
     {
-        let ids = try NameList([list]).ids(in: snapshot)
+        let ids = try NameList([list]).ids(
+            in: snapshot, or: node.reports.awaitedServers(in: snapshot))
         guard !ids.isEmpty else {
             throw AdminRefusal(.notFound, "there is no member \(quoted(list))")
         }

@@ -165,7 +165,7 @@ private struct ClusterAuditor: Sendable {
             switch event {
             case .member(let member, let was) where was != member.status:
                 note("member \(member.status)", [("member", member.name)])
-            case .member, .announcement: break
+            case .member, .dismissed, .announcement: break
             case .forgotten(let id):
                 note("member forgotten", [("member", update.snapshot.name(of: id))])
             case .installed(let view):

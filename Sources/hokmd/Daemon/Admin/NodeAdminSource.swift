@@ -103,6 +103,9 @@ struct NodeAdminSource: AdminSource {
             families += Collectors.gateway(
                 listener.counters, connections: listener.connections)
         }
+        if let totals = try? await game.keeper?.totals().get() {
+            families += Collectors.store(totals)
+        }
         if let totals = try? await game.rooms?.totals().get() {
             families += Collectors.rooms(totals)
         }

@@ -41,15 +41,18 @@ final class AlarmWatch: Sendable {
     private let node: LocalNode
     private let gossip: GossipService
     private let founders: Int
+    private let storesRooms: Bool
     private let trackers = Mutex(Trackers())
     private let replaced = Mutex<Set<NodeID>>([])
 
     /// Every node starts without a cluster. An alarm that ends this early is not kept as the last.
     private static let startTime = Duration.seconds(5)
 
-    /// - Parameter founders: how many nodes found the cluster together; 0 if this node only joins
-    ///   one.
-    init(node: LocalNode, gossip: GossipService, founders: Int) {
+    /// - Parameters:
+    ///   - founders: how many nodes found the cluster together; 0 if this node only joins one.
+    ///   - storesRooms: false with `durability: off`.
+    init(node: LocalNode, gossip: GossipService, founders: Int, storesRooms: Bool = true) {
+        self.storesRooms = storesRooms
         self.node = node
         self.gossip = gossip
         self.founders = founders
@@ -65,7 +68,8 @@ final class AlarmWatch: Sendable {
         let cluster = ClusterCauses(
             snapshot: snapshot, load: reading.load,
             scaler: ScalerPresence(snapshot: snapshot, acting: acting(among: members)),
-            founders: founders, replaced: replacedServers(snapshot, reading)
+            founders: founders, replaced: replacedServers(snapshot, reading),
+            hasStore: reading.figures.contains { $0.store != nil }
         ).all
         let activity = node.history.withLock { $0.activity }
         let service = ServiceCauses(
@@ -73,6 +77,11 @@ final class AlarmWatch: Sendable {
             override: reading.scaling?.override, now: now / 1_000_000
         ).all
         var own = node.causes(slowDisk: snapshot.slowDisk)
+        let storage = StorageCauses(
+            snapshot: snapshot, keeper: node.keeperTotals.withLock { $0 },
+            rooms: storesRooms ? totals?.storage : nil)
+        // Gossip may have found the disk slow too.
+        own += storage.all.filter { cause in !own.contains { $0.alarm.name == cause.alarm.name } }
         let links = BrokenLinkCauses(snapshot)
         if links.reason(of: snapshot.own.id) == nil, let unlinked = UnlinkedServer(snapshot, totals)
         {

@@ -12,6 +12,8 @@ struct ClusterCauses {
     let founders: Int
     /// Failed servers whose places the scaler has filled.
     var replaced: Set<NodeID> = []
+    /// Whether a node stores the rooms on its disk.
+    var hasStore = false
 
     var all: [AlarmTracker.Cause] {
         membership + FailedNodes(snapshot: snapshot, replaced: replaced).causes + disks + rooms
@@ -107,14 +109,15 @@ struct ClusterCauses {
                 .advising(
                     .roomsUnreplicated,
                     "\(Quantities.counted(load.unreplicatedRooms, "room")) without a copy on another "
-                        + "server: they end if theirs fails."))
+                        + "server: they \(hasStore ? "are interrupted" : "end") if theirs fails."))
         }
         if load.pausedRooms > 0 {
             causes.append(
                 .advising(
                     .roomsPaused,
                     "\(Quantities.counted(load.pausedRooms, "room")) cannot continue: the server with "
-                        + "their copy is out of reach."))
+                        + "their copy\(hasStore ? ", or a disk that they wait for," : "") is out of reach."
+                ))
         }
         return causes
     }

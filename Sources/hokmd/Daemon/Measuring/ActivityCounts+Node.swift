@@ -20,6 +20,7 @@ extension ActivityCounts {
                 .matchesStarted: rooms.matchesStarted, .matchesCompleted: rooms.matchesCompleted,
                 .matchesAbandoned: rooms.matchesAbandoned, .matchesLost: rooms.matchesLost,
                 .roomsMoved: rooms.roomsTakenOver, .roomsLost: rooms.roomsLost,
+                .roomsRestored: rooms.roomsRestored, .roomsDealtAnew: rooms.roomsDealtAnew,
             ], stays: gateway?.stays.counts.map { Int(clamping: $0) } ?? [])
         guard let gateway else { return }
         for (kind, event) in Self.gatewayEvents { self[kind] = Int(clamping: gateway.total(event)) }

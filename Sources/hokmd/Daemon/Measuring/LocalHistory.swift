@@ -37,6 +37,7 @@ struct LocalHistory {
             guard member.status.isPresent, let load = reports.load(of: member.id) else { continue }
             losses.receive(figures, rooms: load.rooms, of: member.id, at: uptime)
         }
+        for figures in reading.figures { losses.receive(figures.store, at: uptime) }
         let present = snapshot.seesMajority ? Set(snapshot.present.map(\.id)) : nil
         losses.settle(&sample.activity, present: present, at: uptime)
         activity.add(sample.activity, uptime: uptime, at: seconds)

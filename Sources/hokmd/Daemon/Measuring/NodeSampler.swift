@@ -21,6 +21,7 @@ final class NodeSampler {
     private let connectionsMax: Int
     private var window = FiguresWindow()
     private var latency: LatencyWindow
+    private var writeTimes: LatencyWindow
     private var trailing = (requests: TrailingTotal(), errors: TrailingTotal())
     private var last: (at: ContinuousClock.Instant, cpu: Double, threads: [String: UInt64])?
 
@@ -32,6 +33,7 @@ final class NodeSampler {
         self.gossip = gossip
         self.alarms = alarms
         latency = LatencyWindow(bounds: node.counted.commits.bounds)
+        writeTimes = LatencyWindow(bounds: node.counted.storeWrites.bounds)
     }
 
     /// Starts to measure. Cancelling the returned task stops it.
@@ -46,7 +48,11 @@ final class NodeSampler {
                 eventLoop: loop)
         }.get()
         return loop.scheduleRepeatedAsyncTask(initialDelay: .zero, delay: interval) { _ in
-            sampler.value.rooms(on: loop).map { sampler.value.measure($0) }
+            let keeper = node.game?.keeper?.totals() ?? loop.makeSucceededFuture(KeeperTotals())
+            return sampler.value.rooms(on: loop).and(keeper).map { rooms, keeper in
+                node.keeperTotals.withLock { $0 = keeper }
+                sampler.value.measure(rooms)
+            }
         }
     }
 
@@ -107,6 +113,15 @@ final class NodeSampler {
         figures.spectators = rooms?.spectators ?? 0
         figures.pausedPlayers = rooms?.pausedPlayers ?? 0
         figures.connectionsMax = listener == nil ? 0 : connectionsMax
+        figures.awaitedServers = rooms?.storage.awaitedServers ?? []
+        let (keeper, writeP99) = (
+            node.keeperTotals.withLock { $0 }, writeTimes.add(node.counted.storeWrites.counts)
+        )
+        if keeper.isInUse {
+            figures.store = NodeFigures.Store(
+                rooms: keeper.rooms, orphans: keeper.orphans, bytes: keeper.bytes,
+                writeP99Seconds: writeP99 == 0 ? nil : writeP99)
+        }
         window.add(
             traffic, pause: node.counted.takeLongestPause(), uptime: node.uptime, to: &figures)
         return figures

@@ -47,6 +47,8 @@ final class LocalNode: Sendable {
     private let scalerService = Mutex<ScalerService?>(nil)
     let drains = Mutex(DrainOrders())
     let history = Mutex(LocalHistory())
+    /// At most a second old.
+    let keeperTotals = Mutex(KeeperTotals())
 
     init(name: String) {
         self.name = name

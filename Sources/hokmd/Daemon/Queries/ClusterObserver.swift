@@ -27,7 +27,7 @@ struct ClusterObserver {
                 observe(member, in: snapshot, at: time)
             case .forgotten(let id): (members[id], unconfirmed[id]) = (nil, nil)
             case .majority(let isThere): observeMajority(isThere, in: snapshot, at: time)
-            case .member, .installed, .isolated, .announcement: break
+            case .member, .dismissed, .installed, .isolated, .announcement: break
             }
         }
     }

@@ -23,6 +23,7 @@ extension StatusReport {
             ("waiting_players", "Players who wait for a seat.", queue),
             ("ready_servers", "Servers that take players.", servers?.ready ?? 0),
             ("rooms", "Rooms on all servers.", rooms.total),
+            ("rooms_stored", "Rooms in the fullest store of the cluster.", storage?.rooms ?? 0),
             (
                 "rooms_lost_today", "Rooms that were lost with their servers since midnight UTC.",
                 roomsLostToday

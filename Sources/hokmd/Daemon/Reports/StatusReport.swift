@@ -24,6 +24,18 @@ struct StatusReport: Codable {
         var paused: Int
     }
 
+    /// The rooms on disks. Every keeper has all rooms, so the figures are maxima and no sums.
+    struct Storage: Codable {
+        var rooms: Int
+        var keepers: [String]
+        var bytes: Int
+        /// Nil if there was no write in the last ten seconds.
+        var writeP99Seconds: Double?
+        var restoredToday: Int
+        var dealtAnewToday: Int
+        var lostToday: Int
+    }
+
     /// The addresses on which a node listens, with the actual ports; nil for ports that it does not
     /// open.
     struct Addresses: Codable {
@@ -103,6 +115,8 @@ struct StatusReport: Codable {
     var policyFallback: String?
     var policyFallbackReason: String?
     var cost: Cost?
+    /// Nil if no node stores rooms.
+    var storage: Storage?
 
     /// Sets the dashboard's headline numbers.
     mutating func addOverview(_ reading: ClusterReading, seats: Int, today: ActivityCounts) {
@@ -131,5 +145,14 @@ struct StatusReport: Codable {
                 currency: $0.currency.isEmpty ? nil : $0.currency, today: $0.today,
                 forecast: $0.forecast, budget: $0.budget)
         }
+        let keepers = reading.statuses.filter { $0.status.figures?.store != nil }
+        let stores = reading.figures.compactMap(\.store)
+        guard !stores.isEmpty else { return }
+        storage = Storage(
+            rooms: stores.map(\.rooms).max() ?? 0, keepers: keepers.map(\.member.name),
+            bytes: stores.map(\.bytes).max() ?? 0,
+            writeP99Seconds: stores.compactMap(\.writeP99Seconds).max(),
+            restoredToday: today[.roomsRestored], dealtAnewToday: today[.roomsDealtAnew],
+            lostToday: today[.roomsLost])
     }
 }

@@ -13,6 +13,8 @@ extension ActivityCounts {
             ("turned_away", turnedAway),
             ("rooms_moved", self[.roomsMoved]),
             ("rooms_move_failed", self[.roomsLost]),
+            ("rooms_restored", self[.roomsRestored]),
+            ("rooms_dealt_anew", self[.roomsDealtAnew]),
             ("matches_started", self[.matchesStarted]),
             ("matches_completed", self[.matchesCompleted]),
             ("matches_abandoned", self[.matchesAbandoned]),

@@ -23,6 +23,8 @@ public struct ActivityCounts: Equatable, Sendable {
         case serverErrors
         /// Players who gave up their seat with `leave`.
         case seatsLeft
+        /// Rooms that continued from a disk, and those among them whose hand was dealt anew.
+        case roomsRestored, roomsDealtAnew
     }
 
     /// The upper bounds of the buckets of `stays`, in seconds. They are part of the format.

@@ -1,4 +1,4 @@
-internal import Core
+public import Core
 
 /// The measurements of one node for the dashboard and the history.
 public struct NodeFigures: Equatable, Sendable {
@@ -12,6 +12,26 @@ public struct NodeFigures: Equatable, Sendable {
             self.written = written
         }
     }
+
+    /// The store of a node that keeps the cluster's rooms.
+    public struct Store: Equatable, Sendable {
+        public var rooms: Int
+        /// Stored rooms that no server runs.
+        public var orphans: Int
+        public var bytes: Int
+        /// The 99th percentile of the last ten seconds; nil if there was no write.
+        public var writeP99Seconds: Double?
+
+        public init(rooms: Int, orphans: Int, bytes: Int, writeP99Seconds: Double?) {
+            self.rooms = rooms
+            self.orphans = orphans
+            self.bytes = bytes
+            self.writeP99Seconds = writeP99Seconds
+        }
+    }
+
+    /// The others are reported when these have been dealt with.
+    private static let awaitedServersMax = 64
 
     /// The instance number of the node's process.
     public var instance: UInt64
@@ -30,6 +50,9 @@ public struct NodeFigures: Equatable, Sendable {
     /// Nil if it was not measured.
     public var network: Traffic?
     public var disk: Traffic?
+    public var store: Store?
+    /// The servers that must have ended before this one restores stored rooms.
+    public var awaitedServers: [NodeID] = []
 
     public init(instance: UInt64, uptimeSeconds: Int, totals: ActivityCounts = ActivityCounts()) {
         self.instance = instance
@@ -52,6 +75,14 @@ public struct NodeFigures: Equatable, Sendable {
             writer.figure(traffic.read)
             writer.figure(traffic.written)
         }
+        guard store != nil || !awaitedServers.isEmpty else { return }
+        let awaited = awaitedServers.prefix(Self.awaitedServersMax)
+        writer.count(awaited.count)
+        for server in awaited { writer.fixed(server.rawValue) }
+        writer.byte(store == nil ? 0 : 1)
+        guard let store else { return }
+        for figure in [store.rooms, store.orphans, store.bytes] { writer.figure(figure) }
+        writer.amount(store.writeP99Seconds)
     }
 
     @_lifetime(reader: copy reader)
@@ -70,5 +101,14 @@ public struct NodeFigures: Equatable, Sendable {
         if try reader.count(max: 1) == 1 {
             disk = Traffic(read: try reader.figure(), written: try reader.figure())
         }
+        // Release 0.2.0 ends here.
+        guard reader.remaining > 0 else { return }
+        for _ in 0..<(try reader.count(max: Self.awaitedServersMax)) {
+            awaitedServers.append(NodeID(rawValue: try reader.fixed()))
+        }
+        guard try reader.count(max: 1) == 1 else { return }
+        store = Store(
+            rooms: try reader.figure(), orphans: try reader.figure(), bytes: try reader.figure(),
+            writeP99Seconds: try reader.amount())
     }
 }

@@ -1,4 +1,5 @@
 public import Core
+package import Gossip
 internal import Synchronization
 
 /// Stores the latest report of each node, and passes reports to this node's scaler, if it has one.
@@ -60,6 +61,15 @@ public final class ReportStore: Sendable {
     /// The latest status of a node of any mode.
     public func status(of node: NodeID) -> NodeReport.Status? {
         state.withLock { $0.statuses[node]?.status }
+    }
+
+    /// The absent servers whose end would let stored rooms continue.
+    package func awaitedServers(in snapshot: ClusterSnapshot) -> Set<NodeID> {
+        let statuses = snapshot.participants.map {
+            $0.id == snapshot.own.id ? own?.status : status(of: $0.id)
+        }
+        return Set(statuses.flatMap { $0?.figures?.awaitedServers ?? [] })
+            .subtracting(snapshot.present.map(\.id))
     }
 
     /// The time since the latest status of a node arrived.

@@ -11,7 +11,7 @@ public struct RoomLossMeter: Equatable, Sendable {
         public var node: NodeID
         public var instance: UInt64
         public var rooms: Int
-        /// The rooms of other servers that this instance has taken over or counted as lost.
+        /// The rooms of other servers that this instance has taken over, restored or lost.
         public var inherited: Int
         public var reportedAt: Duration
         /// Negative in a restored holding.
@@ -41,6 +41,8 @@ public struct RoomLossMeter: Equatable, Sendable {
     private var inherited: [Amount] = []
     /// Rooms that this meter has counted, and that a server may still count too.
     private var counted = Amount(rooms: 0, at: .zero)
+    /// When a keeper last reported rooms that wait to be restored.
+    private var orphansSeenAt: Duration?
 
     /// How long other servers have to take the rooms over and to report that.
     private static let settleTime = Duration.seconds(10)
@@ -52,7 +54,19 @@ public struct RoomLossMeter: Equatable, Sendable {
     public init() {}
 
     /// All instances that still have to be accounted for, for a store that outlasts a restart.
-    public var holdings: [Holding] { ended + current.values.sorted { $0.node < $1.node } }
+    /// Those that are gone lack the rooms that other servers have inherited so far.
+    public var holdings: [Holding] {
+        var meter = self
+        return all.enumerated().map { index, holding in
+            var holding = holding
+            if index < ended.count || holding.goneSince != nil {
+                holding.rooms = meter.missingRooms(of: holding)
+            }
+            return holding
+        }
+    }
+
+    private var all: [Holding] { ended + current.values.sorted { $0.node < $1.node } }
 
     /// Continues with one of the `holdings` of an earlier process. They must come in their order.
     public mutating func restore(_ holding: Holding) {
@@ -67,7 +81,9 @@ public struct RoomLossMeter: Equatable, Sendable {
     public mutating func receive(
         _ figures: NodeFigures, rooms: Int, of node: NodeID, at now: Duration
     ) {
-        let total = figures.totals[.roomsMoved] + figures.totals[.roomsLost]
+        let total =
+            figures.totals[.roomsMoved] + figures.totals[.roomsRestored]
+            + figures.totals[.roomsLost]
         var before = 0
         if let last = current[node] {
             let isSame = figures.instance == last.instance
@@ -86,6 +102,11 @@ public struct RoomLossMeter: Equatable, Sendable {
         current[node] = holding
     }
 
+    /// Handles the report of any node. No room counts as lost while it may come back from a disk.
+    public mutating func receive(_ store: NodeFigures.Store?, at now: Duration) {
+        if let store, store.orphans > 0 { orphansSeenAt = now }
+    }
+
     /// Adds the rooms that are now known to be lost to `increase`, and removes those that were
     /// counted before. Called once a second.
     ///
@@ -101,20 +122,24 @@ public struct RoomLossMeter: Equatable, Sendable {
         if now - counted.at > Self.keptFor { counted.rooms = 0 }
         let twice = min(counted.rooms, increase[.roomsLost])
         counted.rooms -= twice
-        let lost = takeDue(present: present, at: now).reduce(0) { $0 + missingRooms(of: $1) }
+        let lost = takeDue(present: present, at: now).reduce(0) {
+            $0 + missingRooms(of: $1)
+        }
         if lost > 0 { counted = Amount(rooms: counted.rooms + lost, at: now) }
         // The state of these rooms is unknown, so each counts as a match.
         increase[.roomsLost] += lost - twice
         increase[.matchesLost] += lost - twice
-        let oldest = (holdings.map(\.reportedAt).min() ?? now) - Self.reportLag
+        let oldest = (all.map(\.reportedAt).min() ?? now) - Self.reportLag
         inherited.removeAll { $0.rooms == 0 || $0.at < oldest }
         return lost
     }
 
     /// Removes and returns the instances that have been gone for long enough.
     private mutating func takeDue(present: Set<NodeID>?, at now: Duration) -> [Holding] {
+        let mayReturn = orphansSeenAt.map { now - $0 < Self.reportLag } ?? false
         func update(_ holding: inout Holding, isGone: Bool) {
-            holding.goneSince = isGone ? min(holding.goneSince ?? now, now) : nil
+            let since = mayReturn ? now : min(holding.goneSince ?? now, now)
+            holding.goneSince = isGone ? since : nil
         }
         func isDue(_ holding: Holding) -> Bool {
             holding.goneSince.map { now - $0 >= Self.settleTime } ?? false
@@ -124,7 +149,7 @@ public struct RoomLossMeter: Equatable, Sendable {
             update(&holding, isGone: present?.contains(node) == false)
             current[node] = holding
         }
-        let due = holdings.filter(isDue)
+        let due = all.filter(isDue)
         ended.removeAll(where: isDue)
         current = current.filter { !isDue($0.value) }
         return due

@@ -39,6 +39,7 @@ final class KeeperLoop {
     var totals: KeeperTotals {
         var totals = store.totals
         (totals.rooms, totals.orphans) = (keeper.roomCount, keeper.orphanCount)
+        totals.isInUse = totals.folder != nil && (!servers.isEmpty || totals.rooms > 0)
         return totals
     }
 
@@ -119,6 +120,10 @@ final class KeeperLoop {
         self.snapshot = snapshot
         hub.view = snapshot.view?.number ?? 0
         run { $0.update(view: snapshot.view, roster: KeeperRoster(snapshot.members), now: $1) }
+        for case .dismissed(let node) in update.events
+        where snapshot[node]?.status.isPresent != true {
+            run { $0.recordEnd(of: [node], now: $1) }
+        }
         keepLinks()
     }
 

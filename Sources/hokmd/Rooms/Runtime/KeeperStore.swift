@@ -8,6 +8,8 @@ internal import Store
 public struct KeeperTotals: Equatable, Sendable {
     /// The state directory; nil if the node stores no rooms.
     public var folder: String?
+    /// Whether the cluster stores its rooms here.
+    public var isInUse = false
     public var rooms = 0
     /// Stored rooms that no server runs.
     public var orphans = 0
@@ -17,8 +19,8 @@ public struct KeeperTotals: Equatable, Sendable {
     /// Why the stored rooms were not loaded, and how long ago that was.
     public var discarded: String?
     public var discardedAge = Duration.zero
-    /// The time of the latest access to the disk, or of the running one if that is longer.
-    public var writeTime = Duration.zero
+    /// The time of a running or recent write for which servers would not wait.
+    public var slowWrite: Duration?
 
     public init() {}
 }
@@ -33,6 +35,10 @@ final class KeeperStore {
     private var state = KeeperTotals()
     private var busySince: ContinuousClock.Instant?
     private var discardedAt = ContinuousClock.now
+    private var slowAt = ContinuousClock.now
+
+    private static let slowWriteMin = Duration.milliseconds(KeeperFeed.patience)
+    private static let slowWriteShownFor = Duration.seconds(15)
 
     /// - Parameter folder: nil for a keeper without a disk.
     init(
@@ -50,7 +56,12 @@ final class KeeperStore {
         var totals = state
         totals.bytes = store?.sizeBytes ?? 0
         totals.discardedAge = discardedAt.duration(to: .now)
-        totals.writeTime = max(state.writeTime, busySince?.duration(to: .now) ?? .zero)
+        if slowAt.duration(to: .now) > Self.slowWriteShownFor { totals.slowWrite = nil }
+        if let running = busySince?.duration(to: .now),
+            running > totals.slowWrite ?? Self.slowWriteMin
+        {
+            totals.slowWrite = running
+        }
         return totals
     }
 
@@ -103,13 +114,14 @@ final class KeeperStore {
         switch result {
         case .success(let time):
             if state.failure != nil { logger.notice("store written again") }
-            (state.failure, state.writeTime) = (nil, time)
+            state.failure = nil
+            if time > Self.slowWriteMin { (state.slowWrite, slowAt) = (time, .now) }
             observeWrite(time)
         case .failure(let problem):
             if state.failure != problem.description {
                 logger.error("store not written", metadata: ["reason": "\(problem)"])
             }
-            (state.failure, state.writeTime) = (problem.description, .zero)
+            state.failure = problem.description
         }
     }
 

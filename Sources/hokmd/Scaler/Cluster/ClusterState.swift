@@ -77,7 +77,7 @@ package struct ClusterState: Equatable, Sendable {
     /// All members with the mode `server`, including failed ones and those that left, until gossip
     /// forgets them.
     package var servers: [Server]
-    /// Nodes that the view contains as a server or a voter, and that are not present.
+    /// Nodes that are not present, although the view contains them or stored rooms wait for them.
     package var missing: Set<NodeID>
     /// Addresses for a new server to join: this node, and two others in case it is gone.
     var joinAddresses: [Address] = []

@@ -38,7 +38,7 @@ enum ServerLog {
         }
     }
 
-    private static func logs(in folder: String) -> [String] {
+    static func logs(in folder: String) -> [String] {
         ((try? Folder.names(in: folder)) ?? []).filter { $0.hasSuffix(".log") }
     }
 

@@ -1,3 +1,4 @@
+package import Core
 internal import Glibc
 package import NIOCore
 package import NIOPosix
@@ -111,6 +112,12 @@ package final class ProcessProvisioner: Provisioner {
         try await blocking { provisioner throws(SystemError) in
             try provisioner.servers().map { ListedInstance(id: $0.id, version: $0.version) }
         }
+    }
+
+    /// A server without a log file here may run on the machine of another scaler.
+    package func responsible(for servers: Set<NodeID>) -> Set<NodeID> {
+        let names = ServerLog.logs(in: template.logFolder).map { $0.dropLast(".log".count) }
+        return servers.intersection(names.map { NodeID(name: String($0)) })
     }
 
     /// The running servers, each as `NAME (pid NUMBER)`.

@@ -1,3 +1,4 @@
+package import Core
 package import NIOCore
 package import YAML
 
@@ -25,10 +26,15 @@ package protocol Provisioner: Sendable {
     /// The version that a launch without one starts, as of the last list; nil if it has no name or
     /// is not known. No launch changes it.
     var defaultVersion: String? { get }
+
+    /// Those of the servers that `list` would have if they were running. May block.
+    func responsible(for servers: Set<NodeID>) -> Set<NodeID>
 }
 
 extension Provisioner {
     package var defaultVersion: String? { nil }
+
+    package func responsible(for servers: Set<NodeID>) -> Set<NodeID> { servers }
 }
 
 /// What a provisioner needs from the node that runs the scaler.

@@ -28,6 +28,7 @@ struct FigureMeter: Sendable {
         guard let figures = report.status.figures else { return }
         reported.counts += activity.increase(figures, of: node, at: .milliseconds(now.milliseconds))
         reported[.pauseMax] = max(reported[.pauseMax] ?? 0, figures.longestPauseSeconds)
+        losses.receive(figures.store, at: .milliseconds(now.milliseconds))
         guard let rooms = report.values[Metric.rooms.rawValue].flatMap({ UInt32(exactly: $0) })
         else { return }
         losses.receive(figures, rooms: Int(rooms), of: node, at: .milliseconds(now.milliseconds))

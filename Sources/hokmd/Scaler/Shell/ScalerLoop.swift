@@ -26,6 +26,8 @@ final class ScalerLoop {
     private var watcher: PolicyWatcher?
     private var subscription: ClusterSubscription?
     private var timer: Scheduled<Void>?
+    /// Servers whose end this scaler has announced.
+    private var announcedEnds: Set<NodeID> = []
     private var isStopped = false
     private var lastEventAt: Moment
     /// The forecasts from before the clock jumped ahead, if no state directory has their history.
@@ -225,7 +227,7 @@ final class ScalerLoop {
         case .storeLoad(let load, let server): reports.store(load, of: server)
         case .setOwnWeight(let weight): reports.setWeight(weight)
         case .confirmAlive(let server): gossip.confirmAlive(server)
-        case .confirmEnded(let servers): gossip.reportEnded(servers)
+        case .confirmEnded(let servers): confirmEnded(servers)
         case .drain(let server, _): gossip.drain(server)
         case .forget(let server): gossip.forget(server)
         case .launch(var request, let action):
@@ -249,6 +251,21 @@ final class ScalerLoop {
             minutes.append(minute)
             append("minute") { try $0.history.append(minute) }
         }
+    }
+
+    /// Also announces the end to all keepers, so that stored rooms need not wait for a lease. A
+    /// failed member stays visible to operators unless rooms wait for it.
+    private func confirmEnded(_ servers: Set<NodeID>) {
+        gossip.reportEnded(servers)
+        disk.runIfActive(eventLoop: loop) { [provisioner] in provisioner.responsible(for: servers) }
+            .assumeIsolated().whenSuccess { [self] ended in
+                let snapshot = gossip.snapshot
+                let awaited = reports.awaitedServers(in: snapshot)
+                for id in ended where !isStopped {
+                    let isNews = snapshot[id] == nil && announcedEnds.insert(id).inserted
+                    if isNews || awaited.contains(id) { gossip.forget(id) }
+                }
+            }
     }
 
     private func recordAndPublish() {
@@ -317,6 +334,7 @@ extension ClusterState {
             seesMajority: snapshot.seesMajority, isIsolated: snapshot.isIsolated,
             isLeaving: snapshot.isLeaving, isOfOtherCluster: snapshot.isOfOtherCluster,
             latestLoad: { reports.load(of: $0) }, recentLoad: { reports.load(of: $0, within: $1) })
+        missing.formUnion(reports.awaitedServers(in: snapshot))
     }
 }
 

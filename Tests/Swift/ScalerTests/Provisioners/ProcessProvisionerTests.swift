@@ -1,3 +1,4 @@
+import Core
 import Glibc
 import NIOCore
 import NIOPosix
@@ -43,6 +44,14 @@ import Testing
         // Not even a zombie is left.
         #expect(kill(process, 0) == -1)
         try await provisioner.terminate(InstanceID("auto-1"))
+    }
+
+    @Test func `a later scaler answers only for servers that were launched here`() async throws {
+        let (own, foreign) = (NodeID(name: "auto-1"), NodeID(name: "auto-2"))
+        let first = try provisioner("exec sleep 1000")
+        _ = try await first.launch(LaunchRequest(InstanceID("auto-1"), join: []))
+        try await first.endAll(within: .seconds(60))
+        #expect(try provisioner("exit").responsible(for: [own, foreign]) == [own])
     }
 
     @Test func `a server gets its name and join addresses, and its output goes to its log`()

@@ -59,6 +59,36 @@ import Testing
         #expect(sum[.roomsLost] == lost)
     }
 
+    @Test mutating func `stored rooms are not lost while they wait, nor when they are restored`() {
+        run(3)
+        servers = ["s1": Server(rooms: 0, instance: 2, startedAt: second)]
+        for _ in 0..<150 {
+            let store = NodeFigures.Store(rooms: 25, orphans: 25, bytes: 1, writeP99Seconds: nil)
+            meter.receive(store, at: .seconds(second))
+            run(1)
+        }
+        #expect(sum[.roomsLost] == 0)
+        servers["s1"]?.totals[.roomsRestored] = 25
+        run(60)
+        #expect(sum[.roomsLost] == 5)
+    }
+
+    @Test mutating func `restarts in quick succession lose no restored room`() {
+        run(3)
+        for instance: UInt64 in 2...4 {
+            let stored = meter.holdings
+            meter = RoomLossMeter()
+            for holding in stored { meter.restore(holding) }
+            let totals = ActivityCounts([.roomsRestored: 30])
+            servers = [
+                "s1": Server(rooms: 30, instance: instance, startedAt: second, totals: totals)
+            ]
+            run(4)
+        }
+        run(60)
+        #expect(sum[.roomsLost] == 0)
+    }
+
     @Test mutating func `earlier takeovers hide no loss`() {
         servers["s2"]?.totals[.roomsMoved] = 50
         run(30)

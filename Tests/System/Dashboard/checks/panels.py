@@ -23,6 +23,7 @@ def the_overview_shows_the_cluster_and_its_past(cluster: Cluster, driver: Chrome
         tab.shows("#nodes", r"Node Zone State Players, of 150 .* s1 b ready\D+\d \d \d+ % \d+ MiB .* sc1 a ready acts")
         tab.shows("#players", r"Median stay \d+ min .* 1 / 7 days \d+ % / \d+ %")
         tab.shows("#matches", r"Started [\d,]+ Completed [\d,]+ Abandoned \d+")
+        tab.shows("#storage", r"Stored rooms [1-9] Size [\d,.]+ KB Time of a write")
         tab.shows("#availability", r"of \d+ days below 99.9 % Today .*\d %.* All \d+ days 99\.\d+ %, [\d,]+ missed")
         tab.has("#availability .met")
         tab.shows("#totals", r"Revenue from 1,000 matches €6.50 .* €14.40 a day Suggestions begin on \d")
@@ -91,19 +92,21 @@ def losses_and_what_really_decides_are_named(cluster: Cluster, driver: Chrome) -
         if path == "/v1/status":
             replace(answer, players=0, connections=0, rooms=answer["rooms"] | {"total": 0}, scaler_mode="dry-run",
                     policy_fallback="target", policy_fallback_reason="the forecast has too little history")
+            replace(answer["storage"], write_p99_seconds=0.003)
             replace(answer["matches_today"], completed=0, lost=80, ended=119)
             replace(answer["availability_today"], requests_in_time=99_899, requests_missed=101)
         if path == "/v1/members":
             for member in answer["members"]:
                 replace(member, players=member["players"] or "10.77.0.1:33565")
         if path == "/v1/history" and "totals" in answer:
-            replace(answer["totals"], rooms_moved=7, rooms_move_failed=80)
+            replace(answer["totals"], rooms_moved=7, rooms_move_failed=80, rooms_restored=12, rooms_dealt_anew=5)
         return answer
 
     with Proxy(cluster.entry.address("admin"), change) as proxy, Tab(driver, proxy.url) as tab:
         tab.shows("#empty", rf"Players connect to {cluster.entry.address('players')} \(b1\)\.$")
         tab.shows("#matches-number", "0 of 119 today; 80 lost")
-        tab.shows("#moves", "Rooms lost 80 Moved without a loss 8 %")
+        tab.shows("#moves", "Rooms lost 80 Moved without a loss 8 % Restored from a disk 12, 5 dealt anew")
+        tab.shows("#storage", "Time of a write, p99 3(.0)? ms")
         tab.shows("#availability .warn", "99.89 %, 101 missed")
         tab.has("#availability .below:last-child")
         tab.click("nav a[href^='#scaling']")

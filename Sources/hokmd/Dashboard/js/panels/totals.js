@@ -1,11 +1,11 @@
-// Sums over the shown range: players, matches, and rooms that moved.
+// Sums over the shown range: players, matches, and rooms that moved. Also the stored rooms.
 
 import { moment } from "../cluster.js";
 import { h, text } from "../dom.js";
-import { DASH, count, duration, latency, minutes, percent, ratio, successRate } from "../format.js";
+import { DASH, count, duration, kilobytes, latency, minutes, percent, ratio, successRate } from "../format.js";
 import { shownHistory, shownRange, shownSeries } from "../history.js";
 import { peak } from "../plot.js";
-import { RANGES } from "../store.js";
+import { RANGES, state } from "../store.js";
 import { icon, pairs, panel } from "../widgets.js";
 
 function playerTotals(totals) {
@@ -33,12 +33,27 @@ const moveTotals = (totals) => [
   ["Rooms moved to another server", count(totals.rooms_moved)],
   totals.rooms_move_failed > 0 && ["Rooms lost", h("span.crit", icon("crit"), count(totals.rooms_move_failed))],
   ["Moved without a loss", successRate(totals.rooms_moved, totals.rooms_moved + totals.rooms_move_failed)],
+  totals.rooms_restored > 0 && ["Restored from a disk", `${count(totals.rooms_restored)}, ${count(totals.rooms_dealt_anew)} dealt anew`],
   ["Longest pause of a room", latency(totals.pause_max_seconds)],
   ["Short of seats", minutes(totals.short_minutes)],
 ];
 
+/**
+ * @param {{rooms: number, bytes: number, write_p99_seconds: ?number}} storage
+ * @returns {object} the panel with the figures of the fullest and the slowest store
+ */
+const storagePanel = (storage) => panel("storage", "On disk, now", null, pairs([
+  ["Stored rooms", count(storage.rooms)],
+  ["Size", `${kilobytes(storage.bytes)}\u00a0KB`],
+  ["Time of a write, p99", latency(storage.write_p99_seconds)],
+]));
+
 export function totalsPanels() {
   const totals = shownHistory()?.totals ?? {};
   const sums = (id, title, rows) => panel(id, `${title}, ${RANGES[shownRange()].period}`, null, pairs(rows(totals)));
-  return [sums("players", "Players", playerTotals), sums("matches", "Matches", matchTotals), sums("moves", "Moves and failures", moveTotals)];
+  const storage = state.status?.storage;
+  return [
+    sums("players", "Players", playerTotals), sums("matches", "Matches", matchTotals), sums("moves", "Moves and failures", moveTotals),
+    storage && storagePanel(storage),
+  ];
 }

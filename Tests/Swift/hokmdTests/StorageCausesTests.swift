@@ -1,0 +1,94 @@
+import Core
+import Rooms
+import Testing
+
+@testable import Admin
+@testable import Gossip
+@testable import hokmd
+
+@Suite struct StorageCausesTests {
+    private var members = [member("s1", disk: 0), member("b1", disk: 1)]
+    private var keeper = KeeperTotals()
+    private var rooms: StorageStatus? = StorageStatus()
+    private let b1 = NodeID(name: "b1")
+
+    private static func member(_ name: String, _ status: MemberStatus = .alive, disk: UInt64)
+        -> ClusterMember
+    {
+        var metadata = Metadata(modes: .all, capacity: 1, zone: "", version: Hokmd.version)
+        (metadata.state, metadata.disk) = (.ready, disk)
+        return ClusterMember(
+            Member(
+                name: name, address: Address(ipv4: 0x7F00_0001, port: 7946),
+                incarnation: Incarnation(instance: 1), status: status, metadata: metadata))
+    }
+
+    private var snapshot: ClusterSnapshot {
+        var snapshot = ClusterSnapshot(cluster: "c", own: members[0], members: members)
+        snapshot.names = [NodeID(name: "auto-1"): "auto-1"]
+        return snapshot
+    }
+
+    private var summaries: [String: String?] {
+        let causes = StorageCauses(snapshot: snapshot, keeper: keeper, rooms: rooms).all
+        return Dictionary(uniqueKeysWithValues: causes.map { ($0.alarm.name, $0.alarm.summary) })
+    }
+
+    @Test mutating func `a store's problems name its folder, its node and the cause`() {
+        keeper.folder = "/state"
+        #expect(summaries == [:])
+        (keeper.failure, keeper.discarded, keeper.slowWrite) = ("full", "a copy", .seconds(2))
+        let store = "The store in /state on s1"
+        #expect(
+            summaries == [
+                "store_not_writable": "\(store) cannot be written: full.",
+                "store_discarded": "\(store) was not loaded, and starts empty: a copy.",
+                "disk_slow": "\(store) takes 2000 ms for a write.",
+            ])
+        keeper.discardedAge = .seconds(600)
+        #expect(summaries["store_discarded"] == nil)
+    }
+
+    @Test mutating func `rooms are not stored only if no keeper works`() {
+        rooms?.lateKeepers = [b1]
+        let text = "No disk stores the rooms of s1 (b1: slow or failing disk)."
+        #expect(summaries == ["rooms_not_stored": text])
+        rooms?.keepers = [NodeID(name: "b2")]
+        #expect(summaries == [:])
+    }
+
+    @Test mutating func `a disk that is unlinked or has left is named, a node without one is not`()
+    {
+        let unreached = ["rooms_not_stored": "No disk stores the rooms of s1 (b1: out of reach)."]
+        rooms?.unlinkedKeepers = [b1]
+        #expect(summaries == unreached)
+        (members[1], rooms) = (Self.member("b1", .left, disk: 1), StorageStatus())
+        #expect(summaries == unreached)
+        members[1] = Self.member("b1", .left, disk: 0)
+        #expect(summaries == [:])
+    }
+
+    @Test mutating func `a server is awaited only while stored rooms wait, and can be named then`()
+        throws
+    {
+        let server = NodeID(name: "auto-1")
+        rooms?.unprovenServers = [server]
+        #expect(summaries == [:])
+        rooms?.heldRooms = 3
+        let text = "s1 does not restore 3 stored rooms yet, because auto-1 may still run."
+        #expect(summaries == ["rooms_not_restored": text])
+        #expect(throws: AdminRefusal.self) { try NameList(["auto-1"]).ids(in: snapshot) }
+        #expect(try NameList(["auto-1"]).ids(in: snapshot, or: [server]) == [server])
+    }
+
+    @Test mutating func `another node shows the advice of an alarm once`() throws {
+        rooms?.isLeaseOver = true
+        let own = try #require(
+            StorageCauses(snapshot: snapshot, keeper: keeper, rooms: rooms).all.first
+        ).alarm
+        let sent = Alarm(own.name, own.severity, own.text)
+        let shown = AlarmTracker.Cause(sent, on: "s1").alarm
+        #expect(shown.name == "lease_over" && shown.todo == own.todo)
+        #expect(shown.summary == own.summary.map { "s1: \($0)" })
+    }
+}

@@ -65,9 +65,13 @@ public struct Table: Sendable {
         return events
     }
 
+    /// How many hand numbers a restart voids. A server that was cut off from the disks may have dealt
+    /// the next hands already, and no deal may come twice.
+    private static let voidHands = 4
+
     /// Continues from an outdated checkpoint. Players may have seen later versions and later cards,
     /// so the history begins anew at a higher version, and a hand in progress is void: its hakem
-    /// gets the hand with the next number, which has another seed.
+    /// gets a hand with a higher number, which has another seed.
     ///
     /// - Returns: `false` if the rest of the match might need more hand numbers than a snapshot
     ///   can store. The table is unchanged then.
@@ -77,10 +81,13 @@ public struct Table: Sendable {
             let pointsLeft = identity.variant.teams.map {
                 identity.options.target - 1 - position.score[$0]
             }
-            guard hand.number + pointsLeft.reduce(1, +) <= Position.handNumberMax else {
-                return false
+            let spare = Position.handNumberMax - hand.number - pointsLeft.reduce(0, +)
+            let step = min(Self.voidHands, spare)
+            guard step > 0 else { return false }
+            for _ in 0..<step where position.company != nil {
+                log.recordVoidHand(hakem: hand.hakem)
             }
-            if position.company != nil { log.recordVoidHand(hakem: hand.hakem) }
+            position.handNumber += step - 1
             position.lastPlays = Plays()
             _ = position.deal(to: hand.hakem, draw: [], identity)
             startClock(at: now)

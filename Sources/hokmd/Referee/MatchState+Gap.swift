@@ -1,14 +1,14 @@
 /// Checks a state that follows events which no viewer got.
 ///
 /// The match may have gone on meanwhile, and a server that restores it from a checkpoint deals the
-/// hand anew under the next number. But the match must never go back.
+/// hand anew under a higher number. But the match must never go back.
 extension MatchState {
-    /// The least number of void hands on the way to a later state of the same match. Each finished
-    /// hand gives at least one point.
+    /// The least number of new deals on the way to a later state of the same match. Each finished
+    /// hand gives at least one point, and each new deal raises the number by at most four.
     func newDeals(before later: MatchState) -> Int {
         guard due != .over, let number = later.hand else { return 0 }
         let ended = number - (hand ?? 1) + (later.due == .over ? 1 : 0)
-        return max(0, ended - pointsGained(in: later).reduce(0, +))
+        return (max(0, ended - pointsGained(in: later).reduce(0, +)) + 3) / 4
     }
 
     /// The reasons why a state of the same match cannot follow this one.

@@ -50,7 +50,7 @@ import Testing
             try isLevel2
             ? hosted(target: 4, rules: rules, using: &generator)
             : Table.started(target: 4, rules: rules, using: &generator)
-        for hand in [1, 3] {
+        for hand in [1, 6] {
             try play(&table, using: &generator) {
                 $0.position.handNumber == hand && $0.position.hand?.plays.count == 5
             }
@@ -65,7 +65,7 @@ import Testing
                     table.position.seats[$0.index] == old.position.seats[$0.index]
                 })
             #expect(table.turn?.seat == old.position.hakem && table.turn?.kind == .trump)
-            #expect(table.turn?.mark == TurnMark(hand: hand + 1, ply: 0))
+            #expect(table.turn?.mark == TurnMark(hand: hand + 4, ply: 0))
             #expect(table.position.hand?.commitment != old.position.hand?.commitment)
             #expect(table.deadline == 30_500)
             let copy = try Table(snapshot: table.snapshot(at: 500), at: 500)
@@ -101,7 +101,7 @@ import Testing
         var table = try hosted(target: 7, using: &generator)
         for seat in Seat.all { try table.apply(.change(.absence(.open)), by: seat, at: 0) }
         try restart(&table)
-        #expect(table.position.isPaused && table.deadline == nil && table.position.handNumber == 2)
+        #expect(table.position.isPaused && table.deadline == nil && table.position.handNumber == 5)
     }
 
     @Test func `no card is confirmed for the void hand`() throws {
@@ -129,7 +129,7 @@ import Testing
         var played: [Int: [Event]] = [:]
         while let (move, seat) = table.randomMove(using: &generator) {
             let hand = table.position.handNumber
-            if [1, 3, 4].contains(hand), table.position.hand?.plays.count == 3 {
+            if [1, 6, 10].contains(hand), table.position.hand?.plays.count == 3 {
                 try restart(&table)
                 played[hand] = nil
             } else {
@@ -150,7 +150,7 @@ import Testing
             #expect(moves(table.log.events(ofHand: hand)) == moves(played[hand]), "hand \(hand)")
         }
         let replay = try JSONValue.parse(
-            #require(ServerMessage.replay(re: 1, hand: 2, of: table.log)))
+            #require(ServerMessage.replay(re: 1, hand: 5, of: table.log)))
         #expect(replay["hands"]?.int == last)
         var joined = JoinedMessage(
             re: 1, room: table.identity.room, seat: nil, token: nil, version: table.version,

@@ -32,7 +32,7 @@ import Testing
         guard let after = stage.table else { return #expect(stage.table != nil) }
         #expect(after.position.score == before.position.score)
         #expect(after.position.hakem == before.position.hakem)
-        #expect(after.position.handNumber == before.position.handNumber + 1)
+        #expect(after.position.handNumber == before.position.handNumber + 4)
         #expect(after.version > before.version && stage.counters.roomsDealtAnew == 1)
         #expect(stage.players.allSatisfy { $0.notices == ["dealt_anew"] })
         stage.finishHand()
@@ -54,7 +54,7 @@ import Testing
         let version = stage.table?.version
         stage.restart(first, second)
         #expect(stage.table?.version == version)
-        #expect(stage.table?.position.handNumber == before.position.handNumber + 1)
+        #expect(stage.table?.position.handNumber == before.position.handNumber + 4)
         stage.resumeAll()
         #expect(stage.players.allSatisfy { $0.notices == ["dealt_anew"] })
     }
@@ -205,7 +205,7 @@ import Testing
         let before = playPastHangingDisk()
         stage.resume(0)
         stage.wait(Restoration.holdMax)
-        #expect(stage.table?.position.handNumber == before.position.handNumber + 1)
+        #expect(stage.table?.position.handNumber == before.position.handNumber + 4)
     }
 
     @Test func `one player can't get new cards by naming a later version`() {

@@ -28,6 +28,7 @@ extension Settings {
             flags: serverFlags(beside: plan.flags), scope: serverScope,
             logFolder: serverLogFolder, endWithScaler: serversEndWithScaler)
         template.programs = plan.programs
+        template.keepsLogs = stateDirectory != nil
         template.stopTimeMax = plan.stopTimeMax
         return template
     }

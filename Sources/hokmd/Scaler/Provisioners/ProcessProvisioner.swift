@@ -29,6 +29,8 @@ package final class ProcessProvisioner: Provisioner {
         /// Whether the servers end when this process ends, for any reason. Then a restarted scaler
         /// finds none.
         package var endWithScaler: Bool
+        /// Whether the logs stay even then. They show the next scaler which servers have ended here.
+        package var keepsLogs = false
         /// How long a server may take to end after SIGTERM, before it receives SIGKILL.
         package var stopTimeMax = Template.stopTimeMaxDefault
         /// A server needs up to a minute to give its rooms away.
@@ -148,7 +150,7 @@ package final class ProcessProvisioner: Provisioner {
         for identity in found {
             try await end(identity, within: deadline - ContinuousClock.now)
         }
-        if template.endWithScaler { ServerLog.remove(template.logFolder) }
+        if template.endWithScaler, !template.keepsLogs { ServerLog.remove(template.logFolder) }
     }
 
     private func end(

@@ -52,7 +52,7 @@ docs/commands: FORCE
 first-use/make-run: FORCE
 	$(STEP) Tests/System/FirstUse/run
 browser/basics: FORCE
-	$(STEP) Tests/System/Browser/run files linked unloaded words units languages back_again
+	$(STEP) Tests/System/Browser/run files linked unloaded words units languages back_again restarted
 
 # MARK: Long tests of the debug program
 

@@ -188,11 +188,11 @@ class Page:
         self.driver.save_screenshot(str(ARTIFACTS / f"{name}.png"))
 
     def complaints(self):
-        """What the console holds against the page. A broken socket or health check is the network's fault, and an icon
-        is asked for by the bare script that a tab begins with."""
+        """What the console holds against the page. A broken socket or a server that is down is not its fault,
+        and an icon is asked for by the bare script that a tab begins with."""
+        excused = ("WebSocket", "/healthz", "ERR_CONNECTION_REFUSED", "/favicon.ico")
         return [entry["message"] for entry in self.driver.get_log("browser")
-                if entry["level"] in ("SEVERE", "WARNING") and "WebSocket" not in entry["message"]
-                and "/favicon.ico" not in entry["message"] and "/healthz" not in entry["message"]]
+                if entry["level"] in ("SEVERE", "WARNING") and not any(word in entry["message"] for word in excused)]
 
     def close(self):
         self.to_front()

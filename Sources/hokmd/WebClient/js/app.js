@@ -233,7 +233,9 @@ export class App {
   /// Sends a message, shows its error if there is one, and resolves to whether it was accepted.
   async ask(message, until) {
     const reply = await this.send(message, until);
-    if (reply.type === "error") this.toast(errorText(reply), "bad");
+    // The table's line about a new deal explains an interrupted move.
+    const isExplained = reply.code === "interrupted" && this.model.state.isDealtAnew;
+    if (reply.type === "error" && !isExplained) this.toast(errorText(reply), "bad");
     return reply.type !== "error";
   }
 
@@ -373,8 +375,7 @@ export class App {
     if (frame.type === "queued" && state.room) this.announce(t("line.position", { n: state.queued }));
     if (frame.type === "waiting") this.announce(t("paused"));
     if (frame.type === "running") this.announce(t("running"));
-    // The table has a line for a new deal, which also explains an interrupted move.
-    if (frame.code === "dealt_anew") this.toast(null);
+    if (frame.code === "dealt_anew" || (frame.type === "joined" && state.isDealtAnew)) this.toast(null);
     else if (frame.type === "notice") {
       this.toast(state.notice.text);
       this.announce(state.notice.text);

@@ -93,6 +93,8 @@ function joined(state, frame, now) {
     ready: table.ready ?? [], startsAt: clock(table.starts_ms, now).endsAt,
     hands: table.hands?.map((row) => handOf(row, known.hands)) ?? known.hands, began: known.began,
     lastTrick: known.hand === table.hand ? known.lastTrick : null, dealt: { seat, cards: table.cards ?? [] },
+    // Watchers get no notice of a new deal. It shows in a hand that is over without a result.
+    isDealtAnew: known.hand > 0 && known.hand < table.hand && Boolean(table.hands?.every(({ hand }) => hand < known.hand)),
   };
   const match = table.phase === "over" ? known.match ?? resultOf(next, leader(table.score), null) : null;
   return { ...next, match, turn: turnOf(next, table, now) };

@@ -93,7 +93,7 @@ def restarted(server: Server, driver: Chrome, draw: Random) -> str:
         watcher.shot("restarting-fa-wide")
         driver.refresh()
         expect_banner(watcher, "به میزتان وصل")
-        player.to_front().until("performance.getEntriesByType('resource').some(({ name }) => name.endsWith('/healthz'))")
+        player.to_front().until("performance.getEntriesByName(`${location.origin}/healthz`).length")
         expect(player.see(RING) == ring, "the countdown runs without a server")
         expect("restarting" in player.text(".banner"), "a refused connection changes the banner")
         after_stop = start_again(node, pages)
@@ -124,8 +124,9 @@ def dealt_anew(server: Server, driver: Chrome, draw: Random) -> None:
     with cluster_of(server.binary, servers=2) as cluster:
         player = Friend(cluster, driver, draw, "Mina", view=PHONE)
         player.patience = CLUSTER_PATIENCE
-        # One hand gives at most three points.
-        room = open_table(player, target=5, turn_seconds=0)
+        # The shortest match that is sure to have a second hand.
+        player.rewrite("if (message.options) message.options.target = 4")
+        room = open_table(player, turn_seconds=0)
         player.press("[data-action=start]")
         play_until(player, f"s.hand === 2 && {IN_SECOND_TRICK}")
         score, hakem, commitment = player.see("[s.score, s.hakem, s.commitment]")
@@ -142,14 +143,14 @@ def dealt_anew(server: Server, driver: Chrome, draw: Random) -> None:
             node.start(server.binary)
         player.until(f"s.isDealtAnew && {MINE}")
         expect("new deal. The score stands" in player.text(".anew"), "no line explains the new deal")
-        expect(player.see("[s.hand, s.score, s.hakem, s.tricks]") == [3, score, hakem, [0, 0]], "the match changed")
+        expect(player.see("[s.hand, s.score, s.hakem, s.tricks]") == [6, score, hakem, [0, 0]], "the match changed")
         expect(player.see("s.commitment") != commitment, "the deal is the old one")
         shown = player.see("""[document.querySelectorAll('.held').length, document.querySelectorAll('.played').length,
             s.trick.length, !!document.querySelector('.pending, .mark.won, .recap-trick, .toast-text')]""")
         expect(shown[0] in (5, 13) and shown[1] == shown[2] and not shown[3], f"the void hand is still shown: {shown}")
         player.audit("a new deal", with_axe=True)
         player.shot("dealt-anew-en-phone")
-        watcher.to_front().until(f"{IS_BACK} && s.hand === 3", CLUSTER_PATIENCE)
+        watcher.to_front().until(f"{IS_BACK} && s.hand === 6", CLUSTER_PATIENCE)
         expect("دوباره ورق دادیم" in watcher.text(".anew"), "the watcher gets no line")
         watcher.shot("dealt-anew-fa-wide")
         watcher.close()
@@ -163,9 +164,10 @@ def dealt_anew(server: Server, driver: Chrome, draw: Random) -> None:
 
 def expect_all_hands(page: Page) -> None:
     count = page.see("s.hands.length")
-    expect(f"{count} hands" in page.text(".story"), f"the result counts {page.text('.story')}")
-    page.press(".story")
-    rows = page.until("m.panel && [...document.querySelectorAll('.sheet tbody th:has(.fair)')].map((th) => th.textContent)")
+    expect(f"{count} hands" in page.text(".story"), "the result counts the void hand")
+    page.press("[data-tool=menu]")
+    page.press("dialog [data-action=sheet]")
+    rows = page.until("[...document.querySelectorAll('.sheet th:has(.fair)')].map((th) => th.textContent)")
     expect(rows == [str(number + 1) for number in range(count)], f"the sheet's fair hands are {rows}")
     page.press(".dialog-close")
     open_replay(page)
@@ -175,11 +177,10 @@ def expect_all_hands(page: Page) -> None:
         page.press("[data-action='next.hand']")
 
 
-def expect_gone(page: Page, score: list[int] | None) -> None:
+def expect_gone(page: Page, score: list[int]) -> None:
     page.to_front().until("m.screen === 'gone'")
-    shown = page.see("[...document.querySelectorAll('.last-score dd')].map((dd) => dd.textContent).join()")
-    expected = ",".join(map(str, score or []))
-    expect(shown in (expected, expected.translate(str.maketrans("0123456789", "۰۱۲۳۴۵۶۷۸۹"))), f"the last score is {shown}")
+    shown = page.see("[...document.querySelectorAll('.last-score dd')].map((dd) => dd.textContent)")
+    expect([int(points) for points in shown] == score, f"the last score is {shown}")
     expect(not page.text(".banner") and not page.text(".toast"), "there is a second message")
 
 
@@ -222,9 +223,9 @@ def table_gone(server: Server, driver: Chrome, draw: Random) -> None:
         player.run("localStorage.removeItem('hokm.gone')")
         driver.get(f"{node.url}/?room={room}")
         player.press("[data-action=sit]")
-        expect_gone(player, None)
+        expect_gone(player, [])
         driver.refresh()
-        expect_gone(player, None)
+        expect_gone(player, [])
         player.close()
 
 
@@ -237,7 +238,7 @@ def seat_gone(server: Server, driver: Chrome, draw: Random) -> None:
     page.until(f"wire !== old && {IS_BACK}")
 
     page.run("""const { send } = WebSocket.prototype;
-        WebSocket.prototype.send = function (text) { send.call(this, text.replace(/"token":"[^"]*"/, '"token":"old"')); };
+        WebSocket.prototype.send = function (text) { send.call(this, text.replace('"token":"', '"token":"x')); };
         hokm.drop()""")
     page.until("m.screen === 'lobby' && m.refusal")
     expect("no longer kept" in page.text(".problem") and room in page.text(".invited"), "a lost seat is not explained")

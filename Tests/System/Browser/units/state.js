@@ -106,6 +106,11 @@ test("a countdown stops while the room is paused", () => {
   equal(reduce(paused, { type: "running" }, 20_000).turn, { ...joined().turn, endsAt: 26_000 });
 });
 
+test("a later hand is a new deal only if the hand that the page knew has no result", () => {
+  const after = (changes) => reduce(joined(), { type: "joined", room: "K7M2QX", level: 2, state: tableState(changes) }, 0).isDealtAnew;
+  equal([{ hand: 2, hands: [] }, { hand: 2, hands: [{ hand: 1 }] }, { hand: 1, hands: [] }, { hand: 2 }].map(after), [true, false, false, false]);
+});
+
 test("players count the hands without those that were dealt anew", () => {
   const state = joined({ hand: 5, hands: [{ hand: 2 }, { hand: 4 }] }, { level: 2 });
   equal([2, 4, 5].map((hand) => ordinalOf(state, hand)), [1, 2, 3]);

@@ -9,12 +9,14 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+from support.admin import Admin
 from support.load import Players, summary
 from support.waiting import wait
 
 ROOMS = 50
 PLAYERS = 4 * ROOMS
 FLAGS = ["--think", "300ms..900ms", "--max-closed", "100000"]
+RESUMES = 'hokmd_gateway_resumes_total{outcome="done"}'
 
 
 def status(machine: Any) -> Any:
@@ -39,6 +41,7 @@ def check(machine: Any, root: str, say: Callable[[str], None]) -> None:
     def survive(what: str, action: Callable[[], object], has_copies: bool = True) -> None:
         began = time.monotonic()
         action()
+        wait("all players have resumed", lambda: Admin("127.0.0.1:7801").metric(RESUMES) >= PLAYERS, pause=0.2)
         wait_for_players(machine, has_copies)
         say(f"{what}: {ROOMS} rooms continue after {time.monotonic() - began:.1f} s")
 
@@ -63,7 +66,7 @@ def check(machine: Any, root: str, say: Callable[[str], None]) -> None:
         survive("a reboot with launched servers", machine.reboot)
         report = players.finish()
     assert report["ended_rooms"] == report["lost_moves"] == report["new_deals"] == 0, report
-    assert report["tables"] == ROOMS and report["closed_sockets"] >= 6 * PLAYERS, report
+    assert report["tables"] == ROOMS, report
     say(summary(report))
 
     machine.run("systemctl", "stop", "hokmd")

@@ -48,10 +48,10 @@ class Machine:
         self.output = open(f"{root}.console", "w+")
         self.start("--private-network")
 
-    def start(self, network):
+    def start(self, *network):
         # Nothing of it is registered with this machine's manager, which may be another than systemd.
         self.container = subprocess.Popen(
-            ["systemd-nspawn", "--register=no", "--keep-unit", network, "--quiet",
+            ["systemd-nspawn", "--register=no", "--keep-unit", *network, "--quiet",
              "--resolv-conf=off", "--timezone=off", "--link-journal=no", "--console=pipe",
              "--directory", root, "--boot"],
             env={**os.environ, "SYSTEMD_NSPAWN_UNIFIED_HIERARCHY": "1"},
@@ -74,7 +74,8 @@ class Machine:
         network = os.open(f"/proc/{self.leader}/ns/net", os.O_RDONLY)
         self.run("systemctl", "--no-block", "reboot", fails=True)
         assert self.container.wait(PATIENCE) == 133, self.console()
-        self.start(f"--network-namespace-path=/proc/{os.getpid()}/fd/{network}")
+        # --private-network implies this capability. Without it, newer kernels hide /proc/self/net from the units.
+        self.start(f"--network-namespace-path=/proc/{os.getpid()}/fd/{network}", "--capability=CAP_NET_ADMIN")
         assert self.boot(), self.console()
         os.close(network)
 
@@ -268,6 +269,9 @@ def holder(machine, room):
 def scaled(machine):
     """Checks that the scaler controls servers through systemd, as in docs/provisioners.md."""
     machine.run("systemctl", "stop", "hokmd-server@s1", "hokmd-server@s2")
+    # After its restart, the node would wait ten seconds for servers that its view still lists.
+    wait("a view without servers", lambda: not interruptions.status(machine)["view"]["draining"]
+         and not interruptions.status(machine)["view"]["serving"])
     machine.run("install", "-D", "-m", "644", "/usr/share/doc/hokmd/examples/50-hokmd-scaler.rules",
                 "/etc/polkit-1/rules.d/50-hokmd-scaler.rules")
     machine.configure(mode="all", dry_run="false")

@@ -84,5 +84,6 @@ def check_cluster(folder: str, program: str, released: str) -> None:
             node.start(program)
         wait("all are ready", lambda: agree(nodes))
         assert outcome(balancer, lasting) == "joined", "a room that came from the release is lost"
+        # No keeper has records of the release's servers, so the answer is `unavailable` for some minutes.
         assert ask(balancer, ("watch", {"room": ending["room"]}))["type"] == "error", "an old room is back"
         assert re.search(r" store opened .* rooms=1\b", balancer.process.text()), "an old room is still stored"

@@ -75,7 +75,7 @@ import Testing
         rooms?.unprovenServers = [server]
         #expect(summaries == [:])
         rooms?.heldRooms = 3
-        let text = "s1 does not restore 3 stored rooms yet, because auto-1 may still run."
+        let text = "3 stored rooms cannot continue on s1 yet, because auto-1 may still run."
         #expect(summaries == ["rooms_not_restored": text])
         #expect(throws: AdminRefusal.self) { try NameList(["auto-1"]).ids(in: snapshot) }
         #expect(try NameList(["auto-1"]).ids(in: snapshot, or: [server]) == [server])

@@ -26,7 +26,8 @@ extension AlarmKind {
         case .unlinked: "Open the link ports between the two servers."
         case .diskSlow: "Move the state-dir to a faster disk, or take other load off this one."
         case .storeNotWritable: "Free or repair that disk. The store is then written anew."
-        case .storeDiscarded: "Look for the reason. Rooms that no other node has are lost."
+        case .storeDiscarded:
+            "Find out what happened to it. Only rooms that no other node has are lost."
         case .roomsNotStored: "Bring a node with a working state-dir back within reach."
         case .roomsNotRestored:
             "Run `hokmd forget NODE` for each one that has ended, or wait 150 s."

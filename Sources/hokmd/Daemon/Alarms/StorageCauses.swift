@@ -67,7 +67,7 @@ struct StorageCauses {
         guard let rooms, !rooms.awaitedServers.isEmpty else { return nil }
         return cause(
             .roomsNotRestored,
-            "\(name) does not restore \(Quantities.counted(rooms.heldRooms, "stored room")) yet, "
+            "\(Quantities.counted(rooms.heldRooms, "stored room")) cannot continue on \(name) yet, "
                 + "because \(names(rooms.awaitedServers)) may still run.")
     }
 
@@ -75,7 +75,7 @@ struct StorageCauses {
         guard rooms?.isLeaseOver == true else { return nil }
         return cause(
             .leaseOver,
-            "\(name) has seen no majority for two minutes and pauses its rooms, because other "
+            "The rooms of \(name) are paused: it has seen no majority for two minutes, so other "
                 + "servers may restore them.")
     }
 }

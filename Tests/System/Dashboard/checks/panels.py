@@ -105,7 +105,7 @@ def losses_and_what_really_decides_are_named(cluster: Cluster, driver: Chrome) -
     with Proxy(cluster.entry.address("admin"), change) as proxy, Tab(driver, proxy.url) as tab:
         tab.shows("#empty", rf"Players connect to {cluster.entry.address('players')} \(b1\)\.$")
         tab.shows("#matches-number", "0 of 119 today; 80 lost")
-        tab.shows("#moves", "Rooms lost 80 Moved without a loss 8 % Restored from a disk 12, 5 dealt anew")
+        tab.shows("#moves", "Rooms lost 80 Moved without a loss 8 % Restored from a disk 12 Of these, dealt anew 5")
         tab.shows("#storage", "Time of a write, p99 3(.0)? ms")
         tab.shows("#availability .warn", "99.89 %, 101 missed")
         tab.has("#availability .below:last-child")

@@ -33,7 +33,8 @@ const moveTotals = (totals) => [
   ["Rooms moved to another server", count(totals.rooms_moved)],
   totals.rooms_move_failed > 0 && ["Rooms lost", h("span.crit", icon("crit"), count(totals.rooms_move_failed))],
   ["Moved without a loss", successRate(totals.rooms_moved, totals.rooms_moved + totals.rooms_move_failed)],
-  totals.rooms_restored > 0 && ["Restored from a disk", `${count(totals.rooms_restored)}, ${count(totals.rooms_dealt_anew)} dealt anew`],
+  totals.rooms_restored > 0 && ["Restored from a disk", count(totals.rooms_restored)],
+  totals.rooms_dealt_anew > 0 && ["Of these, dealt anew", count(totals.rooms_dealt_anew)],
   ["Longest pause of a room", latency(totals.pause_max_seconds)],
   ["Short of seats", minutes(totals.short_minutes)],
 ];

@@ -38,7 +38,7 @@ extension EndToEnd {
             async throws
         {
             let folder = try TemporaryFolder()
-            let flags = ["--state-dir", "\(folder.path)/m1"]
+            let flags = ["--state-dir", "\(folder.path)/m1", "--durability", "off"]
             try await withCluster { add in
                 let first = try await startAll(flags)
                 add(first)

@@ -4,7 +4,7 @@ import NIOCore
 import Testing
 
 extension EndToEnd {
-    /// Tests of clusters that are stopped with SIGTERM and started again.
+    /// Tests of nodes and clusters that end and start again.
     @Suite(.tags(.slow)) struct Restarts {
         private func start(
             _ name: String, in folder: TemporaryFolder, join: ClusterNode?

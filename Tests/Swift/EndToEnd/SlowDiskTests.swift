@@ -9,8 +9,7 @@ extension EndToEnd {
 
         /// Builds a library that delays each `fsync` while the file `slow` exists in the folder.
         private func library(in folder: TemporaryFolder) async throws -> String {
-            let (source, library) = ("\(folder.path)/slow.c", "\(folder.path)/slow.so")
-            try write(
+            try await compileLibrary(
                 """
                 #include <sys/syscall.h>
                 #include <unistd.h>
@@ -19,13 +18,7 @@ extension EndToEnd {
                     return syscall(SYS_fsync, descriptor);
                 }
 
-                """, to: source)
-            let path = getenv("PATH").map { String(cString: $0) } ?? ""
-            let compiler = try await ServerProcess.spawn(
-                ["PATH=\(path)", "clang", "-shared", "-fPIC", "-o", library, source],
-                program: "/usr/bin/env")
-            try #require(try await compiler.ended() == .exit(0))
-            return library
+                """, in: folder)
         }
 
         private func alarm(at node: ClusterNode, about name: String) async throws -> String? {

@@ -78,7 +78,7 @@ package final class Fleet {
         var words =
             (namespace?.commandPrefix ?? []) + [binary, "--mode", mode.rawValue, "--name", name]
         words += ["--cluster", "fleet", "--key-file", "\(folder)/key"]
-        words += ["--admin", "127.0.0.1:0"]
+        if !more.contains("--admin") { words += ["--admin", "127.0.0.1:0"] }
         for flag in ["--gossip", "--link"] + (mode.hasPlayers ? ["--players"] : [])
         where !more.contains(flag) {
             words += [flag, "\(host):0"]

@@ -20,6 +20,10 @@ enum AdminPort {
         }
     }
 
+    static func waitUntilReady(_ node: Node) async throws {
+        try await waitUntilReady(port: port(of: node))
+    }
+
     private static func port(of node: Node) async throws -> Int {
         try await poll(until: "\(node.name) has an admin port") { node.address(of: "admin") != nil }
         return try #require(

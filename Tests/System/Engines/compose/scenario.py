@@ -110,7 +110,7 @@ def upgrade(image: str) -> None:
 
 def change_certificate() -> None:
     shell("""mkdir tls; openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost \
-        -keyout tls/privkey.pem -out tls/fullchain.pem""")
+        -addext subjectAltName=DNS:localhost,IP:127.0.0.1 -keyout tls/privkey.pem -out tls/fullchain.pem""")
     documented("compose-certificate")
     wait_until(
         "the new certificate is in use", lambda: shell("curl -fs --cacert tls/fullchain.pem https://localhost:8443/"))

@@ -20,6 +20,9 @@ struct Restorer {
     /// The orphans of inventories that are still arriving.
     private var arriving: [LinkID: [RoomCode: StoredRoom]] = [:]
     private(set) var horizon: Horizon?
+    /// The newest outdated record of each room, until a horizon covers it. A keeper that answers
+    /// later may have an older one, of a writer whose last batches the others have missed.
+    private var voided: [RoomCode: StoredRoom] = [:]
     /// The servers that the view no longer has, and since when.
     private var departed: [ServerInstance: Milliseconds] = [:]
     /// Keepers that did not answer in time, and are not waited for until they do.
@@ -119,7 +122,7 @@ struct Restorer {
             answers.allSatisfy({ $0.orphanCount == 0 }), Horizon(view).isNewer(than: horizon),
             knowsAllRooms(writers, in: map, now: now)
         {
-            (horizon, incompleteSince) = (Horizon(view), nil)
+            (horizon, incompleteSince, voided) = (Horizon(view), nil, [:])
         }
         return sortOrphans(of: answers)
     }
@@ -164,6 +167,7 @@ struct Restorer {
         for each in answers { orphans.merge(each.orphans) { $0.isOlder(than: $1) ? $1 : $0 } }
         let outdated = orphans.values.filter { stored in
             horizon?.isOrphan(stored) == true
+                || voided[stored.room].map(stored.isOlder) == true
                 || answers.contains { keeper in
                     // This keeper has received the record, and has deleted it since.
                     keeper.orphans[stored.room] == nil
@@ -172,7 +176,15 @@ struct Restorer {
                         }
                 }
         }
-        for each in outdated { forget(each.room) }
+        for each in outdated {
+            orphans[each.room] = nil
+            if voided[each.room].map(each.isOlder) != true { voided[each.room] = each }
+            // An inventory for the next view may have a newer record already.
+            for link in inventories.keys
+            where inventories[link]?.orphans[each.room].map(each.isOlder) == false {
+                inventories[link]?.orphans[each.room] = nil
+            }
+        }
         return outdated.sorted { $0.room.number < $1.room.number }
     }
 }

@@ -109,15 +109,23 @@ extension RoomManager {
     /// The records of the running rooms, and of those that wait here for their new owner.
     private func allRecords() -> [StoredRoom] {
         rooms.sortedCodes.compactMap { rooms[$0]?.record(in: turn) }
-            + copies.sortedCodes.compactMap { code in
-                guard let copy = copies[code], isParked || copy.holders.first == instance else {
-                    return nil
-                }
-                return turn.feed.record(
-                    isParked ? .final : .exact, of: code, epoch: copy.epoch,
-                    revision: copy.revision,
-                    savedAt: turn.tokens.wallClock, copy.record)
-            }
+            + copies.sortedCodes.compactMap(recordOfCopy)
+    }
+
+    func recordOfCopy(of code: RoomCode) -> StoredRoom? {
+        guard let copy = copies[code], let instance,
+            isParked || Self.storesCopy(instance, of: copy.holders)
+        else { return nil }
+        // The record must replace that of the server that drained, which deletes its own.
+        let revision = copy.revision + (copy.holders.contains(instance) ? 0 : 1)
+        return turn.feed.record(
+            isParked ? .final : .exact, of: code, epoch: copy.epoch, revision: revision,
+            savedAt: turn.tokens.wallClock, copy.record)
+    }
+
+    /// A copy is stored by the room's former owner, or by a server that got it from one that drained.
+    private static func storesCopy(_ server: ServerInstance, of holders: [ServerInstance]) -> Bool {
+        !holders.dropFirst().contains(server)
     }
 
     // MARK: A clean stop
@@ -185,9 +193,13 @@ extension RoomManager {
     /// - Returns: false if the room is not stored.
     mutating func restoreIfStored(_ code: RoomCode, of takeover: Takeover, copy: RoomOffer?) -> Bool
     {
-        guard let stored = restorer.orphans[code] else { return false }
+        guard let stored = restorer.orphans[code] ?? record(for: copy, of: takeover) else {
+            return false
+        }
         let hasEnded = rooms.ended.epoch(of: code).map { $0 >= stored.epoch } ?? false
-        guard restorer.mayRestore || hasEnded else { return true }
+        // The missing views may still show that the copy is the newest.
+        let isDue = restorer.mayRestore && (copy == nil || history.awaitedUntil == nil)
+        guard isDue || hasEnded else { return true }
         restorer.forget(code)
         guard !hasEnded, let (room, revision) = room(from: stored, or: copy) else {
             let epoch = max(stored.epoch, rooms.ended.epoch(of: code) ?? 0)
@@ -202,6 +214,26 @@ extension RoomManager {
         return true
     }
 
+    /// A record is no orphan while its writer is in the view, even if that server has stopped the room
+    /// for others that died. The copy then stands for the record: had the others continued the room,
+    /// the keepers would have sent theirs.
+    private func record(for copy: RoomOffer?, of takeover: Takeover) -> StoredRoom? {
+        guard let copy, let instance, turn.feed.links.contains(where: \.hasDisk) else { return nil }
+        var holders = takeover.offers.mapValues(\.pair)
+        holders[instance] = copies[copy.room]?.holders
+        guard holders.contains(where: { map.contains($0) && Self.storesCopy($0, of: $1) }) else {
+            return nil
+        }
+        return turn.feed.record(
+            kind(of: copy), of: copy.room, epoch: copy.epoch, revision: copy.revision,
+            savedAt: turn.tokens.wallClock, copy.record)
+    }
+
+    /// With `move` or without a successor, players have seen no state that has no record.
+    private func kind(of copy: RoomOffer) -> StoredRoom.Kind {
+        settings.durability == .move || copy.pair.count == 1 ? .exact : .checkpoint
+    }
+
     private mutating func room(from stored: StoredRoom, or copy: RoomOffer?) -> (Room, UInt64)? {
         guard stored.savedAt + Self.recordAgeMaxSeconds > turn.tokens.wallClock else {
             turn.counters.roomsStoredTooLong += 1
@@ -209,14 +241,12 @@ extension RoomManager {
         }
         var (record, revision, kind) = (stored.record, stored.revision, stored.kind)
         if let copy, (copy.epoch, copy.revision) > (stored.epoch, stored.revision) {
-            (record, revision, kind) = (copy.record, copy.revision, .checkpoint)
+            (record, revision, kind) = (copy.record, copy.revision, self.kind(of: copy))
         }
-        // Each view restores a room at most once, so no two histories get the same versions.
-        let views = map.number - min(stored.epoch, map.number - 1)
         guard
             var room = try? Room(
                 record: record, revision: revision, settings: settings, now: turn.now),
-            room.state.restore(from: kind, skipping: views * Restoration.versionStep)
+            room.state.restore(from: kind, inView: map.number)
         else {
             turn.counters.recordsUnusable += 1
             return nil

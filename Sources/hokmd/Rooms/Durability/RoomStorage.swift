@@ -37,8 +37,9 @@ struct RoomStorage {
 
     mutating func wrote(epoch: UInt64, isExact: Bool, in sequence: UInt64, now: Milliseconds) {
         if written?.epoch != epoch { firstOfEpoch = sequence }
+        // The first record also stands for the revisions before it.
+        awaited.append((written == nil ? 0 : revision, sequence))
         written = (epoch, isExact)
-        awaited.append((revision, sequence))
         pendingSince = pendingSince ?? now
     }
 

@@ -88,6 +88,7 @@ extension RoomManager {
         let leaving = offers.keys.filter { peers.draining.contains($0) || map.isDraining($0) }
         guard !leaving.isEmpty, history.awaitedUntil == nil else { return }
         copies[best.room] = HeldCopy(best)
+        if turn.feed.policy.isActive { turn.feed.put(recordOfCopy(of: best.room)) }
         for holder in leaving.sorted() {
             takeovers.pending[best.room]?.offers[holder] = nil
             turn.send(.drop(best.room, epoch: best.epoch), to: holder)

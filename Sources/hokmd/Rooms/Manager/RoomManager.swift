@@ -100,7 +100,8 @@ public struct RoomManager {
         }
         consider(takeovers.giveUpDeadline)
         consider(history.awaitedUntil)
-        consider(restorer.deadline.map { max($0, turn.now) })
+        // Before the first turn both times are `.min`, from which a caller can't subtract.
+        consider(restorer.deadline.map { max($0, turn.now, 0) })
         consider(turn.feed.deadline)
         consider(turn.feed.lease.deadline)
         return next

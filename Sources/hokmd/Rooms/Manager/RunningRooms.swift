@@ -60,9 +60,10 @@ struct RunningRooms {
     /// Stops running a room and returns its newest state, committed or not, as a copy.
     ///
     /// - Parameter validated: the latest view in which its holders are known to have held it.
+    /// - Returns: nil if the room is superseded. It may have ended, and the copy would bring it back.
     mutating func stop(
         _ running: ReplicatedRoom, validated: UInt64, in turn: inout RoomsTurn
-    ) -> HeldCopy {
+    ) -> HeldCopy? {
         let code = running.room.state.code
         let revision = running.room.state.audience.newestRevision
         let copy = HeldCopy(
@@ -81,7 +82,9 @@ struct RunningRooms {
         turn.counters.heldSeats -= running.room.metrics().heldSeats
         turn.counters.roomsGivenAway += 1
         remove(code)
-        return copy
+        guard running.isSuperseded else { return copy }
+        turn.feed.remove(code, through: copy.epoch)
+        return nil
     }
 
     /// Ends a room and tells its other holders to drop their copies.

@@ -13,6 +13,8 @@ final class ReplicatedRoom {
     /// When the connection to the previous owner was lost; nil after the first commit on this
     /// server.
     var ownerLostAt: Milliseconds?
+    /// Whether other servers have continued the room in a view that this one has not installed yet.
+    var isSuperseded = false
     /// Whether the room is in the list of rooms to replicate at the end of the turn.
     var isMarkedChanged = false
     /// `nextDeadline` at the end of the last turn in which the room changed.
@@ -53,6 +55,9 @@ final class ReplicatedRoom {
             storage.forget()
             return false
         }
+        // No player knows a new room before its successor has it. If this server were cut off now,
+        // a record would make the repeated `create` wait for the lease.
+        guard replication.committed > 0 || !replication.hasSuccessor else { return false }
         // A room that waits for its players stays exact, so that another crash costs no further deal.
         let isExact =
             replication.hasSuccessor && room.state.restoration.heldUntil == nil

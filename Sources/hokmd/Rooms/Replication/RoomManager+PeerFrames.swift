@@ -23,7 +23,11 @@ extension RoomManager {
             running.replication.refused(by: peer, revision: revision, reason, now: turn.now)
             rooms.markChanged(running)
         case .drop(let room, let epoch):
-            guard !map.isFenced(peer), let copy = copies[room] else { return }
+            guard !map.isFenced(peer) else { return }
+            if let running = rooms[room], running.replication.epoch < epoch {
+                running.isSuperseded = true
+            }
+            guard let copy = copies[room] else { return }
             // A new owner that stores nothing has not replaced the room's record.
             if copy.epoch < epoch { turn.feed.remove(room, through: epoch - 1) }
             copies.drop(room, through: epoch)

@@ -64,9 +64,12 @@ struct RoomState {
 
     /// Prepares a room that was read from a keeper's record.
     ///
-    /// - Parameter versions: how far the version jumps if players have seen a later state.
     /// - Returns: false if the match can't continue.
-    mutating func restore(from kind: StoredRoom.Kind, skipping versions: UInt64) -> Bool {
+    mutating func restore(from kind: StoredRoom.Kind, inView view: UInt64) -> Bool {
+        // If players have seen a later state, the version jumps into the range of this view. A view
+        // restores a room at most once, so no two histories get the same versions.
+        let step = Restoration.versionStep
+        let versions = (view - min(table.version / step, view - 1)) * step
         (restoration.wasRestored, restoration.heldUntil) = (true, now + Restoration.holdMax)
         if kind == .exact { restoration.doubt = Restoration.Doubt(skip: versions) }
         return kind != .checkpoint || dealAnew(skipping: versions)

@@ -56,7 +56,7 @@ package struct BrokenPathRun {
         world = World(seed: random.next())
         world.trace.reader = reader
         world.announcesBrokenLinks = !hidesLinks
-        world.makeActors = { [NodeActor(index: $0, clients: clients)] }
+        world.makeActors = { [NodeActor(on: $0, clients: clients)] }
         world.attach(clients)
         // The players of a node in mode `all` that dials no server have to go elsewhere.
         let isCombined = fault != .closedEgress && random.chance(0.3)

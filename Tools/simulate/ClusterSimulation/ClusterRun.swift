@@ -1,6 +1,7 @@
 internal import Core
 internal import FaultInjection
 package import Gossip
+package import Rooms
 package import Simulation
 
 /// Simulates a whole cluster from one seed: servers with rooms, gateways, and players at their
@@ -19,6 +20,8 @@ package struct ClusterRun: FaultRun {
         /// The number of frames to players that were checked for cards that the player may not see.
         package let framesChecked: Int
         package let scaling: ScalingStatistics?
+        /// What the seed has drawn, beyond the faults of `run`.
+        package let setup: String
         package let violation: Violation?
 
         package var hours: Double { run.simulated / .seconds(3_600) }
@@ -35,6 +38,7 @@ package struct ClusterRun: FaultRun {
 
     /// - Parameters:
     ///   - interval: time between two faults; nil for the plan's own.
+    ///   - durability: nil for the seed's own, which is mostly the default.
     ///   - scales: whether scalers launch and end servers.
     ///   - hasFriends: whether the tables have level 2 and house rules.
     ///   - variesPlacement: whether nodes have random regions, and servers change their roles.
@@ -42,7 +46,8 @@ package struct ClusterRun: FaultRun {
     ///     checksum, which costs a twentieth of the time. The run is the same except for the
     ///     trace's hash.
     package init(
-        seed: UInt64, minutes: Double = 1, interval: Duration? = nil, scales: Bool = false,
+        seed: UInt64, minutes: Double = 1, interval: Duration? = nil,
+        durability: Durability? = nil, scales: Bool = false,
         hasFriends: Bool = false, hasCipher: Bool = false,
         bug: InjectedClusterBug = .none,
         variesPlacement: Bool = false, regions: Regions? = nil, reader: ((String) -> Void)? = nil
@@ -51,7 +56,9 @@ package struct ClusterRun: FaultRun {
         let clients = SimulatedPlayers(
             seed: random.next(), tables: random.pick(1...4),
             areFriends: hasFriends || bug.isOfFriends,
-            bug: bug, reader: reader)
+            bug: bug,
+            durability: durability ?? (seed % 8 == 7 ? .off : seed % 8 == 6 ? .move : .auto),
+            reader: reader)
         self.clients = clients
         let cloud =
             scales || bug.isOfScalers
@@ -62,10 +69,10 @@ package struct ClusterRun: FaultRun {
             regions: regions,
             bug: bug == .voteNotWritten ? .promiseUnwritten : .none, reader: reader
         ) { world in
-            world.makeActors = { index in
-                let node = NodeActor(index: index, clients: clients, changesRoles: variesPlacement)
+            world.makeActors = { host in
+                let node = NodeActor(on: host, clients: clients, changesRoles: variesPlacement)
                 guard let cloud else { return [node] }
-                return [node, ScalingActor(index: index, node: node, cloud: cloud)]
+                return [node, ScalingActor(index: host.index, node: node, cloud: cloud)]
             }
             if variesPlacement { world.zoneOfNode = RandomLocations(seed: seed).label }
             world.attach(clients, hasCipher: hasCipher)
@@ -79,7 +86,12 @@ package struct ClusterRun: FaultRun {
     package static func search(
         for bug: InjectedClusterBug, in seeds: some Sequence<UInt64>, minutes: Double = 1
     ) -> (seed: UInt64, finding: Violation)? {
-        BugSearch.first(in: seeds) { seed, hasBug in
+        if bug.isOfStorage {
+            return BugSearch.first(in: seeds) { seed, hasBug in
+                PowerRun(seed: seed, minutes: minutes, bug: hasBug ? bug : .none)
+            }
+        }
+        return BugSearch.first(in: seeds) { seed, hasBug in
             ClusterRun(
                 seed: seed, minutes: minutes, scales: bug.isOfScalers, hasFriends: bug.isOfFriends,
                 bug: hasBug ? bug : .none)
@@ -110,6 +122,6 @@ package struct ClusterRun: FaultRun {
             run: outcome, players: clients.statistics, singleFaults: singleFaults,
             faultDuration: min(run.plan.faultDuration, outcome.simulated),
             framesChecked: clients.oracle.deck.checked, scaling: cloud?.statistics,
-            violation: run.world.violation)
+            setup: "durability=\(clients.storage.durability)", violation: run.world.violation)
     }
 }

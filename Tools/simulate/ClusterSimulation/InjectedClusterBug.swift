@@ -66,4 +66,30 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
     case foreignCardInState
     /// The table stands still once a bot stands in.
     case standInStalls
+
+    // Bugs in the storing of rooms, which need `PowerRun`.
+
+    /// A keeper confirms a batch before it is on disk.
+    case storedBeforeWrite
+    /// A checkpoint is restored as if it had every move.
+    case checkpointPassedAsExact
+    /// A keeper stores only the first checkpoint of an epoch, and so misses the ends of hands.
+    case checkpointDropped
+    /// A keeper does not store the records of a server that stops.
+    case finalRecordDropped
+    /// A keeper keeps the record of a room that has ended.
+    case removalIgnored
+    /// A keeper starts without the contents of its store.
+    case storeNotRead
+    /// A keeper takes a failed server for one that has ended.
+    case endForged
+    /// A server renews its lease without a majority.
+    case leaseIgnored
+
+    var isOfStorage: Bool {
+        [
+            .storedBeforeWrite, .checkpointPassedAsExact, .checkpointDropped, .finalRecordDropped,
+            .removalIgnored, .storeNotRead, .endForged, .leaseIgnored,
+        ].contains(self)
+    }
 }

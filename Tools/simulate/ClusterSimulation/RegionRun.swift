@@ -37,7 +37,7 @@ package struct RegionRun {
         self.clients = clients
         world = World(seed: seed)
         world.keptStatuses = [.suspect, .failed]
-        world.makeActors = { [NodeActor(index: $0, clients: clients)] }
+        world.makeActors = { [NodeActor(on: $0, clients: clients)] }
         regions.apply(to: &world)
         world.attach(clients)
         let count = 3 * regions.count

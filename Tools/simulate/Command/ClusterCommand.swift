@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterSimulation
 import Glibc
+import Rooms
 import Simulation
 
 /// `hokmd-simulate --cluster` and `--find-bugs`: simulates whole clusters with rooms, gateways and
@@ -11,6 +12,8 @@ struct ClusterCommand {
     let seconds: Int?
     let minutes: Double
     let interval: Duration?
+    let cutsPower: Bool
+    let durability: Durability?
     let scales: Bool
     let hasFriends: Bool
     let hasCipher: Bool
@@ -27,17 +30,17 @@ struct ClusterCommand {
         let start = Cores.seconds
         var (runs, failed, singleFaults) = (0, 0, 0)
         var (hours, faultDuration, hash) = (0.0, 0.0, UInt64(0))
+        var (restored, dealtAnew, excused, lost) = (0, 0, 0, 0)
         var received: [String: Int] = [:]
         let count = seeds ?? (isTraced ? 1 : seconds == nil ? 100 : .max - first)
         for seed in first..<first + count {
             if let seconds, Cores.seconds - start > Double(seconds) { break }
-            let reader: ((String) -> Void)? = isTraced ? { print($0) } : nil
-            var run = ClusterRun(
-                seed: seed, minutes: minutes, interval: interval, scales: scales,
-                hasFriends: hasFriends, hasCipher: hasCipher,
-                bug: bug, variesPlacement: variesPlacement, regions: regions, reader: reader)
-            let outcome = run.simulate()
+            let outcome = simulate(seed)
             runs += 1
+            restored += outcome.players.restored
+            dealtAnew += outcome.players.dealtAnew
+            excused += outcome.players.excused
+            lost += outcome.players.lost
             received.merge(outcome.players.received, uniquingKeysWith: +)
             hours += outcome.hours
             singleFaults += outcome.singleFaults
@@ -56,7 +59,8 @@ struct ClusterCommand {
         let took = Cores.seconds - start
         print(
             """
-            seeds=\(runs) first=\(first) failed=\(failed) cluster_hours=\(Self.text(hours)) \
+            seeds=\(runs) first=\(first) failed=\(failed) restored=\(restored) \
+            dealt_anew=\(dealtAnew) excused=\(excused) lost=\(lost) cluster_hours=\(Self.text(hours)) \
             core_seconds=\(Self.text(took)) \
             cluster_hours_per_core_minute=\(Self.text(hours * 60 / took)) \
             faults_per_simulated_second=\(Self.text(Double(singleFaults) / (hours * 3_600))) \
@@ -64,6 +68,21 @@ struct ClusterCommand {
             hash=\(String(hash, radix: 16))
             """)
         if failed > 0 { throw ExitCode.failure }
+    }
+
+    private func simulate(_ seed: UInt64) -> ClusterRun.Outcome {
+        let reader: ((String) -> Void)? = isTraced ? { print($0) } : nil
+        if cutsPower {
+            var run = PowerRun(
+                seed: seed, minutes: minutes, durability: durability, hasFriends: hasFriends,
+                bug: bug, reader: reader)
+            return run.simulate()
+        }
+        var run = ClusterRun(
+            seed: seed, minutes: minutes, interval: interval, durability: durability,
+            scales: scales, hasFriends: hasFriends, hasCipher: hasCipher,
+            bug: bug, variesPlacement: variesPlacement, regions: regions, reader: reader)
+        return run.simulate()
     }
 
     private func findBugs() throws {
@@ -103,9 +122,10 @@ extension ClusterRun.Outcome {
                     + " spared=\($0.spared) instances=\($0.instances)"
             } ?? ""
         return """
-            \(run.line)\(scaled) messages=\(statistics.messages) acknowledged=\(statistics.acknowledged) \
+            \(run.line) \(setup)\(scaled) messages=\(statistics.messages) acknowledged=\(statistics.acknowledged) \
             matches=\(statistics.matches) resumed=\(statistics.resumed) dropped=\(statistics.dropped) \
-            held=\(statistics.held) lost=\(statistics.lost)
+            held=\(statistics.held) restored=\(statistics.restored) \
+            dealt_anew=\(statistics.dealtAnew) excused=\(statistics.excused) lost=\(statistics.lost)
             """
     }
 }

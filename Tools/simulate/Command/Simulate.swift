@@ -2,6 +2,7 @@ import ArgumentParser
 import ClusterSimulation
 import Glibc
 import Gossip
+import Rooms
 import Simulation
 
 /// Runs simulated clusters: `swift run -c release hokmd-simulate --seeds 1000`.
@@ -44,6 +45,12 @@ struct Simulate: ParsableCommand {
     @Flag(help: "Clusters with one lasting fault of the network, during which games must continue.")
     var brokenPaths = false
 
+    @Flag(help: "With --cluster: power cuts and clean stops, which the rooms must outlive.")
+    var power = false
+
+    @Option(help: "With --cluster: auto, move or off; without it each seed draws one.")
+    var durability: String?
+
     @Flag(help: "With --cluster: scalers that launch servers and end them, too.")
     var scaling = false
 
@@ -70,8 +77,16 @@ struct Simulate: ParsableCommand {
     private var regions: Regions? { roundTrip.map { Regions(roundTrip: .milliseconds($0)) } }
 
     func validate() throws {
+        if let durability, Durability(rawValue: durability) == nil {
+            throw ValidationError("unknown durability '\(durability)'; expected auto, move or off")
+        }
         guard !placement || roundTrip == nil else {
             throw ValidationError("--placement draws regions of its own; omit --round-trip")
+        }
+        guard !power || !(scaling || placement || cipher || roundTrip != nil) else {
+            throw ValidationError(
+                "--power draws its own nodes; omit --scaling, --placement, --cipher and --round-trip"
+            )
         }
     }
 
@@ -85,7 +100,8 @@ struct Simulate: ParsableCommand {
             try ClusterCommand(
                 seeds: seeds, first: seed ?? UInt64.random(in: 1...(1 << 40)), seconds: seconds,
                 minutes: minutes, interval: interval > 0 ? .seconds(interval) : nil,
-                scales: scaling, hasFriends: friends,
+                cutsPower: power, durability: durability.flatMap(Durability.init), scales: scaling,
+                hasFriends: friends,
                 hasCipher: cipher, variesPlacement: placement,
                 bug: chosenBug(or: InjectedClusterBug.none), isTraced: trace, regions: regions
             ).run(findsBugs: findBugs)

@@ -31,7 +31,7 @@ package protocol ExternalClients: AnyObject {
     /// - Parameter code: nil if the connection broke or was refused.
     func closed(_ socket: SocketID, code: UInt16?, now: Instant) -> [ClientEffect]
     /// A node has stopped.
-    func ended(node: Int)
+    func ended(node: Int, now: Instant)
     /// The faults have ended.
     func faultsEnded(now: Instant) -> [ClientEffect]
     /// How long it takes until every loss has been detected; nil if nothing was lost.

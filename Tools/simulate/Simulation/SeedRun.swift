@@ -1,4 +1,4 @@
-internal import Core
+package import Core
 internal import FaultInjection
 internal import Gossip
 
@@ -9,7 +9,6 @@ package struct SeedRun: FaultRun {
     package struct Outcome: Sendable {
         package let seed: UInt64
         package let nodes: Int
-        package let kinds: [FaultKind]
         package let violation: Violation?
         package let traceHash: UInt64
         package let steps: Int
@@ -23,6 +22,17 @@ package struct SeedRun: FaultRun {
         /// Whether the faults left enough voters for a quorum. If not, the nodes do not have to
         /// agree.
         package let isSurvivable: Bool
+
+        package init(
+            of world: World, seed: UInt64, nodes: Int? = nil, injected: [FaultKind: Int],
+            since start: Instant, agreedAfter: Duration? = nil
+        ) {
+            (self.seed, self.nodes) = (seed, nodes ?? world.nodes.count)
+            (self.injected, self.agreedAfter) = (injected, agreedAfter)
+            (violation, isSurvivable) = (world.violation, world.isSurvivable)
+            (traceHash, steps) = (world.trace.hash, world.trace.steps)
+            (views, simulated) = (world.viewCheck.documents.count, start.duration(to: world.now))
+        }
 
         package var injectedCount: Int { injected.values.reduce(0, +) }
     }
@@ -102,10 +112,8 @@ package struct SeedRun: FaultRun {
 
     package var outcome: Outcome {
         Outcome(
-            seed: seed, nodes: plan.nodes, kinds: plan.kinds, violation: world.violation,
-            traceHash: world.trace.hash, steps: world.trace.steps, injected: injected,
-            views: world.viewCheck.documents.count, simulated: start.duration(to: world.now),
-            agreedAfter: agreedAfter, isSurvivable: world.isSurvivable)
+            of: world, seed: seed, nodes: plan.nodes, injected: injected, since: start,
+            agreedAfter: agreedAfter)
     }
 
     /// Continues after the end, for a controller of the world that still has work to do.

@@ -13,6 +13,8 @@ package protocol SimulatedActor: Sendable {
     /// Whether the actor holds nothing that would be lost with the node. A draining node waits
     /// until this is true.
     var isEmpty: Bool { get }
+    /// Whether the actor has done its part of a clean stop, which the input `stop` begins.
+    var hasStopped: Bool { get }
     /// Describes what the actor holds, for the trace.
     var holdings: String { get }
 
@@ -23,6 +25,7 @@ package protocol SimulatedActor: Sendable {
 
 extension SimulatedActor {
     package var isEmpty: Bool { true }
+    package var hasStopped: Bool { true }
     package var holdings: String { "" }
 }
 
@@ -40,6 +43,10 @@ package struct WorldLinkID: Hashable, Sendable {
 package enum ActorInput: Equatable, Sendable {
     case start(own: Member)
     case wake
+    /// The node stops cleanly. It leaves the cluster when all its actors have stopped.
+    case stop
+    /// An operator or a provisioner has confirmed that these nodes have ended.
+    case ended(Set<NodeID>)
     /// A view is in force.
     case view(View)
     /// Gossip has a new record of a member, possibly of this node itself.

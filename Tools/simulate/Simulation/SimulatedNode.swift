@@ -99,7 +99,8 @@ package final class SimulatedNode {
     package var isLaunched = false
     /// Without a state directory, the node has a new disk at each start.
     package var hasStateDirectory = true
-    /// Set while the node stops as after SIGTERM.
+    /// Whether the node stops as after SIGTERM. Its `departure` begins when its actors have stopped.
+    var isStopping = false
     var departure: Departure?
 
     package var isUp: Bool { state == .up }

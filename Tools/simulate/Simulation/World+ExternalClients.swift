@@ -104,7 +104,7 @@ extension World {
             eventQueue.add(
                 .socket(.closedOutside(id, code: nil)), at: isEndNoticed(on: socket, after: wait))
         }
-        externalClients.ended(node: index)
+        externalClients.ended(node: index, now: now)
     }
 
     mutating func handle(_ step: SocketStep) {

@@ -8,6 +8,8 @@ extension World {
     }
 
     mutating func sendToActor(_ index: Int, _ actor: Int, _ input: ActorInput) {
+        // The actors of a node end before its gossip.
+        guard actor < nodes[index].actors.count else { return }
         let end = LinkEnd(node: index, startNumber: nodes[index].startNumber, actor: actor)
         for effect in nodes[index].handle(input, actor: actor, now: local(index)) {
             switch effect {
@@ -44,6 +46,7 @@ extension World {
             case .reportEnded(let ids):
                 hasActorChanges = true
                 sendToViews(index, .ended(ids))
+                sendToActors(index, .ended(ids))
             case .sendOutside(let socket, let bytes): sendOutside(bytes, on: socket)
             case .closeOutside(let socket, let code): closeOutside(socket, code: code)
             }

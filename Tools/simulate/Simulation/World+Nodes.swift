@@ -83,7 +83,7 @@ extension World {
         nodes[index].lifecycle = .staying
         nodes[index].isolated = false
         nodes[index].spins = 0
-        nodes[index].departure = nil
+        (nodes[index].isStopping, nodes[index].departure) = (false, nil)
         if !nodes[index].hasStateDirectory {
             nodes[index].disk.replace(id: VoterID.newDisk(isVolatile: true, using: &random))
             viewCheck.lostDisk(index)
@@ -112,7 +112,7 @@ extension World {
             configuration, generator: Randomness(seed: random.next()), now: local, sum: sum)
         nodes[index].swim.setTime(
             wallClock: node.clock.wallMicroseconds(at: now) / 1_000_000)
-        nodes[index].put(makeActors(index))
+        nodes[index].put(makeActors(node))
         nodes[index].sentOwnRecord = nil
         nodes[index].directMessages = DirectMessageQueue()
         nodes[index].nextWake = nil
@@ -143,6 +143,10 @@ extension World {
         nodes[index].state = .down(isMachineUp: isMachineUp)
         nodes[index].inbox = []
         nodes[index].inboxBytes = 0
+        endActors(index, isMachineUp: isMachineUp)
+    }
+
+    private mutating func endActors(_ index: Int, isMachineUp: Bool) {
         nodes[index].put([])
         endOutside(index, isMachineUp: isMachineUp)
         breakLinks(of: index, isMachineUp: isMachineUp)
@@ -225,14 +229,23 @@ extension World {
         guard nodes[index].isUp, nodes[index].lifecycle == .staying else { return }
         trace.log(now, "n\(index) is told to stop")
         nodes[index].lifecycle = .draining
-        nodes[index].departure = Departure(
-            drainTime: .seconds(1), views: nodes[index].views, now: local(index))
         setState(.draining, at: index)
+        beginStop(index)
+    }
+
+    mutating func beginStop(_ index: Int) {
+        nodes[index].isStopping = true
+        sendToActors(index, .stop)
+        if externalClients != nil { runUntilIdle(index) }
         departIfDue(index)
     }
 
     mutating func departIfDue(_ index: Int) {
         let node = nodes[index]
+        if node.isUp, node.departure == nil, node.actors.allSatisfy(\.hasStopped) {
+            if externalClients != nil { endActors(index, isMachineUp: true) }
+            node.departure = Departure(drainTime: .seconds(1), views: node.views, now: local(index))
+        }
         if node.isUp,
             node.departure?.isDue(swim: node.swim, views: node.views, now: local(index)) == true
         {
@@ -253,6 +266,8 @@ extension World {
     package mutating func leave(_ index: Int) {
         guard nodes[index].isUp else { return }
         trace.log(now, "n\(index) leaves")
+        // Other nodes take a leave as proof that the node runs no room.
+        if externalClients != nil { endActors(index, isMachineUp: true) }
         beginLeave(index)
     }
 
@@ -318,6 +333,14 @@ extension World {
     /// done so.
     package mutating func dismiss(_ subject: Int, at index: Int) {
         sendToViews(index, .dismiss(nodes[subject].id))
+        runUntilIdle(index)
+    }
+
+    /// Tells one node that these nodes have ended, as its provisioner does.
+    package mutating func confirmEnd(of subjects: [Int], at index: Int) {
+        let ids = Set(subjects.map { nodes[$0].id })
+        sendToViews(index, .ended(ids))
+        sendToActors(index, .ended(ids))
         runUntilIdle(index)
     }
 

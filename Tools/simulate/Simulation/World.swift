@@ -36,7 +36,7 @@ package struct World {
     package internal(set) var installations: [Installation] = []
     package internal(set) var viewCheck = ViewCheck()
     /// Creates the actors of a node, which run beside gossip and views.
-    package var makeActors: (_ node: Int) -> [any SimulatedActor] = { _ in [] }
+    package var makeActors: (SimulatedNode) -> [any SimulatedActor] = { _ in [] }
     /// Whether a node becomes ready when its actors report it. If false, it becomes ready once it
     /// is in a view.
     package var actorsReportReady = false
@@ -95,8 +95,13 @@ package struct World {
     // MARK: Time
 
     /// Runs all events until `end`.
-    package mutating func run(until end: Instant) {
+    package mutating func run(until end: Instant) { _ = run(until: end) { _ in false } }
+
+    /// Runs all events until `end`, and checks the condition before each. Returns whether that has
+    /// ended the run early.
+    package mutating func run(until end: Instant, orUntil isReached: (World) -> Bool) -> Bool {
         while violation == nil, let next = eventQueue.next, next <= end {
+            if isReached(self) { return true }
             now = max(now, next)
             guard let worldEvent = eventQueue.popFirst() else { break }
             let mark = worldEvent.mark
@@ -105,6 +110,7 @@ package struct World {
             dispatch(worldEvent)
         }
         if violation == nil { now = max(now, end) }
+        return false
     }
 
     package mutating func run(for duration: Duration) { run(until: now.advanced(by: duration)) }
@@ -179,12 +185,12 @@ package struct World {
             setState(.ready, at: index)
         case .depart(let index, let startNumber):
             guard !isPast(index, startNumber), nodes[index].lifecycle == .draining else { return }
-            guard nodes[index].departure == nil else { return departIfDue(index) }
+            guard !nodes[index].isStopping else { return departIfDue(index) }
             if nodes[index].isUp, !nodes[index].views.isNeeded,
                 nodes[index].actors.allSatisfy(\.isEmpty),
                 canLose([index], isForGood: true, isOrderly: true)
             {
-                beginLeave(index)
+                if externalClients == nil { beginLeave(index) } else { beginStop(index) }
             } else {
                 trace.log(
                     now,

@@ -45,6 +45,9 @@ final class RoomOracle {
         var safe: (epoch: UInt64, holders: [ServerInstance])?
     }
 
+    /// The rooms that were restored without their latest state, for a reason that `RestoreOracle` has
+    /// accepted.
+    private var excused: Set<UInt64> = []
     private(set) var fault: (Violation.Invariant, String)?
     /// A digest of the public events of each version.
     private var digests: [RoomVersion: UInt64] = [:]
@@ -78,6 +81,8 @@ final class RoomOracle {
     func began(_ server: ServerInstance, at node: Int) { alive[node] = server }
     func ended(node: Int) { alive[node] = nil }
 
+    func excuse(_ instance: UInt64) { excused.insert(instance) }
+
     func learned(_ view: View, by server: ServerInstance) {
         if layouts[view.number] == nil {
             layouts[view.number] = Layout(
@@ -94,10 +99,11 @@ final class RoomOracle {
     /// - Parameters:
     ///   - takeovers: how many rooms that server has taken over.
     ///   - table: returns the full state of a room on that server.
+    /// - Returns: the version that the frame shows, if any.
     func released(
         _ frame: RoomFrame, by server: ServerInstance, takeovers: Int = 0,
         table: (RoomCode) -> Table?
-    ) {
+    ) -> (room: UInt64, version: UInt64)? {
         let runner = DeckOracle.Runner(server: server, takeovers: takeovers)
         switch frame {
         case .attached(let session, let attached, let message):
@@ -111,38 +117,44 @@ final class RoomOracle {
                 message ?? [], to: [session], attached.version, of: attached.roomInstance,
                 attached.room, at: runner, table)
             recordVersion(attached.version, in: attached.roomInstance, attached.room)
+            return (attached.roomInstance, attached.version)
         case .output(let audience, let version?, let message):
             guard let first = audience.first,
                 let instance = rooms[Recipient(server: server, session: first)]
-            else { return }
+            else { return nil }
             recordVersion(version, in: instance, nil)
             if let code = histories[instance]?.code {
                 checkSecrets(message, to: audience, version, of: instance, code, at: runner, table)
             }
-            guard message.starts(with: #"{"type":"events""#.utf8) else { return }
             let place = RoomVersion(
                 instance: instance, version: version,
                 hasLevelTwo: sessionsOfLevelTwo.contains(first))
-            let digest = EventDigest.of(message)
-            if let before = digests[place] {
-                expect(
-                    before == digest, .oneHistory,
-                    """
-                    version \(version) of \(name(of: instance)) was sent with other events a second \
-                    time by \(server.id): \(String(decoding: message, as: UTF8.self))
-                    """)
-                return
-            }
-            digests[place] = digest
-            checkChat(message, at: place)
+            if !excused.contains(instance) { checkEvents(message, at: place, of: server) }
+            return (instance, version)
         case .acknowledged(let session, _, let message?):
             guard let instance = rooms[Recipient(server: server, session: session)],
                 EventDigest.contains(#""type":"ok""#, in: message),
                 let version = (try? JSONValue.parse(message))?["version"]?.int
-            else { return }
+            else { return nil }
             recordVersion(UInt64(version), in: instance, nil)
-        default: return
+            return (instance, UInt64(version))
+        default: return nil
         }
+    }
+
+    /// Checks R1: a version has the same events each time.
+    private func checkEvents(_ message: [UInt8], at place: RoomVersion, of server: ServerInstance) {
+        guard message.starts(with: #"{"type":"events""#.utf8) else { return }
+        let digest = EventDigest.of(message)
+        guard let before = digests.updateValue(digest, forKey: place) else {
+            return checkChat(message, at: place)
+        }
+        expect(
+            before == digest, .oneHistory,
+            """
+            version \(place.version) of \(name(of: place.instance)) was sent with other events a \
+            second time by \(server.id): \(String(decoding: message, as: UTF8.self))
+            """)
     }
 
     /// Checks R5 against the real hands.
@@ -156,6 +168,7 @@ final class RoomOracle {
             }
             return
         }
+        guard !excused.contains(instance) else { return }
         if deck.lacks(version, of: instance, at: runner) {
             // The room may have ended in the turn that committed this version. An older state
             // does not show which cards the seat may see.
@@ -216,7 +229,7 @@ final class RoomOracle {
             // A server that was paused may take a room over in an outdated view. That is harmless
             // as long as no successor accepts its copy.
             let isFenced = !status.isSafe && status.epoch < history?.safe?.epoch ?? 0
-            if wasTakenOver(status), !isFenced, let history {
+            if wasTakenOver(status), !isFenced, !excused.contains(status.instance), let history {
                 expect(
                     status.version >= history.acknowledged, .acknowledgedStays,
                     """
@@ -268,11 +281,15 @@ final class RoomOracle {
     /// Whether a room may be lost. That is so if all holders of its newest state are gone, or all
     /// holders that a later view named, because they may have taken it over. It is also so if no
     /// remaining server knows or remembers such a view.
-    func mayBeLost(_ instance: UInt64) -> Bool {
+    ///
+    /// - Parameter view: the servers outside of it count as gone.
+    func mayBeLost(_ instance: UInt64, in view: View? = nil) -> Bool {
         guard let safe = histories[instance]?.safe, let code = histories[instance]?.code else {
             return true
         }
-        let present = Set(alive.values)
+        let present = Set(alive.values).filter {
+            view == nil || view?.server($0.id)?.instance == $0.instance
+        }
         if safe.holders.allSatisfy({ !present.contains($0) }) { return true }
         if layouts.keys.max() ?? 0 >= safe.epoch + UInt64(ServerMap.entriesMax) { return true }
         for (number, layout) in layouts where number >= safe.epoch {

@@ -66,7 +66,7 @@ final class FriendActor {
         let seat = table.referee.seat(of: viewer)
         if let seat, maySitAtOnce(on: seat) { sight.admit() }
         if let leak = sight.leak(in: message, seat: seat, seeds: clients.oracle.seeds) {
-            clients.expect(
+            table.expect(
                 false, .secrets, "table \(table.number) player \(viewer) gets \(leak) in \(message)"
             )
         }
@@ -136,7 +136,7 @@ final class FriendActor {
         if !friend.expectsClose, let name = table.referee.name(of: viewer),
             let code = table.roomCode
         {
-            clients.expect(
+            table.expect(
                 table.mayBeLost || !clients.hasSeat(name, in: code), .acknowledgedStays,
                 "\(name) has a seat in \(code), and gets \(how)")
         }

@@ -1,5 +1,6 @@
 internal import Gossip
 internal import Link
+internal import Rooms
 
 // Descriptions of frames for the trace, without the content of rooms.
 extension PeerFrame {
@@ -15,6 +16,24 @@ extension PeerFrame {
         case .views(let views): "views \(views.map(\.number))"
         default: "\(self)"
         }
+    }
+}
+
+extension FeedFrame {
+    var summary: String {
+        if case .put(let stored) = self { "put \(stored.summary)" } else { "\(self)" }
+    }
+}
+
+extension KeeperFrame {
+    var summary: String {
+        if case .orphan(let stored) = self { "orphan \(stored.summary)" } else { "\(self)" }
+    }
+}
+
+extension StoredRoom {
+    fileprivate var summary: String {
+        "\(room) \(kind) \(epoch)/\(revision) of \(writer.id) batch \(sequence)"
     }
 }
 

@@ -82,13 +82,12 @@ final class GatewayActor {
         gateway.sessions.closed(id)
     }
 
-    /// Closes all sockets, spread over two seconds.
-    func drain(now: Instant) {
-        guard !isDraining else { return }
+    /// Closes all sockets, spread over some time.
+    func drain(over spread: Duration, now: Instant) {
         isDraining = true
         let sockets = sessionOf.keys.sorted { $0.number < $1.number }
         departures = sockets.enumerated().map { index, socket in
-            (now.advanced(by: .seconds(2) * index / sockets.count), socket)
+            (now.advanced(by: spread * index / sockets.count), socket)
         }
     }
 

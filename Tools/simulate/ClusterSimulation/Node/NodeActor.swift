@@ -7,15 +7,19 @@ internal import PlayerProtocol
 internal import Rooms
 package import Simulation
 
-/// Simulates the parts of a node above gossip and views: rooms, a gateway, or both, and their
-/// connections.
+/// Simulates the parts of a node above gossip and views: a keeper, and rooms, a gateway or both, and
+/// their connections.
 package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thread runs a world.
     private let clients: SimulatedPlayers
-    private let index: Int
+    /// The node owns this actor.
+    private unowned let node: SimulatedNode
+    private var index: Int { node.index }
     private var instance = ServerInstance(id: NodeID(rawValue: 0), instance: 0)
     private var own: NodeID { instance.id }
     private(set) var rooms: RoomsActor?
     private(set) var gateway: GatewayActor?
+    private var keeper: KeeperActor?
+    private var stop = NodeStop.notBegun
     private var links = NodeLinks(own: NodeID(rawValue: 0), instance: 0, purposes: [])
     private var effects: [ActorEffect] = []
     private var reportedLoad: NodeReport.Load?
@@ -25,9 +29,9 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     /// The gateway on the same node.
     private static let local = GatewayID(0)
 
-    package init(index: Int, clients: SimulatedPlayers, changesRoles: Bool = false) {
+    package init(on node: SimulatedNode, clients: SimulatedPlayers, changesRoles: Bool = false) {
         roleChanges = changesRoles ? RoleChanges() : nil
-        self.index = index
+        self.node = node
         self.clients = clients
     }
 
@@ -36,9 +40,11 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     private var deadline: Instant {
         var next = min(links.nextDeadline, reportAt, roleChanges?.nextDeadline ?? .never)
         if let gateway { next = min(next, gateway.nextDeadline) }
-        if let deadline = rooms?.nextDeadline { next = min(next, Self.instant(deadline)) }
-        return next
+        if let deadline = rooms?.nextDeadline { next = min(next, Instant(milliseconds: deadline)) }
+        return min(next, keeper?.nextDeadline ?? .never, stop.deadline)
     }
+
+    package var hasStopped: Bool { stop == .done }
 
     package var isEmpty: Bool { (rooms?.isDrained ?? true) && (gateway?.isEmpty ?? true) }
 
@@ -49,28 +55,29 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         return "\(own): \(rooms), \(sockets)links \(links.summary)"
     }
 
-    private static func instant(_ time: Milliseconds) -> Instant {
-        Instant(nanoseconds: Int64(time) * 1_000_000)
-    }
-
-    private static func milliseconds(_ time: Instant) -> Milliseconds {
-        Milliseconds(time.nanoseconds / 1_000_000)
-    }
-
     package func handle(
         _ input: ActorInput, now: Instant, using generator: inout Randomness
     ) -> [ActorEffect] {
-        let time = Self.milliseconds(now)
+        guard stop != .done else { return [] }
+        let time = now.milliseconds
+        clients.now = node.clock.moment(of: now)
         switch input {
         case .start(let member): start(member, now: now, using: &generator)
         case .wake:
             links.wake(now: now, using: &generator)
             gateway?.wake(now: now)
             rooms?.wake(now: time)
+            keeper?.wake(now: now)
             if reportAt <= now {
                 reportAt = .never
                 rooms?.reportLoad(now: time)
             }
+        case .stop:
+            stop = .closingSockets
+            guard let rooms, rooms.parksAtOnce else { break }
+            rooms.park(now: time)
+            gateway?.drain(over: .zero, now: now)
+        case .ended(let nodes): keeper?.recordEnd(of: nodes, now: now)
         case .view(let view): install(view, now: now)
         case .member(let member): update(member, now: now, using: &generator)
         case .keyring(let keyring):
@@ -96,10 +103,12 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         {
             rooms?.setRole(role, now: time)
         }
-        finishStep(now: now, using: &generator)
+        repeat {
+            finishStep(now: now, using: &generator)
+        } while advanceStop(now: now, using: &generator)
         add(links.takeEffects())
         if let gateway { add(gateway.takeEffects()) }
-        nextDeadline = deadline
+        nextDeadline = stop == .done ? .never : deadline
         defer { effects = [] }
         return effects
     }
@@ -110,9 +119,11 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
 
     private func start(_ member: Gossip.Member, now: Instant, using generator: inout Randomness) {
         instance = ServerInstance(id: member.id, instance: member.incarnation.instance)
-        var purposes: [LinkPurpose] = []
+        var purposes: [LinkPurpose] = [.keeper]
         if member.metadata.modes.contains(.server) {
-            rooms = RoomsActor(instance: instance, clients: clients, seed: generator.next())
+            rooms = RoomsActor(
+                instance: instance, wasSingleNode: clients.wasSingleNode(index), clients: clients,
+                seed: generator.next())
             purposes.append(.node)
         }
         if member.metadata.modes.contains(.balancer) {
@@ -121,6 +132,9 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             purposes.append(.gateway)
         }
         links = NodeLinks(own: own, instance: instance.instance, purposes: purposes)
+        let store = clients.storage.open(at: node, now: clients.now, seed: generator.next())
+        keeper = KeeperActor(
+            on: instance, store: store, links: links, rooms: rooms, clients: clients)
         if let rooms, let gateway {
             rooms.register(Self.local)
             gateway.linkUp(own, now: now)
@@ -129,8 +143,9 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     }
 
     private func update(_ member: Gossip.Member, now: Instant, using generator: inout Randomness) {
-        let time = Self.milliseconds(now)
+        let time = now.milliseconds
         rooms?.update(member, now: time)
+        keeper?.update(member, now: now)
         guard member.id == own else {
             links.updateMember(member, now: now, using: &generator)
             if let forged = rooms?.bugs.forgedView(without: member, after: rooms?.manager.map.view)
@@ -145,21 +160,46 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             clients.began(self, at: index, instance: instance)
             links.adoptNewerInstance(instance.instance, now: now, using: &generator)
         }
-        if member.metadata.state == .draining { gateway?.drain(now: now) }
+        if member.metadata.state == .draining {
+            if gateway?.isDraining == false { gateway?.drain(over: .seconds(2), now: now) }
+        }
     }
 
     private func install(_ view: View, now: Instant) {
         guard view.number > links.view else { return }
         links.view = view.number
         clients.oracle.learned(view, by: instance)
-        rooms?.install(view, now: Self.milliseconds(now))
+        rooms?.install(view, now: now.milliseconds)
+        keeper?.install(view, now: now)
         gateway?.install(view, now: now)
         if rooms == nil { effects.append(.ready) }
     }
 
+    /// Returns whether a clean stop has reached its next stage.
+    private func advanceStop(now: Instant, using generator: inout Randomness) -> Bool {
+        switch stop {
+        case .closingSockets where gateway?.isEmpty ?? true:
+            stop = .draining(
+                until: now.advanced(by: NodeStop.drainTimeMax(hasGateway: gateway != nil)))
+        case .draining(let until) where until <= now || rooms?.isDrained ?? true:
+            rooms?.park(now: now.milliseconds)
+            stop = .parking(until: now.advanced(by: NodeStop.parkTimeMax))
+        case .parking(let until) where until <= now || rooms?.hasParked ?? true:
+            (rooms, reportAt, stop) = (nil, .never, .storing)
+            clients.oracle.ended(node: index)
+            links.stopAllButKeeper(now: now, using: &generator)
+            keeper?.beginStop(now: now)
+        case .storing where keeper?.hasStopped ?? true:
+            stop = .done
+            clients.stopped(index)
+        default: return false
+        }
+        return true
+    }
+
     // MARK: Effects
 
-    /// Passes effects between the links, the rooms and the gateway until none is left.
+    /// Passes effects between the links, the rooms, the keeper and the gateway until none is left.
     private func finishStep(now: Instant, using generator: inout Randomness) {
         repeat {
             performRoomEffects(now: now, using: &generator)
@@ -169,19 +209,23 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
                     performRoomEffects(now: now, using: &generator)
                 }
             }
-        } while flushGateway(now: now)
+        } while keeper?.performEffects(into: &effects, now: now, using: &generator) == true
+            || flushGateway(now: now)
     }
 
     private func performRoomEffects(now: Instant, using generator: inout Randomness) {
         guard let rooms, rooms.mayHaveEffects else { return }
-        let time = Self.milliseconds(now)
+        let time = now.milliseconds
         while let effect = rooms.popEffect(now: time) {
             switch effect {
             case .sendToGateway(let batch, .local):
                 gateway?.receive(batch.frames, from: own, now: now)
             case .sendToGateway(let batch, .link(let link)):
-                send(.rooms, batch, on: WorldLinkID(link))
-            case .sendToPeer(let batch, _, let link): send(.peers, batch, on: WorldLinkID(link))
+                links.send(.rooms, batch, on: WorldLinkID(link))
+            case .sendToPeer(let batch, _, let link):
+                links.send(.peers, batch, on: WorldLinkID(link))
+            case .sendToKeeper(let batch, .local): keeper?.receive(batch, on: .local, now: now)
+            case .sendToKeeper(let batch, let link): links.send(.feed, batch, on: WorldLinkID(link))
             case .send(let type, let payload, let link):
                 links.send(type, payload, on: WorldLinkID(link))
             case .closeLink(let link, _):
@@ -220,25 +264,21 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
                 hasSentLocally = true
                 rooms?.receive(frames, from: Self.local)
             } else if let link = links.route(to: node, .gateway) {
-                send(.sessions, FrameBatch(view: gateway.viewNumber, frames: frames), on: link)
+                links.send(
+                    .sessions, FrameBatch(view: gateway.viewNumber, frames: frames), on: link)
             }
         }
         return hasSentLocally
     }
 
-    private func send(
-        _ type: FrameType, _ batch: FrameBatch<some BatchedFrame>, on link: WorldLinkID
-    ) {
-        for payload in FrameBatch.encode(batch.frames, view: batch.view) {
-            links.send(type, payload, on: link)
-        }
-    }
-
     // MARK: Links
 
     private func handle(_ event: NodeLinks.Event, now: Instant) {
-        let time = Self.milliseconds(now)
+        let time = now.milliseconds
         switch event {
+        case .up(let link) where link.isOfOwnKeeper:
+            keeper?.linkUp(link.serverLink.id, to: link.serverLink.peer, now: now)
+        case .down(let link) where link.isOfOwnKeeper: keeper?.linkDown(link.serverLink.id)
         case .up(let link):
             // A lobby considers a server full from the loss of a link until its next report.
             if link.purpose == .node { reportedLoad = nil }
@@ -269,16 +309,22 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             return
         }
         do throws(WireError) {
+            if link.isOfOwnKeeper {
+                guard type == .feed else { return }
+                keeper?.receive(try FrameBatch(decoding: payload), on: link.serverLink.id, now: now)
+                return
+            }
             let message = try ServerLinkMessage(type, decoding: payload)
-            rooms?.receive(message, on: link.serverLink, now: Self.milliseconds(now))
+            rooms?.receive(message, on: link.serverLink, now: now.milliseconds)
         } catch {
-            clients.oracle.expect(false, .rest, "a server received a malformed frame: \(error)")
+            clients.oracle.expect(false, .rest, "a node received a malformed frame: \(error)")
         }
     }
 }
 
 extension NodeLinks.Route {
     fileprivate var isOfOwnGateway: Bool { isDialled && purpose == .gateway }
+    fileprivate var isOfOwnKeeper: Bool { isDialled && purpose == .keeper }
 
     fileprivate var serverLink: ServerLink {
         ServerLink(
@@ -288,5 +334,11 @@ extension NodeLinks.Route {
 }
 
 extension WorldLinkID {
-    fileprivate init(_ link: LinkID) { self.init(number: Int(link.rawValue)) }
+    init(_ link: LinkID) { self.init(number: Int(link.rawValue)) }
+}
+
+extension Instant {
+    init(milliseconds: Milliseconds) { self.init(nanoseconds: milliseconds * 1_000_000) }
+
+    var milliseconds: Milliseconds { nanoseconds / 1_000_000 }
 }

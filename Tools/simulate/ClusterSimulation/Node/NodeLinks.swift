@@ -29,6 +29,7 @@ final class NodeLinks {
         var registry: LinkRegistry
         var connections: [LinkID: Connection] = [:]
         var brokenLinks: [BrokenLink] = []
+        var isStopped = false
 
         init(_ purpose: LinkPurpose, instance: UInt64) {
             self.purpose = purpose
@@ -69,6 +70,9 @@ final class NodeLinks {
     private let own: NodeID
     private let listeningHub: Hub
     private let diallingHubs: [Hub]
+    /// The servers that the node's keeper links to, and what is needed to dial them.
+    private var keptServers: Set<NodeID> = []
+    private var members: [NodeID: Member] = [:]
     private var sockets: [WorldLinkID: Connection] = [:]
     /// The connections that are not established yet, oldest first.
     private var pending: [Connection] = []
@@ -78,7 +82,8 @@ final class NodeLinks {
     private(set) var events: [Event] = []
     private(set) var nextDeadline = Instant.never
 
-    /// - Parameter purposes: the node dials every server once for each of these.
+    /// - Parameter purposes: the node dials every server once for each of these, but as a keeper
+    ///   only those of `keepLinks`.
     init(own: NodeID, instance: UInt64, purposes: [LinkPurpose]) {
         self.own = own
         diallingHubs = purposes.map { Hub($0, instance: instance) }
@@ -119,11 +124,36 @@ final class NodeLinks {
 
     func updateMember(_ member: Member, now: Instant, using generator: inout Randomness) {
         guard member.id != own else { return }
+        members[member.id] = member
         for hub in diallingHubs {
+            let isWanted =
+                !hub.isStopped && (hub.purpose != .keeper || keptServers.contains(member.id))
             let changes = hub.registry.updateMember(
                 member.id, instance: member.incarnation.instance, status: member.status,
-                modes: member.metadata.modes, address: member.address, now: now)
+                modes: isWanted ? member.metadata.modes : [], address: member.address, now: now)
             perform(changes, of: hub, now: now, using: &generator)
+        }
+    }
+
+    func keepLinks(to servers: Set<NodeID>, now: Instant, using generator: inout Randomness) {
+        let changed = servers.symmetricDifference(keptServers).sorted()
+        keptServers = servers
+        for member in changed.compactMap({ members[$0] }) {
+            updateMember(member, now: now, using: &generator)
+        }
+    }
+
+    /// Closes all links but those of the node's keeper, and accepts no more.
+    func stopAllButKeeper(now: Instant, using generator: inout Randomness) {
+        for hub in hubs where hub.purpose != .keeper {
+            hub.isStopped = true
+            for (_, connection) in hub.connections.sorted(by: { $0.key.rawValue < $1.key.rawValue })
+            {
+                end(connection, .closed, now: now, using: &generator)
+            }
+        }
+        for (_, member) in members.sorted(by: { $0.key < $1.key }) {
+            updateMember(member, now: now, using: &generator)
         }
     }
 
@@ -152,6 +182,12 @@ final class NodeLinks {
         frame.append(type.rawValue)
         frame.append(contentsOf: payload)
         effects.append(.send(link, frame))
+    }
+
+    func send(_ type: FrameType, _ batch: FrameBatch<some BatchedFrame>, on link: WorldLinkID) {
+        for payload in FrameBatch.encode(batch.frames, view: batch.view) {
+            send(type, payload, on: link)
+        }
     }
 
     func closeMisbehavingLink(
@@ -221,8 +257,8 @@ final class NodeLinks {
             case .close(let id, let ending):
                 guard let connection = hub.connections[id] else { continue }
                 end(connection, ending, now: now, using: &generator)
-            // No view depends on the links of a scaler.
-            case .report where hub.purpose == .scaler: break
+            // No view depends on the links of a scaler or a keeper.
+            case .report where hub.purpose == .scaler || hub.purpose == .keeper: break
             case .report(let links):
                 hub.brokenLinks = links
                 let lists = diallingHubs.map(\.brokenLinks)
@@ -232,7 +268,8 @@ final class NodeLinks {
         updateDeadline()
     }
 
-    private func pass(_ hint: GossipHint?) {
+    private func pass(_ hint: GossipHint?, of hub: Hub) {
+        guard hub.purpose != .keeper else { return }
         switch hint {
         case .alive(let node): effects.append(.confirmAlive(node))
         case .fetchView(let number, let node): effects.append(.newerView(number, at: node))
@@ -247,7 +284,7 @@ final class NodeLinks {
     }
 
     private func accept(from node: NodeID) -> Connection? {
-        guard let id = listeningHub.registry.accept() else { return nil }
+        guard !listeningHub.isStopped, let id = listeningHub.registry.accept() else { return nil }
         let connection = Connection(id, of: listeningHub, to: node, isDialled: false)
         add(connection)
         return connection
@@ -275,7 +312,9 @@ final class NodeLinks {
         pending.removeAll { $0 === connection }
         routes.append(route)
         events.append(.up(route))
-        for hint in hub.registry.hintsAfterLinkUp(to: route.node, view: hello.view) { pass(hint) }
+        for hint in hub.registry.hintsAfterLinkUp(to: route.node, view: hello.view) {
+            pass(hint, of: hub)
+        }
         updateDeadline()
     }
 
@@ -292,7 +331,7 @@ final class NodeLinks {
         if case .up(let route) = connection.state {
             routes.removeAll { $0.id == route.id }
             events.append(.down(route))
-            pass(hub.registry.probeAfterLinkLoss(to: route.node, ending))
+            pass(hub.registry.probeAfterLinkLoss(to: route.node, ending), of: hub)
         } else {
             pending.removeAll { $0 === connection }
         }

@@ -20,16 +20,22 @@ final class RoomsActor {
     private var members: [NodeID: Gossip.Member] = [:]
     private var draining: Set<ServerInstance> = []
     private var regions: [NodeID: String] = [:]
+    private var roster = KeeperRoster()
     private var seesMajority = true
+    let watch: StorageWatch
+    /// The newest version of each room that was sent since the oracle last checked the rooms.
+    private var shown: [UInt64: UInt64] = [:]
     /// Whether the server had an effect since the oracle last checked its rooms.
     private var needsCheck = false
     private var checkedTakeovers = 0
     private var checkedRooms: [RoomStatus] = []
 
-    init(instance: ServerInstance, clients: SimulatedPlayers, seed: UInt64) {
+    init(instance: ServerInstance, wasSingleNode: Bool, clients: SimulatedPlayers, seed: UInt64) {
         self.clients = clients
         bugs = RoomBugs(clients.bug, instance: instance)
+        watch = StorageWatch(clients)
         var settings = RoomSettings()
+        settings.durability = clients.storage.durability
         settings.capacity = clients.capacity
         settings.replicas = clients.replicas
         settings.botStrength = .easy
@@ -38,7 +44,8 @@ final class RoomsActor {
         let secrets = RoomSecrets(seed: generator.next())
         server = RoomServer(
             settings: settings, tokens: SeatTokens(key: [UInt8](repeating: 1, count: 32)),
-            instance: instance, using: &generator, newSecret: { secrets.next() })
+            instance: instance, wasSingleNode: wasSingleNode, using: &generator,
+            newSecret: { secrets.next() })
     }
 
     var manager: RoomManager { server.manager }
@@ -49,16 +56,21 @@ final class RoomsActor {
     private func read<Value>(_ body: (inout RoomServer) -> Value) -> Value { body(&server) }
 
     private func run(_ event: (inout RoomServer) -> Void) {
+        server.setWallClock(clients.wallClock)
         event(&server)
         mayHaveEffects = true
     }
 
-    var isDrained: Bool {
-        server.isDrained(
-            hasOtherServer: members.values.contains {
-                $0.id != id && $0.metadata.modes.contains(.server) && $0.metadata.state != .draining
-            })
+    private var hasOtherServer: Bool {
+        members.values.contains {
+            $0.id != id && $0.metadata.modes.contains(.server) && $0.metadata.state != .draining
+        }
     }
+
+    var isDrained: Bool { server.isDrained(hasOtherServer: hasOtherServer) || manager.isParked }
+    /// Whether a stop stores the rooms before it closes the players' sockets.
+    var parksAtOnce: Bool { !hasOtherServer && !manager.storageStatus.keepers.isEmpty }
+    var hasParked: Bool { server.hasParked }
 
     /// The change of the node's metadata for a `ready` effect.
     var announcement: ActorEffect {
@@ -74,6 +86,7 @@ final class RoomsActor {
     func use(_ tokens: SeatTokens) { run { $0.use(tokens) } }
     func register(_ gateway: GatewayID) { run { $0.register(gateway) } }
     func reportLoad(now: Milliseconds) { run { $0.reportLoad(now: now) } }
+    func park(now: Milliseconds) { run { $0.park(now: now) } }
 
     func wake(now: Milliseconds) {
         if let nextDeadline, nextDeadline <= now { run { $0.advance(to: now) } }
@@ -89,6 +102,8 @@ final class RoomsActor {
             if member.metadata.state == .draining { bugs.isDraining = true }
         }
         members[member.id] = member.status.isPresent ? member : nil
+        roster.update(
+            member.id, instance: member.incarnation.instance, member.status, member.metadata)
         regions[member.id] = member.metadata.region
         draining = Set(
             members.values.filter { $0.metadata.state == .draining }
@@ -97,7 +112,7 @@ final class RoomsActor {
     }
 
     func update(seesMajority: Bool, now: Milliseconds) {
-        self.seesMajority = seesMajority
+        self.seesMajority = seesMajority || clients.bug == .leaseIgnored
         updateCluster(now: now)
     }
 
@@ -120,18 +135,22 @@ final class RoomsActor {
         run {
             $0.updateCluster(
                 views: views, draining: draining, seesMajority: seesMajority, regions: regions,
-                balancers: balancers, now: now)
+                balancers: balancers, roster: roster, now: now)
+            // Otherwise several changes in a row would look like a deadline that never moves.
+            if $0.nextDeadline ?? .max <= now { $0.advance(to: now) }
         }
     }
 
     func linkUp(_ link: ServerLink, now: Milliseconds) {
         clients.reader?("\(id): link up: \(link)")
+        watch.linkUp(link)
         for lost in bugs.linkUp(link) { run { $0.linkDown(lost, now: now) } }
         run { $0.linkUp(link, now: now) }
     }
 
     func linkDown(_ link: ServerLink, now: Milliseconds) {
         clients.reader?("\(id): link down: \(link)")
+        watch.linkDown(link)
         if !bugs.hideLoss(of: link) { run { $0.linkDown(link, now: now) } }
     }
 
@@ -156,6 +175,12 @@ final class RoomsActor {
                 view \(batch.view)
                 """)
             message = .peers(bugs.receiving(batch, from: link.peer))
+        case .keeper(let batch):
+            clients.reader?(
+                "\(id) receives \(batch.frames.map(\.summary)) from keeper \(link.peer.id), view \(batch.view)"
+            )
+            watch.received(batch, on: link.id)
+            needsCheck = true
         default: break
         }
         run { $0.receive(message, on: link.id, from: link.peer.id, now: now) }
@@ -182,9 +207,12 @@ final class RoomsActor {
             batch.frames = bugs.sending(batch.frames, oracle: clients.oracle)
             for frame in batch.frames {
                 clients.reader?("\(id) sends \(frame.summary) to gateway \(route)")
-                clients.oracle.released(frame, by: server.instance, takeovers: takeovers) { code in
+                let place = clients.oracle.released(
+                    frame, by: server.instance, takeovers: takeovers
+                ) { code in
                     read { $0.manager.table(of: code) }
                 }
+                if let place { shown[place.room] = max(place.version, shown[place.room] ?? 0) }
             }
             return .sendToGateway(batch, route)
         case .sendToPeer(let batch, let peer, let link):
@@ -193,6 +221,11 @@ final class RoomsActor {
                 server.receive(answers, from: peer, now: now)
             }
             return .sendToPeer(bugs.sending(batch), peer, on: link)
+        case .sendToKeeper(let batch, let link):
+            clients.reader?("\(id) sends \(batch.frames.map(\.summary)) to keeper link \(link)")
+            watch.sent(batch, on: link)
+            needsCheck = true
+            return effect
         case .committed, .installedView, .failedOver:
             needsCheck = true
             return effect
@@ -200,16 +233,21 @@ final class RoomsActor {
         }
     }
 
-    private var takeovers: Int { read { $0.manager.counters.roomsTakenOver } }
+    private var takeovers: Int {
+        read { $0.manager.counters.roomsTakenOver + $0.manager.counters.roomsRestored }
+    }
 
     private func checkRooms() {
         needsCheck = false
         let rooms = read { $0.manager.roomStatuses }
         let hasTakenOver = takeovers > checkedTakeovers
+        let restored = read { watch.update(rooms, shown: shown, of: $0.manager) }
+        shown.removeAll(keepingCapacity: true)
+        for room in restored where clients.restores.isExcused(room) { clients.oracle.excuse(room) }
         // A server that is cut off may take one room over while it still holds an outdated other
         // one, for which it can commit nothing.
         clients.oracle.check(rooms, at: server.instance) { room in
-            hasTakenOver
+            hasTakenOver && !restored.contains(room.instance)
                 && !checkedRooms.contains { $0.instance == room.instance && $0.epoch == room.epoch }
         }
         checkedRooms = rooms

@@ -186,7 +186,7 @@ final class PlayerActor {
 
     func received(_ bytes: [UInt8], now: Instant) {
         guard let parsed = try? JSONValue.parse(bytes) else {
-            return clients.expect(
+            return table.expect(
                 false, .eventsInOrder, "a player received a message that is not JSON")
         }
         guard let message = bugs.receiving(parsed, haveFaultsEnded: clients.faultsEndedAt != nil)
@@ -223,7 +223,7 @@ final class PlayerActor {
         if table.isQuick { unanswered = unanswered.filter { $0.value.type != "quick" } }
         let version = message["version"]?.int ?? 0
         if message["resumed"]?.bool == false {
-            clients.expect(
+            table.expect(
                 version >= acknowledgedVersion, .acknowledgedStays,
                 "table \(table.number) is shown version \(version) after an ok at \(acknowledgedVersion)"
             )
@@ -248,7 +248,7 @@ final class PlayerActor {
                 "not_your_turn", "not_the_hakem", "stale", "match_over", "card_not_in_hand",
             ]
             .contains(code)
-            return clients.expect(
+            return table.expect(
                 isExpected, .inputOnce,
                 "table \(table.number) received the unexpected error \(message) to \(type)")
         }
@@ -271,7 +271,7 @@ final class PlayerActor {
             table.referee.disconnected(viewer)
             quit()
         default:
-            clients.expect(
+            table.expect(
                 false, .inputOnce, "table \(table.number) received the unexpected error \(message)")
         }
     }
@@ -286,14 +286,15 @@ final class PlayerActor {
         case nil: clients.record(.dropped)
         case CloseCode.tryLater.rawValue: clients.record(.held)
         case CloseCode.restart.rawValue:
-            clients.expect(
-                !clients.isOpen(node) || clients.startCount(of: node) != startCount || isLongBehind,
+            table.expect(
+                !clients.isOpen(node) || clients.startCount(of: node) != startCount || isLongBehind
+                    || table.hasJumped,
                 .socketsStay,
                 "table \(table.number) player \(viewer) is closed with 1012 by the running n\(node)"
             )
         case CloseCode.left.rawValue where table.isOver: stage = .done
         default:
-            clients.expect(
+            table.expect(
                 false, .socketsStay,
                 "table \(table.number) player \(viewer) is closed with \(code ?? 0)")
         }

@@ -2,7 +2,7 @@ internal import JSON
 
 /// Counts of what happened to the players of a run.
 package struct PlayerStatistics: Equatable, Sendable {
-    enum Event { case acknowledged, resumed, held, lost, dropped }
+    enum Event { case acknowledged, resumed, held, lost, dropped, excused }
 
     package var messages = 0
     package var matches = 0
@@ -14,6 +14,11 @@ package struct PlayerStatistics: Equatable, Sendable {
     package private(set) var lost = 0
     /// Connections that were lost with their gateways.
     package private(set) var dropped = 0
+    /// Rooms that continued from a store, and those among them whose hand was dealt anew.
+    package var restored = 0
+    package var dealtAnew = 0
+    /// Restored rooms that lack what players had seen while no keeper was within reach.
+    package private(set) var excused = 0
 
     /// At tables of level 2: how often the players received each type of message and event.
     package private(set) var received: [String: Int] = [:]
@@ -33,6 +38,7 @@ package struct PlayerStatistics: Equatable, Sendable {
         case .held: held += 1
         case .lost: lost += 1
         case .dropped: dropped += 1
+        case .excused: excused += 1
         }
     }
 }

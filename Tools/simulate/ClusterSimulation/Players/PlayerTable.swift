@@ -138,8 +138,25 @@ final class PlayerTable {
             case .reply: .inputOnce
             default: .eventsInOrder
             }
-        clients.expect(false, invariant, "table \(number), \(code ?? "-"): \(fault)")
+        expect(false, invariant, "table \(number), \(code ?? "-"): \(fault)")
     }
+
+    /// Checks what the players see. They give up a room that has gone back with an excuse.
+    func expect(
+        _ condition: Bool, _ invariant: Violation.Invariant, _ text: @autoclosure () -> String
+    ) {
+        guard !condition else { return }
+        if instances.contains(where: clients.restores.isExcused) {
+            ending = ending ?? "an older state"
+        } else {
+            clients.expect(false, invariant, text())
+        }
+    }
+
+    private var instances: [UInt64] { roomCode.map(clients.oracle.instances) ?? [] }
+
+    /// Whether a restore has made the room's sessions start again.
+    var hasJumped: Bool { instances.contains(where: clients.restores.hasJumped) }
 
     // MARK: Rooms that ended
 
@@ -169,9 +186,10 @@ final class PlayerTable {
     func ended(_ how: String) {
         guard ending == nil else { return }
         ending = how
-        clients.expect(
-            isOver || code == nil || mayBeLost || mayBeDeserted, .acknowledgedStays,
-            "table \(number): \(code ?? "-") ended with \(how), although a holder is alive")
+        guard !isOver, let roomCode, !mayBeDeserted else { return }
+        let text = "table \(number): \(roomCode) ended with \(how), although"
+        expect(mayBeLost, .acknowledgedStays, "\(text) a holder is alive")
+        expect(!clients.isStored(roomCode), .stored, "\(text) it is stored")
         clients.record(.lost)
     }
 
@@ -187,7 +205,10 @@ final class PlayerTable {
             referee.finish()
             reportRefereeFault()
         }
-        for player in players { player.quit() }
+        for player in players {
+            if clients.leavesTables, player.isJoined { player.request(["type": "leave"]) }
+            player.quit()
+        }
     }
 
     /// A player who has not received everything that others have.

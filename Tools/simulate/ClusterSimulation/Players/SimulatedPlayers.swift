@@ -5,13 +5,15 @@ internal import JSON
 internal import Link
 internal import PlayerProtocol
 internal import Referee
-internal import Rooms
+package import Rooms
 package import Simulation
 
 /// Simulates all players of a run, outside of the cluster. It also owns the checker (`RoomOracle`)
 /// for what the players and servers send and receive.
 package final class SimulatedPlayers: ExternalClients {
     let oracle: RoomOracle
+    private(set) lazy var restores = RestoreOracle(self)
+    let storage: Stores
     let bug: InjectedClusterBug
     /// Whether the tables have level 2.
     let areFriends: Bool
@@ -23,6 +25,8 @@ package final class SimulatedPlayers: ExternalClients {
     var think: ClosedRange<Int>
     /// Time in milliseconds after which a player drops the connection for no reason; nil for never.
     let disconnectDelays: ClosedRange<Int>?
+    /// Whether players give up their seats after the match, so that its room ends at once.
+    var leavesTables = false
     var generator: Randomness
     private var tables: [PlayerTable] = []
     private var playerOf: [SocketID: PlayerActor] = [:]
@@ -46,7 +50,7 @@ package final class SimulatedPlayers: ExternalClients {
     private var socketCount = 0
     private var tableCount = 0
     private var indexCount: UInt64 = 0
-    private(set) var now = Instant.origin
+    var now = Instant.origin
     /// When the faults ended. No new match is started after that.
     private(set) var faultsEndedAt: Instant?
     package private(set) var fault: (Violation.Invariant, String)?
@@ -63,10 +67,11 @@ package final class SimulatedPlayers: ExternalClients {
     package init(
         seed: UInt64, tables count: Int, areFriends: Bool = false,
         bug: InjectedClusterBug = .none,
-        replicas: Int? = nil, reader: ((String) -> Void)? = nil
+        replicas: Int? = nil, durability: Durability = .auto, reader: ((String) -> Void)? = nil
     ) {
         generator = Randomness(seed: seed)
         self.bug = bug
+        storage = Stores(durability)
         self.areFriends = areFriends
         self.reader = reader
         let drawnReplicas = generator.chance(0.2) ? 3 : 2
@@ -94,8 +99,15 @@ package final class SimulatedPlayers: ExternalClients {
         if actor.gateway != nil, !gatewayNodes.contains(index) { gatewayNodes.append(index) }
     }
 
-    package func ended(node: Int) {
+    /// A node has finished its clean stop.
+    func stopped(_ node: Int) { runningNodes[node] = nil }
+
+    /// Whether the node has run before, and no other ever has.
+    func wasSingleNode(_ node: Int) -> Bool { Array(startCounts.keys) == [node] }
+
+    package func ended(node: Int, now: Instant) {
         if gatewayNodes.contains(node) { areSeatsUnknown = true }
+        storage.close(at: node, isCrash: runningNodes[node] != nil, now: now)
         runningNodes[node] = nil
         oracle.ended(node: node)
     }
@@ -133,6 +145,24 @@ package final class SimulatedPlayers: ExternalClients {
     /// The rooms that run on a node, and whose successors have a copy.
     func safeRooms(at node: Int) -> [RoomCode] {
         runningNodes[node]?.actor.rooms?.manager.roomStatuses.filter(\.isSafe).map(\.code) ?? []
+    }
+
+    /// The servers of each running room.
+    var holdersOfRooms: [[NodeID]] {
+        runningNodes.sorted { $0.key < $1.key }
+            .flatMap { $0.value.actor.rooms?.manager.roomStatuses ?? [] }.map {
+                $0.holders.map(\.id)
+            }
+    }
+
+    /// Whether the room is in a store that its owner must consult.
+    func isStored(_ code: RoomCode) -> Bool {
+        runningNodes.values.compactMap(\.actor.rooms).contains { rooms in
+            rooms.manager.map.holders(of: code).first == rooms.manager.instance
+                && oracle.instances(of: code).contains {
+                    restores.isStored($0, in: rooms.watch.consulted)
+                }
+        }
     }
 
     /// Seconds since 1970.
@@ -218,6 +248,11 @@ package final class SimulatedPlayers: ExternalClients {
     }
 
     func record(_ event: PlayerStatistics.Event) { statistics.record(event) }
+    func record(restored: Int, dealtAnew: Int) {
+        statistics.restored += restored
+        statistics.dealtAnew += dealtAnew
+    }
+
     func count(_ message: JSONValue) { statistics.count(message) }
 
     /// The longest time for which a player is waiting now.
@@ -243,6 +278,12 @@ package final class SimulatedPlayers: ExternalClients {
     private var canServe: Bool {
         runningNodes.values.contains { $0.actor.rooms != nil }
             && runningNodes.keys.contains { isOpen($0) }
+    }
+
+    var waitsForRoom: Bool { canServe && tables.contains(where: \.waitsForMissingRoom) }
+
+    var storedRoomThatIsMissing: RoomCode? {
+        tables.filter(\.waitsForMissingRoom).compactMap(\.roomCode).first(where: isStored)
     }
 
     package var lossDetectionTime: Duration? {

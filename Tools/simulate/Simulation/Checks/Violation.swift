@@ -24,6 +24,8 @@ package struct Violation: Error, Equatable, Sendable, CustomStringConvertible {
         case scaling = "S: the desired servers run, and none is ended with rooms"
         case agreement = "R6: the cluster recovers after the last fault"
         case progress = "R7: games continue while a path is broken"
+        case stored = "R8: a stored room outlives its servers"
+        case oneOwner = "R8: a restored room has no second owner"
         case injectedNothing = "a run injects at least one fault"
     }
 

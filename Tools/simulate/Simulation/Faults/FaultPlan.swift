@@ -19,7 +19,9 @@ package struct FaultPlan: Sendable {
     package let interval: ClosedRange<Duration>
 
     package init(
-        nodesMax: Int, minutes: Double, interval: Duration? = nil, using random: inout Randomness
+        nodesMax: Int, minutes: Double, interval: Duration? = nil,
+        without excluded: [FaultKind] = [],
+        using random: inout Randomness
     ) {
         let most =
             switch random.pick(0...9) {
@@ -41,7 +43,7 @@ package struct FaultPlan: Sendable {
         // Some faults are only possible after others. This ensures that at least one fault can
         // always be injected.
         if !kinds.contains(.crash) { kinds.append(.stall) }
-        self.kinds = kinds
+        self.kinds = kinds.filter { !excluded.contains($0) }
         conditions = FaultPlan.conditions(kinds, using: &random)
         faultDuration = .milliseconds(Int(minutes * 60_000 * Double(random.pick(30...100)) / 100))
         let slow = Int64(random.pick(1...12)) * 250

@@ -53,7 +53,7 @@ extension World {
     /// Whether the cluster can agree again with the remaining disks of its voters. `canLose` can be
     /// wrong, because a view that was proposed before a loss may be chosen after it. Abandoned
     /// nodes count as intact here, because the cluster must not depend on them.
-    var isSurvivable: Bool {
+    package var isSurvivable: Bool {
         let intact = Set(
             nodes.filter { !$0.hasGone || $0.isAbandoned }
                 .map { VoterID(node: $0.id, disk: $0.disk.id) })

@@ -35,7 +35,7 @@ package enum Scenario: String, CaseIterable, Sendable {
         actors: @escaping (Int) -> [any SimulatedActor] = { _ in [] }
     ) -> World {
         var world = World(seed: seed)
-        world.makeActors = actors
+        world.makeActors = { actors($0.index) }
         world.network.conditions.loss = loss
         for index in 0..<count {
             _ = world.addNode(founders: index < 5 ? min(5, count) / 2 + 1 : 0)

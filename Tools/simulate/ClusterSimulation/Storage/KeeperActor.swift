@@ -1,0 +1,185 @@
+internal import Core
+internal import Game
+internal import Gossip
+internal import Link
+internal import Rooms
+internal import Simulation
+
+/// Drives the product's `Keeper` on a simulated node, with its store and its links to the servers.
+final class KeeperActor {
+    private var keeper: Keeper
+    private let store: SimulatedStore?
+    private let links: NodeLinks
+    private let clients: SimulatedPlayers
+    private let bugs: StorageBugs
+    private var own: ServerInstance
+    private var view: View?
+    private var roster = KeeperRoster()
+    private var writtenAt = Instant.never
+    /// The server of this node, while it runs.
+    private weak var rooms: RoomsActor?
+    private var isLinkedLocally = false
+    private var mayHaveEffects = false
+    private var keeperDeadline = Instant.never
+
+    init(
+        on own: ServerInstance, store: SimulatedStore?, links: NodeLinks, rooms: RoomsActor?,
+        clients: SimulatedPlayers
+    ) {
+        (self.own, self.store, self.links, self.rooms) = (own, store, links, rooms)
+        (self.clients, bugs) = (clients, StorageBugs(clients.bug))
+        keeper = Keeper(node: own.id, hasDisk: store != nil)
+        guard let file = store?.file, clients.bug != .storeNotRead else { return }
+        do {
+            keeper = try Keeper(node: own.id, header: file.header, records: file.records)
+        } catch {
+            clients.oracle.expect(false, .rest, "a keeper can't read its store: \(error)")
+        }
+    }
+
+    var nextDeadline: Instant { min(keeperDeadline, writtenAt) }
+    var hasStopped: Bool { keeper.hasStopped }
+
+    private func run(_ event: (inout Keeper) -> Void) {
+        event(&keeper)
+        mayHaveEffects = true
+    }
+
+    // MARK: Events
+
+    func wake(now: Instant) {
+        if let store, writtenAt <= now {
+            let hasSucceeded = store.finishWrite()
+            clients.reader?("\(own.id): the write has \(hasSucceeded ? "succeeded" : "failed")")
+            writtenAt = store.isWriting ? now.advanced(by: store.drawWriteTime()) : .never
+            if clients.bug != .storedBeforeWrite {
+                run { $0.written(hasSucceeded: hasSucceeded, now: now.milliseconds) }
+            }
+        }
+        if keeperDeadline <= now { run { $0.advance(to: now.milliseconds) } }
+    }
+
+    func update(_ member: Gossip.Member, now: Instant) {
+        let instance = member.incarnation.instance
+        roster.update(member.id, instance: instance, member.status, member.metadata)
+        run { $0.update(view: view, roster: roster, now: now.milliseconds) }
+        if clients.bug == .endForged, member.status == .failed {
+            recordEnd(of: [member.id], now: now)
+        }
+        guard member.id == own.id, instance > own.instance else { return }
+        own = ServerInstance(id: own.id, instance: instance)
+        guard isLinkedLocally else { return }
+        linkLocally(false, now: now)
+        linkLocally(true, now: now)
+    }
+
+    func install(_ view: View, now: Instant) {
+        self.view = view
+        run { $0.update(view: view, roster: roster, now: now.milliseconds) }
+    }
+
+    func recordEnd(of nodes: Set<NodeID>, now: Instant) {
+        run { $0.recordEnd(of: nodes, now: now.milliseconds) }
+    }
+
+    func linkUp(_ link: LinkID, to server: ServerInstance, now: Instant) {
+        run { $0.linkUp(link, to: server, now: now.milliseconds) }
+    }
+
+    func linkDown(_ link: LinkID) { run { $0.linkDown(link) } }
+
+    func receive(_ batch: FrameBatch<FeedFrame>, on link: LinkID, now: Instant) {
+        let batch = bugs.receiving(batch)
+        run { $0.receive(batch, on: link, now: now.milliseconds) }
+    }
+
+    /// Call this when the node's server has ended.
+    func beginStop(now: Instant) {
+        linkLocally(false, now: now)
+        store?.keptSince = .never
+        run { $0.beginStop(now: now.milliseconds) }
+    }
+
+    // MARK: Effects
+
+    /// Carries out the keeper's effects, and adds those that concern gossip to `effects`.
+    ///
+    /// - Returns: whether there were any.
+    func performEffects(
+        into effects: inout [ActorEffect], now: Instant, using generator: inout Randomness
+    ) -> Bool {
+        guard mayHaveEffects else { return false }
+        while let effect = keeper.popEffect() {
+            switch effect {
+            case .send(let batch, .local):
+                rooms?.receive(.keeper(batch), on: localLink, now: now.milliseconds)
+            case .send(let batch, let link): links.send(.keeper, batch, on: WorldLinkID(link))
+            case .write(let write): begin(write, now: now)
+            case .link(let servers):
+                links.keepLinks(to: servers, now: now, using: &generator)
+                linkLocally(servers.contains(own.id), now: now)
+            case .fetchView(let number, let node): effects.append(.newerView(number, at: node))
+            case .discardedForeignRooms: break
+            }
+        }
+        mayHaveEffects = false
+        keeperDeadline = keeper.nextDeadline.map { Instant(milliseconds: $0) } ?? .never
+        return true
+    }
+
+    private func begin(_ write: KeeperWrite, now: Instant) {
+        guard let store else { preconditionFailure("a keeper without a disk must not write") }
+        clients.reader?("\(own.id) writes \(write.records.count) records")
+        clients.storage.happened(.write)
+        if !store.isWriting { writtenAt = now.advanced(by: store.drawWriteTime()) }
+        store.add(write)
+        if clients.bug == .storedBeforeWrite {
+            keeper.written(hasSucceeded: true, now: now.milliseconds)
+        }
+    }
+
+    private var localLink: ServerLink {
+        ServerLink(id: .local, peer: own, purpose: .keeper, direction: .accepted)
+    }
+
+    private func linkLocally(_ isLinked: Bool, now: Instant) {
+        let isLinked = isLinked && rooms != nil
+        guard isLinked != isLinkedLocally else { return }
+        isLinkedLocally = isLinked
+        if isLinked {
+            rooms?.linkUp(localLink, now: now.milliseconds)
+            linkUp(.local, to: own, now: now)
+        } else {
+            rooms?.linkDown(localLink, now: now.milliseconds)
+            linkDown(.local)
+        }
+    }
+}
+
+/// Injects bugs into the storing of rooms, by changing the frames that a keeper receives.
+private final class StorageBugs {
+    private let bug: InjectedClusterBug
+    /// The epoch of each room's latest record.
+    private var epochs: [RoomCode: UInt64] = [:]
+
+    init(_ bug: InjectedClusterBug) { self.bug = bug }
+
+    func receiving(_ batch: FrameBatch<FeedFrame>) -> FrameBatch<FeedFrame> {
+        guard bug.isOfStorage else { return batch }
+        return FrameBatch(view: batch.view, frames: batch.frames.compactMap(receiving))
+    }
+
+    private func receiving(_ frame: FeedFrame) -> FeedFrame? {
+        switch (bug, frame) {
+        case (.removalIgnored, .remove): return nil
+        case (.finalRecordDropped, .put(let stored)) where stored.kind == .final: return nil
+        case (.checkpointPassedAsExact, .put(var stored)) where stored.kind == .checkpoint:
+            stored.kind = .exact
+            return .put(stored)
+        case (.checkpointDropped, .put(let stored)) where stored.kind == .checkpoint:
+            let isFirst = epochs.updateValue(stored.epoch, forKey: stored.room) != stored.epoch
+            return isFirst ? frame : nil
+        default: return frame
+        }
+    }
+}

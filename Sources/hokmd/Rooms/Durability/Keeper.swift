@@ -27,8 +27,8 @@ public struct Keeper {
     private struct Source {
         let link: LinkID
         var server: ServerInstance
-        /// Whether the server is sending all its records.
-        var isReplacing = false
+        /// The rooms so far, while the server is sending all its records.
+        var replacing: Set<RoomCode>?
         var stage: FeedFrame.Stage?
         /// The server's batches that have arrived, and those of the running write.
         var received: UInt64 = 0
@@ -165,18 +165,19 @@ public struct Keeper {
             updateLinks(now: now)
         case _ where disk == .absent: break
         case .begin(let server):
-            sources[index] = Source(link: sources[index].link, server: server, isReplacing: true)
+            sources[index] = Source(link: sources[index].link, server: server, replacing: [])
             records.update(server, view: view) { _ in }
         case .put(let stored):
             records.put(stored)
+            sources[index].replacing?.insert(stored.room)
             if stored.kind != .checkpoint { schedule.isUrgent = true }
         case .remove(let room, let epoch): records.remove(room, through: epoch)
         case .commit(let sequence, let stage):
             let server = sources[index].server
-            if sources[index].isReplacing {
-                records.removeAll { $0.writer == server && $0.sequence < sequence }
+            if let rooms = sources[index].replacing {
+                records.removeAll { $0.writer == server && !rooms.contains($0.room) }
             }
-            (sources[index].isReplacing, sources[index].received) = (false, sequence)
+            (sources[index].replacing, sources[index].received) = (nil, sequence)
             sources[index].stage = stage
             records.update(server, view: view) {
                 ($0.sequence, $0.hasEnded) = (sequence, stage == .ended)
@@ -215,7 +216,7 @@ public struct Keeper {
         guard disk == .working, view != nil, stopAt > .min else { return true }
         return !records.hasChanges
             && sources.allSatisfy { source in
-                guard let stage = source.stage else { return !source.isReplacing }
+                guard let stage = source.stage else { return source.replacing == nil }
                 return stage == .ended || (stage == .flushed && !roster.isDraining(source.server))
             }
     }

@@ -107,6 +107,8 @@ struct KeeperFeed {
             changes = []
         }
         writer = server.map { ($0, lineage) }
+        // The keepers store in which view they last had this server's changes.
+        for index in links.indices { links[index].needsCommit = true }
         needsReview = true
     }
 
@@ -181,8 +183,8 @@ struct KeeperFeed {
         for index in links.indices where policy.isActive && links[index].hasDisk {
             var link = links[index]
             if let writer, !link.isFed || link.needsCommit || !changes.isEmpty {
-                // The removals of this turn may concern records of other servers.
-                var frames = link.isFed ? changes : [.begin(writer.server)] + removals
+                // The changes of this turn may also concern records of other servers.
+                var frames = link.isFed ? changes : [.begin(writer.server)] + changes
                 if !link.isFed { frames += all.map { .put($0) } }
                 let stage: FeedFrame.Stage =
                     hasEnded ? .ended : link.isStopping ? .flushed : .running
@@ -206,9 +208,5 @@ struct KeeperFeed {
             effects.append(.sendToKeeper(FrameBatch(view: view, frames: frames), on: link))
         }
         outgoing.removeAll(keepingCapacity: true)
-    }
-
-    private var removals: [FeedFrame] {
-        changes.filter { if case .remove = $0 { true } else { false } }
     }
 }

@@ -66,9 +66,13 @@ struct KeeperRecords {
     mutating func put(_ stored: StoredRoom) {
         guard Lineage.areRelated(stored.lineage, header.lineage),
             header.horizon?.isOrphan(stored) != true,
-            all[stored.room].map(stored.isOlder) != true
+            !(all[stored.room].map(stored.isOlder) ?? wasDeleted(stored))
         else { return }
         replace(stored.room, by: stored)
+    }
+
+    private func wasDeleted(_ stored: StoredRoom) -> Bool {
+        header.writers.contains { $0.server == stored.writer && $0.sequence >= stored.sequence }
     }
 
     mutating func remove(_ room: RoomCode, through epoch: UInt64) {

@@ -72,6 +72,11 @@ public struct KeeperRoster: Equatable, Sendable {
             || (node.instance == server.instance && node.status == .left)
     }
 
+    func isPresent(_ node: NodeID) -> Bool { nodes[node]?.status.isPresent ?? false }
+
+    /// Whether the node is not known to have a release without a keeper.
+    func mayKeep(_ node: NodeID) -> Bool { nodes[node]?.isSupported ?? true }
+
     func isDraining(_ server: ServerInstance) -> Bool { node(of: server)?.isDraining ?? false }
 
     /// Whether the server has a release that stores no rooms.

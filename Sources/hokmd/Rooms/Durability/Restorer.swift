@@ -51,7 +51,9 @@ struct Restorer {
 
     // MARK: Events
 
-    mutating func requestReview() { deadline = .min }
+    mutating func requestReview(at time: Milliseconds = .min) {
+        deadline = min(deadline ?? time, time)
+    }
 
     /// - Parameter before: the servers of the previous view.
     mutating func installed(_ map: ServerMap, after before: [ServerInstance], now: Milliseconds) {
@@ -88,6 +90,19 @@ struct Restorer {
         for link in inventories.keys { inventories[link]?.orphans[room] = nil }
     }
 
+    /// Returns the orphans that some keeper lacks, once. Rooms that have to wait must not depend on
+    /// the keepers of the past.
+    mutating func takeUnsharedOrphans(in view: UInt64) -> [StoredRoom] {
+        var unshared: Set<RoomCode> = []
+        for (link, each) in inventories where each.view == view {
+            for (room, stored) in orphans where each.orphans[room]?.isOlder(than: stored) ?? true {
+                inventories[link]?.orphans[room] = stored
+                unshared.insert(room)
+            }
+        }
+        return unshared.sorted { $0.number < $1.number }.compactMap { orphans[$0] }
+    }
+
     // MARK: Decisions
 
     /// Decides anew by all that is known.
@@ -114,11 +129,11 @@ struct Restorer {
         let writers = answers.flatMap(\.header.writers).filter { horizon?.outdates($0) != true }
         findUnproven(among: writers, in: map, now: now)
         // Only a voter is sure to have been there when the rooms last ran.
-        let voters = keepers.intersection(view.voters.members.map(\.node))
+        let voters = Set(view.voters.members.map(\.node).filter(roster.mayKeep))
         mayRestore =
             !isWaiting && seesMajority && unproven.isEmpty
             && (voters.isEmpty || !voters.isDisjoint(with: answered))
-        if mayRestore, missing.isEmpty, !answers.isEmpty,
+        if mayRestore, missing.isEmpty, voters.isSubset(of: answered), !answers.isEmpty,
             answers.allSatisfy({ $0.orphanCount == 0 }), Horizon(view).isNewer(than: horizon),
             knowsAllRooms(writers, in: map, now: now)
         {
@@ -153,10 +168,21 @@ struct Restorer {
     private mutating func knowsAllRooms(
         _ writers: [WriterProgress], in map: ServerMap, now: Milliseconds
     ) -> Bool {
-        let known = Set(writers.filter { $0.sequence > 0 }.map(\.server))
+        let views = map.views(from: horizon?.view ?? 0, through: map.number)
+        // A keeper that lacks a server's last views may lack rooms that only its own disk has.
+        let known = writers.filter { progress in
+            let server = progress.server
+            return progress.sequence > 0
+                && (roster.isPresent(server.id)
+                    || !views.contains {
+                        $0.number > progress.view
+                            && $0.server(server.id)?.instance == server.instance
+                    })
+        }.map(\.server)
+        let servers = horizon?.servers ?? Set(views.flatMap(\.servers).map(\.serverInstance))
         let isComplete =
-            horizon?.servers.allSatisfy { map.contains($0) || known.contains($0) }
-            ?? (map.missing == nil)
+            (horizon != nil || map.missing == nil)
+            && servers.subtracting(known).allSatisfy { map.contains($0) }
         let since = incompleteSince ?? now
         incompleteSince = isComplete ? nil : since
         return isComplete || !wait(until: since + RoomSettings.newestCopyWaitMax, now)

@@ -25,6 +25,8 @@ public struct StorageStatus: Equatable, Sendable {
 extension RoomManager {
     /// More would leave the links silent for too long.
     private static let restoresPerTurnMax = 256
+    /// Within this time a server that has a missing view sends it, or is removed for its broken link.
+    private static let viewsAwaitedMax: Milliseconds = 10_000
     /// An older record is not restored: a day without a server, and the lifetime of a deserted room.
     private static let recordAgeMaxSeconds =
         RoomSettings.downtimeMaxSeconds + UInt64(RoomSettings.endAfterDesertion / 1_000)
@@ -112,19 +114,23 @@ extension RoomManager {
             + copies.sortedCodes.compactMap(recordOfCopy)
     }
 
+    /// A copy keeps the batch number of its room's last record. So a keeper that has deleted that
+    /// record does not accept the copy, whose room may have ended elsewhere.
     func recordOfCopy(of code: RoomCode) -> StoredRoom? {
         guard let copy = copies[code], let instance,
-            isParked || Self.storesCopy(instance, of: copy.holders)
+            copy.storedIn != nil || (isParked && copy.validated + 1 >= map.number)
         else { return nil }
         // The record must replace that of the server that drained, which deletes its own.
         let revision = copy.revision + (copy.holders.contains(instance) ? 0 : 1)
-        return turn.feed.record(
+        var stored = turn.feed.record(
             isParked ? .final : .exact, of: code, epoch: copy.epoch, revision: revision,
             savedAt: turn.tokens.wallClock, copy.record)
+        if let sequence = copy.storedIn { stored?.sequence = sequence }
+        return stored
     }
 
     /// A copy is stored by the room's former owner, or by a server that got it from one that drained.
-    private static func storesCopy(_ server: ServerInstance, of holders: [ServerInstance]) -> Bool {
+    static func storesCopy(_ server: ServerInstance, of holders: [ServerInstance]) -> Bool {
         !holders.dropFirst().contains(server)
     }
 
@@ -183,6 +189,9 @@ extension RoomManager {
         for code in restorer.orphans.keys where rooms[code] == nil && isOwner(of: code) {
             takeovers.pending[code] = takeovers.pending[code] ?? Takeover()
         }
+        if !restorer.unproven.isEmpty, !restorer.isWaiting, turn.feed.policy.isActive {
+            for stored in restorer.takeUnsharedOrphans(in: map.number) { turn.feed.put(stored) }
+        }
         guard wasWaiting || !outdated.isEmpty || !takeovers.pending.isEmpty else { return }
         restoreQueue = takeovers.sortedCodes
     }
@@ -198,8 +207,12 @@ extension RoomManager {
         }
         let hasEnded = rooms.ended.epoch(of: code).map { $0 >= stored.epoch } ?? false
         // The missing views may still show that the copy is the newest.
-        let isDue = restorer.mayRestore && (copy == nil || history.awaitedUntil == nil)
-        guard isDue || hasEnded else { return true }
+        let patientUntil = (takeover.possiblyStaleSince ?? turn.now) + Self.viewsAwaitedMax
+        if let copy, map.missing?.upperBound ?? 0 > copy.validated, turn.now < patientUntil {
+            restorer.requestReview(at: patientUntil)
+            return true
+        }
+        guard restorer.mayRestore || hasEnded else { return true }
         restorer.forget(code)
         guard !hasEnded, let (room, revision) = room(from: stored, or: copy) else {
             let epoch = max(stored.epoch, rooms.ended.epoch(of: code) ?? 0)
@@ -218,12 +231,11 @@ extension RoomManager {
     /// for others that died. The copy then stands for the record: had the others continued the room,
     /// the keepers would have sent theirs.
     private func record(for copy: RoomOffer?, of takeover: Takeover) -> StoredRoom? {
-        guard let copy, let instance, turn.feed.links.contains(where: \.hasDisk) else { return nil }
-        var holders = takeover.offers.mapValues(\.pair)
-        holders[instance] = copies[copy.room]?.holders
-        guard holders.contains(where: { map.contains($0) && Self.storesCopy($0, of: $1) }) else {
-            return nil
-        }
+        guard let copy, turn.feed.links.contains(where: \.hasDisk) else { return nil }
+        let isStored =
+            copies[copy.room]?.storedIn != nil
+            || takeover.offers.contains { map.contains($0) && Self.storesCopy($0, of: $1.pair) }
+        guard isStored else { return nil }
         return turn.feed.record(
             kind(of: copy), of: copy.room, epoch: copy.epoch, revision: copy.revision,
             savedAt: turn.tokens.wallClock, copy.record)

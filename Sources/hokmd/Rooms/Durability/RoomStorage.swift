@@ -10,6 +10,8 @@ struct RoomStorage {
     private var awaited: [(revision: UInt64, sequence: UInt64)] = []
     /// The batch with the first record of the epoch, until it is confirmed.
     private var firstOfEpoch: UInt64?
+    /// The batch with the latest record.
+    private(set) var latestBatch: UInt64?
     /// Since when a revision has waited for a disk.
     private(set) var pendingSince: Milliseconds?
 
@@ -39,7 +41,7 @@ struct RoomStorage {
         if written?.epoch != epoch { firstOfEpoch = sequence }
         // The first record also stands for the revisions before it.
         awaited.append((written == nil ? 0 : revision, sequence))
-        written = (epoch, isExact)
+        (written, latestBatch) = ((epoch, isExact), sequence)
         pendingSince = pendingSince ?? now
     }
 

@@ -30,6 +30,9 @@ extension RoomManager {
         if let epoch = rooms.ended.epoch(of: code), epoch >= offer.epoch {
             return turn.send(.drop(code, epoch: epoch), to: peer)
         }
+        if let epoch = copies.superseded.epoch(of: code), epoch >= offer.epoch, rooms[code] == nil {
+            return turn.send(.drop(code, epoch: epoch + 1), to: peer)
+        }
         if let running = rooms[code] {
             running.replication.addFormerHolder(peer)
             return rooms.markChanged(running)
@@ -87,8 +90,15 @@ extension RoomManager {
     ) {
         let leaving = offers.keys.filter { peers.draining.contains($0) || map.isDraining($0) }
         guard !leaving.isEmpty, history.awaitedUntil == nil else { return }
+        // Only a room that had a record gets one: a successor's copy may be that of an ended room.
+        let hasRecord =
+            copies[best.room]?.storedIn != nil
+            || offers.contains { Self.storesCopy($0, of: $1.pair) }
         copies[best.room] = HeldCopy(best)
-        if turn.feed.policy.isActive { turn.feed.put(recordOfCopy(of: best.room)) }
+        if hasRecord, turn.feed.policy.isActive {
+            copies[best.room]?.storedIn = turn.feed.sequence
+            turn.feed.put(recordOfCopy(of: best.room))
+        }
         for holder in leaving.sorted() {
             takeovers.pending[best.room]?.offers[holder] = nil
             turn.send(.drop(best.room, epoch: best.epoch), to: holder)

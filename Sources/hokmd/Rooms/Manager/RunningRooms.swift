@@ -66,10 +66,11 @@ struct RunningRooms {
     ) -> HeldCopy? {
         let code = running.room.state.code
         let revision = running.room.state.audience.newestRevision
-        let copy = HeldCopy(
+        var copy = HeldCopy(
             epoch: running.replication.epoch, revision: revision,
             holders: running.replication.holders, validated: validated,
             record: running.room.record(at: turn.now))
+        copy.storedIn = running.storage.latestBatch
         if running.room.bots.isSearching { turn.effects.append(.cancelBotMove(code)) }
         for each in running.room.state.audience.connections {
             turn.send(.moved(each.session), to: each.gateway)

@@ -6,6 +6,9 @@ internal import Link
 struct CopyStore {
     private var copies: [RoomCode: HeldCopy] = [:]
 
+    /// The epochs of rooms that other servers are known to have continued under a newer one.
+    private(set) var superseded = EndedRooms()
+
     enum Outcome: Equatable {
         case stored
         case refused(CopyRefusal)
@@ -58,6 +61,11 @@ struct CopyStore {
         guard copy.epoch <= view else { return false }
         if let previous, previous.epoch == copy.epoch, previous.validated == view { return true }
         return (copy.epoch...view).allSatisfy { map.holders(of: copy.room, in: $0) == holders }
+    }
+
+    mutating func recordCommit(of room: RoomCode, in epoch: UInt64, now: Milliseconds) {
+        guard epoch > superseded.epoch(of: room) ?? 0 else { return }
+        superseded.add(room, epoch: epoch - 1, at: now)
     }
 
     /// Drops a copy unless it is newer than this epoch.

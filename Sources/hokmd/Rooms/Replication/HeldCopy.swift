@@ -11,6 +11,8 @@ struct HeldCopy {
     /// The number of the latest view in which this server knows that they still held it.
     var validated: UInt64
     var record: [UInt8]
+    /// The batch in which this server last sent the room to the keepers, if it answers for its record.
+    var storedIn: UInt64?
 
     init(
         epoch: UInt64, revision: UInt64, holders: [ServerInstance], validated: UInt64,

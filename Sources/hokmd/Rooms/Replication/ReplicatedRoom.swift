@@ -7,7 +7,7 @@ internal import Link
 final class ReplicatedRoom {
     var room: Room
     var replication: RoomReplication
-    private var storage = RoomStorage()
+    private(set) var storage = RoomStorage()
     /// Whether the players were told that the room is paused.
     private(set) var isPauseAnnounced = false
     /// When the connection to the previous owner was lost; nil after the first commit on this

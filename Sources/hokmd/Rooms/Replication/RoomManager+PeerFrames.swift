@@ -27,6 +27,14 @@ extension RoomManager {
             if let running = rooms[room], running.replication.epoch < epoch {
                 running.isSuperseded = true
             }
+            // Servers that were cut off may still offer older copies, also of a room that has ended.
+            copies.recordCommit(of: room, in: epoch, now: turn.now)
+            if let offers = takeovers.pending[room]?.offers {
+                takeovers.pending[room]?.offers = offers.filter { $0.value.epoch >= epoch }
+                for holder in offers.filter({ $0.value.epoch < epoch }).keys.sorted() {
+                    turn.send(.drop(room, epoch: epoch), to: holder)
+                }
+            }
             guard let copy = copies[room] else { return }
             // A new owner that stores nothing has not replaced the room's record.
             if copy.epoch < epoch { turn.feed.remove(room, through: epoch - 1) }

@@ -131,7 +131,9 @@ final class RestoreOracle {
         for promised in stores.compactMap({ room.promises[$0]?.state }) where !room.isExcused {
             expect(
                 promised.progress == state.progress
-                    ? promised.score == state.score && promised.hakem == state.hakem
+                    ? state.hakem == promised.hakem
+                        // Before a match the number of teams may change.
+                        && (state.hakem == nil || promised.score == state.score)
                     : promised.progress.lexicographicallyPrecedes(state.progress),
                 "has the match and points \(state.progress) after \(promised.progress)")
         }

@@ -12,7 +12,7 @@ public struct RoomStatus: Equatable, Sendable {
     public var holders: [ServerInstance]
     /// Whether a revision was committed under this epoch.
     public var isSafe: Bool
-    /// Whether the room has ever continued from a keeper's record.
+    /// Whether this server has continued the room from a keeper's record.
     public var wasRestored: Bool
 }
 
@@ -26,7 +26,7 @@ extension RoomManager {
                     version: running.room.metrics().version,
                     epoch: running.replication.epoch, holders: running.replication.holders,
                     isSafe: running.replication.isSafe,
-                    wasRestored: running.room.state.restoration.wasRestored)
+                    wasRestored: running.room.state.restoration.wasRestoredHere)
             }
         }
     }

@@ -113,6 +113,14 @@ final class RestoreOracle {
         rooms[instance]?.deleted.insert(store)
     }
 
+    /// A former owner that was never told of the room's takeover has sent its copy to a keeper. If the
+    /// room has ended since, it may return: the decision states that limit.
+    func sentAgain(_ code: RoomCode, to store: SimulatedStore.Contents) {
+        for instance in clients.oracle.instances(of: code) {
+            rooms[instance]?.deleted.remove(store)
+        }
+    }
+
     func restored(
         _ status: RoomStatus, as state: State, consulting stores: [SimulatedStore.Contents],
         in view: View?

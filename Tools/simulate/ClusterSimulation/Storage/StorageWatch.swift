@@ -52,6 +52,11 @@ final class StorageWatch {
             case .commit(let sequence, _) = batch.frames.last
         else { return }
         links[index].sent = sequence
+        guard case .begin(let server) = batch.frames.first else { return }
+        for case .put(let copy) in batch.frames
+        where copy.writer == server && copy.sequence < sequence {
+            oracle.sentAgain(copy.room, to: links[index].contents)
+        }
     }
 
     func received(_ batch: FrameBatch<KeeperFrame>, on link: LinkID) {

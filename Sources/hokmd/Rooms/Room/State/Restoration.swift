@@ -12,6 +12,8 @@ struct Restoration {
 
     /// Its tokens are then valid for longer, by the time that the servers may have been down.
     var wasRestored = false
+    /// False after a takeover.
+    var wasRestoredHere = false
     /// Whether the running hand replaces one that was interrupted.
     var isDealtAnew = false
     /// Whether this server has found the record outdated.

@@ -71,6 +71,7 @@ struct RoomState {
         let step = Restoration.versionStep
         let versions = (view - min(table.version / step, view - 1)) * step
         (restoration.wasRestored, restoration.heldUntil) = (true, now + Restoration.holdMax)
+        restoration.wasRestoredHere = true
         if kind == .exact { restoration.doubt = Restoration.Doubt(skip: versions) }
         return kind != .checkpoint || dealAnew(skipping: versions)
     }

@@ -87,7 +87,8 @@ struct Restorer {
     /// Call this when the room runs here or has been given up.
     mutating func forget(_ room: RoomCode) {
         orphans[room] = nil
-        for link in inventories.keys { inventories[link]?.orphans[room] = nil }
+        // A loop over `keys` itself would copy all orphans with each change.
+        for link in Array(inventories.keys) { inventories[link]?.orphans[room] = nil }
     }
 
     /// Returns the orphans that some keeper lacks, once. Rooms that have to wait must not depend on
@@ -95,10 +96,9 @@ struct Restorer {
     mutating func takeUnsharedOrphans(in view: UInt64) -> [StoredRoom] {
         var unshared: Set<RoomCode> = []
         for (link, each) in inventories where each.view == view {
-            for (room, stored) in orphans where each.orphans[room]?.isOlder(than: stored) ?? true {
-                inventories[link]?.orphans[room] = stored
-                unshared.insert(room)
-            }
+            let lacking = orphans.filter { each.orphans[$0.key]?.isOlder(than: $0.value) ?? true }
+            inventories[link]?.orphans.merge(lacking) { $1 }
+            unshared.formUnion(lacking.keys)
         }
         return unshared.sorted { $0.number < $1.number }.compactMap { orphans[$0] }
     }
@@ -206,7 +206,7 @@ struct Restorer {
             orphans[each.room] = nil
             if voided[each.room].map(each.isOlder) != true { voided[each.room] = each }
             // An inventory for the next view may have a newer record already.
-            for link in inventories.keys
+            for link in Array(inventories.keys)
             where inventories[link]?.orphans[each.room].map(each.isOlder) == false {
                 inventories[link]?.orphans[each.room] = nil
             }

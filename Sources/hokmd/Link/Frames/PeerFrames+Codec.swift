@@ -1,5 +1,5 @@
 public import Core
-internal import Game
+package import Game
 internal import Gossip
 
 extension PeerFrame: BatchedFrame {
@@ -121,9 +121,21 @@ extension WireWriter {
     }
 }
 
+extension ServerInstance {
+    package func write(to writer: inout WireWriter) {
+        writer.fixed(id.rawValue)
+        writer.varint(instance)
+    }
+
+    @_lifetime(reader: copy reader)
+    package init(from reader: inout WireReader) throws(WireError) {
+        self.init(id: NodeID(rawValue: try reader.fixed()), instance: try reader.varint())
+    }
+}
+
 extension RoomCode {
     @_lifetime(reader: copy reader)
-    init(from reader: inout WireReader) throws(WireError) {
+    package init(from reader: inout WireReader) throws(WireError) {
         guard let code = RoomCode(number: try reader.fixed()) else { throw .badValue }
         self = code
     }
@@ -160,10 +172,7 @@ extension RoomOffer {
         writer.varint(epoch)
         writer.varint(revision)
         writer.count(pair.count)
-        for server in pair {
-            writer.fixed(server.id.rawValue)
-            writer.varint(server.instance)
-        }
+        for server in pair { server.write(to: &writer) }
         writer.varint(validated)
         writer.bytes(record)
     }
@@ -174,9 +183,7 @@ extension RoomOffer {
         let (epoch, revision) = (try reader.varint(), try reader.varint())
         var pair: [ServerInstance] = []
         for _ in 0..<(try reader.count(max: PeerFrame.holdersMax)) {
-            pair.append(
-                ServerInstance(
-                    id: NodeID(rawValue: try reader.fixed()), instance: try reader.varint()))
+            pair.append(try ServerInstance(from: &reader))
         }
         self.init(
             room: room, epoch: epoch, revision: revision, pair: pair,

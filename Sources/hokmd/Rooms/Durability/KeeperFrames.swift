@@ -109,8 +109,7 @@ extension FeedFrame: BatchedFrame {
         case .abstain: self = .abstain(try ServerInstance(from: &reader))
         case .put: self = .put(try StoredRoom(from: &reader))
         case .remove:
-            guard let room = RoomCode(number: try reader.fixed()) else { throw .badValue }
-            self = .remove(room, through: try reader.counter())
+            self = .remove(try RoomCode(from: &reader), through: try reader.counter())
         case .commit:
             let sequence = try reader.counter()
             guard let stage = Stage(rawValue: try reader.byte()) else { throw .badValue }

@@ -93,9 +93,8 @@ extension StoredRoom {
 
     @_lifetime(reader: copy reader)
     init(from reader: inout WireReader) throws(WireError) {
-        guard let room = RoomCode(number: try reader.fixed()),
-            let kind = Kind(rawValue: try reader.byte())
-        else { throw .badValue }
+        let room = try RoomCode(from: &reader)
+        guard let kind = Kind(rawValue: try reader.byte()) else { throw .badValue }
         self.init(
             room: room, kind: kind, writer: try ServerInstance(from: &reader),
             sequence: try reader.counter(), lineage: try reader.fixed(),
@@ -143,18 +142,6 @@ extension WriterProgress {
         self.init(
             server: try ServerInstance(from: &reader), sequence: try reader.counter(),
             view: try reader.counter(), hasEnded: try reader.flags(count: 1)[0])
-    }
-}
-
-extension ServerInstance {
-    func write(to writer: inout WireWriter) {
-        writer.fixed(id.rawValue)
-        writer.varint(instance)
-    }
-
-    @_lifetime(reader: copy reader)
-    init(from reader: inout WireReader) throws(WireError) {
-        self.init(id: NodeID(rawValue: try reader.fixed()), instance: try reader.varint())
     }
 }
 

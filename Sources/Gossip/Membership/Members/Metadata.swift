@@ -45,6 +45,12 @@ public struct Metadata: Equatable, Sendable {
     public var lineage: UInt64
     /// The servers that this node can't link to. Release 0.2.0 neither sends nor passes them on.
     public var brokenLinks: [BrokenLink] = []
+    /// Whether the node has a state directory and a `webhook-url`, so that servers report results.
+    public var deliversResults = false
+
+    /// `deliversResults` travels in the byte of the modes. Release 0.2.0 ignores this bit and
+    /// passes it on, while it would drop a new field from every record that it forwards.
+    private static let deliversResultsBit: UInt8 = 0x80
 
     public init(
         modes: Modes = [], state: State = .joining, capacity: UInt32 = 0, linkPort: UInt16 = 0,
@@ -81,7 +87,7 @@ public struct Metadata: Equatable, Sendable {
 
     public func encode(into writer: inout WireWriter) {
         writer.run { body in
-            body.byte(modes.rawValue)
+            body.byte(modes.rawValue | (deliversResults ? Self.deliversResultsBit : 0))
             body.byte(state.rawValue)
             body.varint(UInt64(capacity))
             body.fixed(linkPort)
@@ -103,7 +109,9 @@ public struct Metadata: Equatable, Sendable {
     public init(from reader: inout WireReader) throws(WireError) {
         let bytes = try reader.bytes(max: GossipLimits.metadataBytesMax)
         var body = WireReader(bytes.span.bytes)
-        modes = Modes(rawValue: try body.byte())
+        let bits = try body.byte()
+        modes = Modes(rawValue: bits & ~Self.deliversResultsBit)
+        deliversResults = bits & Self.deliversResultsBit != 0
         guard let state = State(rawValue: try body.byte()) else { throw .badValue }
         self.state = state
         guard let capacity = UInt32(exactly: try body.varint()) else { throw .tooLong }

@@ -26,6 +26,18 @@ import Testing
         #expect(try Metadata(from: &reader) == metadata)
     }
 
+    @Test func `the flag for results uses a byte that older nodes pass on`() throws {
+        var delivering = metadata
+        delivering.deliversResults = true
+        var (plain, flagged) = (WireWriter(), WireWriter())
+        metadata.encode(into: &plain)
+        delivering.encode(into: &flagged)
+        let bytes = flagged.bytes
+        #expect(bytes.count == plain.bytes.count && bytes[1] == 0x80 | plain.bytes[1])
+        var reader = WireReader(bytes.span.bytes)
+        #expect(try Metadata(from: &reader) == delivering)
+    }
+
     @Test func `ids are hashes of names and incarnations sort by instance first`() {
         #expect(NodeID(name: "s1") == NodeID(name: "s1"))
         #expect(NodeID(name: "s1") != NodeID(name: "s2"))

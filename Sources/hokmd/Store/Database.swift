@@ -3,15 +3,43 @@ internal import Glibc
 internal import Platform
 
 /// A connection to an SQLite file, which it locks until it is released. Every call blocks.
-final class Database {
+package final class Database {
     /// A statement of this connection. It is valid as long as the connection.
-    struct Statement { fileprivate let handle: OpaquePointer? }
+    package struct Statement { fileprivate let handle: OpaquePointer? }
+
+    package enum Value {
+        case integer(Int64)
+        case text(String)
+        case blob([UInt8])
+        case null
+    }
+
+    /// A row of a query. It is valid only in the closure that receives it.
+    package struct Row {
+        fileprivate let handle: OpaquePointer?
+
+        package func isNull(_ column: CInt) -> Bool {
+            sqlite3_column_type(handle, column) == SQLITE_NULL
+        }
+
+        package func integer(_ column: CInt) -> Int64 { sqlite3_column_int64(handle, column) }
+        package func blob(_ column: CInt) -> [UInt8] { Array(bytes(column)) }
+        package func text(_ column: CInt) -> String {
+            String(decoding: bytes(column), as: UTF8.self)
+        }
+
+        fileprivate func bytes(_ column: CInt) -> UnsafeRawBufferPointer {
+            let start = sqlite3_column_blob(handle, column)
+            let count = start == nil ? 0 : Int(sqlite3_column_bytes(handle, column))
+            return UnsafeRawBufferPointer(start: start, count: count)
+        }
+    }
 
     private var handle: OpaquePointer?
     private let logPagesCount = UnsafeMutablePointer<CInt>.allocate(capacity: 1)
 
     /// Opens an existing file, and reads nothing yet.
-    init(path: String) throws(StoreProblem) {
+    package init(path: String) throws(StoreProblem) {
         logPagesCount.initialize(to: 0)
         try check(sqlite3_open_v2(path, &handle, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX, nil))
         guard sqlite3_db_readonly(handle, "main") == 0 else { throw .readOnly }
@@ -35,23 +63,23 @@ final class Database {
     }
 
     /// The pages that were written to the write-ahead log since the last checkpoint.
-    var logPages: Int { Int(logPagesCount.pointee) }
+    package var logPages: Int { Int(logPagesCount.pointee) }
 
     /// Copies the write-ahead log into the file.
-    func checkpoint(truncatesLog: Bool) throws(StoreProblem) {
+    package func checkpoint(truncatesLog: Bool) throws(StoreProblem) {
         let mode = truncatesLog ? SQLITE_CHECKPOINT_TRUNCATE : SQLITE_CHECKPOINT_PASSIVE
         logPagesCount.pointee = 0
         try check(sqlite3_wal_checkpoint_v2(handle, nil, mode, nil, nil))
     }
 
     /// Makes the release of the connection copy the write-ahead log into the file, and delete it.
-    func checkpointOnClose() { hokmd_sqlite_checkpoint_on_close(handle, 1) }
+    package func checkpointOnClose() { hokmd_sqlite_checkpoint_on_close(handle, 1) }
 
-    func execute(_ text: String) throws(StoreProblem) {
+    package func execute(_ text: String) throws(StoreProblem) {
         try check(sqlite3_exec(handle, text, nil, nil, nil))
     }
 
-    func prepare(_ text: String) throws(StoreProblem) -> Statement {
+    package func prepare(_ text: String) throws(StoreProblem) -> Statement {
         var statement: OpaquePointer?
         try check(sqlite3_prepare_v2(handle, text, -1, &statement, nil))
         return Statement(handle: statement)
@@ -79,15 +107,40 @@ final class Database {
         while true {
             let result = sqlite3_step(statement)
             guard result == SQLITE_ROW else { return try check(result) }
-            let start = sqlite3_column_blob(statement, 1)
-            let count = start == nil ? 0 : Int(sqlite3_column_bytes(statement, 1))
-            try body(
-                sqlite3_column_int64(statement, 0),
-                UnsafeRawBufferPointer(start: start, count: count))
+            let row = Row(handle: statement)
+            try body(row.integer(0), row.bytes(1))
         }
     }
 
-    func integer(_ text: String) throws(StoreProblem) -> Int64 {
+    /// Runs a statement with copies of the values, and calls `body` for each row.
+    package func query(
+        _ statement: Statement, _ values: [Value], _ body: (Row) throws(StoreProblem) -> Void
+    ) throws(StoreProblem) {
+        let handle = statement.handle
+        defer { sqlite3_reset(handle) }
+        // `SQLITE_TRANSIENT`, which is a macro with a cast.
+        let copy = unsafeBitCast(-1, to: sqlite3_destructor_type.self)
+        for (index, value) in zip(CInt(1)..., values) {
+            let result =
+                switch value {
+                case .integer(let number): sqlite3_bind_int64(handle, index, number)
+                case .text(let text):
+                    sqlite3_bind_text(handle, index, text, CInt(text.utf8.count), copy)
+                case .blob([]): sqlite3_bind_zeroblob(handle, index, 0)
+                case .blob(let bytes):
+                    sqlite3_bind_blob(handle, index, bytes, CInt(bytes.count), copy)
+                case .null: sqlite3_bind_null(handle, index)
+                }
+            try check(result)
+        }
+        while true {
+            let result = sqlite3_step(handle)
+            guard result == SQLITE_ROW else { return try check(result) }
+            try body(Row(handle: handle))
+        }
+    }
+
+    package func integer(_ text: String) throws(StoreProblem) -> Int64 {
         var result: Int64 = 0
         try rows(text) { value, _ in result = value }
         return result
@@ -98,6 +151,7 @@ final class Database {
         case SQLITE_OK, SQLITE_DONE: return
         case SQLITE_FULL: throw .full
         case SQLITE_READONLY, SQLITE_PERM: throw .readOnly
+        case SQLITE_BUSY: throw .locked
         case SQLITE_NOTADB: throw .foreign
         // Our statements are valid, so `SQLITE_ERROR` means that the schema has changed.
         case SQLITE_CORRUPT, SQLITE_ERROR: throw .damaged

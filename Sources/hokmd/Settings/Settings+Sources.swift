@@ -37,6 +37,7 @@ extension Settings {
         try requireTest(variable)
         try checkLocation()
         try checkDurability()
+        try checkSite()
     }
 
     private mutating func apply(_ flags: FlagParser) throws(SettingsError) {

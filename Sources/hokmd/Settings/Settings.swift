@@ -37,6 +37,7 @@ struct Settings: Sendable {
     /// Rows point directly into this and the next property, so their defaults exist only once.
     var rooms = RoomSettings()
     var gatewayLimits = GatewayLimits()
+    var site = SiteOptions()
     var wordFilter: FilePath?
     var origins: [Origin] = []
     var drainSpread = Duration.seconds(10)
@@ -55,7 +56,9 @@ struct Settings: Sendable {
     /// default value above, or to `RoomSettings` or `GatewayLimits`, and a row here. The flag, the
     /// variable, the key in the file, `--help`, `config/hokmd.yaml`, `docs/configuration.md` and
     /// what launched servers inherit are all made from that row.
-    static let table: [Setting] = [
+    static let table = nodeTable + siteTable
+
+    private static let nodeTable: [Setting] = [
         Setting(
             "mode", \.mode, inherited: .assigned,
             "The node's role: `server` hosts rooms, `balancer` keeps the players' connections, `scaler` adds and removes servers, and `all` does everything in one process."

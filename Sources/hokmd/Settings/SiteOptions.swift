@@ -1,0 +1,201 @@
+import Gateway
+import YAML
+
+/// The options that connect a node to a game site.
+struct SiteOptions: Sendable {
+    var auth = AuthMode.off
+    var authKeysFile: FilePath?
+    var authIssuer: ClaimText?
+    var authAudience: ClaimText?
+    var embedOrigins: [Origin] = []
+    var basePath = BasePathSetting()
+    var brandFolder: FolderPath?
+    var webhookURL: WebhookURLSetting?
+    var webhookSecretFile: FilePath?
+    var webhookEvents: [WebhookEventSetting] = []
+    var resultsSize = ByteSize(bytes: 1 << 30)
+}
+
+extension Settings {
+    /// Launched servers inherit none of these: they have no player port, and no state directory.
+    static let siteTable: [Setting] = [
+        Setting(
+            "auth", \.site.auth, inherited: .never,
+            "Whether players need a token that the site signed. `optional` also admits guests."),
+        Setting(
+            "auth-keys-file", optional: \.site.authKeysFile, absent: "none", inherited: .never,
+            "The JWKS file with the keys that verify players' tokens. A valid edit takes effect within seconds."
+        ),
+        Setting(
+            "auth-issuer", optional: \.site.authIssuer, absent: "any", inherited: .never,
+            "The `iss` that a token must have."),
+        Setting(
+            "auth-audience", optional: \.site.authAudience, absent: "any", inherited: .never,
+            "The `aud` that a token must have."),
+        Setting(
+            "embed-origin", list: \.site.embedOrigins, absent: "none", inherited: .never,
+            "An origin whose pages may show the game in a frame."),
+        Setting(
+            "base-path", \.site.basePath, inherited: .never,
+            "The path below which the player port serves everything."),
+        Setting(
+            "brand-dir", optional: \.site.brandFolder, absent: "none", inherited: .never,
+            "A folder with the page's title, logo, colours, card back and texts."),
+        Setting(
+            "webhook-url", optional: \.site.webhookURL, absent: "none", inherited: .never,
+            "The URL to which nodes with a `state-dir` post each match's result."),
+        Setting(
+            "webhook-secret-file", optional: \.site.webhookSecretFile, absent: "none",
+            inherited: .never,
+            "The file with the `whsec_…` secrets that sign webhooks, one per line, protected like the key file."
+        ),
+        Setting(
+            "webhook-events", list: \.site.webhookEvents, absent: "only `match.ended`",
+            inherited: .never, "Further events to post."),
+        Setting(
+            "results-size", \.site.resultsSize,
+            in: ByteSize(bytes: 1 << 20)...ByteSize(bytes: 1 << 40),
+            inherited: .never, "The disk space for results in `state-dir`."),
+    ]
+
+    /// Refuses options that would have no effect without another one.
+    func checkSite() throws(SettingsError) {
+        let isAuthOn = site.auth != .off
+        let hasURL = site.webhookURL != nil
+        let turnOn = "auth is off: set auth to optional or required"
+        let noURL = "webhook-url is not: set it too"
+        let conflicts: [(applies: Bool, message: String)] = [
+            (
+                isAuthOn && site.authKeysFile == nil,
+                "auth is \(site.auth.text), but no key could verify a token: set auth-keys-file"
+            ),
+            (!isAuthOn && site.authKeysFile != nil, "auth-keys-file is set, but \(turnOn)"),
+            (!isAuthOn && site.authIssuer != nil, "auth-issuer is set, but \(turnOn)"),
+            (!isAuthOn && site.authAudience != nil, "auth-audience is set, but \(turnOn)"),
+            (
+                hasURL && site.webhookSecretFile == nil,
+                "webhook-url is set, but no secret could sign the requests: set webhook-secret-file"
+            ),
+            (!hasURL && site.webhookSecretFile != nil, "webhook-secret-file is set, but \(noURL)"),
+            (!hasURL && !site.webhookEvents.isEmpty, "webhook-events is set, but \(noURL)"),
+            (
+                hasURL && stateDirectory == nil && join.isEmpty,
+                "webhook-url is set, but no disk could store the results: set state-dir"
+            ),
+            (
+                hasURL && rooms.durability == .off,
+                "webhook-url is set, but durability is off, so no disk would store the results"
+            ),
+        ]
+        if let conflict = conflicts.first(where: \.applies) { throw .flag(conflict.message) }
+    }
+}
+
+extension AuthMode: SettingValue {
+    init(text: String) throws(InvalidValue) {
+        // Tools that read YAML 1.1 write `off` back as `false`.
+        let word = text.lowercased()
+        guard let mode = word == "false" ? .off : Self(rawValue: word) else {
+            throw InvalidValue(text, expected: "one of \(Self.placeholder)")
+        }
+        self = mode
+    }
+}
+
+/// The value that a claim of a token must have.
+struct ClaimText: SettingValue, Equatable {
+    static let placeholder = "TEXT"
+    let text: String
+
+    init(text: String) throws(InvalidValue) {
+        guard !text.isEmpty else { throw InvalidValue(text, expected: "a text") }
+        self.text = text
+    }
+}
+
+/// The path below which the player port serves everything.
+struct BasePathSetting: SettingValue, Equatable {
+    static let placeholder = "PATH"
+    /// Empty for the root; otherwise with a slash at the start and none at the end.
+    private(set) var prefix = ""
+
+    init() {}
+
+    /// The characters are limited so that the path needs no escaping in a URL, a header or a page.
+    init(text: String) throws(InvalidValue) {
+        let segments = text.split(separator: "/")
+        guard text.hasPrefix("/"), text.utf8.count <= 200,
+            segments.allSatisfy({ $0.utf8.allSatisfy(HostPort.isNameByte) }),
+            !segments.contains("."), !segments.contains("..")
+        else {
+            throw InvalidValue(
+                text, expected: "a path of letters, digits, '.', '_' and '-', as in /games/hokm,")
+        }
+        prefix = segments.map { "/\($0)" }.joined()
+    }
+
+    var text: String { prefix.isEmpty ? "/" : prefix }
+}
+
+/// An absolute `http` or `https` URL.
+struct WebhookURLSetting: SettingValue, Equatable {
+    static let placeholder = "URL"
+    let origin: WebOrigin
+    /// The path and the query, beginning with a slash.
+    let target: String
+
+    init(text: String) throws(InvalidValue) {
+        let start = text.firstRange(of: "://")?.upperBound ?? text.endIndex
+        let end = text[start...].firstIndex { "/?#".contains($0) } ?? text.endIndex
+        guard !text[start..<end].contains("@") else {
+            throw InvalidValue("a URL with a user or password is not supported")
+        }
+        let rest = text[end...].prefix { $0 != "#" }
+        guard let origin = WebOrigin(text[..<end]), origin.port > 0,
+            rest.utf8.allSatisfy({ (0x21...0x7E).contains($0) })
+        else { throw InvalidValue(text, expected: "a URL such as https://example.org/hooks/hokm") }
+        self.origin = origin
+        target = rest.hasPrefix("/") ? String(rest) : "/\(rest)"
+    }
+
+    var text: String { "\(origin)\(target)" }
+}
+
+/// The `type` of a webhook.
+enum WebhookEventSetting: String, SettingValue, CaseIterable {
+    case matchEnded = "match.ended"
+    case matchStarted = "match.started"
+    case playerReported = "player.reported"
+    case scaling, alarm
+}
+
+/// A number of bytes with its unit, as in `512MiB` or `2 GB`.
+struct ByteSize: SettingValue, Comparable {
+    static let placeholder = "SIZE"
+    let bytes: Int
+
+    private static let units: [(name: String, bytes: Int)] = [
+        ("TiB", 1 << 40), ("GiB", 1 << 30), ("MiB", 1 << 20), ("KiB", 1 << 10),
+        ("TB", 1_000_000_000_000), ("GB", 1_000_000_000), ("MB", 1_000_000), ("kB", 1_000),
+        ("B", 1),
+    ]
+
+    init(bytes: Int) { self.bytes = bytes }
+
+    init(text: String) throws(InvalidValue) {
+        let number = text.prefix { "0123456789.".contains($0) }
+        let name = text[number.endIndex...].drop { $0 == " " }.lowercased()
+        guard let count = Double(number),
+            let unit = Self.units.first(where: { $0.name.lowercased() == name }),
+            let bytes = Int(exactly: (count * Double(unit.bytes)).rounded())
+        else { throw InvalidValue(text, expected: "a size, as in 512MiB or 2GiB,") }
+        self.bytes = bytes
+    }
+
+    var text: String {
+        let unit = Self.units.first { bytes >= $0.bytes && bytes.isMultiple(of: $0.bytes) }
+        return unit.map { "\(bytes / $0.bytes)\($0.name)" } ?? "0B"
+    }
+
+    static func < (left: Self, right: Self) -> Bool { left.bytes < right.bytes }
+}

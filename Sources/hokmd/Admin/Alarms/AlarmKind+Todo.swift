@@ -32,6 +32,11 @@ extension AlarmKind {
         case .roomsNotRestored:
             "Run `hokmd forget NODE` for each one that has ended, or wait 150 s."
         case .leaseOver: "Bring the missing voters back, or repair the network."
+        case .webhookFailing: "Repair the site or webhook-url; `hokmd webhooks test` checks both."
+        case .webhookWithoutSender: "Set webhook-url on every node that has a state-dir."
+        case .webhookSecretRefused, .authKeysRefused, .brandRefused: "Correct the file."
+        case .resultsWaiting: "Bring the nodes with a state-dir back, or repair their disks."
+        case .resultsTooLarge: "Raise results-size, or get the waiting events delivered."
         case .policyRefused: "Correct that line of the policy file."
         case .scalerNotSaved: "Free the disk of the state-dir."
         case .scalerLaunchesFail: "Check the provisioner, and the logs of the launched servers."

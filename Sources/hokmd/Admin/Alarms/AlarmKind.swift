@@ -31,6 +31,13 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case roomsNotStored = "rooms_not_stored"
     case roomsNotRestored = "rooms_not_restored"
     case leaseOver = "lease_over"
+    case webhookFailing = "webhook_failing"
+    case webhookWithoutSender = "webhook_without_sender"
+    case webhookSecretRefused = "webhook_secret_refused"
+    case resultsWaiting = "results_waiting"
+    case resultsTooLarge = "results_too_large"
+    case authKeysRefused = "auth_keys_refused"
+    case brandRefused = "brand_refused"
     // Alarms of the active scaler.
     case policyRefused = "policy_refused"
     case scalerNotSaved = "scaler_not_saved"
@@ -56,13 +63,15 @@ package enum AlarmKind: String, CaseIterable, Sendable {
         case .isolated, .nameTaken, .refused, .unlinked, .noCluster, .noQuorum, .noServers,
             .roomsPaused, .auditNotWritable, .storeNotWritable, .roomsNotRestored, .leaseOver,
             .keyFileNotWritten, .scalerLaunchesFail, .scalerProvisionerSilent, .scalerAuditFails,
-            .scalerPlayersCollapsed, .noScaler, .scalerAtMaximum, .playersLockedOut, .serverErrors:
+            .scalerPlayersCollapsed, .noScaler, .scalerAtMaximum, .playersLockedOut, .serverErrors,
+            .webhookFailing, .webhookWithoutSender, .resultsWaiting:
             .critical
         case .answersSlow, .nodeFailed, .votingDisabled, .foundedApart, .roomsUnreplicated,
             .policyRefused, .incompatibleVersion, .diskSlow, .storeDiscarded, .roomsNotStored,
             .scalerNotSaved, .scalerTerminationsFail, .scalerDrainSlow, .scalerBadRelease,
             .scalerForeignInstances, .scalerBudgetSpent, .scalerBudgetBelowMinimum,
-            .scalerFlapping, .scalerMetricsMissing:
+            .scalerFlapping, .scalerMetricsMissing, .webhookSecretRefused, .resultsTooLarge,
+            .authKeysRefused, .brandRefused:
             .warning
         case .serverReplaced, .policyOverridden: .info
         }
@@ -77,8 +86,11 @@ package enum AlarmKind: String, CaseIterable, Sendable {
         case .playersLockedOut, .answersSlow: .seconds(60)
         // A server has links to all others within a second of its start.
         case .unlinked: .seconds(5)
-        // A restart causes both for a few seconds.
-        case .roomsNotStored, .roomsNotRestored: .seconds(10)
+        // A restart causes these for a few seconds.
+        case .roomsNotStored, .roomsNotRestored, .resultsWaiting, .webhookWithoutSender:
+            .seconds(10)
+        // The site may restart too. By then several attempts have failed.
+        case .webhookFailing: .seconds(30)
         default: .zero
         }
     }

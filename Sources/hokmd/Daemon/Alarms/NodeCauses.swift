@@ -2,6 +2,7 @@ import Admin
 import Gossip
 import Policy
 import Scaler
+import Synchronization
 
 extension LocalNode {
     /// The problems of this node. If its scaler is the active one, the problems of scaling too.
@@ -20,6 +21,9 @@ extension LocalNode {
                     .keyFileNotWritten,
                     "The key-file cannot be written and lacks the key in use: write the key there by "
                         + "hand and reload, or this node may be locked out after a restart."))
+        }
+        for (kind, reason) in fileProblems.withLock({ $0 }).sorted(by: { $0.1 < $1.1 }) {
+            causes.append(.advising(kind, "The last valid content stays in use: \(reason)."))
         }
         if let disk = slowDisk {
             causes.append(

@@ -49,6 +49,8 @@ final class LocalNode: Sendable {
     let history = Mutex(LocalHistory())
     /// At most a second old.
     let keeperTotals = Mutex(KeeperTotals())
+    /// Why the latest content of a reloaded file was refused, by the alarm that reports it.
+    let fileProblems = Mutex<[AlarmKind: String]>([:])
 
     init(name: String) {
         self.name = name

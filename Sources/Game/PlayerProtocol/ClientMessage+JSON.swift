@@ -6,6 +6,14 @@ extension ClientMessage {
     ///
     /// - Throws: the error that a server would send back for this frame.
     public init(json bytes: RawSpan) throws(ClientMessageError) {
+        try self.init(json: bytes, readsAuth: false)
+    }
+
+    /// Parses one text frame for a server that may accept the tokens of a site.
+    ///
+    /// - Parameter readsAuth: whether `create`, `join`, `quick` and `watch` have the field `auth`.
+    ///   In a message with a token, a missing or invalid `name` is read as an empty one.
+    public init(json bytes: RawSpan, readsAuth: Bool) throws(ClientMessageError) {
         let scanner: JSONScanner
         do throws(JSONError) {
             scanner = try JSONScanner(bytes)
@@ -13,19 +21,23 @@ extension ClientMessage {
         var head = MessageHead()
         do throws(ClientMessageError) {
             try head.read(scanner)
-            self = try Self.message(head, scanner)
+            self = try Self.message(head, scanner, readsAuth: readsAuth)
         } catch {
             throw ClientMessageError(id: head.id, code: error.code, field: error.field)
         }
     }
 
-    private static func message(_ head: MessageHead, _ scanner: JSONScanner)
+    private static func message(_ head: MessageHead, _ scanner: JSONScanner, readsAuth: Bool)
         throws(ClientMessageError) -> Self
     {
         guard let kind = head.kind else { throw ClientMessageError(code: .unknownType) }
         let profile = kind.entersRoom ? try ClientProfile(scanner) : ClientProfile()
-        let fields = try MessageFields(scanner, of: kind, level: profile.level)
-        return Self(id: head.id, body: try fields.body(), profile: profile)
+        let fields = try MessageFields(
+            scanner, of: kind, level: profile.level,
+            readsAuth: readsAuth && kind.entersRoom && kind != .resume)
+        var message = Self(id: head.id, body: try fields.body(), profile: profile)
+        message.auth = fields.auth
+        return message
     }
 }
 

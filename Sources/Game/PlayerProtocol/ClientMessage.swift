@@ -30,6 +30,8 @@ public struct ClientMessage: Equatable, Sendable {
     public var body: Body
     /// What the client sent about itself. Only the messages that enter a room set it.
     public var profile: ClientProfile
+    /// The site's token, not yet checked. Only ``init(json:readsAuth:)`` sets it.
+    public var auth: String?
 
     /// Creates a message without checking its fields.
     public init(id: Int64?, body: Body, profile: ClientProfile = ClientProfile()) {

@@ -18,6 +18,8 @@ public struct JoinedMessage {
     public var remaining: Milliseconds?
     /// Set if client and room have level 2.
     public var company: CompanyView?
+    /// The ID of the match, if a site ordered it.
+    public var ordered: String?
 
     public init(
         re: Int64?, room: RoomCode, seat: Seat?, token: String?, version: UInt64,
@@ -48,6 +50,10 @@ public struct JoinedMessage {
         writer.key("version")
         writer.int(version)
         if company != nil { writer.number("level", 2) }
+        if let ordered {
+            writer.key("ordered")
+            writer.string(ordered)
+        }
         // The client's deadline is outdated if the room was paused or restored in the meantime.
         if company != nil, state == nil, let remaining {
             writer.key("deadline_ms")

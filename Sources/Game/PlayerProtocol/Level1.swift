@@ -4,7 +4,8 @@ internal import JSON
 // The translation for clients of level 1: they send no profile, and receive no `CompanyEvent`.
 
 extension ClientProfile {
-    /// The largest integer that JavaScript represents exactly.
+    /// The largest integer that JavaScript represents exactly. Rooms derive larger keys for
+    /// signed users, so that no client can send one of those.
     private static let keyMax = (1 << 53) - 1
 
     /// Reads the profile from a message that enters a room. Without `level`, the other fields are

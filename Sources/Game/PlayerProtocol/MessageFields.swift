@@ -28,12 +28,14 @@ enum ClientMessageKind: String, CaseIterable {
 struct MessageFields {
     private let kind: ClientMessageKind
     private let level: Int
+    private let readsAuth: Bool
     /// Whether the scanner stands at a member of `options`.
     private var isInOptions = false
 
     /// A card or suit as `JSONScanner.shortASCII` returns it; 0 if the text is too long for one.
     private var symbol: UInt64?
     private var name, room, token, text, call, card: String?
+    private(set) var auth: String?
     private var seat, hand, ply, ticket, days: Int?
     private var version: Int64?
     private var keep, isReady: Bool?
@@ -49,11 +51,12 @@ struct MessageFields {
     /// Reads the fields that belong to this message type and skips all others.
     ///
     /// - Parameter level: the level in the message's profile.
-    init(_ scanner: borrowing JSONScanner, of kind: ClientMessageKind, level: Int)
+    init(_ scanner: borrowing JSONScanner, of kind: ClientMessageKind, level: Int, readsAuth: Bool)
         throws(ClientMessageError)
     {
         self.kind = kind
         self.level = level
+        self.readsAuth = readsAuth
         var scanner = copy scanner
         try scanner.enterMessage()
         do throws(JSONError) {
@@ -116,6 +119,7 @@ struct MessageFields {
     }
 
     private mutating func readPlace(_ scanner: inout JSONScanner) throws(JSONError) {
+        if readsAuth, scanner.key(is: "auth") { auth = try scanner.string() }
         if scanner.key(is: "name") { name = try scanner.string() }
         if scanner.key(is: "room") { room = try scanner.string() }
         if scanner.key(is: "seat") { seat = try scanner.int(in: 0...3) }
@@ -186,7 +190,8 @@ struct MessageFields {
     }
 
     private func checkedName() throws(ClientMessageError) -> String {
-        try valid(PlayerText.checkedName(required(name, "name")), .badName)
+        if auth != nil { return name.flatMap(PlayerText.checkedName) ?? "" }
+        return try valid(PlayerText.checkedName(required(name, "name")), .badName)
     }
 
     private func checkedRoom() throws(ClientMessageError) -> RoomCode {

@@ -15,11 +15,16 @@ public enum ServerMessage {
     ///
     /// - Parameter id: `nil` if the client's message had no id that could be read.
     public static func error(re id: Int64?, _ code: ErrorCode) -> [UInt8] {
+        error(re: id, code: code.rawValue, text: code.text)
+    }
+
+    /// An error with a code that ``ErrorCode`` does not list, such as the refusal of a site's token.
+    public static func error(re id: Int64?, code: String, text: String) -> [UInt8] {
         message("error", re: id) { writer in
             writer.key("code")
-            writer.string(code.rawValue)
+            writer.string(code)
             writer.key("message")
-            writer.string(code.text)
+            writer.string(text)
         }
     }
 

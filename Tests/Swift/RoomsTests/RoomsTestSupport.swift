@@ -212,7 +212,7 @@ final class Stage {
             people[index(session, gateway)].received.append(.refused(code))
         case .codeTaken(let session):
             people[index(session, gateway)].received.append(.codeTaken)
-        case .queued, .matched, .echoed: Issue.record("rooms have no queue and no echo")
+        case .queued, .matched, .assigned, .echoed: Issue.record("rooms have no queue and no echo")
         case .moved, .lost, .paused: Issue.record("one server has all rooms, and no partner")
         }
     }

@@ -101,7 +101,7 @@ extension SessionMachine {
             attaching.attempt.askAgain()
             state = .attaching(attaching)
             rerouted(router, now: now, effects: &effects)
-        case .quick:
+        case .quick, .matched:
             refused(.roomFull, attaching, now: now, router: router, effects: &effects)
         case .join, .watch, .resume, .rejoin: return false
         }

@@ -85,7 +85,7 @@ extension SessionMachine {
             attaching.attempt.moved(by: node, now: now)
             state = .attaching(attaching)
         case .close(_, let code): close(code, effects: &effects)
-        case .paused, .output, .acknowledged, .queued, .matched, .echoed: return
+        case .paused, .output, .acknowledged, .queued, .matched, .assigned, .echoed: return
         }
     }
 
@@ -139,7 +139,7 @@ extension SessionMachine {
             rejoining.attempt.lost(by: node, now: now)
         case .close(_, let code): return close(code, effects: &effects)
         case .moved, .refused: rejoining.attempt.moved(by: node, now: now)
-        case .paused, .output, .acknowledged, .codeTaken, .queued, .matched, .echoed:
+        case .paused, .output, .acknowledged, .codeTaken, .queued, .matched, .assigned, .echoed:
             // The server sent these before it received the rejoin. It repeats them after its
             // answer.
             return
@@ -175,6 +175,10 @@ extension SessionMachine {
         case .matched(_, let room, let isNew):
             return attach(
                 to: room, .quick(name: queued.name, isNew: isNew), queued.reply,
+                position: queued.position, now: now, router: router, effects: &effects)
+        case .assigned(_, let room, let seat, let players):
+            return attach(
+                to: room, .matched(name: queued.name, seat, players: players), queued.reply,
                 position: queued.position, now: now, router: router, effects: &effects)
         case .moved, .lost:
             queued.attempt = ConnectAttempt(since: now)

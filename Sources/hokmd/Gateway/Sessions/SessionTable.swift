@@ -196,7 +196,7 @@ extension SessionTable {
                 finish(id)
             case .attached(let id, _, _), .refused(let id, _), .moved(let id), .lost(let id),
                 .codeTaken(let id), .acknowledged(let id, _, _), .close(let id, _),
-                .queued(let id, _, _), .matched(let id, _, _):
+                .queued(let id, _, _), .matched(let id, _, _), .assigned(let id, _, _, _):
                 receive(frame, of: id, from: node, now, &generator)
             }
         }

@@ -4,13 +4,13 @@ internal import PlayerProtocol
 
 extension GatewayFrame: BatchedFrame {
     private enum Kind: UInt8 {
-        case attach, input, detach, seek, abandon, echo, withdraw
+        case attach, input, detach, seek, abandon, echo, withdraw, seekAsUser
 
         var flags: UInt8 {
             switch self {
             case .input: FrameHead.first
             case .detach, .abandon, .withdraw: 0
-            case .attach, .seek, .echo: FrameHead.first | FrameHead.second
+            case .attach, .seek, .seekAsUser, .echo: FrameHead.first | FrameHead.second
             }
         }
     }
@@ -20,7 +20,7 @@ extension GatewayFrame: BatchedFrame {
     public func write(to writer: inout WireWriter) {
         switch self {
         case .attach(let session, let id, let room, let attach, let profile):
-            let hasProfile = profile.level > 1
+            let hasProfile = profile.isSent
             writer.byte(FrameHead(Kind.attach.rawValue, id != nil, hasProfile).byte)
             writer.session(session)
             writer.id(id)
@@ -42,11 +42,13 @@ extension GatewayFrame: BatchedFrame {
             writer.byte(FrameHead(Kind.withdraw.rawValue).byte)
             writer.session(session)
             writer.room(room)
-        case .seek(let session, let id, let name, let wasFull):
-            writer.byte(FrameHead(Kind.seek.rawValue, id != nil, wasFull).byte)
+        case .seek(let session, let id, let name, let wasFull, let user):
+            let kind = user == nil ? Kind.seek : .seekAsUser
+            writer.byte(FrameHead(kind.rawValue, id != nil, wasFull).byte)
             writer.session(session)
             writer.id(id)
             writer.text(name)
+            user?.encode(into: &writer)
         case .abandon(let session):
             writer.byte(FrameHead(Kind.abandon.rawValue).byte)
             writer.session(session)
@@ -70,7 +72,7 @@ extension GatewayFrame: BatchedFrame {
             let room = try reader.room()
             let attach = try Attach(room: room, from: &reader)
             let profile = head.hasSecond ? try ClientProfile(from: &reader) : ClientProfile()
-            guard head.hasSecond == (profile.level > 1) else { throw .badValue }
+            guard head.hasSecond == profile.isSent else { throw .badValue }
             self = .attach(session, id: id, room, attach, profile)
         case .input:
             self = .input(
@@ -80,10 +82,10 @@ extension GatewayFrame: BatchedFrame {
             self = .detach(session, try reader.room())
         case .withdraw:
             self = .withdraw(session, try reader.room())
-        case .seek:
+        case .seek, .seekAsUser:
             self = .seek(
                 session, id: try reader.id(if: head.hasFirst), name: try reader.name(),
-                wasFull: head.hasSecond)
+                wasFull: head.hasSecond, user: kind == .seek ? nil : try SignedUser(from: &reader))
         case .abandon:
             self = .abandon(session)
         case .echo:
@@ -94,11 +96,16 @@ extension GatewayFrame: BatchedFrame {
     }
 }
 
+extension ClientProfile {
+    fileprivate var isSent: Bool { level > 1 || user != nil }
+}
+
 extension Attach {
     private enum Kind: UInt8 {
         case create, join, quick, resume, watch, rejoin, quickNew
         /// `create` with options that the short form has no room for.
         case createExtended
+        case matched
     }
 
     /// - Parameter room: the room of the frame. A claim to a seat is for the same room, so its code
@@ -120,6 +127,10 @@ extension Attach {
         case .quick(let name, let isNew):
             writer.byte(isNew ? Kind.quickNew.rawValue : Kind.quick.rawValue)
             writer.text(name)
+        case .matched(let name, let seat, let players):
+            writer.byte(Kind.matched.rawValue)
+            writer.text(name)
+            writer.seat(seat, among: players)
         case .resume(let claim, let version):
             precondition(claim.room == room, "a seat claim must be for the frame's room")
             writer.byte(Kind.resume.rawValue)
@@ -146,6 +157,9 @@ extension Attach {
             self = .create(name: name, options)
         case .join: self = .join(name: try reader.name(), try reader.seat())
         case .quick, .quickNew: self = .quick(name: try reader.name(), isNew: kind == .quickNew)
+        case .matched:
+            let (name, (seat, players)) = (try reader.name(), try reader.seatAmongPlayers())
+            self = .matched(name: name, seat, players: players)
         case .resume:
             self = .resume(try reader.claim(room: room), version: try reader.varint())
         case .watch: self = .watch

@@ -59,4 +59,6 @@ extension FrameType {
     public static let feed = FrameType(rawValue: 24)
     /// From a keeper to a server: a batch of `KeeperFrame`.
     public static let keeper = FrameType(rawValue: 25)
+    /// Between a server and a ledger: a batch of `LedgerFrame`.
+    public static let ledger = FrameType(rawValue: 26)
 }

@@ -4,14 +4,14 @@ internal import PlayerProtocol
 extension RoomFrame: BatchedFrame {
     private enum Kind: UInt8 {
         case attached, refused, moved, lost, paused, codeTaken, output, acknowledged, close, queued
-        case matched, echoed
+        case matched, echoed, assigned
 
         var flags: UInt8 {
             switch self {
             case .attached: FrameHead.first | FrameHead.second
             case .paused, .output, .acknowledged, .queued, .matched, .echoed:
                 FrameHead.first
-            case .refused, .moved, .lost, .codeTaken, .close: 0
+            case .refused, .moved, .lost, .codeTaken, .close, .assigned: 0
             }
         }
     }
@@ -75,6 +75,10 @@ extension RoomFrame: BatchedFrame {
             writer.byte(FrameHead(Kind.matched.rawValue, isNew).byte)
             writer.session(session)
             writer.room(room)
+        case .assigned(let session, let room, let seat, let players):
+            writer.bare(Kind.assigned.rawValue, session)
+            writer.room(room)
+            writer.seat(seat, among: players)
         case .echoed(let session, let isBinary, let payload):
             writer.byte(FrameHead(Kind.echoed.rawValue, isBinary).byte)
             writer.session(session)
@@ -128,6 +132,9 @@ extension RoomFrame: BatchedFrame {
                 session, id: try reader.id(if: head.hasFirst),
                 position: try reader.count(max: Int(Int32.max)))
         case .matched: self = .matched(session, try reader.room(), isNew: head.hasFirst)
+        case .assigned:
+            let (room, (seat, players)) = (try reader.room(), try reader.seatAmongPlayers())
+            self = .assigned(session, room, seat, players: players)
         case .echoed: self = .echoed(session, isBinary: head.hasFirst, try reader.message())
         case .paused, .output: throw .badValue
         }

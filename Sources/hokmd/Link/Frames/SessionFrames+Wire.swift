@@ -48,6 +48,12 @@ extension WireWriter {
         byte(seat?.rawValue ?? 4)
     }
 
+    /// Writes a player's seat, and the seats of all players as one bit each.
+    mutating func seat(_ seat: Seat, among players: [Seat]) {
+        self.seat(seat)
+        flags(Seat.all.map(players.contains))
+    }
+
     mutating func error(_ code: ErrorCode) {
         text(code.rawValue)
     }
@@ -99,6 +105,13 @@ extension WireReader {
         let byte = try byte()
         guard byte <= 4 else { throw .badValue }
         return Seat(Int(byte))
+    }
+
+    @_lifetime(self: copy self)
+    mutating func seatAmongPlayers() throws(WireError) -> (Seat, players: [Seat]) {
+        let (seat, isTaken) = (try seat(), try flags(count: Seat.all.count))
+        guard let seat, isTaken[seat.index] else { throw .badValue }
+        return (seat, Seat.all.filter { isTaken[$0.index] })
     }
 
     @_lifetime(self: copy self)

@@ -37,9 +37,10 @@ public enum GatewayFrame: Equatable, Sendable {
     case withdraw(SessionID, RoomCode)
     /// The player waits for a seat.
     ///
-    /// - Parameter wasFull: whether the server to which the lobby had sent the player had no free
-    ///   seat.
-    case seek(SessionID, id: Int64?, name: String, wasFull: Bool = false)
+    /// - Parameters:
+    ///   - wasFull: whether the server to which the lobby had sent the player had no free seat.
+    ///   - user: set if the player waits for the matchmaker.
+    case seek(SessionID, id: Int64?, name: String, wasFull: Bool = false, user: SignedUser? = nil)
     /// The player no longer waits for a seat.
     case abandon(SessionID)
     /// A message that is returned unchanged by the owner of the room's code or, without a code, by
@@ -49,7 +50,7 @@ public enum GatewayFrame: Equatable, Sendable {
     public var session: SessionID {
         switch self {
         case .attach(let session, _, _, _, _), .input(let session, _, _, _, _),
-            .detach(let session, _), .withdraw(let session, _), .seek(let session, _, _, _),
+            .detach(let session, _), .withdraw(let session, _), .seek(let session, _, _, _, _),
             .abandon(let session),
             .echo(let session, _, _, _):
             session
@@ -64,12 +65,24 @@ public enum Attach: Equatable, Sendable {
     /// The player was sent by the lobby. A missing room is created only if `isNew` is set, which
     /// means that the lobby has just chosen its code.
     case quick(name: String, isNew: Bool)
+    /// The player was sent by the matchmaker. A missing room is created.
+    ///
+    /// - Parameter players: the seats of all humans at the table, in ascending order.
+    case matched(name: String, Seat, players: [Seat])
     /// - Parameter version: the latest version that the client has seen.
     case resume(SeatClaim, version: UInt64)
     case watch
     /// The session was in the room but lost its server. The room sends what the session missed. The
     /// inputs without an acknowledgement follow this frame.
     case rejoin(Rejoin)
+
+    /// Whether the lobby holds a seat for the player until it learns of his arrival.
+    public var isFromLobby: Bool {
+        switch self {
+        case .quick, .matched: true
+        case .create, .join, .resume, .watch, .rejoin: false
+        }
+    }
 }
 
 /// Identifies a session that was in a room before.
@@ -140,6 +153,8 @@ public enum RoomFrame: Equatable, Sendable {
     /// The lobby found a room, or chose a code for a new one. The session must attach to it with
     /// `quick`.
     case matched(SessionID, RoomCode, isNew: Bool)
+    /// The matchmaker formed a table. The session must attach to it with `matched`.
+    case assigned(SessionID, RoomCode, Seat, players: [Seat])
     /// The returned payload of an `echo`.
     case echoed(SessionID, isBinary: Bool, [UInt8])
 }

@@ -15,13 +15,13 @@ extension RoomManager {
             return refuse(arrival, error, in: code)
         }
         switch attach {
-        case .create, .join, .quick:
+        case .create, .join, .quick, .matched:
             // Only after a player got a seat, so that a refused request ends no room.
             if counters.heldSeats > settings.capacity { rooms.endLongestAbandoned(in: &turn) }
         case .resume, .watch, .rejoin: break
         }
         // The lobby learns of the room's free seats first. A refused player asks the lobby again.
-        if case .quick = attach { turn.effects.append(.arrived(arrival.session)) }
+        if attach.isFromLobby { turn.effects.append(.arrived(arrival.session)) }
     }
 
     /// Checks what only the server can check, and opens the room if the request is for a new one.
@@ -54,6 +54,7 @@ extension RoomManager {
             (quick.isPublic, quick.hasStandIn) = (true, arrival.level > 1)
             quick.botsAfterSeconds = RoomSettings.quickBotsAfterSeconds
             open(code, quick)
+        case .matched: throw .notSupported
         case .join, .watch:
             guard let options else { throw errorForMissingRoom(code, .noSuchRoom) }
             try Level1.requireSupport(of: options, by: arrival)

@@ -263,7 +263,7 @@ public struct RoomManager {
 extension Attach {
     fileprivate var opensRoom: Bool {
         switch self {
-        case .create: true
+        case .create, .matched: true
         case .quick(_, let isNew): isNew
         case .join, .resume, .watch, .rejoin: false
         }

@@ -52,6 +52,8 @@ struct Room {
         case .quick(let name, _):
             try Arrivals.join(arrival, name: name, seat: nil, in: &state)
             bots.promise(to: arrival.session, in: &state)
+        case .matched(let name, let seat, _):
+            try Arrivals.join(arrival, name: name, seat: seat, in: &state)
         case .resume(let claim, let version):
             try Arrivals.resume(arrival, with: claim, from: version, in: &state)
         case .rejoin(let rejoin): try Arrivals.rejoin(arrival, rejoin, in: &state)

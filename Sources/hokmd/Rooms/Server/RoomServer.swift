@@ -303,7 +303,7 @@ public struct RoomServer {
         wallClock: UInt64
     ) {
         switch frame {
-        case .seek(let session, let id, _, let wasFull):
+        case .seek(let session, let id, _, let wasFull, _):
             guard isLobbyHere else { return gateways.send(.moved(session), to: gateway) }
             let region = gateways.region(of: gateway)
             updateLobby {

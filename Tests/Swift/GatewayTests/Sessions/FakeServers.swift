@@ -183,7 +183,7 @@ struct FakeServers {
             guard rooms[code] == nil else { return sendToGateway(.codeTaken(session), on: node) }
             instances += 1
             rooms[code] = FakeRoom(instance: instances, holder: node, epoch: epoch)
-        case .join, .watch, .quick, .resume:
+        case .join, .watch, .quick, .matched, .resume:
             guard rooms[code] != nil else {
                 return sendToGateway(.refused(session, .noSuchRoom), on: node)
             }

@@ -165,7 +165,7 @@ extension ClusterStage {
             sessions[id]?.isClosed = true
         case .close(let id, _):
             sessions[id]?.isClosed = true
-        case .codeTaken, .queued, .matched, .echoed:
+        case .codeTaken, .queued, .matched, .assigned, .echoed:
             oracle.expect(false, "nobody asked for a new room: \(frame)")
         }
     }

@@ -24,11 +24,10 @@ struct AttachRequest {
     func release(_ session: SessionID, effects: inout [SessionEffect]) {
         let asked = attempt.asked
         switch attach {
-        case .create, .join, .quick:
+        case .create, .join, .quick, .matched:
             // The room keeps the seat that `quick` reserved until it receives an attach or a
             // withdrawal.
-            let isExpected = if case .quick = attach { true } else { false }
-            if asked != nil || attempt.mayHaveBeenAppliedBy != nil || isExpected {
+            if asked != nil || attempt.mayHaveBeenAppliedBy != nil || attach.isFromLobby {
                 effects.append(.withdraw(room))
             }
         case .resume, .watch, .rejoin:

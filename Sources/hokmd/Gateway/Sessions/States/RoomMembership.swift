@@ -96,7 +96,7 @@ struct RoomMembership {
                 effects.append(.send(notice))
             }
         case .close, .moved, .lost: return false
-        case .attached, .refused, .codeTaken, .queued, .matched, .echoed:
+        case .attached, .refused, .codeTaken, .queued, .matched, .assigned, .echoed:
             // These answer a request that is no longer pending.
             return true
         }

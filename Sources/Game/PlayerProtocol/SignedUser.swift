@@ -1,0 +1,47 @@
+public import Core
+internal import Game
+
+/// A user of a game site, as the site's signed token describes him.
+public struct SignedUser: Hashable, Sendable {
+    /// The token's `sub`. It is not empty.
+    public var id: String
+    /// `quick` seats only users of the same pool together.
+    public var pool: String?
+    /// `quick` seats two users of the same party as partners.
+    public var party: String?
+    /// `quick` prefers users whose ratings are close.
+    public var rating: Int?
+
+    /// The longest `id`, `pool` and `party`, in bytes.
+    public static let textBytesMax = 128
+
+    /// Creates a user without checking the fields.
+    public init(id: String, pool: String? = nil, party: String? = nil, rating: Int? = nil) {
+        self.id = id
+        self.pool = pool
+        self.party = party
+        self.rating = rating
+    }
+
+    /// Whether the site stated with whom `quick` should seat the user.
+    public var hasPreferences: Bool { pool != nil || party != nil || rating != nil }
+
+    /// Writes the user in the binary form that nodes exchange.
+    public func encode(into writer: inout WireWriter) {
+        writer.flags([pool != nil, party != nil, rating != nil])
+        writer.text(id)
+        if let pool { writer.text(pool) }
+        if let party { writer.text(party) }
+        if let rating { writer.fixed(Int64(rating)) }
+    }
+
+    /// Reads what ``encode(into:)`` wrote.
+    public init(from reader: inout WireReader) throws(WireError) {
+        let flags = try reader.flags(count: 3)
+        id = try reader.text(maxBytes: Self.textBytesMax)
+        guard !id.isEmpty else { throw .badValue }
+        if flags[0] { pool = try reader.text(maxBytes: Self.textBytesMax) }
+        if flags[1] { party = try reader.text(maxBytes: Self.textBytesMax) }
+        if flags[2] { rating = Int(try reader.fixed(Int64.self)) }
+    }
+}

@@ -17,9 +17,7 @@ public struct RoomServer {
     public private(set) var instance: ServerInstance
     public private(set) var manager: RoomManager
     var reporter: LoadReporter
-    private var lobby = Lobby()
-    /// For the codes of the rooms that the lobby opens.
-    private var generator: SplitMix64
+    private var lobby: LobbyService
     private var gateways = GatewayTable()
     private var peers = PeerTable()
     public private(set) var isJoining = true
@@ -27,7 +25,6 @@ public struct RoomServer {
     private var effects: Deque<RoomServerEffect> = []
 
     public static let reportInterval = Duration.seconds(1)
-    private static let lobbyKey = PlacementKey(name: "lobby")
 
     /// `RoomManager.init` describes the parameters.
     public init(
@@ -37,7 +34,7 @@ public struct RoomServer {
     ) {
         self.instance = instance
         reporter = LoadReporter(settings: settings)
-        generator = SplitMix64(seed: random.next())
+        lobby = LobbyService(on: instance.id, seed: random.next())
         manager = RoomManager(
             settings: settings, tokens: tokens, instance: instance, replicas: settings.replicas,
             wasSingleNode: wasSingleNode, seed: random.next(), newSecret: newSecret)
@@ -48,7 +45,9 @@ public struct RoomServer {
     public mutating func popEffect() -> RoomServerEffect? { effects.popFirst() }
 
     /// `mutating`, because Swift copies a server that is stored in a class before a plain getter.
-    public var nextDeadline: Milliseconds? { mutating get { manager.nextDeadline } }
+    public var nextDeadline: Milliseconds? {
+        mutating get { lobby.deadline(before: manager.nextDeadline) }
+    }
 
     /// Does everything that is due.
     public mutating func advance(to now: Milliseconds) { finishTurn(now) }
@@ -110,11 +109,9 @@ public struct RoomServer {
     }
 
     private mutating func install(_ view: View, now: Milliseconds) {
-        let wasLobbyHere = isLobbyHere
         manager.install(view, now: now)
-        lobby.install(view)
+        gateways.send(lobby.install(view, owner: manager.map.owner(of: LobbyService.key)))
         effects.append(.installedView(view.number, rooms: manager.roomCount))
-        if wasLobbyHere, !isLobbyHere { gateways.send(lobby.close()) }
         // The lobby may have moved to a server that does not know the vacancies.
         manager.announceVacancies()
         finishTurn(now)
@@ -238,7 +235,8 @@ public struct RoomServer {
     ) {
         for frame in batch.frames {
             switch frame {
-            case .vacancy, .arrived: handleInLobby(frame, from: peer.id)
+            case .vacancy, .arrived:
+                gateways.send(lobby.receive(frame, from: peer.id, load: seatLoad))
             default: manager.receive(frame, from: peer, view: batch.view, now: now)
             }
         }
@@ -289,7 +287,7 @@ public struct RoomServer {
             case .frame(let frame, let gateway, let view)?:
                 handle(frame, from: gateway, view: view, now: now, wallClock: wallClock)
             case .loss(let gateway)?:
-                updateLobby { $0.lost(gateway, using: &$1) }
+                gateways.send(lobby.lost(gateway, load: seatLoad))
                 manager.lost(gateway, now: now)
             case nil: break
             }
@@ -303,14 +301,10 @@ public struct RoomServer {
         wallClock: UInt64
     ) {
         switch frame {
-        case .seek(let session, let id, _, let wasFull, _):
-            guard isLobbyHere else { return gateways.send(.moved(session), to: gateway) }
+        case .seek, .abandon:
             let region = gateways.region(of: gateway)
-            updateLobby {
-                $0.seek(session, of: gateway, id: id, wasFull: wasFull, region: region, using: &$1)
-            }
-        case .abandon(let session):
-            updateLobby { $0.abandon(session, of: gateway, using: &$1) }
+            gateways.send(
+                lobby.receive(frame, from: gateway, region: region, load: seatLoad, now: now))
         case .echo(let session, _, let isBinary, let payload):
             gateways.send(.echoed(session, isBinary: isBinary, payload), to: gateway)
         case .attach, .input, .detach, .withdraw:
@@ -327,7 +321,7 @@ public struct RoomServer {
         manager.turn.effects.reverse()
         while let effect = manager.turn.effects.popLast() { route(effect) }
         for time in manager.takeFailoverTimes() { effects.append(.failedOver(after: time)) }
-        if lobby.queueLength > 0 { updateLobby { $0.assignSeats(using: &$1) } }
+        if lobby.isDue(at: now) { gateways.send(lobby.advance(to: now, load: seatLoad)) }
         gateways.flush(view: manager.map.number, effects: &effects)
         peers.flush(view: manager.map.number, effects: &effects)
         manager.turn.feed.takeOutgoing(view: manager.map.number, effects: &effects)
@@ -354,31 +348,15 @@ public struct RoomServer {
 
     /// The number of players who wait for a seat; 0 if another server has the lobby.
     var queueLength: Int { lobby.queueLength }
-    private var lobbyOwner: NodeID? { manager.map.owner(of: Self.lobbyKey) }
-    private var isLobbyHere: Bool { lobbyOwner == instance.id }
+    private var seatLoad: NodeReport.Load { reporter.load(players: manager.counters.players) }
 
     private mutating func sendToLobby(_ frame: PeerFrame) {
-        guard let lobbyOwner else { return }
-        if lobbyOwner == instance.id {
-            handleInLobby(frame, from: instance.id)
-        } else if let peer = peers.connectedServer(lobbyOwner) {
+        guard let owner = manager.map.owner(of: LobbyService.key) else { return }
+        if owner == instance.id {
+            gateways.send(lobby.receive(frame, from: owner, load: seatLoad))
+        } else if let peer = peers.connectedServer(owner) {
             peers.send(frame, to: peer)
         }
-    }
-
-    private mutating func handleInLobby(_ frame: PeerFrame, from node: NodeID) {
-        switch frame {
-        case .vacancy(let room, let free):
-            updateLobby { $0.update(room, freeSeats: free, by: node, using: &$1) }
-        case .arrived(let session): lobby.arrived(session)
-        default: preconditionFailure("the lobby receives only vacancies and arrivals")
-        }
-    }
-
-    /// Gives the lobby this server's current load, changes it, and sends its answers.
-    private mutating func updateLobby(_ body: (inout Lobby, inout SplitMix64) -> [LobbyEffect]) {
-        lobby.record(reporter.load(players: manager.counters.players), of: instance.id)
-        gateways.send(body(&lobby, &generator))
     }
 
     // MARK: Load reports

@@ -1,0 +1,85 @@
+internal import Core
+internal import Game
+internal import Gossip
+internal import Link
+
+/// The part of a server that seats the players of `quick`. Every server has one, and that of the
+/// owner of `key` gets the players.
+///
+/// `load` is always the present load of this server, which sends itself no reports.
+struct LobbyService {
+    private let node: NodeID
+    private var lobby = Lobby()
+    /// For the codes of new rooms.
+    private var generator: SplitMix64
+    private var isHere = false
+
+    static let key = PlacementKey(name: "lobby")
+
+    init(on node: NodeID, seed: UInt64) {
+        self.node = node
+        generator = SplitMix64(seed: seed)
+    }
+
+    /// The number of players who wait because all servers are full.
+    var queueLength: Int { lobby.queueLength }
+
+    /// Returns when `advance` must be called next, or `other` if that is earlier.
+    func deadline(before other: Milliseconds?) -> Milliseconds? { other }
+
+    func isDue(at now: Milliseconds) -> Bool { lobby.queueLength > 0 }
+
+    /// Assigns the seats that have become free. Call it after each turn if `isDue`.
+    mutating func advance(to now: Milliseconds, load: NodeReport.Load) -> [LobbyEffect] {
+        lobby.record(load, of: node)
+        return lobby.assignSeats(using: &generator)
+    }
+
+    /// - Parameter owner: the owner of `key` in the view.
+    mutating func install(_ view: View, owner: NodeID?) -> [LobbyEffect] {
+        lobby.install(view)
+        defer { isHere = owner == node }
+        return isHere && owner != node ? lobby.close() : []
+    }
+
+    /// Handles the load report of another server.
+    mutating func record(_ load: NodeReport.Load, of server: NodeID) {
+        lobby.record(load, of: server)
+    }
+
+    /// Handles a `seek` or an `abandon`.
+    mutating func receive(
+        _ frame: GatewayFrame, from gateway: GatewayID, region: String, load: NodeReport.Load,
+        now: Milliseconds
+    ) -> [LobbyEffect] {
+        lobby.record(load, of: node)
+        guard case .seek(let session, let id, _, let wasFull, _) = frame else {
+            return lobby.abandon(frame.session, of: gateway, using: &generator)
+        }
+        guard isHere else { return [LobbyEffect(gateway, .moved(session))] }
+        return lobby.seek(
+            session, of: gateway, id: id, wasFull: wasFull, region: region, using: &generator)
+    }
+
+    /// Handles a `vacancy` or an `arrived`.
+    mutating func receive(_ frame: PeerFrame, from server: NodeID, load: NodeReport.Load)
+        -> [LobbyEffect]
+    {
+        switch frame {
+        case .vacancy(let room, let free):
+            lobby.record(load, of: node)
+            return lobby.update(room, freeSeats: free, by: server, using: &generator)
+        case .arrived(let session):
+            lobby.arrived(session)
+            return []
+        default: preconditionFailure("the lobby receives only vacancies and arrivals")
+        }
+    }
+
+    mutating func lost(_ gateway: GatewayID, load: NodeReport.Load) -> [LobbyEffect] {
+        lobby.record(load, of: node)
+        return lobby.lost(gateway, using: &generator)
+    }
+
+    mutating func lost(_ server: NodeID) { lobby.lost(server) }
+}

@@ -21,6 +21,8 @@ package enum AdminPath: String, CaseIterable, Sendable {
     case costs = "/v1/costs"
     case policies = "/v1/policies"
     case rollout = "/v1/rollout"
+    case matches = "/v1/matches"
+    case webhooks = "/v1/webhooks"
     case drain = "/v1/drain"
     case announce = "/v1/announce"
     case forget = "/v1/forget"
@@ -33,6 +35,8 @@ package enum AdminPath: String, CaseIterable, Sendable {
     case pauseRollout = "/v1/rollout/pause"
     case resumeRollout = "/v1/rollout/resume"
     case undoRollout = "/v1/rollout/undo"
+    case testWebhook = "/v1/webhooks/test"
+    case resendWebhook = "/v1/webhooks/resend"
 
     /// The path with this name in place of its `*`.
     package func text(name: String) -> String {
@@ -95,6 +99,10 @@ package enum AdminAction: Hashable, Sendable {
     case switchPolicy(String?, until: String? = nil)
     /// Only `start` has a version. Without a strategy it uses that of the policy file.
     case rollout(RolloutVerb, version: String? = nil, strategy: String? = nil)
+    /// Sends a test event to the site.
+    case testWebhook
+    /// Sends stored events to the site again: those of one match, or those since an RFC 3339 time.
+    case resendWebhook(id: String?, since: String?)
 
     /// The action's name in the audit log.
     package var name: String { entry.name }
@@ -121,6 +129,9 @@ package enum AdminAction: Hashable, Sendable {
             ("policy switch", ["subject": policy, "until": until])
         case .rollout(let verb, let version, let strategy):
             ("rollout \(verb.rawValue)", ["subject": version, "strategy": strategy])
+        case .testWebhook: ("webhooks test", [:])
+        case .resendWebhook(let id, let since):
+            ("webhooks resend", ["subject": id, "since": since])
         }
     }
 }
@@ -182,6 +193,8 @@ enum AdminRoute: Hashable, Sendable {
         case .costs: return .query(try request.query(.costs, "days"))
         case .policies: return .query(NodeQuery(.policies))
         case .rollout: return .query(NodeQuery(.rollout))
+        case .matches: return .query(try request.query(.matches, "since", "limit", "cursor"))
+        case .webhooks: return .query(NodeQuery(.webhooks))
         case .drain: return .perform(.drain(node: try body().optional("node")))
         case .announce: return .perform(.announce(try body().announcement()))
         case .forget: return .perform(.forget(node: try body().required("node")))
@@ -196,6 +209,8 @@ enum AdminRoute: Hashable, Sendable {
         case .pauseRollout: return .perform(try body().rollout(.pause))
         case .resumeRollout: return .perform(try body().rollout(.resume))
         case .undoRollout: return .perform(try body().rollout(.undo))
+        case .testWebhook: return .perform(.testWebhook)
+        case .resendWebhook: return .perform(try body().resending())
         }
     }
 }

@@ -80,6 +80,12 @@ struct ActionFields {
         return .switchPolicy(policy, until: until)
     }
 
+    func resending() throws(AdminRequestError) -> AdminAction {
+        .resendWebhook(
+            id: try line("id", "an ID", bytesMax: AdminLimits.parameterBytesMax),
+            since: try line("since", "a time", bytesMax: AdminLimits.parameterBytesMax))
+    }
+
     func rollout(_ verb: AdminAction.RolloutVerb) throws(AdminRequestError) -> AdminAction {
         let version = try line("version", "a version", bytesMax: AdminLimits.versionBytesMax)
         let strategy = try line("strategy", "a strategy", bytesMax: AdminLimits.parameterBytesMax)

@@ -39,6 +39,10 @@ struct OperatorActions {
                 "by": operatorName,
             ]
             return try await orderScaler(NodeQuery(.changeRollout, order.compactMapValues { $0 }))
+        case .testWebhook: return try await orderLedger(NodeQuery(.testWebhook))
+        case .resendWebhook(let id, let since):
+            let order = ["id": id, "since": since].compactMapValues { $0 }
+            return try await orderLedger(NodeQuery(.resendWebhook, order))
         case .setLogLevel(let text):
             guard let level = LogLevel(rawValue: text) else {
                 throw AdminRefusal(
@@ -137,6 +141,11 @@ struct OperatorActions {
                 .unavailable, "too few voters are reachable: no scaler acts before they are back")
         }
         let answer = try await NodeQueries(node: node, gossip: gossip).askActingScaler(query)
+        return (try? ActionReport(json: answer.json))?.done ?? "done"
+    }
+
+    private func orderLedger(_ query: NodeQuery) async throws(AdminRefusal) -> String {
+        let answer = try await NodeQueries(node: node, gossip: gossip).answer(query, about: nil)
         return (try? ActionReport(json: answer.json))?.done ?? "done"
     }
 

@@ -14,7 +14,8 @@ extension ScalerService {
         case .switchPolicy: await switchPolicy(query.parameters)
         case .rollout: await rollout([:])
         case .changeRollout: await rollout(query.parameters)
-        case .history, .events, .costs, .policies, .nodeHistory, .audit:
+        case .history, .events, .costs, .policies, .nodeHistory, .audit, .matches, .webhooks,
+            .testWebhook, .resendWebhook, .revenue:
             await answerFromRecords(query)
         }
     }

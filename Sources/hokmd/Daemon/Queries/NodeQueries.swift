@@ -29,6 +29,7 @@ struct NodeQueries: Sendable {
     func answer(_ query: NodeQuery, about name: String?) async throws(AdminRefusal) -> Answer {
         if let name { return try await ask(try presentMember(name), query) }
         if query.isLive { return try await ask(gossip.snapshot.own, query) }
+        if query.isForLedger { return try await LedgerQueries(queries: self).ask(query) }
         if query.topic == .rollout { return try await askActingScaler(query) }
         guard query == NodeQuery(.scaling) else { return try await askScalers(query) }
         // A standby reports its own state, such as an error in its copy of the policy file. It does
@@ -53,18 +54,21 @@ struct NodeQueries: Sendable {
 
     /// Answers a request with the data of this node.
     func answerHere(_ request: NodeRequest) async -> NodeAnswer {
-        if case .query(let query) = request, query.isLive || query.topic == .nodeHistory {
-            return node.answer(query)
-        }
-        if case .query(let query) = request, query.topic == .audit {
-            return await ScalerAudit.answer(query, on: node)
-        }
-        guard let scaler = node.scaler else {
-            return .refused(.unavailable, "the scaler of \(node.name) is starting")
+        var starting: NodeAnswer {
+            .refused(.unavailable, "the scaler of \(node.name) is starting")
         }
         switch request {
-        case .query(let query): return await scaler.answer(query)
+        case .query(let query) where query.isLive || query.topic == .nodeHistory:
+            return node.answer(query)
+        case .query(let query) where query.topic == .audit:
+            return await ScalerAudit.answer(query, on: node)
+        case .query(let query) where query.isForLedger:
+            return await LedgerQueries(queries: self).answerHere(query)
+        case .query(let query): return await node.scaler?.answer(query) ?? starting
+        case .post(let event): return await LedgerQueries(queries: self).storeHere(event)
+        case .match: return .refused(.unavailable, "\(node.name) runs no rooms")
         case .record(let events):
+            guard let scaler = node.scaler else { return starting }
             scaler.record(events)
             return .json(Array("{}".utf8))
         }
@@ -101,7 +105,7 @@ struct NodeQueries: Sendable {
         throw first ?? Self.noScaler
     }
 
-    private func ask(
+    func ask(
         _ member: ClusterMember, _ query: NodeQuery,
         within time: Duration = QueryLimits.answerTimeMax
     ) async throws(AdminRefusal) -> Answer {

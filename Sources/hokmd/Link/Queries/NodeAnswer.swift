@@ -12,7 +12,7 @@ package enum NodeAnswer: Equatable, Sendable {
         case unsupported = 5
     }
 
-    /// One JSON object.
+    /// One JSON object. The answer to `NodeRequest.match` is an encoded `MatchAnswer` instead.
     case json([UInt8])
     /// The reason is one line for people.
     case refused(Refusal, String)

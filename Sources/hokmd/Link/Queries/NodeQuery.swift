@@ -19,6 +19,16 @@ package struct NodeQuery: Hashable, Sendable {
         case changeRollout = 9
         /// An entry of a launched server for a scaler's audit log.
         case audit = 10
+        /// A page of the ended matches, from a ledger.
+        case matches = 11
+        /// The state of the deliveries to the site, from a ledger.
+        case webhooks = 12
+        /// Sends a test event to the site.
+        case testWebhook = 13
+        /// Sends stored events to the site again.
+        case resendWebhook = 14
+        /// The sum of an amount in the `ref` of recent results, from a ledger.
+        case revenue = 15
     }
 
     package var topic: Topic
@@ -31,4 +41,8 @@ package struct NodeQuery: Hashable, Sendable {
 
     /// Whether the query is for the cluster's last hour, which every node stores.
     package var isLive: Bool { topic == .history && parameters["range"] == "live" }
+
+    package var isForLedger: Bool {
+        [.matches, .webhooks, .testWebhook, .resendWebhook, .revenue].contains(topic)
+    }
 }

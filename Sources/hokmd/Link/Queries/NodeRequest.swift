@@ -5,9 +5,15 @@ package enum NodeRequest: Equatable, Sendable {
     case query(NodeQuery)
     /// Events for the receiver's scaler to store.
     case record([NodeEvent])
+    /// An encoded `MatchRequest` for the receiver's server.
+    case match([UInt8])
+    /// An encoded event for the receiver's ledger to store and to send to the site.
+    case post([UInt8])
 
-    /// The first byte of `record`. A query begins with the number of its topic.
+    /// The first bytes of the requests. A query begins with the number of its topic.
     private static let recordTag: UInt8 = 0
+    private static let matchTag: UInt8 = 255
+    private static let postTag: UInt8 = 254
 
     /// Texts that are too long are cut.
     package func encode() -> [UInt8] {
@@ -26,6 +32,12 @@ package enum NodeRequest: Equatable, Sendable {
                 writer.text(DigestText.cut(event.node))
                 Self.write(event.fields, to: &writer)
             }
+        case .match(let bytes):
+            writer.byte(Self.matchTag)
+            writer.bytes(bytes)
+        case .post(let bytes):
+            writer.byte(Self.postTag)
+            writer.bytes(bytes)
         }
         return writer.bytes
     }
@@ -35,6 +47,11 @@ package enum NodeRequest: Equatable, Sendable {
         let tag = try reader.byte()
         if let topic = NodeQuery.Topic(rawValue: tag) {
             self = .query(NodeQuery(topic, try Self.fields(from: &reader)))
+            return
+        }
+        if tag == Self.matchTag || tag == Self.postTag {
+            let bytes = try reader.bytes(max: QueryLimits.bodyBytesMax)
+            self = tag == Self.matchTag ? .match(bytes) : .post(bytes)
             return
         }
         guard tag == Self.recordTag else { throw .badValue }

@@ -6,8 +6,9 @@ package enum QueryLimits {
     static let bodyBytesMax = answerBytesMax + 16
     /// How long a node waits for an answer.
     package static let answerTimeMax = Duration.seconds(5)
-    /// Requests that wait for their replies on one node, including those that it relays.
-    static let pendingMax = 256
+    /// Requests that wait for their replies on one node, including those that it relays. During a
+    /// failover each connection of the admin port may wait with an order, and queries must still fit.
+    static let pendingMax = 1_024
     /// Parameters of a query, and fields of an event.
     static let fieldsMax = 8
     /// Events that a node keeps for the scalers.

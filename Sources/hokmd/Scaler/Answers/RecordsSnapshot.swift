@@ -20,7 +20,8 @@ struct RecordsSnapshot: Sendable {
         case .events: EventsAnswer(snapshot: snapshot).answer(query.parameters)
         case .costs: CostsAnswer(snapshot: snapshot).answer(query.parameters)
         case .policies: .json(PoliciesAnswer(snapshot: snapshot).report.encodedJSON)
-        case .scaling, .switchPolicy, .nodeHistory, .rollout, .changeRollout, .audit:
+        case .scaling, .switchPolicy, .nodeHistory, .rollout, .changeRollout, .audit, .matches,
+            .webhooks, .testWebhook, .resendWebhook, .revenue:
             .refused(.unsupported, "the scaler's records do not answer this query")
         }
     }

@@ -30,10 +30,11 @@ import Testing
                     key: text(), milliseconds: random.nanoseconds(in: DigestText.times), kind: $0,
                     node: text(), fields: fields())
             }
-            for request in [NodeRequest.query(NodeQuery(topic, fields())), .record(events)] {
+            let (id, body) = (random.next(), Array(text().utf8))
+            let query = NodeRequest.query(NodeQuery(topic, fields()))
+            for request in [query, .record(events), .match(body), .post(body)] {
                 check(request, request.encode()) { try NodeRequest(decoding: $0.span.bytes) }
             }
-            let (id, body) = (random.next(), Array(text().utf8))
             let refusals = NodeAnswer.Refusal.allCases.map { NodeAnswer.refused($0, text()) }
             for answer in refusals + [.json(body)] {
                 check(answer, answer.encode()) { try NodeAnswer(decoding: $0.span.bytes) }

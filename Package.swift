@@ -83,7 +83,8 @@ extension Target {
 
 /// The folders in `Sources/hokmd` that are not part of the target `hokmd`.
 let otherFolders = [
-    "Admin", "Dashboard", "EmbeddedFiles", "Gateway", "Link", "Load", "Referee", "Rooms",
+    "Admin", "Dashboard", "EmbeddedFiles", "Gateway", "HTTPClient", "Link", "Load", "Referee",
+    "Rooms",
     "Scaler", "Sockets", "Store", "WebClient",
 ]
 
@@ -120,6 +121,7 @@ let sources: [Target] = [
         plugins: ["EmbedFiles"]),
     .module(
         "Sockets", "Sources/hokmd/Sockets", ["CEpoll", "COpenSSL", "Gossip", "HeapModule"] + io),
+    .module("HTTPClient", "Sources/hokmd/HTTPClient", ["Sockets", "DequeModule", "NIOHTTP1"] + io),
     .module("Link", "Sources/hokmd/Link", ["PlayerProtocol", "Sockets"] + io),
     .module("Store", "Sources/hokmd/Store", ["CKernel", "CSQLite", "Gossip"]),
     .module(
@@ -129,10 +131,12 @@ let sources: [Target] = [
         ["CZlib", "EmbeddedFiles", "Link", "DequeModule", "NIOHTTP1"] + io),
     .module(
         "Scaler", "Sources/hokmd/Scaler",
-        ["CSodium", "EmbeddedFiles", "Link", "Policy", "NIOHTTP1"] + io),
+        ["CSodium", "EmbeddedFiles", "HTTPClient", "Link", "Policy"] + io),
     .module("Admin", "Sources/hokmd/Admin", ["EmbeddedFiles", "Gateway", "Rooms", "Text"] + io),
     .module("Referee", "Sources/hokmd/Referee", ["JSON"]),
-    .module("Load", "Sources/hokmd/Load", ["Platform", "Referee", "SVG", "Histogram"] + io),
+    .module(
+        "Load", "Sources/hokmd/Load",
+        ["HTTPClient", "Platform", "Referee", "SVG", "Histogram"] + io),
     // The folders `Command`, `Daemon` and `Settings`.
     .program(
         "hokmd", "Sources/hokmd",
@@ -210,7 +214,7 @@ let tests: [Target] = [
     .tests("StoreTests", ["Store"]),
     .tests("RoomsTests", ["Rooms"]),
     .tests("GatewayTests", ["Gateway", "NIOEmbedded"]),
-    .tests("ScalerTests", ["Scaler"]),
+    .tests("ScalerTests", ["Scaler", "NIOHTTP1"]),
     .tests("AdminTests", ["Admin", "hokmd", "NIOEmbedded"]),
     .tests("RefereeTests", ["Core", "Referee", "PlayerProtocol"]),
     .tests("LoadTests", ["Load"]),

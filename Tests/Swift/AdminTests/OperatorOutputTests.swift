@@ -223,39 +223,46 @@ import Testing
         }
     }
 
-    /// As TLS does with a request in the clear.
+    /// Answers the first bytes with a text, and closes the connection.
     private final class HangUp: ChannelInboundHandler {
         typealias InboundIn = ByteBuffer
 
+        private let text: String
+
+        init(after text: String) { self.text = text }
+
         func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+            context.channel.writeAndFlush(ByteBuffer(string: text), promise: nil)
             context.close(promise: nil)
         }
     }
 
-    @Test func `the error for a TLS port names the cause`() async throws {
+    private func failure(withResponse text: String) async throws -> Failure? {
         let server = try await ServerBootstrap(group: NIOSingletons.posixEventLoopGroup)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(HangUp())
+                    try channel.pipeline.syncOperations.addHandler(HangUp(after: text))
                 }
             }
             .bind(host: "127.0.0.1", port: 0).get()
-        let port = server.localAddress?.port ?? 0
-        await #expect {
-            try await ask(port: port) { _ = try $0.get("/v1/status") }
-        } throws: {
-            let failure = $0 as? Failure
-            return failure?.code == .unavailable && failure?.reason.contains("speaks TLS") == true
+        defer { server.close(promise: nil) }
+        return await #expect(throws: Failure.self) {
+            try await ask(port: server.localAddress?.port ?? 0) { _ = try $0.get("/v1/status") }
         }
-        try await server.close()
+    }
+
+    /// TLS closes the connection after a request in the clear.
+    @Test func `the error for a TLS port names the cause`() async throws {
+        let failure = try await failure(withResponse: "")
+        #expect(failure?.code == .unavailable && failure?.reason.contains("speaks TLS") == true)
     }
 
     @Test(arguments: [
         "", "HTTP/1.1", "SSH-2.0-OpenSSH\r\n\r\n", "HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\n{}",
         "HTTP/1.1 x OK\r\n\r\n",
     ])
-    func `an invalid response is not parsed`(text: String) {
-        #expect(AdminClient.answer(in: Array(text.utf8)) == nil)
+    func `an invalid response is not parsed`(text: String) async throws {
+        #expect(try await failure(withResponse: text)?.code == .unavailable)
     }
 
     @Test func `a key file's first key is the one that is added`() {

@@ -35,6 +35,9 @@ enum Layers {
         Row(
             "Sockets", "Sources/hokmd/Sockets",
             ["Gossip", "Core", "CSodium", "COpenSSL", "CEpoll", "Platform"], isShell: true),
+        Row(
+            "HTTPClient", "Sources/hokmd/HTTPClient", ["Core", "Platform", "Sockets"], isShell: true
+        ),
         Row("PlayerProtocol", "Sources/Game/PlayerProtocol", ["Game", "JSON", "Core", "CSodium"]),
         Row(
             "Link", "Sources/hokmd/Link",
@@ -65,7 +68,7 @@ enum Layers {
             "Scaler", "Sources/hokmd/Scaler",
             [
                 "Policy", "Gossip", "Link", "Sockets", "Platform", "JSON", "Core", "YAML",
-                "EmbeddedFiles", "CSodium",
+                "EmbeddedFiles", "CSodium", "HTTPClient",
             ],
             isShell: true),
         // Simulates rooms, gateways, players and scalers with the state machines of the targets
@@ -87,7 +90,8 @@ enum Layers {
         // Plays from outside: it uses the protocol as any client does, and imports nothing of the
         // nodes.
         Row(
-            "Load", "Sources/hokmd/Load", ["Core", "JSON", "Platform", "Referee", "SVG"],
+            "Load", "Sources/hokmd/Load",
+            ["Core", "HTTPClient", "JSON", "Platform", "Referee", "SVG"],
             isShell: true),
         Row(
             "hokmd", "Sources/hokmd",
@@ -95,7 +99,7 @@ enum Layers {
                 "Core", "JSON", "YAML", "Game", "Policy", "Gossip", "PlayerProtocol", "Link",
                 "Sockets", "Platform",
                 "Rooms",
-                "Gateway", "Scaler", "Admin", "CKernel", "Load", "Text", "Store",
+                "Gateway", "Scaler", "Admin", "CKernel", "Load", "Text", "Store", "HTTPClient",
             ], isShell: true),
     ]
 

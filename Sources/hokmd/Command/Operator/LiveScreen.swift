@@ -57,6 +57,11 @@ struct LiveScreen {
     }
 
     private func put(_ text: String) {
-        try? File(descriptor: STDOUT_FILENO).write(Array(text.utf8))
+        do {
+            try File(descriptor: STDOUT_FILENO).write(Array(text.utf8))
+        } catch {
+            // NIO makes the process ignore SIGPIPE, so `hokmd top | head` would never end.
+            if error.number == EPIPE { ProcessExit.now(code: 128 + SIGPIPE) }
+        }
     }
 }

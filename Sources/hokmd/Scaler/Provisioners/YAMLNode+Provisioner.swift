@@ -1,3 +1,4 @@
+internal import HTTPClient
 internal import Policy
 internal import YAML
 
@@ -19,9 +20,9 @@ extension YAMLNode {
     }
 
     /// Reads the address of an engine's API. The error does not repeat it: it may hold a password.
-    func endpoint() throws(YAMLError) -> EngineEndpoint {
-        guard let endpoint = EngineEndpoint(try string()) else {
-            throw YAMLError(at: mark, "expected \(EngineEndpoint.forms)")
+    func endpoint() throws(YAMLError) -> HTTPEndpoint {
+        guard let endpoint = HTTPEndpoint(try string()) else {
+            throw YAMLError(at: mark, "expected \(HTTPEndpoint.forms)")
         }
         return endpoint
     }

@@ -90,7 +90,7 @@ final class DockerAPI: Sendable {
         (patient.timeMax, patient.attemptShare) = (timeMax, 1)
         let response = try await send(request, with: patient, until: patient.deadline).checked()
         // The status is sent before the download. A later failure is the last line of the progress.
-        let last = response.body.split { $0 == 0x0a || $0 == 0x0d }.last ?? []
+        let last = response.http.body.split { $0 == 0x0a || $0 == 0x0d }.last ?? []
         let line = try? JSONValue.parse(Array(last))
         if let error = line?["errorDetail"]?["message"]?.string ?? line?["error"]?.string {
             throw .failed("\(response.label) failed: \(response.loggable(error))")

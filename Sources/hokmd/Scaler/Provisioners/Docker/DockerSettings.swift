@@ -1,10 +1,11 @@
+internal import HTTPClient
 package import YAML
 
 /// The settings of the `docker` provisioner; docs/provisioners.md describes them.
 package struct DockerSettings: EngineSettings {
     /// The engine's address; nil for `DOCKER_HOST` or the usual socket.
-    var host: EngineEndpoint?
-    var tls: EngineTLS
+    var host: HTTPEndpoint?
+    var tls: ClientTLS
     var image: ContainerImage
     /// The time for pulling a missing image; nil if it is not pulled.
     var pullTimeMax: Duration?
@@ -33,7 +34,7 @@ package struct DockerSettings: EngineSettings {
             let isTLS = node["caFile"] != nil || node["certFile"] != nil
             host = try Self.address(place.string(), isTLS: isTLS)
             guard host != nil else {
-                throw YAMLError(at: place.mark, "expected \(EngineEndpoint.forms)")
+                throw YAMLError(at: place.mark, "expected \(HTTPEndpoint.forms)")
             }
         }
         tls = try Self.tls(node, host: host)
@@ -56,20 +57,19 @@ package struct DockerSettings: EngineSettings {
     }
 
     /// Also accepts `tcp://HOST:PORT`, as the `docker` command does.
-    private static func address(_ url: String, isTLS: Bool) -> EngineEndpoint? {
-        guard url.hasPrefix("tcp://") else { return EngineEndpoint(url) }
-        return EngineEndpoint((isTLS ? "https" : "http") + url.dropFirst("tcp".count))
+    private static func address(_ url: String, isTLS: Bool) -> HTTPEndpoint? {
+        guard url.hasPrefix("tcp://") else { return HTTPEndpoint(url) }
+        return HTTPEndpoint((isTLS ? "https" : "http") + url.dropFirst("tcp".count))
     }
 
-    private static func tls(_ node: YAMLNode, host: EngineEndpoint?) throws(YAMLError) -> EngineTLS
-    {
+    private static func tls(_ node: YAMLNode, host: HTTPEndpoint?) throws(YAMLError) -> ClientTLS {
         if let file = node["caFile"] ?? node["certFile"], host?.isTLS != true {
             throw YAMLError(at: file.mark, "certificates need a host that begins with https://")
         }
         if let key = node["keyFile"], node["certFile"] == nil {
             throw YAMLError(at: key.mark, "keyFile needs certFile")
         }
-        return try EngineTLS(
+        return try ClientTLS(
             authorityFile: node["caFile"]?.string(), certificateFile: node["certFile"]?.string(),
             keyFile: node["keyFile"]?.string())
     }
@@ -92,7 +92,7 @@ package struct DockerSettings: EngineSettings {
     }
 
     /// Returns `host`, or else the engine that the `docker` command would use.
-    func endpoint(_ environment: (String) -> String?) throws(ProvisionerError) -> EngineEndpoint {
+    func endpoint(_ environment: (String) -> String?) throws(ProvisionerError) -> HTTPEndpoint {
         if let host { return host }
         var url = environment("DOCKER_HOST") ?? ""
         if url.isEmpty { url = "unix:///var/run/docker.sock" }

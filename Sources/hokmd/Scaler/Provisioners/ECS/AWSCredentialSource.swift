@@ -1,13 +1,14 @@
 internal import Core
+internal import HTTPClient
 internal import NIOCore
 
 /// Where AWS credentials come from. The variables and their order are those of the AWS SDKs.
 enum AWSCredentialSource: Equatable, Sendable {
     case environment(AWSCredentials)
     /// The role of an ECS task, or an EKS pod identity.
-    case container(EngineEndpoint, token: String?, tokenFile: String?)
+    case container(HTTPEndpoint, token: String?, tokenFile: String?)
     /// The role of an EC2 instance, by IMDSv2.
-    case instance(EngineEndpoint)
+    case instance(HTTPEndpoint)
 
     private static let taskAgent = "169.254.170.2"
     /// The hosts besides loopback addresses that may serve credentials without TLS.
@@ -31,7 +32,7 @@ enum AWSCredentialSource: Equatable, Sendable {
             "http://\(Self.taskAgent)\($0)"
         }
         if let url = ofTask ?? value("AWS_CONTAINER_CREDENTIALS_FULL_URI") {
-            guard let endpoint = EngineEndpoint(url), Self.isTrusted(endpoint) else {
+            guard let endpoint = HTTPEndpoint(url), Self.isTrusted(endpoint) else {
                 throw .failed(
                     "ecs: AWS_CONTAINER_CREDENTIALS_\(ofTask == nil ? "FULL" : "RELATIVE")_URI "
                         + "must use https, or lead to loopback or the container agent")
@@ -47,7 +48,7 @@ enum AWSCredentialSource: Equatable, Sendable {
                     + "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
         }
         let url = value("AWS_EC2_METADATA_SERVICE_ENDPOINT") ?? "http://169.254.169.254"
-        guard let endpoint = EngineEndpoint(url) else {
+        guard let endpoint = HTTPEndpoint(url) else {
             throw .failed("ecs: AWS_EC2_METADATA_SERVICE_ENDPOINT is not a URL")
         }
         self = .instance(endpoint)
@@ -61,7 +62,7 @@ enum AWSCredentialSource: Equatable, Sendable {
         case .container(let endpoint, var token, let tokenFile):
             if let tokenFile { token = try await EngineFile.text(tokenFile) }
             // Errors name the endpoint, so it must not contain the path: that is the task's secret.
-            let origin = EngineEndpoint(
+            let origin = HTTPEndpoint(
                 String(endpoint.description.dropLast(endpoint.pathPrefix.count)))
             guard let origin else { preconditionFailure("a URL stays valid without its path") }
             var request = EngineRequest(
@@ -97,7 +98,7 @@ enum AWSCredentialSource: Equatable, Sendable {
         return try AWSCredentials(await client.send(request, until: deadline))
     }
 
-    private static func isTrusted(_ endpoint: EngineEndpoint) -> Bool {
+    private static func isTrusted(_ endpoint: HTTPEndpoint) -> Bool {
         guard let host = endpoint.host else { return false }
         return endpoint.isTLS || agents.contains(host)
             || Address(host: host, port: 0)?.isLoopback == true

@@ -1,5 +1,6 @@
 internal import CSodium
 internal import Core
+internal import HTTPClient
 internal import Policy
 
 /// Signs requests with AWS Signature Version 4.
@@ -11,7 +12,7 @@ struct AWSSigner {
     private static let algorithm = "AWS4-HMAC-SHA256"
 
     /// Adds the time, the session token and a signature that covers the body and all headers.
-    func sign(_ request: inout EngineRequest, for endpoint: EngineEndpoint, at now: Moment) {
+    func sign(_ request: inout EngineRequest, for endpoint: HTTPEndpoint, at now: Moment) {
         precondition(request.query.isEmpty, "the JSON protocol of AWS has no queries")
         let time = Moment(seconds: now.seconds).text.filter { $0 != "-" && $0 != ":" }
         request.headers += [("Host", endpoint.authority), ("X-Amz-Date", time)]

@@ -1,3 +1,4 @@
+internal import HTTPClient
 internal import JSON
 internal import NIOCore
 internal import Policy
@@ -17,7 +18,7 @@ struct ECSClient: Sendable {
         guard let region = settings.region ?? regions.first(where: { !$0.isEmpty }),
             ECSSettings.isRegion(region),
             let endpoint = settings.endpoint
-                ?? EngineEndpoint(
+                ?? HTTPEndpoint(
                     "https://ecs.\(region).amazonaws.com\(region.hasPrefix("cn-") ? ".cn" : "")")
         else { throw .failed("ecs: no valid region: set region in the policy, or AWS_REGION") }
         var http = EngineClient("ecs", at: endpoint, timeMax: settings.timeMax, in: context)

@@ -1,3 +1,4 @@
+internal import HTTPClient
 package import YAML
 
 /// The settings of the `ecs` provisioner.
@@ -19,7 +20,7 @@ package struct ECSSettings: EngineSettings {
     /// Nil for the region that the environment names.
     var region: String?
     /// Nil for the region's public endpoint.
-    var endpoint: EngineEndpoint?
+    var endpoint: HTTPEndpoint?
     var timeMax = Duration.seconds(30)
 
     package init(_ node: YAMLNode) throws(YAMLError) {

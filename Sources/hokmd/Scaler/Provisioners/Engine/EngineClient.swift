@@ -1,11 +1,12 @@
+internal import HTTPClient
 internal import Link
 internal import NIOCore
 
 /// An HTTP client for the API of a container engine, with time limits and retries.
 ///
 /// It repeats a request only if that is safe: the request is idempotent, or the engine has
-/// certainly not carried it out. It follows no redirects and uses no proxy, so credentials go to the
-/// configured address only.
+/// certainly not carried it out. Each attempt has a connection of its own. With a reused one, a
+/// request that never arrived could not be told from one whose response was lost.
 struct EngineClient: Sendable {
     struct Attempt: Sendable {
         /// Counts from 1.
@@ -14,29 +15,28 @@ struct EngineClient: Sendable {
         var renewsCredentials = false
     }
 
-    let endpoint: EngineEndpoint
+    let endpoint: HTTPEndpoint
     /// The time limit of a request with all its attempts.
     var timeMax: Duration
     /// The part of `timeMax` that one attempt of an idempotent request may take. The rest is left
     /// for another attempt if no response arrives.
     var attemptShare = 0.5
-    /// Enough for a list of 1,000 pods, which are the largest objects.
-    var responseBytesMax = 16 << 20
+    var responseBytesMax = HTTPClient.responseBytesMax
     var classify: @Sendable (EngineResponse) -> EngineResponse.Verdict = { $0.standardVerdict }
     var backOff: EngineBackOff
 
     private let name: String
-    private let tls: EngineTLSCache
+    private let http: HTTPClient
     private let loop: any EventLoop
 
     /// - Parameter name: the engine's name in errors.
     init(
-        _ name: String, at endpoint: EngineEndpoint, tls: EngineTLS = EngineTLS(),
+        _ name: String, at endpoint: HTTPEndpoint, tls: ClientTLS = ClientTLS(),
         timeMax: Duration, in context: ProvisionerContext
     ) {
         self.name = name
         self.endpoint = endpoint
-        self.tls = EngineTLSCache(tls)
+        http = HTTPClient(endpoint, tls: tls, on: context.loop)
         self.timeMax = timeMax
         backOff = context.backOff
         loop = context.loop
@@ -73,7 +73,7 @@ struct EngineClient: Sendable {
                 }
             guard repeats,
                 let wait = backOff.wait(
-                    after: attempt.number, retryAfter: try? result.get().retryAfter,
+                    after: attempt.number, retryAfter: try? result.get().http.retryAfter,
                     jitter: .random(in: 0...1)),
                 TimeAmount(wait) < deadline - .now()
             else { return try result.get() }
@@ -96,30 +96,29 @@ struct EngineClient: Sendable {
         let label = "\(name): \(request.label)"
         guard !Task.isCancelled else { throw .failed("\(label): the call was cancelled") }
         guard .now() < deadline else { throw .timedOut(label, timeMax) }
-        let exchange = EngineExchange(
-            endpoint: endpoint, tls: endpoint.isTLS ? try await tls.context() : nil,
-            serverName: tls.settings.serverName ?? endpoint.host,
-            head: try request.head(for: endpoint), body: request.body,
+        let message = HTTPClient.Request(
+            request.method, request.target, headers: request.headers, body: request.body,
             responseBytesMax: responseBytesMax)
         let attemptEnd =
             request.isIdempotent
             ? min(deadline, .now() + TimeAmount(timeMax * attemptShare)) : deadline
-        do throws(EngineExchange.Fault) {
-            var response = try await exchange.run(on: loop, until: attemptEnd)
-            response.label = label
-            response.secrets = request.allSecrets
+        do throws(HTTPClient.Fault) {
+            let response = EngineResponse(
+                http: try await http.response(to: message, until: attemptEnd), label: label,
+                secrets: request.allSecrets)
             return (.success(response), classify(response))
         } catch {
-            switch error {
-            case .notSent(let reason):
+            switch error.kind {
+            case .unusable: throw .failed("\(error)")
+            case .notConnected, .noHandshake:
                 return (
-                    .failure(.failed("\(name): cannot connect to \(endpoint): \(reason)")),
+                    .failure(.failed("\(name): cannot connect to \(endpoint): \(error)")),
                     .notExecuted
                 )
-            case .interrupted(let reason):
-                return (.failure(.failed("\(label): \(reason)")), .uncertain)
+            case .unanswered, .interrupted:
+                return (.failure(.failed("\(label): \(error)")), .uncertain)
             case .timedOut: return (.failure(.timedOut(label, timeMax)), .uncertain)
-            case .permanent(let reason): return (.failure(.failed("\(label): \(reason)")), .final)
+            case .invalid: return (.failure(.failed("\(label): \(error)")), .final)
             }
         }
     }

@@ -1,6 +1,5 @@
 internal import Core
 internal import JSON
-internal import NIOHTTP1
 
 /// An HTTP request to an engine.
 struct EngineRequest: Sendable {
@@ -54,30 +53,9 @@ struct EngineRequest: Sendable {
         return secrets + credentials.compactMap { $0.1.split(separator: " ").last.map(String.init) }
     }
 
-    func head(for endpoint: EngineEndpoint) throws(ProvisionerError) -> HTTPRequestHead {
-        var target = endpoint.pathPrefix + path
-        if target.isEmpty { target = "/" }
-        if !query.isEmpty {
-            target +=
-                "?"
-                + query.map { "\(Self.escape($0.0))=\(Self.escape($0.1))" }.joined(separator: "&")
-        }
-        guard target.utf8.allSatisfy({ (0x21...0x7e).contains($0) }) else {
-            throw .failed("the path of a request to \(endpoint) has an invalid character")
-        }
-        for (name, value) in headers where value.utf8.contains(where: { $0 < 0x20 || $0 == 0x7f }) {
-            throw .failed("the value for the header \(name) has a line break or control character")
-        }
-        var defaults = [
-            ("Host", endpoint.authority), ("User-Agent", "hokmd"), ("Connection", "close"),
-        ]
-        if !body.isEmpty { defaults.append(("Content-Type", "application/json")) }
-        if method != "GET" || !body.isEmpty { defaults.append(("Content-Length", "\(body.count)")) }
-        var all = HTTPHeaders(headers)
-        for (name, value) in defaults where !all.contains(name: name) {
-            all.add(name: name, value: value)
-        }
-        return HTTPRequestHead(
-            version: .http1_1, method: HTTPMethod(rawValue: method), uri: target, headers: all)
+    /// The path and the query.
+    var target: String {
+        let pairs = query.map { "\(Self.escape($0.0))=\(Self.escape($0.1))" }
+        return pairs.isEmpty ? path : "\(path)?\(pairs.joined(separator: "&"))"
     }
 }

@@ -1,3 +1,4 @@
+internal import HTTPClient
 internal import JSON
 
 /// An engine's complete HTTP response.
@@ -14,24 +15,19 @@ struct EngineResponse: Sendable {
         case unauthorized
     }
 
-    var status: Int
-    var headers: [(String, String)] = []
-    var body: [UInt8] = []
+    let http: HTTPClient.Response
     /// The engine and the request, for errors.
-    var label = ""
-    var secrets: [String] = []
+    let label: String
+    let secrets: [String]
 
     /// Enough for an engine's message, and short enough for a line of the log.
     private static let reasonBytesMax = 400
     /// The most that the parser allows. Kubernetes' `managedFields` are nested deeply.
     private static let depthMax = 64
 
-    var isSuccess: Bool { (200..<300).contains(status) }
-    var text: String { String(decoding: body, as: UTF8.self) }
-
-    func header(_ name: String) -> String? {
-        headers.first { $0.0.lowercased() == name.lowercased() }?.1
-    }
+    var status: Int { http.status }
+    var isSuccess: Bool { http.isSuccess }
+    var text: String { http.text }
 
     var standardVerdict: Verdict {
         switch status {
@@ -42,12 +38,9 @@ struct EngineResponse: Sendable {
         }
     }
 
-    /// The header's form with seconds (RFC 9110, section 10.2.3). A date is ignored.
-    var retryAfter: Duration? { header("Retry-After").flatMap { UInt32($0) }.map { .seconds($0) } }
-
     func json() throws(ProvisionerError) -> JSONValue {
         do {
-            return try JSONValue.parse(body, depthMax: Self.depthMax)
+            return try JSONValue.parse(http.body, depthMax: Self.depthMax)
         } catch {
             throw invalid("is not JSON")
         }

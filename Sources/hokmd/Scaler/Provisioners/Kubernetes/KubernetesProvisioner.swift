@@ -1,3 +1,4 @@
+internal import HTTPClient
 internal import NIOCore
 internal import Platform
 internal import Synchronization
@@ -33,16 +34,16 @@ final class KubernetesProvisioner: Provisioner {
         self.settings = settings
         client = (settings.address ?? Self.endpoint(in: context.environment)).map {
             EngineClient(
-                "kubernetes", at: $0, tls: EngineTLS(authorityFile: settings.authorityFile),
+                "kubernetes", at: $0, tls: ClientTLS(authorityFile: settings.authorityFile),
                 timeMax: settings.timeMax, in: context)
         }
     }
 
     /// The API server that Kubernetes names in the environment of each pod.
-    static func endpoint(in environment: (String) -> String?) -> EngineEndpoint? {
+    static func endpoint(in environment: (String) -> String?) -> HTTPEndpoint? {
         guard let host = environment("KUBERNETES_SERVICE_HOST") else { return nil }
         let port = environment("KUBERNETES_SERVICE_PORT") ?? "443"
-        return EngineEndpoint("https://\(host.contains(":") ? "[\(host)]" : host):\(port)")
+        return HTTPEndpoint("https://\(host.contains(":") ? "[\(host)]" : host):\(port)")
     }
 
     var defaultVersion: String? { templateVersion.withLock { $0 } }

@@ -1,3 +1,4 @@
+internal import HTTPClient
 package import YAML
 
 /// The settings of the `kubernetes` provisioner.
@@ -10,7 +11,7 @@ package struct KubernetesSettings: EngineSettings {
     /// number away, so with 2 they always leave a server.
     var replicasMin = 2
     /// Nil for the API server that the pod's environment names.
-    var address: EngineEndpoint?
+    var address: HTTPEndpoint?
     var tokenFile = "\(accountFolder)/token"
     var authorityFile = "\(accountFolder)/ca.crt"
     var timeMax = Duration.seconds(30)

@@ -1,3 +1,4 @@
+internal import HTTPClient
 internal import NIOCore
 
 /// Sends requests to Nomad's HTTP API, with the namespace, the region and the ACL token.
@@ -12,10 +13,10 @@ struct NomadClient: Sendable {
             context.environment(name).flatMap { $0.isEmpty ? nil : $0 }
         }
         let url = variable("NOMAD_ADDR") ?? "http://127.0.0.1:4646"
-        guard let endpoint = settings.endpoint ?? EngineEndpoint(url) else {
-            throw .failed("nomad: NOMAD_ADDR must be \(EngineEndpoint.forms)")
+        guard let endpoint = settings.endpoint ?? HTTPEndpoint(url) else {
+            throw .failed("nomad: NOMAD_ADDR must be \(HTTPEndpoint.forms)")
         }
-        let tls = EngineTLS(
+        let tls = ClientTLS(
             authorityFile: variable("NOMAD_CACERT"), certificateFile: variable("NOMAD_CLIENT_CERT"),
             keyFile: variable("NOMAD_CLIENT_KEY"), serverName: variable("NOMAD_TLS_SERVER_NAME"))
         var http = EngineClient(

@@ -111,7 +111,7 @@ final class NomadProvisioner: Provisioner {
         while true {
             let response = try await client.get().send(request, until: deadline)
             jobs += try page(response)
-            guard let next = response.header("X-Nomad-NextToken"), !next.isEmpty else {
+            guard let next = response.http.header("X-Nomad-NextToken"), !next.isEmpty else {
                 return jobs
             }
             request.query = query + [("next_token", next)]

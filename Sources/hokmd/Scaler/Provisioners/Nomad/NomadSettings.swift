@@ -1,3 +1,4 @@
+internal import HTTPClient
 package import YAML
 
 /// The settings of the `nomad` provisioner. For those that are nil, the variables of Nomad's own
@@ -5,7 +6,7 @@ package import YAML
 package struct NomadSettings: EngineSettings {
     /// The parameterized job that runs one server.
     var job = "hokmd-server"
-    var endpoint: EngineEndpoint?
+    var endpoint: HTTPEndpoint?
     var namespace: String?
     /// A file with the ACL token. It is read for each request, because tokens are renewed.
     var tokenFile: String?

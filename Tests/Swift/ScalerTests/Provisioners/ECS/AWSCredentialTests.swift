@@ -1,3 +1,4 @@
+import HTTPClient
 import JSON
 import NIOCore
 import Policy
@@ -35,13 +36,13 @@ import Testing
     /// Choosing a source sends no request.
     @Test func `keys come before the container, and the container before the instance`() throws {
         var variables = ["AWS_EC2_METADATA_SERVICE_ENDPOINT": "http://127.0.0.1:1"]
-        let endpoint = try #require(EngineEndpoint("http://127.0.0.1:1"))
+        let endpoint = try #require(HTTPEndpoint("http://127.0.0.1:1"))
         func source() throws -> AWSCredentialSource { try AWSCredentialSource { variables[$0] } }
         #expect(try source() == .instance(endpoint))
         variables[Self.fullURI] = endpoint.description
         #expect(try source() == .container(endpoint, token: nil, tokenFile: nil))
         variables["AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"] = "/v2/credentials/a"
-        let agent = try #require(EngineEndpoint("http://169.254.170.2/v2/credentials/a"))
+        let agent = try #require(HTTPEndpoint("http://169.254.170.2/v2/credentials/a"))
         #expect(try source() == .container(agent, token: nil, tokenFile: nil))
         variables["AWS_ACCESS_KEY_ID"] = "id"
         variables["AWS_SECRET_ACCESS_KEY"] = "secret"

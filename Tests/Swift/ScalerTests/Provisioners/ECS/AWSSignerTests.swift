@@ -1,3 +1,4 @@
+import HTTPClient
 import JSON
 import Policy
 import Testing
@@ -13,7 +14,7 @@ import Testing
             keyID: "AKIDEXAMPLE", secret: "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY", token: token)
         var request = request
         AWSSigner(credentials: credentials, region: "us-east-1", service: service).sign(
-            &request, for: try #require(EngineEndpoint(url)),
+            &request, for: try #require(HTTPEndpoint(url)),
             at: try #require(Moment(text: "2015-08-30T12:36:00.250Z")))
         return request.headers.first { $0.0 == "Authorization" }?.1
     }

@@ -1,3 +1,4 @@
+import HTTPClient
 import JSON
 import Synchronization
 import Testing
@@ -131,21 +132,21 @@ import Testing
 
     @Test func `addresses are parsed strictly`() {
         for url in ["unix:///a/b", "http://a", "https://[::1]:8/b", "http://10.0.0.1:443"] {
-            #expect(EngineEndpoint(url)?.description == url)
+            #expect(HTTPEndpoint(url)?.description == url)
         }
-        #expect(EngineEndpoint("https://a:443/b//")?.description == "https://a/b")
+        #expect(HTTPEndpoint("https://a:443/b//")?.description == "https://a/b")
         for url in [
             "a", "unix://a", "http://", "http://a:0", "http://a:65536", "http://a:+1", "http://u@a",
             "http://[::1", "http://a/?b",
         ] {
-            #expect(EngineEndpoint(url) == nil, "\(url)")
+            #expect(HTTPEndpoint(url) == nil, "\(url)")
         }
     }
 }
 
 extension EngineClient {
-    init(testing url: String, tls: EngineTLS = EngineTLS()) throws {
-        let endpoint = try #require(EngineEndpoint(url))
+    init(testing url: String, tls: ClientTLS = ClientTLS()) throws {
+        let endpoint = try #require(HTTPEndpoint(url))
         self.init("engine", at: endpoint, tls: tls, timeMax: .seconds(300), in: .testing())
     }
 }

@@ -1,5 +1,6 @@
 import COpenSSL
 import Gossip
+import HTTPClient
 import Platform
 import Testing
 
@@ -33,7 +34,7 @@ import Testing
     }
 
     /// Returns the response to a large request, or the error.
-    private func outcome(_ context: TLSContext, _ tls: EngineTLS) async throws -> String {
+    private func outcome(_ context: TLSContext, _ tls: ClientTLS) async throws -> String {
         let server = try await MockServer(tls: context) {
             MockResponse(200, text: "\($0.body.count)")
         }
@@ -55,17 +56,17 @@ import Testing
         for name in [nil, "engine"] {
             #expect(
                 try await outcome(
-                    context, EngineTLS(authorityFile: own.certificate, serverName: name))
+                    context, ClientTLS(authorityFile: own.certificate, serverName: name))
                     == "100000")
         }
         for tls in [
-            EngineTLS(), EngineTLS(authorityFile: other.certificate),
-            EngineTLS(authorityFile: own.certificate, serverName: "other"),
-            EngineTLS(authorityFile: own.certificate, serverName: "127.0.0.2"),
+            ClientTLS(), ClientTLS(authorityFile: other.certificate),
+            ClientTLS(authorityFile: own.certificate, serverName: "other"),
+            ClientTLS(authorityFile: own.certificate, serverName: "127.0.0.2"),
         ] {
             #expect(try await outcome(context, tls).contains("certificate verify failed"))
         }
-        #expect(try await outcome(context, EngineTLS(authorityFile: own.key)).hasPrefix(own.key))
+        #expect(try await outcome(context, ClientTLS(authorityFile: own.key)).hasPrefix(own.key))
     }
 
     @Test func `an engine that asks for a certificate receives it`() async throws {
@@ -73,7 +74,7 @@ import Testing
         let context = try context(own)
         try #require(SSL_CTX_load_verify_file(context.pointer, scaler.certificate) == 1)
         SSL_CTX_set_verify(context.pointer, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nil)
-        var tls = EngineTLS(authorityFile: own.certificate)
+        var tls = ClientTLS(authorityFile: own.certificate)
         #expect(try await outcome(context, tls).hasPrefix("engine: "))
         (tls.certificateFile, tls.keyFile) = (scaler.certificate, scaler.key)
         #expect(try await outcome(context, tls) == "100000")

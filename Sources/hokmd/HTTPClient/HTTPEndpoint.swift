@@ -1,18 +1,24 @@
-/// The address of an engine's HTTP API.
-package struct EngineEndpoint: Equatable, Sendable, CustomStringConvertible {
+/// The address of an HTTP server.
+package struct HTTPEndpoint: Equatable, Sendable, CustomStringConvertible {
     enum Transport: Equatable {
         case unix(path: String)
         case tcp(host: String, port: Int)
     }
 
     let transport: Transport
-    let isTLS: Bool
+    package let isTLS: Bool
     /// Precedes the path of each request. It is empty, or begins with a slash and ends without one.
-    let pathPrefix: String
+    package let pathPrefix: String
 
-    static let forms = "http://HOST[:PORT], https://HOST[:PORT] or unix:///PATH"
+    package static let forms = "http://HOST[:PORT], https://HOST[:PORT] or unix:///PATH"
     /// The size of `sun_path` without the terminating zero.
     private static let socketPathBytesMax = 107
+
+    package init(host: String, port: Int, isTLS: Bool = false) {
+        transport = .tcp(host: host, port: port)
+        self.isTLS = isTLS
+        pathPrefix = ""
+    }
 
     /// Returns nil for other schemes, and for a URL with a user, a query or a fragment.
     package init?(_ url: String) {
@@ -58,13 +64,13 @@ package struct EngineEndpoint: Equatable, Sendable, CustomStringConvertible {
     }
 
     /// The name or IP address; nil for a Unix socket.
-    var host: String? {
+    package var host: String? {
         guard case .tcp(let host, _) = transport else { return nil }
         return host
     }
 
     /// The value of the `Host` header.
-    var authority: String {
+    package var authority: String {
         guard case .tcp(let host, let port) = transport else { return "localhost" }
         let name = host.contains(":") ? "[\(host)]" : host
         return port == (isTLS ? 443 : 80) ? name : "\(name):\(port)"

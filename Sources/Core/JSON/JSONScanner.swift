@@ -118,6 +118,26 @@ public struct JSONScanner: ~Escapable {
         place = .afterValue
     }
 
+    /// Reads the next value as it is written, but without the white space between its tokens.
+    /// Numbers keep all their digits.
+    @_lifetime(self: copy self)
+    package mutating func compactText() -> [UInt8] {
+        var cursor = self
+        skip()
+        var text: [UInt8] = []
+        while cursor.position < position {
+            let start = cursor.position
+            if bytes.byte(start) == UInt8(ascii: "\"") {
+                cursor.skipString()
+            } else {
+                cursor.position += 1
+            }
+            for index in start..<cursor.position { text.append(bytes.byte(index)) }
+            cursor.skipSpace()
+        }
+        return text
+    }
+
     /// Throws unless the next value has this type.
     func expect(_ expected: JSONKind) throws(JSONError) {
         precondition(place == .beforeValue, "there is no next value, or it was read already")

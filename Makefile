@@ -35,12 +35,17 @@ SIMULATE_SECONDS ?= 90
 # Random tests draw the same numbers in every run, unless you name another seed.
 export SEED ?= 1
 
-.PHONY: run debug simulate simulate-clusters profile fuzz bench mutations release deb image check-package \
+.PHONY: run site debug simulate simulate-clusters profile fuzz bench mutations release deb image check-package \
 	lint check-api format clean dependencies package-dependencies test-dependencies image-dependencies \
-	engines-dependencies bench-dependencies ci-dependencies bench-peers bench-moves bench-durability budgets
+	engines-dependencies bench-dependencies ci-dependencies bench-peers bench-moves bench-durability budgets \
+	site-dependencies
 
 run: debug
 	@exec Tools/run .build/debug/hokmd $(STATE) $(FLAGS)
+
+# Examples/Site with a node of its own. Another port: make site FLAGS='--port 8001'
+site: site-dependencies debug
+	@exec Examples/Site/run --hokmd .build/debug/hokmd --state $(STATE)/site $(FLAGS)
 
 debug: dependencies
 	@swift build --product hokmd
@@ -175,5 +180,6 @@ clean:
 dependencies:
 	@packaging/install-build-dependencies
 
-package-dependencies test-dependencies image-dependencies engines-dependencies bench-dependencies ci-dependencies:
+package-dependencies test-dependencies image-dependencies engines-dependencies bench-dependencies ci-dependencies \
+		site-dependencies:
 	@packaging/install-build-dependencies $(@:-dependencies=)

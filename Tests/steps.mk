@@ -38,7 +38,7 @@ build-tests: test-dependencies
 	@swift build --build-tests
 
 test-steps: build-tests
-	@$(MAKE) $(AT_ONCE) unit/computing unit/waiting docs/commands first-use/make-run browser/basics \
+	@$(MAKE) $(AT_ONCE) unit/computing unit/waiting docs/commands first-use/make-run browser/basics example/site \
 		$(SUITES_END_TO_END:%=end-to-end/%)
 
 unit/computing: FORCE
@@ -51,6 +51,11 @@ docs/commands: FORCE
 	$(STEP) --own-network Tests/System/Docs/run
 first-use/make-run: FORCE
 	$(STEP) Tests/System/FirstUse/run
+example/site: site-packages FORCE
+	$(STEP) --own-network Tests/System/Site/run
+# A step with a network of its own can't reach PyPI.
+site-packages: FORCE
+	@Tools/install-python-packages Examples/Site/requirements.txt .build/site-packages
 browser/basics: FORCE
 	$(STEP) Tests/System/Browser/run files linked unloaded words units languages back_again restarted
 

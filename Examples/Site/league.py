@@ -1,0 +1,102 @@
+"""The league's data in SQLite: users, their coins, and their matches."""
+
+import contextlib
+import sqlite3
+import uuid
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from werkzeug.security import check_password_hash, generate_password_hash
+
+STAKE = 50
+SCHEMA = """
+CREATE TABLE IF NOT EXISTS users (
+    id TEXT PRIMARY KEY, name TEXT UNIQUE COLLATE NOCASE, password_hash TEXT,
+    coins INTEGER DEFAULT 1000, played INTEGER DEFAULT 0, won INTEGER DEFAULT 0);
+-- A match is `open` while it takes players, `closed` once its seats are fixed, and `ended` with its result.
+CREATE TABLE IF NOT EXISTS matches (id TEXT PRIMARY KEY, state TEXT DEFAULT 'open', target INTEGER, room TEXT);
+CREATE TABLE IF NOT EXISTS seats (user TEXT, match TEXT, reason TEXT, gain INTEGER, PRIMARY KEY (user, match));
+CREATE TABLE IF NOT EXISTS webhooks (id TEXT PRIMARY KEY);
+"""
+
+
+class League:
+    def __init__(self, path: Path, target: int) -> None:
+        self.path, self.target = path, target
+        with self.transaction() as db:
+            db.executescript(SCHEMA)
+
+    @contextlib.contextmanager
+    def transaction(self) -> Iterator[sqlite3.Connection]:
+        with contextlib.closing(sqlite3.connect(self.path)) as db, db:
+            db.row_factory = sqlite3.Row
+            db.execute("BEGIN IMMEDIATE")
+            yield db
+
+    def rows(self, query: str, *values: object) -> list[sqlite3.Row]:
+        with self.transaction() as db:
+            return db.execute(query, values).fetchall()
+
+    def log_in(self, name: str, password: str) -> str | None:
+        """Returns the user's ID, or None for a wrong password. The first login with a name registers it."""
+        self.rows("INSERT OR IGNORE INTO users (id, name, password_hash) VALUES (?, ?, ?)",
+                  uuid.uuid4().hex, name, generate_password_hash(password))
+        [user] = self.rows("SELECT id, password_hash FROM users WHERE name = ?", name)
+        return user["id"] if check_password_hash(user["password_hash"], password) else None
+
+    def leaderboard(self) -> list[sqlite3.Row]:
+        return self.rows("SELECT name, coins, played, won FROM users ORDER BY coins DESC, won DESC, name LIMIT 50")
+
+    def last_match(self, user: str) -> sqlite3.Row | None:
+        return next(iter(self.rows(
+            "SELECT * FROM seats JOIN matches ON id = match WHERE user = ? ORDER BY seats.rowid DESC LIMIT 1", user)),
+            None)
+
+    def players(self, match: str) -> list[sqlite3.Row]:
+        return self.rows("SELECT id, name FROM seats JOIN users ON id = user WHERE match = ? ORDER BY seats.rowid",
+                         match)
+
+    def sit(self, user: str) -> None:
+        """Seats a user at the open table. One match at a time ensures that the user can pay the stake."""
+        with self.transaction() as db:
+            if db.execute("SELECT 1 FROM seats WHERE user = ? AND reason IS NULL", [user]).fetchone():
+                return
+            if db.execute("SELECT 1 FROM users WHERE id = ? AND coins < ?", [user, STAKE]).fetchone():
+                return
+            table = db.execute("SELECT id FROM matches WHERE state = 'open'").fetchone()
+            match = table["id"] if table else f"league-{uuid.uuid4().hex}"
+            db.execute("INSERT OR IGNORE INTO matches (id, target) VALUES (?, ?)", [match, self.target])
+            db.execute("INSERT INTO seats (user, match) VALUES (?, ?)", [user, match])
+            db.execute("UPDATE matches SET state = 'closed' "
+                       "WHERE id = ? AND (SELECT count(*) FROM seats WHERE match = id) = 4", [match])
+
+    def stand_up(self, user: str) -> None:
+        self.rows("DELETE FROM seats WHERE user = ? AND match IN (SELECT id FROM matches WHERE state = 'open')", user)
+
+    def close_table(self, user: str) -> None:
+        """Fixes the seats of the user's table, so that bots get the free ones."""
+        self.rows("UPDATE matches SET state = 'closed' "
+                  "WHERE state = 'open' AND id IN (SELECT match FROM seats WHERE user = ?)", user)
+
+    def set_room(self, match: str, room: str) -> None:
+        self.rows("UPDATE matches SET room = ? WHERE id = ?", room, match)
+
+    def settle(self, webhook_id: str, result: dict[str, Any]) -> None:
+        """Pays a result out once. hokmd may repeat a webhook, so its ID is stored in the same transaction."""
+        with self.transaction() as db:
+            if not db.execute("INSERT OR IGNORE INTO webhooks VALUES (?)", [webhook_id]).rowcount:
+                return
+            # Friendly matches have results too, but the league did not order them.
+            if not db.execute("UPDATE matches SET state = 'ended' WHERE id = ?", [result["id"]]).rowcount:
+                return
+            # Without a winner the match is void, unless all players walked away from it.
+            counts = result["winner"] is not None or result["reason"] == "abandoned"
+            stake = result["ref"]["stake"] if counts else 0
+            for seat in result["seats"]:
+                won = seat["team"] == result["winner"]
+                gain = stake if won else -stake
+                db.execute("UPDATE users SET coins = coins + ?, played = played + ?, won = won + ? WHERE id = ?",
+                           [gain, counts, won, seat["user"]])
+                db.execute("UPDATE seats SET reason = ?, gain = ? WHERE user = ? AND match = ?",
+                           [result["reason"], gain, seat["user"], result["id"]])

@@ -29,6 +29,9 @@ extension Settings {
     /// The file of the word filter; nil if there is none, or if this node has no player port.
     var wordFilterPath: String? { playersAddress == nil ? nil : wordFilter?.text }
 
+    /// The keys for players' tokens; nil if there are none, or if this node has no player port.
+    var authKeysPath: String? { playersAddress == nil ? nil : site.authKeysFile?.text }
+
     /// How long a stop takes to close the players' sockets, one after the other. In mode `all` a
     /// node must stop within 5 s altogether.
     var playersSpread: Duration { mode == .all ? min(drainSpread, .seconds(1)) : drainSpread }

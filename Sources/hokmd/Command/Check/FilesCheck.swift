@@ -12,14 +12,14 @@ struct FilesCheck {
     let settings: Settings
 
     var findings: [CheckFinding] {
-        [keyFile, stateDirectory] + policy + auditLog + adminPort + certificate + wordFilter
+        [keyFile, stateDirectory] + policy + auditLog + adminPort + certificate + playerFiles
     }
 
-    /// Throws if the admin port, the word filter or a certificate would prevent the node from
-    /// starting. Called before gossip starts: otherwise the node would join or found a cluster, or
+    /// Throws if the admin port, a file of the player port or a certificate would prevent the node
+    /// from starting. Called before gossip starts: otherwise the node would join or found a cluster, or
     /// launch servers, only to leave at once.
     func requireUsable() throws(Failure) {
-        if let wrong = (adminPort + wordFilter).first(where: { $0.outcome == .error }) {
+        if let wrong = (adminPort + playerFiles).first(where: { $0.outcome == .error }) {
             throw Failure(.badConfiguration, "\(wrong.subject): \(wrong.text)")
         }
         guard let files = try settings.certificate() else { return }
@@ -28,8 +28,11 @@ struct FilesCheck {
         } catch { throw Failure(.badConfiguration, error.description) }
     }
 
-    private var wordFilter: [CheckFinding] {
-        settings.wordFilterPath.map { [WordFilterFile.finding(for: $0)] } ?? []
+    private var playerFiles: [CheckFinding] {
+        [
+            settings.wordFilterPath.map(WordFilterFile.finding),
+            settings.authKeysPath.map(AuthKeysFile.finding),
+        ].compactMap { $0 }
     }
 
     private var keyFile: CheckFinding {

@@ -29,7 +29,7 @@ struct PlayersRuntime {
 
     /// How often refusals are logged.
     private static let reportInterval = TimeAmount.seconds(60)
-    /// How often the word filter's file is read.
+    /// How often the files of the word filter and the auth keys are read.
     private static let moderationInterval = Duration.seconds(2)
 
     /// - Parameter rooms: the rooms of this process; nil if it runs none.
@@ -55,6 +55,10 @@ struct PlayersRuntime {
             let words = try settings.wordFilterPath.map {
                 try WordFilterFile(path: $0, moderation: moderation, log: log)
             }
+            let keys = try settings.authKeysPath.map {
+                try AuthKeysFile(path: $0, settings.site, log: log)
+            }
+            if let keys { node.metrics.collect { [keys.metric] } }
             var routes = Routes(
                 files: WebFile.client, origins: settings.originPolicy, echo: settings.echo,
                 notReadyReason: { gossip.snapshot.notReadyReason })
@@ -102,6 +106,9 @@ struct PlayersRuntime {
             ) { _ in
                 moderation.expire(now: gossip.timeScale.instant(.now()))
                 if let words { NIOThreadPool.singleton.submit { _ in words.reloadIfChanged() } }
+                if let keys {
+                    NIOThreadPool.singleton.submit { _ in keys.reloadIfChanged(on: node) }
+                }
             }
             node.loops.add(group)
             return PlayersRuntime(

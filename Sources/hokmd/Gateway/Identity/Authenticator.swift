@@ -1,0 +1,147 @@
+internal import JSON
+public import PlayerProtocol
+internal import Synchronization
+
+/// Whether players need a token that the site signed.
+public enum AuthMode: String, CaseIterable, Sendable {
+    /// Tokens are ignored, and every player is a guest.
+    case off
+    /// A player without a token is a guest.
+    case optional
+    case required
+}
+
+/// The user whom a valid token names.
+public struct TokenHolder: Sendable, Equatable {
+    public var user: SignedUser
+    /// The claim `name` as the site wrote it. It may be too long for a player's name.
+    public var name: String?
+
+    public init(user: SignedUser, name: String? = nil) {
+        self.user = user
+        self.name = name
+    }
+}
+
+/// Verifies the JSON Web Tokens (RFC 7519) with which a site names its users. All event loops of a
+/// gateway share one.
+public final class Authenticator: Sendable {
+    public static let off = Authenticator(mode: .off, keys: VerificationKeys())
+
+    /// Identity providers issue tokens of up to 3 KB.
+    public static let tokenBytesMax = 4_096
+    /// How far the site's clock may differ from this node's.
+    static let leewaySeconds = 60.0
+    /// The year 5138. A later `exp` is in milliseconds, and the token would never expire.
+    static let secondsMax = 1e11
+    /// Keeps sums and differences of ratings far from an overflow.
+    static let ratingMax = 1e6
+
+    public let mode: AuthMode
+    private let issuer: String?
+    private let audience: String?
+    private let currentKeys: Mutex<VerificationKeys>
+    private let refused = Mutex<[AuthRefusal: UInt64]>([:])
+
+    public init(
+        mode: AuthMode, keys: VerificationKeys, issuer: String? = nil, audience: String? = nil
+    ) {
+        self.mode = mode
+        self.issuer = issuer
+        self.audience = audience
+        currentKeys = Mutex(keys)
+    }
+
+    public var keys: VerificationKeys {
+        get { currentKeys.withLock { $0 } }
+        set { currentKeys.withLock { $0 = newValue } }
+    }
+
+    /// How often `admit` has refused a player for each cause.
+    public var refusals: [AuthRefusal: UInt64] { refused.withLock { $0 } }
+
+    /// Applies the mode to the token of a player's request. Returns nil for a guest.
+    public func admit(_ token: String?, unixSeconds: Int) throws(AuthRefusal) -> TokenHolder? {
+        guard mode == .required || mode == .optional && token != nil else { return nil }
+        do throws(AuthRefusal) {
+            guard let token else { throw .missing }
+            return try verify(token, unixSeconds: unixSeconds)
+        } catch {
+            refused.withLock { $0[error, default: 0] += 1 }
+            throw error
+        }
+    }
+
+    /// The claims are parsed only after the signature is verified.
+    public func verify(_ token: String, unixSeconds: Int) throws(AuthRefusal) -> TokenHolder {
+        guard token.utf8.count <= Self.tokenBytesMax else { throw .malformed }
+        let parts = Array(token.utf8).split(
+            separator: UInt8(ascii: "."), maxSplits: 3, omittingEmptySubsequences: false)
+        guard parts.count == 3, let signature = [UInt8](base64URL: parts[2]) else {
+            throw .malformed
+        }
+        let header = try Self.object(parts[0])
+        // `crit` names extensions that a verifier must understand (RFC 7515, section 4.1.11).
+        guard header["crit"] == nil else { throw .malformed }
+        guard let algorithm = header["alg"]?.string.flatMap(SignatureAlgorithm.init(name:)) else {
+            throw .algorithm
+        }
+        try keys.verify(
+            signature, of: Array(token.utf8.prefix(parts[1].endIndex)), algorithm: algorithm,
+            keyID: try Self.member(header["kid"], \.text, or: .malformed))
+        let claims = try Self.object(parts[1])
+        try check(claims, now: Double(unixSeconds))
+        return try Self.holder(of: claims)
+    }
+
+    /// Checks whom the token is for, and when.
+    private func check(_ claims: JSONValue, now: Double) throws(AuthRefusal) {
+        if let issuer, claims["iss"]?.string != issuer { throw .issuer }
+        if let audience {
+            let named = claims["aud"].map { $0.array ?? [$0] } ?? []
+            guard named.contains(.string(audience)) else { throw .audience }
+        }
+        guard let expiry = claims["exp"]?.double, expiry < Self.secondsMax else { throw .noExpiry }
+        guard now < expiry + Self.leewaySeconds else { throw .expired }
+        let start = try Self.member(claims["nbf"], \.double, or: .claims)
+        if let start, now < start - Self.leewaySeconds { throw .notYetValid }
+    }
+
+    private static func holder(of claims: JSONValue) throws(AuthRefusal) -> TokenHolder {
+        guard let id = claims["sub"]?.identifier else { throw .noSubject }
+        // PHP writes an empty object as `[]`.
+        let hokm = try member(claims["hokm"], { $0.members != nil || $0 == [] ? $0 : nil })
+        let rating = try member(hokm?["rating"], \.double)
+        guard abs(rating ?? 0) <= ratingMax else { throw .claims }
+        let user = SignedUser(
+            id: id, pool: try member(hokm?["pool"], \.identifier) ?? (hokm == nil ? nil : ""),
+            party: try member(hokm?["party"], \.identifier),
+            rating: rating.map { Int($0.rounded()) })
+        return TokenHolder(user: user, name: try member(claims["name"], \.string))
+    }
+
+    private static func object(_ part: ArraySlice<UInt8>) throws(AuthRefusal) -> JSONValue {
+        guard let bytes = [UInt8](base64URL: part), let value = try? JSONValue.parse(bytes),
+            value.kind == .object
+        else { throw .malformed }
+        return value
+    }
+
+    /// Converts an optional member. Null counts as absent, and a value of another form is refused.
+    private static func member<Value>(
+        _ value: JSONValue?, _ convert: (JSONValue) -> Value?, or refusal: AuthRefusal = .claims
+    ) throws(AuthRefusal) -> Value? {
+        guard let value, !value.isNull else { return nil }
+        guard let converted = convert(value) else { throw refusal }
+        return converted
+    }
+}
+
+extension JSONValue {
+    /// A string, or the digits of an integer: many sites number their users and keys.
+    var text: String? { string ?? int.map(String.init) }
+
+    fileprivate var identifier: String? {
+        text.flatMap { (1...SignedUser.textBytesMax).contains($0.utf8.count) ? $0 : nil }
+    }
+}

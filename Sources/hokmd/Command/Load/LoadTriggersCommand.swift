@@ -20,6 +20,13 @@ struct LoadTriggersCommand: AsyncParsableCommand {
             in turn until a decision at the admin port names its rule. --own uses a test cluster, \
             whose servers are also suspended to trigger rules about errors. Exits with 1 if a rule \
             was not triggered.
+
+            With --own or --plan, --rule may name rules of a policy that is not selected. A rule \
+            passes even if a cooldown or limit held it back. It fails as `silent` if its \
+            condition held without a decision, as `not reached`, or as `not driven`. Rules about \
+            errors need --own and two servers, of which one is stopped repeatedly for 1.3 s, and \
+            get three times the --patience. One machine rarely causes 90 % CPU, so test such a \
+            rule with a lower threshold.
             """)
 
     @Option(help: "The policy file that the scaler uses.")

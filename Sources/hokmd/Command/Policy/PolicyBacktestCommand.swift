@@ -18,6 +18,18 @@ struct PolicyBacktestCommand: ParsableCommand {
             `over` is instance-hours above what a scaler would have paid that knew the future; a \
             direction change is an action against the last one within half an hour.
 
+            A table may have commas, semicolons or tabs, quotation marks and further columns. \
+            Times are in the column `time`, `timestamp` or `date`: as in `2026-03-12 20:00`, \
+            `12.03.2026 20:00` or `12 Mar 2026 8:00 PM` (English, German, French or Spanish), \
+            seconds or milliseconds since 1970, or a spreadsheet's day number. If no line shows \
+            the order of `03/04/2021`, give --date-order.
+
+            The load is in `players` or `value`. An empty value, `NaN` and `#N/A` are \
+            interpolated. Totals, repeated headings and up to ten rows of notes at the end are \
+            skipped. `1.200` and `1,200` are read as other values show, such as `96,5`, or `950` \
+            for thousands. Otherwise `1.234` means thousands between semicolons and a fraction \
+            elsewhere, and `1,234` is refused. The command prints what it assumed.
+
             With --from or --to instead of --trace, it replays the history of the cluster's scaler, \
             and also tells how many players would have waited and what was really spent.
             """)

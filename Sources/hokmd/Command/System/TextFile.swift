@@ -7,6 +7,8 @@ enum TextFile {
     /// One byte more than `YAMLLimits` allows, so that the YAML parser refuses a larger file and
     /// states the limit.
     private static let bytesMax = YAMLLimits().bytesMax + 1
+    /// About 30,000 results of matches, which take several times as much memory when parsed.
+    private static let textBytesMax = 64 << 20
 
     static func write(_ text: String, to path: String) throws(SettingsError) {
         do throws(SystemError) {
@@ -22,7 +24,10 @@ enum TextFile {
 
     /// The file's text as UTF-8, from any encoding that `TextDecoder` supports.
     static func readText(_ path: String) throws(SettingsError) -> [UInt8] {
-        let bytes = try read(path)
+        let bytes = try read(path, bytesMax: textBytesMax + 1)
+        guard bytes.count <= textBytesMax else {
+            throw .unreadable(file: path, reason: "it has more than \(textBytesMax >> 20) MiB")
+        }
         do throws(TextError) {
             return try TextDecoder.decode(bytes)
         } catch {

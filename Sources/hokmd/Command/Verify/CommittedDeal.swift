@@ -23,7 +23,8 @@ struct CommittedDeal {
     private static let firstCards = 5
 
     init(_ deal: JSONValue, hakem: Seat?, match: Int) throws(Fault) {
-        guard let hand = deal["hand"]?.int, let text = deal["commitment"]?.string,
+        guard let hand = deal["hand"]?.int, UInt32(exactly: hand) != nil,
+            let text = deal["commitment"]?.string,
             let commitment = Hex.decode(text)
         else { throw .malformed(event: "deal") }
         self.match = match

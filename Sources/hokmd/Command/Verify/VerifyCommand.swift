@@ -3,7 +3,7 @@ import Game
 import JSON
 
 /// `hokmd verify`: checks the deals in saved events against the commitments that the server sent
-/// before them.
+/// before them, and saved results against their hands.
 struct VerifyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "verify",
@@ -13,9 +13,13 @@ struct VerifyCommand: ParsableCommand {
             one JSON value per line or as an array. Each `hand` is checked against the `deal` of its \
             number, and the cards that were shown against the deck. The file may have several \
             matches, with any house rules.
+
+            FILE may also contain results: bodies of webhooks, or matches and pages from \
+            /v1/matches. Each seed is checked against its commitment, and the score and the winner \
+            against the hands.
             """)
 
-    @Argument(help: "The saved events.")
+    @Argument(help: "The saved events or results.")
     var file: String
 
     func run() throws {
@@ -27,12 +31,12 @@ struct VerifyCommand: ParsableCommand {
         do throws(SavedEvents.Fault) {
             events = try SavedEvents.read(bytes)
         } catch { throw Failure(.failed, "\(file): \(error)") }
-        let verdicts: [SavedHands.Verdict]
-        do throws(SavedHands.Fault) {
-            verdicts = try SavedHands.verify(events)
+        let verdicts: [any CustomStringConvertible]
+        do {
+            verdicts = try SavedHands.verify(events) + SavedResult.verify(events)
         } catch { throw Failure(.failed, "\(file): \(error)") }
         guard !verdicts.isEmpty else {
-            throw Failure(.failed, "\(file): the file contains no hand with its deal")
+            throw Failure(.failed, "\(file): the file contains no hand with its deal and no result")
         }
         for verdict in verdicts { print(verdict.description) }
     }

@@ -1,0 +1,118 @@
+import Game
+import JSON
+
+/// A match's result as a site has saved it. Reading it checks its seeds against their commitments,
+/// and its score and winner against its hands.
+struct SavedResult: CustomStringConvertible {
+    struct Fault: Error, Equatable, CustomStringConvertible {
+        let description: String
+    }
+
+    private let id: String
+    private let reason: String
+    private let winner: Int?
+    private let score: [Int]
+    private let handCount: Int
+
+    var description: String {
+        let outcome = winner.map { "team \($0) won" } ?? "no winner"
+        return
+            "match \(id): \(reason), \(outcome), \(score.map(String.init).joined(separator: ":"))"
+            + ", \(handCount) hands dealt as promised"
+    }
+
+    /// Checks the results among the values: in a webhook's body, in a match or a page of the admin
+    /// port, or by themselves. A result may be repeated, and is returned once.
+    static func verify(_ values: [JSONValue]) throws(Fault) -> [SavedResult] {
+        var seen: [String: JSONValue] = [:]
+        var results: [SavedResult] = []
+        for value in values.flatMap(Self.results(in:)) {
+            guard let id = value["id"]?.string.map(TerminalStyle.clean) else {
+                throw Fault(description: "a result has no id")
+            }
+            do throws(Fault) {
+                let result = try SavedResult(value, id: id)
+                let earlier = seen.updateValue(value, forKey: id)
+                try require([nil, value].contains(earlier), "it has two different results")
+                if earlier == nil { results.append(result) }
+            } catch { throw Fault(description: "match \(id): \(error)") }
+        }
+        return results
+    }
+
+    private static func results(in value: JSONValue) -> [JSONValue] {
+        if let type = value["type"] { return type == "match.ended" ? [value["data"] ?? .null] : [] }
+        if let matches = value["matches"]?.array { return matches.flatMap(results(in:)) }
+        if let state = value["state"] { return state == "ended" ? [value["result"] ?? .null] : [] }
+        return value["reason"] != nil && value["error"] == nil ? [value] : []
+    }
+
+    private init(_ value: JSONValue, id: String) throws(Fault) {
+        guard let room = value["room"]?.string.flatMap({ RoomCode($0) }),
+            let reason = value["reason"]?.string, let hands = value["hands"]?.array,
+            let players = value["seats"]?.array?.count, HouseRules.playersRange.contains(players)
+        else { throw Fault(description: "room, reason, seats or hands is malformed") }
+        let variant = Variant(HouseRules(players: players))
+        var (counts, last) = (variant.emptyCounts, SavedHand?.none)
+        for hand in hands {
+            let hand = try SavedHand(hand, in: room, of: variant, after: last)
+            counts[hand.winner] += hand.points
+            last = hand
+        }
+        (self.id, self.reason, handCount) = (id, reason, hands.count)
+        (winner, score) = (value["winner"]?.int, variant.teams.map { counts[$0] })
+        try Self.require(
+            value["score"]?.array?.map(\.int) == score, "the points of its hands give \(score)")
+        let leaders = variant.teams.filter { counts[$0] == counts.highest }
+        let possible: [Int?] =
+            switch reason {
+            // The last hand takes a team to the target, which no other has reached.
+            case "completed": leaders.filter { leaders == [$0] && $0 == last?.winner }.map(\.index)
+            case "forfeit": variant.teams.map(\.index) + [nil]
+            case "no_show": hands.isEmpty ? variant.teams.map(\.index) + [nil] : []
+            case "abandoned", "cancelled", "lost": [nil]
+            default: throw Fault(description: "its reason is unknown")
+            }
+        try Self.require(
+            possible.contains(winner) && (winner != nil || value["winner"] == .null),
+            "its winner does not follow from its hands and the reason \(reason)")
+    }
+
+    fileprivate static func require(_ holds: Bool, _ fault: String) throws(Fault) {
+        guard holds else { throw Fault(description: fault) }
+    }
+}
+
+private struct SavedHand {
+    let number: Int
+    let winner: Team
+    let points: Int
+
+    init(
+        _ value: JSONValue, in room: RoomCode, of variant: Variant, after last: SavedHand?
+    ) throws(SavedResult.Fault) {
+        guard let number = value["hand"]?.int, UInt32(exactly: number) != nil,
+            let hakem = variant.seats.first(where: { $0.index == value["hakem"]?.int }),
+            let winner = variant.teams.first(where: { $0.index == value["winner"]?.int }),
+            let points = value["points"]?.int,
+            let commitment = value["commitment"]?.string.flatMap({ Hex.decode($0) }),
+            let seed = value["seed"]?.string.flatMap({ Hex.decode($0) }).flatMap(Seed.init(bytes:))
+        else { throw SavedResult.Fault(description: "a hand is malformed") }
+        (self.number, self.winner, self.points) = (number, winner, points)
+        try SavedResult.require(number > last?.number ?? 0, "hand \(number) is out of order")
+        try SavedResult.require(
+            Commitment(seed: seed, room: room, hand: number).bytes == commitment,
+            SavedHands.Fault.broken(hand: number).description)
+        let outcome = variant.outcome(
+            winner: winner, hakem: hakem, losersTricks: value["kot"] == "none" ? 1 : 0)
+        let kot: JSONValue =
+            switch outcome.0 {
+            case .none: "none"
+            case .kot: "kot"
+            case .hakemKot: "hakem_kot"
+            }
+        try SavedResult.require(
+            value["kot"] == kot && points == outcome.points,
+            "hand \(number): its points do not follow from its hakem, winner and kot")
+    }
+}

@@ -59,6 +59,8 @@ struct PlayersRuntime {
                 try AuthKeysFile(path: $0, settings.site, log: log)
             }
             if let keys { node.metrics.collect { [keys.metric] } }
+            var limits = settings.gatewayLimits
+            if keys != nil { limits.gameMessageBytesMax += Authenticator.tokenBytesMax }
             var routes = Routes(
                 files: WebFile.client, origins: settings.originPolicy, echo: settings.echo,
                 notReadyReason: { gossip.snapshot.notReadyReason })
@@ -66,7 +68,7 @@ struct PlayersRuntime {
             let listener = try await PlayerListener.start(
                 host: players.host, port: players.port, inherited: inheritance?.listeners,
                 group: group,
-                limits: settings.gatewayLimits,
+                limits: limits,
                 routes: routes,
                 timeScale: gossip.timeScale, secure: tls?.secure, log: log
             ) { loop in
@@ -83,7 +85,7 @@ struct PlayersRuntime {
                     gossip: gossip, reports: node.reports, local: local, logger: log)
                 let sessions = PlayerSessions(
                     loop: loop, servers: links, tokens: tokens, hold: loop.limits.holdTimeMax,
-                    moderation: moderation)
+                    moderation: moderation, authenticator: keys?.authenticator ?? .off)
                 rooms?.register(number, sessions.port(of: links.own))
                 if inheritance != nil { links.keepInstance() }
                 links.start(sessions)

@@ -4,6 +4,8 @@ internal import PlayerProtocol
 internal import Synchronization
 
 /// Applies the word filter and the quotas to one player's connection, and counts how it is used.
+///
+/// The quotas are those of the signed user if there is one, and else those of the address.
 struct SessionMonitor {
     /// The raw values are part of the handover format.
     enum Request: UInt8 {
@@ -21,6 +23,7 @@ struct SessionMonitor {
 
     /// `nil` if the client's address is not limited.
     private let address: Address?
+    private var user: Admission.Origin?
     private let moderation: Moderation
     private let counters: GatewayCounters
     private let refusals: RefusalLog
@@ -43,16 +46,19 @@ struct SessionMonitor {
 
     /// Checks a message that the session is about to carry out.
     ///
+    /// - Parameter user: the user whose token came with a request for a place.
     /// - Returns: the error with which the session must refuse it, if any.
-    mutating func screen(_ body: ClientMessage.Body, now: Instant) -> ErrorCode? {
+    mutating func screen(_ body: ClientMessage.Body, of user: SignedUser? = nil, now: Instant)
+        -> ErrorCode?
+    {
         switch body {
         case .create(let name, _), .quick(let name):
-            return screen(name: name, now: now) ?? begin(.newRoom, now: now)
+            return screen(name: name, now: now) ?? begin(.newRoom, of: user, now: now)
         case .join(_, let name, _):
             isInOthersRoom = true
-            return screen(name: name, now: now) ?? begin(.byCode, now: now)
-        case .watch: return begin(.byCode, now: now)
-        case .resume: return begin(.resume, now: now)
+            return screen(name: name, now: now) ?? begin(.byCode, of: user, now: now)
+        case .watch: return begin(.byCode, of: user, now: now)
+        case .resume: return begin(.resume, of: nil, now: now)
         case .input(.table(.sit(_, let name?, _))):
             isInOthersRoom = true
             return screen(name: name, now: now)
@@ -92,6 +98,21 @@ struct SessionMonitor {
         return nil
     }
 
+    mutating func setUser(_ user: SignedUser?) { self.user = user.map(Admission.Origin.init) }
+
+    /// Counts a refused token as a wrong code of the address.
+    ///
+    /// An address beyond its quota still has its tokens checked, since other users may share it.
+    /// But each further bad token costs it a connection.
+    ///
+    /// - Returns: whether the connection may stay open.
+    mutating func allowsBadToken(now: Instant) -> Bool {
+        user = nil
+        guard withQuotas({ $0.wrongCodes.take($1, now: now) }) == false else { return true }
+        report(.wrongCodes, .refusedTryLimit, now: now)
+        return false
+    }
+
     /// Handles the answer to the request for a place in a room.
     mutating func answered(_ refusal: ErrorCode?, now: Instant) {
         guard case .asking(let request, _) = phase else { return }
@@ -128,7 +149,10 @@ struct SessionMonitor {
         return .nameRefused
     }
 
-    private mutating func begin(_ request: Request, now: Instant) -> ErrorCode? {
+    private mutating func begin(_ request: Request, of user: SignedUser?, now: Instant)
+        -> ErrorCode?
+    {
+        setUser(user)
         if request == .newRoom, withQuotas({ $0.rooms.take($1, now: now) }) == false {
             report(.rooms, .refusedRoomLimit, now: now)
             return .tooManyRooms
@@ -148,12 +172,20 @@ struct SessionMonitor {
         refusals.log(reason, from: address, now: now)
     }
 
-    /// - Returns: `nil` if the address is not limited.
+    /// - Returns: `nil` for a guest whose address is not limited.
     @discardableResult
     private func withQuotas<Result: Sendable>(
         _ body: (inout Moderation.Quotas, Admission.Origin) -> Result
     ) -> Result? {
-        guard let address else { return nil }
-        return moderation.quotas.withLock { body(&$0, Admission.Origin(address)) }
+        guard let origin = user ?? address.map(Admission.Origin.init) else { return nil }
+        return moderation.quotas.withLock { body(&$0, origin) }
+    }
+}
+
+extension Admission.Origin {
+    /// The unit for a signed user: a hash under the random key of this process. It equals no
+    /// address, because only IPv6 has sites.
+    fileprivate init(_ user: SignedUser) {
+        self.init(isIPv6: false, isSite: true, bits: UInt64(truncatingIfNeeded: user.id.hashValue))
     }
 }

@@ -3,6 +3,7 @@ internal import Gossip
 internal import Link
 internal import Logging
 internal import NIOCore
+internal import PlayerProtocol
 internal import Sockets
 
 /// Holds the players of one event loop while they are between two processes. Used on that loop only.
@@ -83,6 +84,7 @@ final class PlayerTransfer {
                     .resume(socket, as: player)
             }
             let session = sessions.session(saved.id, for: player.address)
+            session.monitor.setUser(saved.profile.user)
             session.monitor.phase = player.usage
             session.monitor.isInOthersRoom = player.isInOthersRoom
             WebSocketHandler(session, loop: loop, peer: peer, now: now).resume(

@@ -13,6 +13,7 @@ struct SavedSession {
 
     let id: SessionID
     let profile: ClientProfile
+    let signedName: String?
     let place: Place
 
     private enum Kind: UInt8 { case outside, queued, room }
@@ -20,6 +21,7 @@ struct SavedSession {
     func encode(into writer: inout WireWriter) {
         writer.fixed(id.rawValue)
         profile.encode(into: &writer)
+        if profile.user != nil { writer.text(signedName ?? "") }
         switch place {
         case .outside: writer.byte(Kind.outside.rawValue)
         case .queued(let name, let position):
@@ -37,6 +39,8 @@ extension SavedSession {
     init(from reader: inout WireReader) throws(WireError) {
         id = SessionID(try reader.fixed())
         profile = try ClientProfile(from: &reader)
+        let name = profile.user == nil ? "" : try reader.text(maxBytes: PlayerText.nameBytesMax)
+        signedName = name.isEmpty ? nil : name
         switch Kind(rawValue: try reader.byte()) {
         case .outside: place = .outside
         case .queued:

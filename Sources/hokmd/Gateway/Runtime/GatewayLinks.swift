@@ -97,6 +97,10 @@ public final class GatewayLinks: ServerPort {
         }
         hub.keepLinks(to: update.snapshot, except: own)
         guard let sessions, let view = update.snapshot.view else { return }
+        sessions.setSupportsUsers(
+            update.snapshot.members.allSatisfy {
+                $0.metadata.supportsKeepers || view.server($0.id) == nil
+            })
         sessions.install(view, region: update.snapshot.own.region)
         hub.view = sessions.viewNumber
     }

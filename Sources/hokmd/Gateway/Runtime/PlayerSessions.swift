@@ -24,13 +24,15 @@ public final class PlayerSessions: SessionSource, Flushable {
     ///   - moderation: shared by all loops; `nil` gives this loop its own.
     public init(
         loop: ConnectionLoop, servers: any ServerPort, tokens: SeatTokens, hold: Duration,
-        moderation: Moderation? = nil
+        moderation: Moderation? = nil, authenticator: Authenticator = .off
     ) {
         self.moderation = moderation ?? Moderation(limits: loop.limits)
         self.loop = loop
         self.servers = servers
         gateway = GatewayServer(
-            sessions: SessionTable(firstID: generator.next(), tokens: tokens, hold: hold))
+            sessions: SessionTable(
+                firstID: generator.next(), tokens: tokens, hold: hold, authenticator: authenticator)
+        )
     }
 
     public func session(for address: SocketAddress?, now: Instant) -> PlayerSession {
@@ -85,8 +87,8 @@ extension PlayerSessions {
     func received(_ text: RawSpan, from session: PlayerSession, now: Instant) {
         gateway.sessions.received(
             text, from: session.id, now: now, wallClock: SystemClock.milliseconds,
-            using: &generator
-        ) { session.monitor.screen($0, now: now) }
+            using: &generator, screen: { session.monitor.screen($0, of: $1, now: now) },
+            allowsBadToken: { session.monitor.allowsBadToken(now: now) })
         performEffects()
     }
 
@@ -166,6 +168,8 @@ extension PlayerSessions {
         gateway.install(view, now: loop.now)
         performEffects()
     }
+
+    func setSupportsUsers(_ isSupported: Bool) { gateway.sessions.setSupportsUsers(isSupported) }
 
     /// Uses the seat tokens of the cluster's new keys.
     public func use(_ keyring: Keyring) {

@@ -28,6 +28,9 @@ public struct Router {
     /// If not empty, new rooms go to these servers in turn, whatever their load and role. Synthetic
     /// matches use this to check servers that get no players yet.
     public var pinnedServers: [NodeID] = []
+    /// False while the view has a server of release 0.2.0, which closes its link on a frame with a
+    /// signed user.
+    var supportsUsers = true
     private var pinnedRoomCount = 0
     private var placement = RoomPlacement()
     private(set) var reachable: Set<NodeID> = []

@@ -34,7 +34,8 @@ extension SessionMachine {
     ) {
         state = .queued(
             LobbyRequest(
-                name: name, reply: reply, position: position, wasFull: wasFull,
+                name: name, user: profile.user?.hasPreferences == true ? profile.user : nil,
+                reply: reply, position: position, wasFull: wasFull,
                 attempt: ConnectAttempt(since: now)))
         rerouted(router, now: now, effects: &effects)
     }
@@ -45,6 +46,10 @@ extension SessionMachine {
         _ router: Router, isNewView: Bool = false, now: Instant, effects: inout [SessionEffect]
     ) {
         switch state {
+        case .attaching(let attaching) where !router.supportsUsers && profile.user != nil:
+            giveUp(attaching, with: .notSupported, now: now, effects: &effects)
+        case .queued(let queued) where !router.supportsUsers && profile.user != nil:
+            giveUp(queued, with: .notSupported, now: now, effects: &effects)
         case .attaching(var attaching):
             let route = router.route(to: attaching.room)
             if case .quick(let name, isNew: true) = attaching.attach,
@@ -56,6 +61,10 @@ extension SessionMachine {
                 attaching.attach = .quick(name: name, isNew: false)
             }
             let node = attaching.attempt.follow(route, isNewView: isNewView, now: now)
+            if case .matched = attaching.attach, route.node != attaching.firstOwner {
+                // As above, but this request would create the room.
+                return refused(.roomFull, attaching, now: now, router: router, effects: &effects)
+            }
             if node != nil, let former = attaching.attempt.mayHaveBeenAppliedBy,
                 !router.isReachable(former),
                 requestAnotherRoom(attaching, router, now: now, effects: &effects)
@@ -132,6 +141,8 @@ extension SessionMachine {
         let route = router.route(to: rejoining.membership.room)
         let node = rejoining.attempt.follow(route, isNewView: isNewView, now: now)
         if let node {
+            var profile = rejoining.membership.level > 1 ? profile : ClientProfile()
+            profile.user = router.supportsUsers ? self.profile.user : nil
             rejoining.membership.sendRejoin(
                 as: profile, to: node, reading: &reading, effects: &effects)
         }
@@ -150,22 +161,25 @@ extension SessionMachine {
         state = .rejoining(rejoining)
     }
 
-    /// Ends the wait for a room that did not answer within `hold`.
+    /// Ends the wait for a room, by default because it did not answer within `hold`.
     mutating func giveUp(
-        _ attaching: AttachRequest, now: Instant, effects: inout [SessionEffect]
+        _ attaching: AttachRequest, with code: ErrorCode = .unavailable, now: Instant,
+        effects: inout [SessionEffect]
     ) {
         guard attaching.reply != .given else { return closeAfterHold(effects: &effects) }
         attaching.release(id, effects: &effects)
-        refusePlace(attaching.reply.id, .unavailable, now: now, effects: &effects)
+        refusePlace(attaching.reply.id, code, now: now, effects: &effects)
         for held in attaching.pending.inputs { refuse(held.id, .notJoined, effects: &effects) }
     }
 
-    /// Ends the wait for a lobby that did not answer within `hold`.
+    /// Ends the wait for the lobby, by default because it did not answer within `hold`.
     mutating func giveUp(
-        _ queued: LobbyRequest, now: Instant, effects: inout [SessionEffect]
+        _ queued: LobbyRequest, with code: ErrorCode = .unavailable, now: Instant,
+        effects: inout [SessionEffect]
     ) {
         guard queued.reply != .given else { return closeAfterHold(effects: &effects) }
-        refusePlace(queued.reply.id, .unavailable, now: now, effects: &effects)
+        if let node = queued.attempt.asked { effects.append(.toServer(node, .abandon(id))) }
+        refusePlace(queued.reply.id, code, now: now, effects: &effects)
     }
 
     /// Closes the socket of a player whose room was unreachable for longer than `hold`.

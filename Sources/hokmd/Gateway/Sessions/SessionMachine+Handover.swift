@@ -19,7 +19,7 @@ extension SessionMachine {
         case .attaching, .rejoining, .closed: return nil
         }
         if case .room(let membership) = place, membership.hasLeft { return nil }
-        return SavedSession(id: id, profile: profile, place: place)
+        return SavedSession(id: id, profile: profile, signedName: signedName, place: place)
     }
 
     /// Ends a saved session here without telling its room. The lobby is told, because it would
@@ -33,7 +33,7 @@ extension SessionMachine {
     mutating func restore(
         _ saved: SavedSession, now: Instant, router: Router, effects: inout [SessionEffect]
     ) {
-        profile = saved.profile
+        (profile, signedName) = (saved.profile, saved.signedName)
         switch saved.place {
         case .outside: break
         case .queued(let name, let position):

@@ -7,15 +7,21 @@ internal import PlayerProtocol
 // Handles the messages of players.
 extension SessionMachine {
     mutating func handle(
-        _ message: ClientMessage, now: Instant, wallClock: Int64, router: inout Router,
+        _ message: inout ClientMessage, now: Instant, wallClock: Int64, router: inout Router,
         using generator: inout some RandomNumberGenerator, effects: inout [SessionEffect],
-        screen: (ClientMessage.Body) -> ErrorCode?
+        screen: (ClientMessage.Body, SignedUser?) -> ErrorCode?
     ) {
         switch (message.body, state) {
         case (.ping, _), (.visit, _), (.input, _), (_, .fresh): break
         default: return refuse(message.id, .alreadyJoined, effects: &effects)
         }
-        if let code = screen(message.body) { return refuse(message.id, code, effects: &effects) }
+        var refusal = screen(message.body, message.profile.user)
+        if refusal == .nameRefused, signedName != nil {
+            // The user could not send another name.
+            message.body.name = neutralName
+            refusal = screen(message.body, message.profile.user)
+        }
+        if let refusal { return refuse(message.id, refusal, effects: &effects) }
         switch message.body {
         case .visit:
             if let id = message.id { effects.append(.send(ServerMessage.ok(re: id, version: 0))) }

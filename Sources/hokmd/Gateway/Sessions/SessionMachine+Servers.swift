@@ -93,7 +93,7 @@ extension SessionMachine {
         _ code: ErrorCode, _ attaching: AttachRequest, now: Instant, router: Router,
         effects: inout [SessionEffect]
     ) {
-        guard case .quick(let name, _) = attaching.attach else {
+        guard let name = attaching.nameInLobby else {
             refusePlace(attaching.reply.id, code, now: now, effects: &effects)
             for held in attaching.pending.inputs { refuse(held.id, .notJoined, effects: &effects) }
             return

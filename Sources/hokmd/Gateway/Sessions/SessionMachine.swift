@@ -21,6 +21,8 @@ public struct SessionMachine {
     var state: SessionState
     /// What the client sent about itself with its latest request for a place.
     var profile = ClientProfile()
+    /// The name in the token of `profile.user`, if it has one.
+    var signedName: String?
     private var rate: RateLimit
     var reading = ReadGate()
 
@@ -65,10 +67,14 @@ public struct SessionMachine {
     ///   - wallClock: milliseconds since 1970, for `pong`.
     ///   - generator: draws the codes of new rooms.
     ///   - screen: called before a message is carried out; returns an error to refuse it.
+    ///     It gets the user of a request for a place.
+    ///   - allowsBadToken: counts a refused token; returns false to end the connection.
     public mutating func received(
         _ text: RawSpan, now: Instant, wallClock: Int64, router: inout Router,
         using generator: inout some RandomNumberGenerator, effects: inout [SessionEffect],
-        screen: (ClientMessage.Body) -> ErrorCode? = { _ in nil }
+        authenticator: Authenticator = .off,
+        screen: (ClientMessage.Body, SignedUser?) -> ErrorCode? = { _, _ in nil },
+        allowsBadToken: () -> Bool = { true }
     ) {
         if case .closed = state { return }
         let verdict = rate.count(at: now)
@@ -78,13 +84,24 @@ public struct SessionMachine {
         }
         if case .fresh = state { state = .fresh(until: now.advanced(by: Self.idleMax)) }
         do throws(ClientMessageError) {
-            let message = try ClientMessage(json: text)
+            let readsAuth = authenticator.mode != .off
+            var message = try ClientMessage(json: text, readsAuth: readsAuth)
             guard verdict == .allowed else {
                 effects.append(.countRateLimited)
                 return refuse(message.id, .rateLimited, effects: &effects)
             }
+            do throws(AuthRefusal) {
+                if readsAuth { try identify(&message, by: authenticator, wallClock: wallClock) }
+            } catch {
+                effects.append(
+                    .send(
+                        ServerMessage.error(re: message.id, code: error.code, text: error.message)))
+                guard message.auth != nil, !allowsBadToken() else { return }
+                effects.append(.countTooManyMessages)
+                return close(.tooManyMessages, effects: &effects)
+            }
             handle(
-                message, now: now, wallClock: wallClock, router: &router, using: &generator,
+                &message, now: now, wallClock: wallClock, router: &router, using: &generator,
                 effects: &effects, screen: screen)
         } catch {
             guard verdict == .refused else { return effects.append(.send(error.json())) }

@@ -33,6 +33,7 @@ public struct SessionTable {
 
     private var tokens: SeatTokens
     private let hold: Duration
+    private let authenticator: Authenticator
     private var lastID: UInt64
     private var sessions: [SessionID: Entry<SessionMachine>] = [:]
     private var echoes: [SessionID: Entry<EchoMachine>] = [:]
@@ -47,8 +48,11 @@ public struct SessionTable {
     ///   - firstID: a random number from the full range, so that two event loops of a cluster never
     ///     use the same session ID.
     ///   - hold: how long a player's socket is kept open while the room is unreachable.
-    public init(firstID: UInt64, tokens: SeatTokens, hold: Duration) {
+    public init(
+        firstID: UInt64, tokens: SeatTokens, hold: Duration, authenticator: Authenticator = .off
+    ) {
         lastID = firstID
+        self.authenticator = authenticator
         self.tokens = tokens
         self.hold = hold
     }
@@ -61,6 +65,11 @@ public struct SessionTable {
 
     /// Sets the region in which new rooms are placed.
     public mutating func setRegion(_ region: String) { router.region = region }
+
+    /// Sets whether all servers of the view accept signed users.
+    public mutating func setSupportsUsers(_ isSupported: Bool) {
+        router.supportsUsers = isSupported
+    }
 
     /// The number of player sessions and echo sessions.
     public var count: Int { sessions.count + echoes.count }
@@ -110,12 +119,14 @@ extension SessionTable {
     public mutating func received(
         _ text: RawSpan, from id: SessionID, now: Instant, wallClock: Int64,
         using generator: inout some RandomNumberGenerator,
-        screen: (ClientMessage.Body) -> ErrorCode? = { _ in nil }
+        screen: (ClientMessage.Body, SignedUser?) -> ErrorCode? = { _, _ in nil },
+        allowsBadToken: () -> Bool = { true }
     ) {
         guard let index = sessions.index(forKey: id) else { return }
         sessions.values[index].machine.received(
             text, now: now, wallClock: wallClock, router: &router, using: &generator,
-            effects: &sessionEffects, screen: screen)
+            effects: &sessionEffects, authenticator: authenticator, screen: screen,
+            allowsBadToken: allowsBadToken)
         finish(id)
     }
 

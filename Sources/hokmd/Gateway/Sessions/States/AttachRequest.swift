@@ -19,6 +19,14 @@ struct AttachRequest {
     /// refused if the session gets no seat.
     var pending = PendingInputs()
 
+    /// The player's name, if the lobby assigned this room.
+    var nameInLobby: String? {
+        switch attach {
+        case .quick(let name, _), .matched(let name, _, _): name
+        case .create, .join, .resume, .watch, .rejoin: nil
+        }
+    }
+
     /// Releases a seat that the session may have been given and that the player was never told of.
     /// A player who resumed a seat has its token and keeps the seat.
     func release(_ session: SessionID, effects: inout [SessionEffect]) {

@@ -6,6 +6,8 @@ internal import PlayerProtocol
 /// A session's request to the lobby for a seat at any table.
 struct LobbyRequest {
     var name: String
+    /// Set if the request is for the matchmaker.
+    var user: SignedUser?
     var reply: SessionState.Reply
     /// The last queue position that the player received.
     var position: Int?
@@ -34,7 +36,6 @@ struct LobbyRequest {
         effects.append(
             .toServer(
                 node,
-                .seek(session, id: reply.id, name: name, wasFull: wasFull)))
+                .seek(session, id: reply.id, name: name, wasFull: wasFull, user: user)))
     }
-
 }

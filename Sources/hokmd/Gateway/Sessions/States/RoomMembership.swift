@@ -53,7 +53,6 @@ struct RoomMembership {
         effects: inout [SessionEffect]
     ) {
         let rejoin = Rejoin(viewer: viewer, roomInstance: roomInstance, version: version)
-        let profile = level > 1 ? profile : ClientProfile()
         effects.append(.toServer(node, .attach(session, id: nil, room, .rejoin(rejoin), profile)))
         sendPendingInputs(to: node, reading: &reading, effects: &effects)
     }

@@ -23,6 +23,22 @@ config:
   proxy-protocol: never
   proxy-protocol-from: [10.0.0.0/8, 100.64.0.0/10, 172.16.0.0/12, 192.168.0.0/16]
 
+# A game site (docs/site.md). It reaches the admin port at the Service RELEASE-voters, port 7801, and
+# must trust the Secret's tls.crt for the name hokmd.
+site:
+  # Options of the balancers and scalers only, so that servers need no secret of the site. As in:
+  # {webhook-url: "https://example.org/hook", webhook-secret-file: /etc/hokmd/site/webhook.secret}
+  # An admin-token-file here must also have the token of admin.token, as a line without a name.
+  config: {}
+  # A Secret with the files that these options name, mounted at /etc/hokmd/site.
+  secret: ""
+  # A ConfigMap with the files of brand-dir.
+  brand: ""
+  # Pods of this namespace may reach the admin ports of balancers and scalers.
+  namespace: ""
+  # The ports to which webhooks may go. For a site in this cluster, that is the port of its pods.
+  webhookPorts: [443]
+
 # What sets the number of servers: hokmd (the scaler), hpa or keda. With the last two the scaler only
 # publishes the number as a metric. They need `monitoring`, and remove any server, not the emptiest.
 scaledBy: hokmd

@@ -5,6 +5,8 @@
 {{- $own := get $.Values $mode -}}
 {{- $name := include "hokmd.name" $ -}}
 {{- $acts := eq $.Values.scaledBy "hokmd" -}}
+{{- $siteSecret := and (ne $mode "server") $.Values.site.secret -}}
+{{- $brand := and (eq $mode "balancer") $.Values.site.brand -}}
 metadata:
   labels:
     {{- include "hokmd.selector" . | nindent 4 }}
@@ -58,6 +60,12 @@ spec:
     - --audit-log=/var/lib/hokmd/audit.log
     # More than half of the balancers and scalers, so that they can't found two clusters.
     - --bootstrap-expect={{ div (add $.Values.balancer.replicas $.Values.scaler.replicas) 2 | add1 | max 3 }}
+    {{- range $option, $value := $.Values.site.config }}
+    - {{ printf "--%s=%s" $option (join "," $value) | quote }}
+    {{- end }}
+    {{- end }}
+    {{- if $brand }}
+    - --brand-dir=/etc/hokmd/brand
     {{- end }}
     {{- if eq $mode "scaler" }}
     - --policy=/etc/hokmd/policy/policy.yaml
@@ -114,6 +122,12 @@ spec:
     - {name: config, mountPath: /etc/hokmd/config, readOnly: true}
     - {name: secret, mountPath: /etc/hokmd/secret, readOnly: true}
     - {name: state, mountPath: /var/lib/hokmd}
+    {{- if $siteSecret }}
+    - {name: site, mountPath: /etc/hokmd/site, readOnly: true}
+    {{- end }}
+    {{- if $brand }}
+    - {name: brand, mountPath: /etc/hokmd/brand, readOnly: true}
+    {{- end }}
     {{- if eq $mode "server" }}
     - {name: pod, mountPath: /etc/hokmd/pod, readOnly: true}
     {{- else if eq $mode "scaler" }}
@@ -123,6 +137,12 @@ spec:
   - {name: config, configMap: {name: {{ $name }}-config}}
   # 288 is the mode 0440.
   - {name: secret, secret: {secretName: {{ include "hokmd.secret" $ }}, defaultMode: 288}}
+  {{- if $siteSecret }}
+  - {name: site, secret: {secretName: {{ quote $siteSecret }}, defaultMode: 288}}
+  {{- end }}
+  {{- if $brand }}
+  - {name: brand, configMap: {name: {{ quote $brand }}}}
+  {{- end }}
   {{- if eq $mode "server" }}
   - {name: state, emptyDir: {}}
   - name: pod

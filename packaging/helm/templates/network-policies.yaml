@@ -52,4 +52,32 @@ spec:
     {{- range .Values.networkPolicy.apiServerPorts }}
     - port: {{ . }}
     {{- end }}
+{{- $hasWebhook := hasKey .Values.site.config "webhook-url" }}
+{{- if or $hasWebhook .Values.site.namespace }}
+---
+# The site orders matches at the admin ports, and the nodes with volumes post the results.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+{{ include "hokmd.metadata" (list . "-site") }}
+spec:
+  podSelector:
+    matchLabels:
+      {{- include "hokmd.labels" . | nindent 6 }}
+      hokmd/voter: "true"
+  policyTypes: [Ingress, Egress]
+  {{- with .Values.site.namespace }}
+  ingress:
+  - ports: [{port: 7801}]
+    from:
+    - namespaceSelector:
+        matchLabels: {kubernetes.io/metadata.name: {{ quote . }}}
+  {{- end }}
+  {{- if $hasWebhook }}
+  egress:
+  - ports:
+    {{- range .Values.site.webhookPorts }}
+    - port: {{ . }}
+    {{- end }}
+  {{- end }}
+{{- end }}
 {{- end }}

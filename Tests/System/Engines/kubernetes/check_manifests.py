@@ -87,6 +87,22 @@ def check_values(folder: Path) -> Objects:
     return objects
 
 
+def check_site(folder: Path) -> Objects:
+    config = {"webhook-url": "https://example.org/hook", "webhook-events": ["scaling", "alarm"]}
+    site = {"config": config, "secret": "of-the-site", "brand": "looks", "namespace": "shop", "webhookPorts": [8443]}
+    (folder / "site.json").write_text(json.dumps({"site": site}))
+    objects = helm("hokmd", "--values", str(folder / "site.json"))
+    for mode in "balancer", "scaler":
+        text = json.dumps(objects[f"StatefulSet/hokmd-{mode}"])
+        assert all(part in text for part in [f"={config['webhook-url']}", "=scaling,alarm", "of-the-site"]), text
+        assert ("--brand-dir" in text) == (mode == "balancer")
+    assert not re.search("webhook|of-the-site", json.dumps(objects["Deployment/hokmd-server"]))
+    policy = objects["NetworkPolicy/hokmd-site"]["spec"]
+    assert policy["egress"] == [{"ports": [{"port": 8443}]}] and "shop" in json.dumps(policy["ingress"]), policy
+    passed("only the nodes with volumes get a site's options, secrets and ports")
+    return objects
+
+
 def validate(renderings: list[Objects], folder: Path) -> None:
     distinct = {yaml.safe_dump(item) for objects in renderings for item in objects.values()
                 if item["kind"] not in CUSTOM_KINDS}
@@ -110,7 +126,7 @@ def main(folder: Path) -> None:
     if sys.argv[1:] not in ([], ["--checkov"]):
         sys.exit("usage: check [--checkov]")
     check_sources(folder)
-    renderings = [check_variant(variant, folder) for variant in VARIANTS] + [check_values(folder)]
+    renderings = [check_variant(variant, folder) for variant in VARIANTS] + [check_values(folder), check_site(folder)]
     validate(renderings, folder)
     if sys.argv[1:]:
         for objects in renderings:

@@ -37,7 +37,7 @@ export SEED ?= 1
 
 .PHONY: run site debug simulate simulate-clusters profile fuzz bench mutations release deb image check-package \
 	lint check-api format clean dependencies package-dependencies test-dependencies image-dependencies \
-	engines-dependencies bench-dependencies ci-dependencies bench-peers bench-moves bench-durability budgets \
+	engines-dependencies bench-dependencies ci-dependencies bench-peers bench-moves bench-durability bench-site budgets \
 	site-dependencies
 
 run: debug
@@ -110,6 +110,10 @@ bench-moves: bench-dependencies release
 # What stored rooms cost: CPU time, latency, and the time to restore them.
 bench-durability: bench-dependencies release
 	Tools/bench/cluster/durability $(PROGRAM) $(FLAGS)
+
+# Orders a second, the time until a site has a result, and the memory of undelivered results.
+bench-site: bench release
+	artifacts/hokmd-bench site --binary $(PROGRAM) $(FLAGS)
 
 # Fails if a message costs more instructions or allocations than before. FLAGS=--update accepts them.
 budgets: bench-dependencies release

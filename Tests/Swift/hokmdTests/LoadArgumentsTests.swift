@@ -9,6 +9,7 @@ import Testing
         ("wss://example.org", "wss://example.org:443"),
         ("ws://example.org/", "ws://example.org:80"), ("ws://[::1]", "ws://[::1]:80"),
         ("wss://[::1]:9/v1/play", "wss://[::1]:9"),
+        ("ws://a/games/hokm/v1/play", "ws://a:80/games/hokm/v1/play"),
     ])
     func `a target URL is parsed`(text: String, meaning: String) throws {
         #expect(try #require(LoadTarget(argument: text)).text == meaning)
@@ -16,7 +17,7 @@ import Testing
 
     @Test(arguments: [
         "", "127.0.0.1:8080", "http://a", "ws://", "ws://a:0", "ws://a:99999", "ws://a/other",
-        "ws://a b",
+        "ws://a b", "ws://a/b c/v1/play",
     ])
     func `an invalid target URL is refused`(text: String) {
         #expect(LoadTarget(argument: text) == nil)

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Load
 import NIOCore
 import YAML
 
@@ -62,10 +63,11 @@ struct PlayersArgument: ExpressibleByArgument, Equatable {
 }
 
 /// The address that simulated players connect to: `ws://HOST:PORT` or `wss://HOST:PORT`. The
-/// default ports are those of HTTP and HTTPS.
+/// default ports are those of HTTP and HTTPS. Below a `base-path`, the socket's whole path follows.
 struct LoadTarget: ExpressibleByArgument, Equatable {
     let address: HostPort
     let isSecure: Bool
+    private(set) var basePath = ""
 
     init(_ address: HostPort, isSecure: Bool = false) {
         self.address = address
@@ -77,16 +79,21 @@ struct LoadTarget: ExpressibleByArgument, Equatable {
         guard let (scheme, isSecure, port) = schemes.first(where: { argument.hasPrefix($0.0) })
         else { return nil }
         var rest = argument.dropFirst(scheme.utf8.count)
-        for end in ["/v1/play", "/"] where rest.hasSuffix(end) {
-            rest = rest.dropLast(end.utf8.count)
-        }
+        let path = rest.drop { $0 != "/" }
+        rest = rest.dropLast(path.count)
+        guard path.count <= 1 || path.hasSuffix(Endpoint.path),
+            let base = try? BasePathSetting(text: "/\(path.dropLast(Endpoint.path.count))")
+        else { return nil }
         let hasPort = rest.contains(":") && !rest.hasSuffix("]")
         guard let address = try? HostPort(text: hasPort ? String(rest) : "\(rest):\(port)"),
             address.port > 0
         else { return nil }
         self.init(address, isSecure: isSecure)
+        basePath = base.prefix
     }
 
-    var text: String { "\(isSecure ? "wss" : "ws")://\(address.text)" }
+    var text: String {
+        "\(isSecure ? "wss" : "ws")://\(address.text)\(basePath.isEmpty ? "" : basePath + Endpoint.path)"
+    }
     var defaultValueDescription: String { text }
 }

@@ -108,7 +108,8 @@ extension TargetOptions {
         }
         let secure =
             url.isSecure ? try LoadTLS.secure(host: address.host, insecure: insecure) : nil
-        let endpoint = Endpoint(address: resolved, authority: address.text, secure: secure)
+        let endpoint = Endpoint(
+            address: resolved, authority: address.text, basePath: url.basePath, secure: secure)
         let loop = NIOSingletons.posixEventLoopGroup.next()
         if case .refused(let reason) = try await endpoint.probe(within: .seconds(10), on: loop) {
             throw Failure(.unavailable, "no hokmd player port at \(url.text): \(reason)")

@@ -44,7 +44,7 @@ extension HouseRule: ExpressibleByArgument {}
 
 /// Options for the server that a load test connects to.
 struct TargetOptions: ParsableArguments {
-    @Option(help: "Where players connect: ws:// or wss://.")
+    @Option(help: "Where players connect: ws:// or wss://; with a base-path, up to /v1/play.")
     var url = LoadTarget(HostPort(host: "127.0.0.1", port: 8080))
 
     @Flag(help: "With wss: accept any certificate.")

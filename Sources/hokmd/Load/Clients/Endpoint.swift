@@ -9,11 +9,18 @@ package struct Endpoint: Sendable, Equatable {
     let address: SocketAddress
     /// The value of the `Host` header (RFC 9112, section 3.2).
     let authority: String
+    let basePath: String
     let secure: Secure?
 
-    package init(address: SocketAddress, authority: String, secure: Secure? = nil) {
+    /// The path of the socket, below the base path.
+    package static let path = "/v1/play"
+
+    package init(
+        address: SocketAddress, authority: String, basePath: String = "", secure: Secure? = nil
+    ) {
         self.address = address
         self.authority = authority
+        self.basePath = basePath
         self.secure = secure
     }
 

@@ -113,7 +113,8 @@ final class PlayerSocket: ChannelInboundHandler {
         channel = context.channel
         guard handler != nil else { return context.close(promise: nil) }
         let lines = [
-            "GET /v1/play HTTP/1.1", "Host: \(endpoint.authority)", "Connection: Upgrade",
+            "GET \(endpoint.basePath)\(Endpoint.path) HTTP/1.1", "Host: \(endpoint.authority)",
+            "Connection: Upgrade",
             "Upgrade: websocket",
             "Sec-WebSocket-Version: 13", "Sec-WebSocket-Key: \(Self.key)",
             "Sec-WebSocket-Protocol: hokm.v1", "", "",

@@ -73,6 +73,12 @@ package final class SimulatedClients: Sendable {
         }
     }
 
+    /// Plays an ordered match, and returns when it is over, its room has ended, or `abort` is
+    /// called.
+    package func play(_ order: OrderedTable) async throws -> OrderedTable {
+        try await loop.flatSubmit { [pool] in pool.value.open(order) }.get()
+    }
+
     /// Keeps the players from moving by themselves, or lets them play on.
     package func hold(_ isHeld: Bool) async throws {
         try await loop.submit { [pool] in

@@ -173,20 +173,19 @@ final class SimulatedPlayer: CustomStringConvertible {
     private func joinOrResume() {
         table.referee.connected(viewer)
         began = .now()
-        let rules = table.pool.options.houseRules
         guard let token = table.referee.token(of: viewer) else {
-            return request(rules.adding(to: table.joinRequest(of: self)))
+            return request(table.completing(table.joinRequest(of: self)))
         }
         minimumVersion = table.acknowledgedVersion
         let version = wantsState ? 0 : table.referee.version(of: viewer)
         request(
-            rules.adding(to: [
+            table.completing([
                 "type": "resume", "token": .string(token), "version": .int(Int64(version)),
             ]))
     }
 
     private func handle(_ message: JSONValue) {
-        table.referee.received(message, by: viewer)
+        table.received(message, by: viewer)
         if let re = message["re"]?.int { unanswered.remove(re) }
         switch message["type"]?.string {
         case "joined":

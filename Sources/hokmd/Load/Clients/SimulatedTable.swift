@@ -22,6 +22,8 @@ final class SimulatedTable: CustomStringConvertible {
     private var generator: SplitMix64
     private var isConcluded = false
     private var acknowledgedMoves = 0
+    /// nil if the first player creates the room.
+    private var order: (table: OrderedTable, done: EventLoopPromise<OrderedTable>)?
 
     private struct SeatMove: Hashable {
         let seat: Int?
@@ -29,11 +31,17 @@ final class SimulatedTable: CustomStringConvertible {
         let what: String
     }
 
-    init(_ index: Int, pool: TablePool) {
+    init(
+        _ index: Int, pool: TablePool, order: (OrderedTable, EventLoopPromise<OrderedTable>)? = nil
+    ) {
         self.index = index
         self.pool = pool
+        self.order = order
+        code = order?.0.room
+        // Ordered tables come and go, so `waitForMoves` must not wait for later ones.
+        if order != nil { lastAnswered = .now() }
         generator = SplitMix64(seed: pool.generator.next())
-        for _ in 0..<pool.options.players {
+        for _ in 0..<(order?.0.tokens.count ?? pool.options.players) {
             players.append(SimulatedPlayer(viewer: referee.addViewer(), table: self))
         }
     }
@@ -62,7 +70,9 @@ final class SimulatedTable: CustomStringConvertible {
     }
 
     /// Connects the first player, who creates the room. The others follow when it exists.
-    func begin() { players[0].connect() }
+    func begin() {
+        for player in code == nil ? [players[0]] : players { player.connect() }
+    }
 
     /// Makes all players reconnect with their tokens and ask for the whole state.
     func rejoinAll() {
@@ -79,6 +89,9 @@ final class SimulatedTable: CustomStringConvertible {
             player.leave()
             player.drop()
         }
+        guard var order else { return }
+        order.table.conclude(by: referee)
+        order.done.succeed(order.table)
     }
 
     /// Players who have a connection and a seat now.
@@ -103,6 +116,10 @@ final class SimulatedTable: CustomStringConvertible {
 
     /// The first message of a player who has no token yet.
     func joinRequest(of player: SimulatedPlayer) -> JSONValue {
+        if let order = order?.table {
+            let token = order.tokens[player.viewer]
+            return ["type": "join", "room": .string(order.room), "auth": .string(token)]
+        }
         let name = JSONValue.string("t\(index)p\(player.viewer)")
         guard player.viewer > 0, let code else {
             return [
@@ -113,6 +130,13 @@ final class SimulatedTable: CustomStringConvertible {
             ]
         }
         return ["type": "join", "room": .string(code), "name": name]
+    }
+
+    /// Adds the level and the house rules to a request for a seat.
+    func completing(_ request: JSONValue) -> JSONValue {
+        var request = pool.options.houseRules.adding(to: request)
+        if let order { request["level"] = .int(Int64(order.table.level)) }
+        return request
     }
 
     /// A player has got a seat, or has resumed.
@@ -149,6 +173,12 @@ final class SimulatedTable: CustomStringConvertible {
         case .noTrump, .redeal, .discard, .draw: pool.statistics.houseMoves += 1
         }
         movesSent[SeatMove(seat: referee.seat(of: player.viewer), what: what)] = time
+        order?.table.lastMove = time
+    }
+
+    func received(_ message: JSONValue, by viewer: Int) {
+        referee.received(message, by: viewer)
+        order?.table.record(message, of: viewer)
     }
 
     /// A player received an event. Seat and card identify the move, since a seat plays a card only
@@ -189,6 +219,8 @@ final class SimulatedTable: CustomStringConvertible {
 
     /// The server ended the room. This is a problem unless the match was over.
     func ended(_ how: String) {
+        // No player can return to an ordered room, so its caller must not wait.
+        defer { if order != nil, !isConcluded { replace() } }
         guard pool.isOver || !referee.isOver else { return }
         if !isEnded { pool.statistics.movesOfEndedRooms += acknowledgedMoves }
         ending = (ending ?? []) + [how]
@@ -246,6 +278,6 @@ final class SimulatedTable: CustomStringConvertible {
 
     private func replace() {
         conclude()
-        pool.replace(self)
+        if order == nil { pool.replace(self) } else { pool.remove(self) }
     }
 }

@@ -36,6 +36,24 @@ final class TablePool {
         }
     }
 
+    func open(_ order: OrderedTable) -> EventLoopFuture<OrderedTable> {
+        let done = loop.makePromise(of: OrderedTable.self)
+        let table = SimulatedTable(statistics.tables, pool: self, order: (order, done))
+        tables.append(table)
+        statistics.tables += 1
+        table.begin()
+        return done.futureResult
+    }
+
+    /// Forgets an ordered table.
+    func remove(_ table: SimulatedTable) {
+        if table.referee.isOver { statistics.matches += 1 }
+        statistics.add(table.referee)
+        tables.removeAll { $0 === table }
+        // A player of the table is still running.
+        schedule(in: .zero) { withExtendedLifetime(table) {} }
+    }
+
     /// Starts a new match after one was played to its end.
     func replace(_ table: SimulatedTable) {
         statistics.matches += 1

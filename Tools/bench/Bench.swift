@@ -8,6 +8,6 @@ struct Bench: AsyncParsableCommand {
         subcommands: [
             BotsBenchmark.self, EchoBenchmark.self, FailoverBenchmark.self, GameBenchmark.self,
             GossipBenchmark.self, LinkBenchmark.self, PlacementBenchmark.self, PolicyBenchmark.self,
-            TLSEchoServer.self,
+            SiteBenchmark.self, TLSEchoServer.self,
         ])
 }

@@ -83,7 +83,8 @@ extension Target {
 
 /// The folders in `Sources/hokmd` that are not part of the target `hokmd`.
 let otherFolders = [
-    "Admin", "Dashboard", "EmbeddedFiles", "Gateway", "HTTPClient", "Link", "Load", "Referee",
+    "Admin", "Dashboard", "EmbeddedFiles", "Gateway", "HTTPClient", "Ledger", "Link", "Load",
+    "Referee",
     "Rooms",
     "Scaler", "Sockets", "Store", "WebClient",
 ]
@@ -124,8 +125,8 @@ let sources: [Target] = [
     .module("HTTPClient", "Sources/hokmd/HTTPClient", ["Sockets", "DequeModule", "NIOHTTP1"] + io),
     .module("Link", "Sources/hokmd/Link", ["PlayerProtocol", "Sockets"] + io),
     .module("Store", "Sources/hokmd/Store", ["CKernel", "CSQLite", "Gossip"]),
-    .module(
-        "Rooms", "Sources/hokmd/Rooms", ["CLZ4", "Link", "Store", "DequeModule", "HeapModule"] + io),
+    .module("Ledger", "Sources/hokmd/Ledger", ["HTTPClient", "Link", "Store"] + io),
+    .module("Rooms", "Sources/hokmd/Rooms", ["CLZ4", "Ledger", "DequeModule", "HeapModule"] + io),
     .module(
         "Gateway", "Sources/hokmd/Gateway",
         ["CZlib", "EmbeddedFiles", "Link", "DequeModule", "NIOHTTP1"] + io),
@@ -212,6 +213,7 @@ let tests: [Target] = [
     .tests("GossipTests", ["Gossip"]),
     .tests("LinkTests", ["Link", "hokmd-bench", "NIOEmbedded"]),
     .tests("StoreTests", ["Store"]),
+    .tests("LedgerTests", ["Ledger"]),
     .tests("RoomsTests", ["Rooms"]),
     .tests("GatewayTests", ["Gateway", "NIOEmbedded"]),
     .tests("ScalerTests", ["Scaler", "NIOHTTP1"]),

@@ -47,11 +47,17 @@ enum Layers {
             "Store", "Sources/hokmd/Store",
             ["Gossip", "Platform", "CKernel", "CSodium", "CSQLite"], isShell: true),
         Row(
+            "Ledger", "Sources/hokmd/Ledger",
+            [
+                "Core", "Game", "Gossip", "Link", "JSON", "Platform", "Store", "HTTPClient",
+                "CSodium", "CSQLite",
+            ], isShell: true),
+        Row(
             "Rooms", "Sources/hokmd/Rooms",
             [
                 "Core", "Game", "PlayerProtocol", "Gossip", "Link", "Sockets", "Platform", "JSON",
                 "CSodium",
-                "CLZ4", "Store",
+                "CLZ4", "Store", "Ledger",
             ],
             isShell: true),
         Row(
@@ -78,7 +84,7 @@ enum Layers {
             [
                 "Core",
                 "Simulation", "Game", "PlayerProtocol", "Gossip", "Link", "Rooms", "Gateway",
-                "Scaler", "Policy", "Referee", "JSON",
+                "Scaler", "Policy", "Referee", "JSON", "Ledger",
             ]),
         Row(
             "Admin", "Sources/hokmd/Admin",
@@ -99,7 +105,8 @@ enum Layers {
                 "Core", "JSON", "YAML", "Game", "Policy", "Gossip", "PlayerProtocol", "Link",
                 "Sockets", "Platform",
                 "Rooms",
-                "Gateway", "Scaler", "Admin", "CKernel", "Load", "Text", "Store", "HTTPClient",
+                "Gateway", "Scaler", "Admin", "CKernel", "Load", "Text", "Store", "Ledger",
+                "HTTPClient",
             ], isShell: true),
     ]
 

@@ -7,7 +7,7 @@ extension PeerFrame: BatchedFrame {
 
     /// The size of a room's record in a copy or an offer, in bytes: the largest table and its other
     /// fields.
-    public static let recordBytesMax = Table.snapshotBytesMax + 512
+    public static let recordBytesMax = Table.snapshotBytesMax + (32 << 10)
     /// The number of servers that hold one room.
     public static let holdersMax = 3
     /// The number of views in one answer.

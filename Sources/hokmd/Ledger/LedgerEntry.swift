@@ -1,0 +1,146 @@
+internal import CSodium
+public import Core
+public import Game
+internal import JSON
+internal import Link
+
+/// The `type` of a webhook. The order of the cases is part of the link protocol.
+public enum WebhookEvent: String, CaseIterable, Sendable {
+    case matchEnded = "match.ended"
+    case matchStarted = "match.started"
+    case playerReported = "player.reported"
+    case scaling
+    case alarm
+}
+
+/// What a ledger stores under one key: an order, the result that replaces it, or another event.
+public struct LedgerEntry: Equatable, Sendable {
+    /// The ID of a match, or that of an event after a `/`, which no match has.
+    public var key: String
+    /// Nil for an order.
+    public var event: WebhookEvent?
+    public var webhookID: String
+    public var room: RoomCode?
+    /// The digest of the match's order; 0 if the site has not ordered it.
+    public var digest: UInt64
+    /// Equal for two entries of one key only if they mean the same, whichever release wrote them.
+    public var fingerprint: UInt64
+    /// When the entry was made, in seconds since 1970. Lists and pruning follow it.
+    public var time: UInt64
+    /// The webhook's `timestamp`. It differs from `time` only for a lost match.
+    public var timestamp: UInt64
+    /// The order's `ref` as JSON; empty without one.
+    public var ref: [UInt8]
+    /// The webhook's `data` as JSON, or the encoded order.
+    public var data: [UInt8]
+    public var isDelivered = false
+
+    public static let keyBytesMax = 128
+    /// The longest result has about 25 KB.
+    public static let dataBytesMax = 64 << 10
+
+    public init(
+        key: String, event: WebhookEvent?, webhookID: String, room: RoomCode?, digest: UInt64,
+        fingerprint: UInt64, time: UInt64, ref: [UInt8], data: [UInt8]
+    ) {
+        (self.key, self.event, self.webhookID, self.room) = (key, event, webhookID, room)
+        (self.digest, self.fingerprint, self.ref, self.data) = (digest, fingerprint, ref, data)
+        (self.time, timestamp) = (time, time)
+    }
+
+    /// An event that is no result.
+    ///
+    /// - Parameter origin: unique to this event, and the same when it is posted again.
+    public init(_ event: WebhookEvent, origin: String, time: UInt64, data: [UInt8]) {
+        let id = Self.webhookID(event, origin: origin)
+        self.init(
+            key: "/" + id, event: event, webhookID: id, room: nil, digest: 0, fingerprint: 0,
+            time: time, ref: [], data: data)
+    }
+
+    public static func webhookID(_ event: WebhookEvent, origin: String) -> String {
+        "msg_" + Hex.encode(ShortHash.bytes(of: Array("\(event.rawValue) \(origin)".utf8)))
+    }
+
+    /// The form of all times that the site gets.
+    public static func text(seconds: UInt64) -> String {
+        RFC3339.text(milliseconds: Int64(seconds) * 1_000, omitsZeroFraction: true)
+    }
+
+    public var isOrder: Bool { event == nil }
+    public var isResult: Bool { event == .matchEnded }
+
+    /// The body of the webhook's request.
+    public var body: [UInt8] {
+        var writer = JSONWriter(reserving: data.count + 80)
+        writer.beginObject()
+        writer.member("type", encoding: event?.rawValue)
+        writer.member("timestamp", encoding: Self.text(seconds: timestamp))
+        writer.key("data")
+        writer.raw(data)
+        writer.endObject()
+        return writer.bytes
+    }
+
+    /// Whether both can't be true of one match. A result only continues an order.
+    public func contradicts(_ stored: LedgerEntry) -> Bool {
+        !(isResult && stored.isOrder) && (event, fingerprint) != (stored.event, stored.fingerprint)
+    }
+
+    /// Whether the entry is further on its way than this one. Of two results, the site has one.
+    func replaces(_ stored: LedgerEntry) -> Bool {
+        (isResult && stored.isOrder) || (isDelivered && !stored.isDelivered)
+    }
+}
+
+/// BLAKE2b-128, for IDs, digests and fingerprints.
+public enum ShortHash {
+    static func bytes(of message: [UInt8]) -> [UInt8] {
+        var hash = [UInt8](repeating: 0, count: 16)
+        crypto_generichash(&hash, hash.count, message, UInt64(message.count), nil, 0)
+        return hash
+    }
+
+    public static func number(of message: [UInt8]) -> UInt64 {
+        bytes(of: message).prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
+    }
+}
+
+// MARK: Encoding, the same on links and in the store
+
+extension LedgerEntry {
+    public func write(to writer: inout WireWriter) {
+        writer.text(key)
+        writer.count(event.flatMap(WebhookEvent.allCases.firstIndex).map { $0 + 1 } ?? 0)
+        writer.text(webhookID)
+        writer.flags([room != nil, isDelivered])
+        if let room { writer.fixed(room.number) }
+        writer.fixed(digest, fingerprint)
+        writer.varint(time)
+        writer.varint(timestamp)
+        writer.bytes(ref)
+        writer.bytes(data)
+    }
+
+    @_lifetime(reader: copy reader)
+    public init(from reader: inout WireReader) throws(WireError) {
+        key = try reader.text(maxBytes: Self.keyBytesMax)
+        let type = try reader.count(max: WebhookEvent.allCases.count)
+        event = type == 0 ? nil : WebhookEvent.allCases[type - 1]
+        webhookID = try reader.text(maxBytes: Self.keyBytesMax)
+        let flags = try reader.flags(count: 2)
+        (room, isDelivered) = (flags[0] ? try RoomCode(from: &reader) : nil, flags[1])
+        (digest, fingerprint) = (try reader.fixed(), try reader.fixed())
+        (time, timestamp) = (try reader.seconds(), try reader.seconds())
+        ref = try reader.bytes(max: Self.dataBytesMax)
+        data = try reader.bytes(max: Self.dataBytesMax)
+    }
+}
+
+extension WireReader {
+    /// Reads seconds since 1970, up to the year 9999.
+    @_lifetime(self: copy self)
+    public mutating func seconds() throws(WireError) -> UInt64 {
+        UInt64(try count(max: 253_402_300_799))
+    }
+}

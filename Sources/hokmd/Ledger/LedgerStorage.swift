@@ -1,0 +1,42 @@
+public import Core
+public import Game
+
+/// Why a ledger's storage could not be read or written.
+public struct LedgerFailure: Error, Equatable, Sendable {
+    public let reason: String
+
+    public init(_ reason: String) { self.reason = reason }
+}
+
+/// The entries of one ledger. Reads see all earlier changes, and `commit` makes them durable. A
+/// failure undoes the changes since the last commit.
+///
+/// Times are milliseconds since 1970.
+public protocol LedgerStorage: AnyObject {
+    /// A random number that changes when the contents are lost.
+    var identity: UInt64 { get }
+    /// The number of the latest change; 0 before the first. The numbers rise, also after a backup
+    /// was restored.
+    var head: UInt64 { get }
+
+    func entry(_ key: String) throws(LedgerFailure) -> LedgerEntry?
+    /// Adds or replaces an entry, as a new change.
+    ///
+    /// - Parameter due: when to send it to the site; nil for never.
+    func put(_ entry: LedgerEntry, due: Milliseconds?) throws(LedgerFailure)
+    /// The entries that have changed after this number, in the order of their latest changes.
+    func changes(after: UInt64, limit: Int) throws(LedgerFailure) -> [(UInt64, LedgerEntry)]
+    /// The orders without a result that follow this key, in the order of their keys.
+    func orders(after key: String, limit: Int) throws(LedgerFailure) -> [LedgerEntry]
+
+    /// The keys of the entries that are to be sent, the earliest first.
+    func schedule(limit: Int) throws(LedgerFailure) -> [(key: String, due: Milliseconds)]
+    /// This is no change: each ledger has its own schedule.
+    func reschedule(_ key: String, due: Milliseconds?) throws(LedgerFailure)
+
+    /// The latest change of another ledger that this one has; 0 if none is known for that identity.
+    func cursor(of node: NodeID, identity: UInt64) throws(LedgerFailure) -> UInt64
+    func setCursor(_ change: UInt64, of node: NodeID, identity: UInt64) throws(LedgerFailure)
+
+    func commit() throws(LedgerFailure)
+}

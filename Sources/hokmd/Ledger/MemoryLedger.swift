@@ -1,0 +1,72 @@
+package import Core
+package import Game
+
+/// A ledger's storage without a disk, for tests and the simulator.
+package final class MemoryLedger: LedgerStorage {
+    /// All that a disk would have.
+    package struct Contents {
+        package fileprivate(set) var entries: [String: LedgerEntry] = [:]
+        fileprivate var changes: [String: UInt64] = [:]
+        fileprivate var due: [String: Milliseconds] = [:]
+        fileprivate var cursors: [NodeID: (identity: UInt64, change: UInt64)] = [:]
+        fileprivate var head: UInt64 = 0
+
+        package init() {}
+    }
+
+    package let identity: UInt64
+    /// As of the latest commit.
+    package private(set) var committed: Contents
+    /// While this is set, commits with changes fail.
+    package var failure: LedgerFailure?
+    private var present: Contents
+    private var hasChanges = false
+
+    package init(identity: UInt64, contents: Contents = Contents()) {
+        (self.identity, committed, present) = (identity, contents, contents)
+    }
+
+    package var head: UInt64 { present.head }
+
+    package func entry(_ key: String) -> LedgerEntry? { present.entries[key] }
+
+    package func put(_ entry: LedgerEntry, due: Milliseconds?) {
+        present.head += 1
+        (present.entries[entry.key], present.changes[entry.key]) = (entry, present.head)
+        reschedule(entry.key, due: due)
+    }
+
+    package func changes(after: UInt64, limit: Int) -> [(UInt64, LedgerEntry)] {
+        present.changes.filter { $0.value > after }.sorted { $0.value < $1.value }.prefix(limit)
+            .compactMap { key, change in entry(key).map { (change, $0) } }
+    }
+
+    package func orders(after key: String, limit: Int) -> [LedgerEntry] {
+        let orders = present.entries.values.filter { $0.isOrder && $0.key > key }
+        return Array(orders.sorted { $0.key < $1.key }.prefix(limit))
+    }
+
+    package func schedule(limit: Int) -> [(key: String, due: Milliseconds)] {
+        present.due.sorted { ($0.value, $0.key) < ($1.value, $1.key) }.prefix(limit).map {
+            ($0, $1)
+        }
+    }
+
+    package func reschedule(_ key: String, due: Milliseconds?) {
+        (present.due[key], hasChanges) = (due, true)
+    }
+
+    package func cursor(of node: NodeID, identity: UInt64) -> UInt64 {
+        present.cursors[node].flatMap { $0.identity == identity ? $0.change : nil } ?? 0
+    }
+
+    package func setCursor(_ change: UInt64, of node: NodeID, identity: UInt64) {
+        (present.cursors[node], hasChanges) = ((identity, change), true)
+    }
+
+    package func commit() throws(LedgerFailure) {
+        defer { (present, hasChanges) = (committed, false) }
+        if hasChanges, let failure { throw failure }
+        committed = present
+    }
+}

@@ -105,7 +105,7 @@ package final class SiteOffice: Sendable {
         }
     }
 
-    private func token(of user: String) -> String {
+    package func token(of user: String) -> String {
         let header: JSONValue = ["alg": "HS256"]
         let claims: JSONValue = [
             "sub": .string(user), "name": .string(String(user.suffix(5))),

@@ -213,7 +213,7 @@ let tests: [Target] = [
     .tests("GossipTests", ["Gossip"]),
     .tests("LinkTests", ["Link", "hokmd-bench", "NIOEmbedded"]),
     .tests("StoreTests", ["Store"]),
-    .tests("LedgerTests", ["Ledger"]),
+    .tests("LedgerTests", ["Ledger", "hokmd-bench"]),
     .tests("RoomsTests", ["Rooms"]),
     .tests("GatewayTests", ["Gateway", "NIOEmbedded"]),
     .tests("ScalerTests", ["Scaler", "NIOHTTP1"]),

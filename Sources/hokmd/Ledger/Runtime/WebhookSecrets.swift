@@ -1,0 +1,90 @@
+internal import CSodium
+internal import Platform
+
+/// The secrets that sign webhooks, by the Standard Webhooks specification 1.0.0. There are several
+/// while the site changes its secret.
+// `@unchecked` is safe: only `init` and `deinit` change `keys`.
+package final class WebhookSecrets: @unchecked Sendable {
+    /// Names the file and the line, and never quotes it.
+    package struct FileError: Error, Equatable, CustomStringConvertible {
+        package let description: String
+    }
+
+    /// For each secret, the state of an HMAC that has not received any data.
+    private var keys: [crypto_auth_hmacsha256_state] = []
+
+    private static let prefix = "whsec_".utf8
+    /// The sizes in bytes that the specification allows.
+    private static let sizes = 24...64
+    /// Each adds 48 bytes to a header.
+    private static let countMax = 8
+    private static let fileBytesMax = 16 << 10
+    private static let base64 = sodium_base64_VARIANT_ORIGINAL
+
+    /// Reads a file with one secret in each line. Empty lines and comments with `#` are skipped.
+    package init(path: String) throws(FileError) {
+        func fault(_ reason: String) -> FileError { FileError(description: "\(path): \(reason)") }
+        var bytes: [UInt8]?
+        do {
+            bytes = try PrivateFile.read(path, bytesMax: Self.fileBytesMax + 1)
+        } catch { throw fault("cannot read the file: \(error)") }
+        guard var text = bytes.take() else {
+            throw fault("other users have access to the file; run chmod 600 on it")
+        }
+        defer { sodium_memzero(&text, text.count) }
+        guard text.count <= Self.fileBytesMax else { throw fault("the file is too large") }
+        // Growing would leave copies of the keys behind.
+        keys.reserveCapacity(Self.countMax)
+        let lines = text.split(separator: 0x0a, omittingEmptySubsequences: false)
+        for (number, line) in zip(1..., lines.map { $0.drop { $0 <= 0x20 } })
+        where !line.isEmpty && line.first != UInt8(ascii: "#") {
+            guard keys.count < Self.countMax else {
+                throw fault("the file has more than \(Self.countMax) secrets")
+            }
+            guard line.starts(with: Self.prefix), add(line.dropFirst(Self.prefix.count)) else {
+                throw fault(
+                    "line \(number): expected whsec_ and the base64 of "
+                        + "\(Self.sizes.lowerBound) to \(Self.sizes.upperBound) bytes")
+            }
+        }
+        guard !keys.isEmpty else { throw fault("the file has no secret") }
+    }
+
+    deinit { keys.withUnsafeMutableBytes { sodium_memzero($0.baseAddress, $0.count) } }
+
+    private func add(_ text: ArraySlice<UInt8>) -> Bool {
+        var secret = [UInt8](repeating: 0, count: Self.sizes.upperBound)
+        defer { sodium_memzero(&secret, secret.count) }
+        var count = 0
+        let result = text.withUnsafeBytes {
+            sodium_base642bin(
+                &secret, Self.sizes.upperBound, $0.baseAddress?.assumingMemoryBound(to: CChar.self),
+                $0.count, " \t\r", &count, nil, Self.base64)
+        }
+        guard result == 0, Self.sizes.contains(count) else { return false }
+        keys.append(crypto_auth_hmacsha256_state())
+        crypto_auth_hmacsha256_init(&keys[keys.count - 1], secret, count)
+        return true
+    }
+
+    /// The value of the header `webhook-signature`.
+    func signatures(id: String, timestamp: Int64, body: [UInt8]) -> String {
+        let content = Array("\(id).\(timestamp).".utf8) + body
+        return keys.map { key in
+            // The last call wipes this copy.
+            var state = key
+            var code = [UInt8](repeating: 0, count: Int(crypto_auth_hmacsha256_BYTES))
+            crypto_auth_hmacsha256_update(&state, content, UInt64(content.count))
+            crypto_auth_hmacsha256_final(&state, &code)
+            var text = [CChar](
+                repeating: 0, count: sodium_base64_encoded_len(code.count, Self.base64))
+            sodium_bin2base64(&text, text.count, code, code.count, Self.base64)
+            return "v1," + String(decoding: text.dropLast().map(UInt8.init), as: UTF8.self)
+        }.joined(separator: " ")
+    }
+
+    func hasSameKeys(as other: WebhookSecrets) -> Bool {
+        signatures(id: "", timestamp: 0, body: [])
+            == other.signatures(id: "", timestamp: 0, body: [])
+    }
+}

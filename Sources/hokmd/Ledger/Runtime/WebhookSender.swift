@@ -1,0 +1,106 @@
+internal import HTTPClient
+package import Logging
+package import NIOCore
+internal import NIOPosix
+internal import Platform
+internal import Synchronization
+
+/// Posts signed events to the site, by the Standard Webhooks specification 1.0.0.
+package final class WebhookSender: Sendable {
+    /// Further requests wait, and that counts against their time.
+    package static let requestsMax = Deliveries.inFlightMax
+    /// Only the status matters, but some sites answer with a whole page.
+    private static let responseBytesMax = 1 << 20
+
+    private let client: HTTPClient
+    private let target: String
+    private let secretFile: String
+    private let timeMax: TimeAmount
+    private let log: Logger
+    private let secrets: Mutex<(valid: WebhookSecrets, problem: String?)>
+
+    /// Reads the secret file, which blocks.
+    ///
+    /// - Parameters:
+    ///   - timeMax: for a whole request. The specification recommends 15 to 30 s.
+    ///   - loop: one of a `MultiThreadedEventLoopGroup`.
+    package init(
+        to address: WebhookAddress, secretFile: String, timeMax: Duration = .seconds(15),
+        on loop: any EventLoop = NIOSingletons.posixEventLoopGroup.next(), log: Logger
+    ) throws(WebhookSecrets.FileError) {
+        secrets = Mutex((try WebhookSecrets(path: secretFile), nil))
+        client = HTTPClient(address.endpoint, keptConnectionsMax: Self.requestsMax, on: loop)
+        target = address.target
+        self.secretFile = secretFile
+        self.timeMax = TimeAmount(timeMax)
+        self.log = log
+    }
+
+    /// Makes one attempt. It may be called on any thread, and calls `completion` on the loop.
+    package func send(
+        id: String, body: [UInt8], completion: @escaping @Sendable (DeliveryOutcome) -> Void
+    ) {
+        let now = SystemClock.seconds
+        let signatures = secrets.withLock { $0.valid }.signatures(
+            id: id, timestamp: now, body: body)
+        let headers = [
+            ("webhook-id", id), ("webhook-timestamp", "\(now)"), ("webhook-signature", signatures),
+        ]
+        let request = HTTPClient.Request(
+            "POST", target, headers: headers, body: body, responseBytesMax: Self.responseBytesMax)
+        client.send(request, until: .now() + timeMax).whenComplete { completion(Self.outcome($0)) }
+    }
+
+    private static func outcome(_ result: Result<HTTPClient.Response, any Error>) -> DeliveryOutcome
+    {
+        switch result {
+        case .success(let response):
+            guard !response.isSuccess else { return .accepted }
+            let note = response.status / 100 == 3 ? "; redirects are not followed" : ""
+            return .failed(
+                reason: "the site answered \(response.status)\(note)",
+                retryAfter: response.retryAfter.map { $0.components.seconds * 1_000 })
+        case .failure(let error):
+            let isDown = (error as? HTTPClient.Fault)?.kind == .notConnected
+            return .failed(reason: "\(isDown ? "cannot connect: " : "")\(error)", retryAfter: nil)
+        }
+    }
+
+    /// What is wrong with the secret file, while the last valid secrets stay in use.
+    package var secretProblem: String? { secrets.withLock { $0.problem } }
+
+    /// Reads the secret file again, which blocks.
+    package func reloadSecrets() {
+        let before = secrets.withLock { $0 }
+        do {
+            let fresh = try WebhookSecrets(path: secretFile)
+            secrets.withLock { $0 = (fresh, nil) }
+            guard before.problem != nil || !fresh.hasSameKeys(as: before.valid) else { return }
+            log.info("webhook secrets reloaded", metadata: ["file": "\(secretFile)"])
+        } catch {
+            secrets.withLock { $0.problem = error.description }
+            guard before.problem != error.description else { return }
+            log.error(
+                "webhook secrets refused; the last valid ones stay",
+                metadata: ["reason": "\(error)"])
+        }
+    }
+}
+
+/// The URL of a site's webhook. Its text has no path and no query, because they may be secret.
+package struct WebhookAddress: Sendable, CustomStringConvertible {
+    fileprivate let endpoint: HTTPEndpoint
+    fileprivate let target: String
+
+    package static let forms = "http://HOST[:PORT][/PATH] or https://HOST[:PORT][/PATH]"
+
+    package init?(_ url: String) {
+        guard let scheme = ["http://", "https://"].first(where: url.hasPrefix) else { return nil }
+        let rest = url.dropFirst(scheme.count).drop { !"/?".contains($0) }
+        guard let endpoint = HTTPEndpoint(String(url[..<rest.startIndex])) else { return nil }
+        self.endpoint = endpoint
+        target = String(rest)
+    }
+
+    package var description: String { endpoint.description }
+}

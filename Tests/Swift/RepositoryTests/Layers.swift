@@ -84,7 +84,7 @@ enum Layers {
             [
                 "Core",
                 "Simulation", "Game", "PlayerProtocol", "Gossip", "Link", "Rooms", "Gateway",
-                "Scaler", "Policy", "Referee", "JSON", "Ledger",
+                "Scaler", "Policy", "Referee", "JSON", "Ledger", "CSodium",
             ]),
         Row(
             "Admin", "Sources/hokmd/Admin",

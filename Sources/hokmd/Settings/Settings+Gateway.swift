@@ -32,6 +32,16 @@ extension Settings {
     /// The keys for players' tokens; nil if there are none, or if this node has no player port.
     var authKeysPath: String? { playersAddress == nil ? nil : site.authKeysFile?.text }
 
+    /// The folder of the brand; nil if there is none, or if this node has no player port.
+    var brandPath: String? { playersAddress == nil ? nil : site.brandFolder?.text }
+
+    /// The files of the player port, still without the brand.
+    var webSite: WebSite {
+        WebSite(
+            basePath: site.basePath.prefix, embedOrigins: site.embedOrigins.map(\.text),
+            requiresToken: site.auth == .required)
+    }
+
     /// How long a stop takes to close the players' sockets, one after the other. In mode `all` a
     /// node must stop within 5 s altogether.
     var playersSpread: Duration { mode == .all ? min(drainSpread, .seconds(1)) : drainSpread }

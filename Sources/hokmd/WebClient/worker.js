@@ -2,7 +2,7 @@
 // answer. The page contains all of its code, so a copy is always complete.
 
 const CACHE = "hokm";
-const PAGE = "/";
+const PAGE = new URL(".", location).pathname;
 // How long a player waits for the server before the copy is shown, in milliseconds.
 const ANSWER_WITHIN = 3000;
 
@@ -50,7 +50,7 @@ async function showTable(room) {
   const tabs = await openTabs();
   // Some browsers report the address with which a tab was loaded, not its current one.
   const tab = tabs.find(({ url }) => url.includes(room)) ?? tabs[0];
-  return tab ? tab.focus() : clients.openWindow(`/?room=${room}`);
+  return tab ? tab.focus() : clients.openWindow(`${PAGE}?room=${room}`);
 }
 
 addEventListener("notificationclick", (event) => {

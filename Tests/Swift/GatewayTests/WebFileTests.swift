@@ -7,6 +7,11 @@ import Testing
 
 @testable import Gateway
 
+extension WebFile {
+    /// The files of a node without any option of a site.
+    static let client = WebSite().all
+}
+
 /// Tests of caching, compression and the origin in the page. Tests/System/Browser decompresses the page.
 @Suite struct WebFileTests {
     private func get(
@@ -39,7 +44,7 @@ import Testing
 
     @Test func `each file of the client has a known content type`() {
         let unknown = WebFile.client.filter { $0.value.contentType == "application/octet-stream" }
-        #expect(unknown.isEmpty, "add the ending of \(unknown.keys) to WebFile+Client.swift")
+        #expect(unknown.isEmpty, "add the ending of \(unknown.keys) to WebFile.swift")
     }
 
     @Test func `each file of the client is embedded byte for byte`() throws {

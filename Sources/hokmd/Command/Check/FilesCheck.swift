@@ -32,6 +32,7 @@ struct FilesCheck {
         [
             settings.wordFilterPath.map(WordFilterFile.finding),
             settings.authKeysPath.map(AuthKeysFile.finding),
+            settings.brandPath.map(BrandFolder.finding),
         ].compactMap { $0 }
     }
 

@@ -29,7 +29,7 @@ struct PlayersRuntime {
 
     /// How often refusals are logged.
     private static let reportInterval = TimeAmount.seconds(60)
-    /// How often the files of the word filter and the auth keys are read.
+    /// How often the files of the word filter, the brand and the auth keys are read.
     private static let moderationInterval = Duration.seconds(2)
 
     /// - Parameter rooms: the rooms of this process; nil if it runs none.
@@ -62,8 +62,12 @@ struct PlayersRuntime {
             var limits = settings.gatewayLimits
             if keys != nil { limits.gameMessageBytesMax += Authenticator.tokenBytesMax }
             var routes = Routes(
-                files: WebFile.client, origins: settings.originPolicy, echo: settings.echo,
+                origins: settings.originPolicy, echo: settings.echo,
                 notReadyReason: { gossip.snapshot.notReadyReason })
+            routes.site = settings.webSite
+            let brand = try settings.brandPath.map {
+                try BrandFolder(path: $0, site: routes.site, log: log)
+            }
             routes.unhealthyReason = { node.loops.hangReason }
             let listener = try await PlayerListener.start(
                 host: players.host, port: players.port, inherited: inheritance?.listeners,
@@ -108,6 +112,7 @@ struct PlayersRuntime {
             ) { _ in
                 moderation.expire(now: gossip.timeScale.instant(.now()))
                 if let words { NIOThreadPool.singleton.submit { _ in words.reloadIfChanged() } }
+                if let brand { NIOThreadPool.singleton.submit { _ in brand.reloadIfChanged() } }
                 if let keys {
                     NIOThreadPool.singleton.submit { _ in keys.reloadIfChanged(on: node) }
                 }

@@ -3,8 +3,7 @@ import NIOHTTP1
 
 /// Maps the requests of the player port to responses.
 public struct Routes: Sendable {
-    /// The files of the web client by path; `/` is the page.
-    public var files: [String: WebFile]
+    public var site: WebSite
     public var origins: OriginPolicy
     /// Whether `/v1/echo` is available.
     public var echo: Bool
@@ -18,11 +17,12 @@ public struct Routes: Sendable {
     /// How many proxies in a row may each name a host. Parsing an international name is slow.
     private static let proxiesMax = 8
 
+    /// - Parameter files: the files by path; `/` is the page.
     public init(
         files: [String: WebFile] = [:], origins: OriginPolicy = OriginPolicy(), echo: Bool = false,
         notReadyReason: @escaping @Sendable () -> String? = { nil }
     ) {
-        self.files = files
+        site = WebSite(files: files)
         self.origins = origins
         self.echo = echo
         self.notReadyReason = notReadyReason
@@ -50,7 +50,11 @@ public struct Routes: Sendable {
     func answer(
         _ head: HTTPRequestHead, isFromProxy: Bool = false, isSecured: Bool = false
     ) -> Answer {
-        let path = Self.path(of: head.uri)
+        let whole = Self.path(of: head.uri)
+        let isBelowBase = whole.utf8.starts(with: "\(site.basePath)/".utf8)
+        // Health checks also work at the root, where engines and load balancers send them.
+        let path =
+            isBelowBase ? String(Substring(whole.utf8.dropFirst(site.basePath.utf8.count))) : whole
         var hosts = head.headers["host"]
         // HAProxy's health check (`option httpchk`) sends `GET /readyz HTTP/1.1` without a `Host`
         // header.
@@ -65,6 +69,7 @@ public struct Routes: Sendable {
             }
             return .respond(path == "/healthz" ? Self.health : readiness)
         }
+        guard isBelowBase else { return .respond(outsideBase(whole, target: head.uri)) }
         if isFromProxy {
             hosts += head.headers[canonicalForm: "x-forwarded-host"].prefix(Self.proxiesMax).map(
                 String.init)
@@ -84,15 +89,21 @@ public struct Routes: Sendable {
             return .respond(Self.methodNotAllowed("GET, HEAD, OPTIONS"))
         default: break
         }
-        guard let file = files[path] else {
-            return .respond(HTTPResponse(.notFound, text: "not found"))
-        }
+        guard let file = site.all[path] else { return .respond(Self.notFound) }
         guard head.method == .GET || head.method == .HEAD else {
             return .respond(Self.methodNotAllowed("GET, HEAD"))
         }
         let request = FileRequest(
             head, hosts: hosts, isFromProxy: isFromProxy, isSecured: isSecured)
         return .respond(file.response(to: request))
+    }
+
+    /// The page finds its socket and its files by relative URLs, so its path must end in a slash.
+    private func outsideBase(_ path: String, target: String) -> HTTPResponse {
+        guard path == site.basePath else { return Self.notFound }
+        let location = "\(path)/\(Substring(target.utf8.drop { $0 != Self.queryMark }))"
+        return HTTPResponse(
+            .permanentRedirect, headers: [HTTPResponse.Header("Location", location)])
     }
 
     private func upgrade(
@@ -158,6 +169,7 @@ public struct Routes: Sendable {
     }
 
     private static let noStore = [HTTPResponse.Header("Cache-Control", "no-store")]
+    private static let notFound = HTTPResponse(.notFound, text: "not found")
     private static let health = HTTPResponse(.ok, text: "ok", headers: noStore)
 
     private var readiness: HTTPResponse {

@@ -1,17 +1,19 @@
 // The page's model, and the methods that change it. Views call them, or those of `moves` and `company`,
 // and are rendered after each change. Only this class uses the connection.
 
+import { Connection, applyEvent, initial, reduce } from "../sdk/hokm.js";
+import { Account } from "./account.js";
 import { sentence } from "./announce.js";
 import { Company } from "./company.js";
-import { Connection } from "./connection.js";
 import { pictureOf } from "./faces/portraits.js";
 import { TabHistory } from "./history.js";
 import { errorText, t } from "./i18n.js";
-import { linkTo, share } from "./links.js";
+import { linkTo } from "./links.js";
 import { Moves } from "./moves.js";
 import { Pacer } from "./pacer.js";
+import { base } from "./site.js";
 import { sound } from "./sound.js";
-import { applyEvent, canPlay, earlyCard, initial, isInMatch, panelIn, reduce, remembered } from "./state.js";
+import { ENDINGS, canPlay, changesBy, earlyCard, isInMatch, panelIn, remembered } from "./state.js";
 import * as storage from "./storage.js";
 import { reportVisit } from "./visit.js";
 
@@ -32,10 +34,11 @@ export class App {
   #toastTimer = null;
   #wasLost = false;
   #options = null;
-  #client = { level: 2, key: storage.personKey() };
+  #client = null;
   #history = new TabHistory(() => this.#wentBack());
   moves = new Moves(this);
   company = new Company(this);
+  account = new Account(this);
 
   constructor({ render, announce, now = Date.now }) {
     this.#render = render;
@@ -45,7 +48,7 @@ export class App {
       screen: "lobby", state: initial, settings: storage.savedSettings(), status: { kind: "idle" },
       invitation: null, kept: null, busy: false, panel: null, toast: null, result: null, refusal: null, early: null,
       pending: null, unread: 0, shown: 0, quick: false, online: navigator.onLine || isLocal(),
-      name: storage.savedName(), subject: null, wantsSeat: false,
+      name: storage.savedName(), subject: null, wantsSeat: false, user: null,
     };
     this.#pacer = new Pacer({
       show: (item) => this.#show(item), speed: () => this.model.settings.speed,
@@ -53,11 +56,15 @@ export class App {
     for (const type of ["online", "offline"]) addEventListener(type, () => this.set({ online: type === "online" }));
   }
 
-  /// Starts at this tab's table, with the invitation in the address, or in the lobby.
-  start({ code }) {
+  /// Starts for a user or a guest: at this tab's table, at the table `code` or with its invitation, or in the lobby.
+  start({ user, code, joins }) {
+    storage.selectUser(user);
+    this.#client = { level: 2, key: storage.personKey() };
+    this.model = { ...this.model, user, name: user?.name ?? storage.savedName(), refusal: null };
     const seat = storage.seatOfTab();
     const gone = storage.goneTable();
     if (seat && (!code || code === seat.room)) return this.resume(seat);
+    if (joins) return this.#joinInvited(code);
     if (gone?.room !== code) return this.set({ invitation: code, kept: storage.seatOfBrowser() });
     // An operator may have brought the table back since.
     this.#askFor(code, storage.forgetGone);
@@ -98,13 +105,6 @@ export class App {
     if (text) this.#toastTimer = setTimeout(() => this.set({ toast: null }), TOAST_LASTS);
   }
 
-  /// Shares the link to this table, or shows it if the browser cannot share.
-  async share({ onlyCopy = false } = {}) {
-    const how = await share(this.model.state.room, t("title"), onlyCopy);
-    if (how === "copied") this.toast(t("copied"), "good");
-    this.open(how === "none" ? "link" : null);
-  }
-
   // Back closes an open panel. Otherwise it asks before the player leaves a running match.
   #wentBack() {
     this.open(this.model.panel === null && isInMatch(this.model) ? "leave" : null);
@@ -115,6 +115,11 @@ export class App {
   quick(name) { this.#enter({ type: "quick", ...this.person(name) }); }
   watch(room, { wantsSeat = false } = {}) { this.#enter({ type: "watch", room }, () => this.set({ wantsSeat })); }
   join(room, name) { this.#enter({ type: "join", room, ...this.person(name) }); }
+
+  #joinInvited(room) {
+    this.join(room);
+    this.set({ invitation: room, kept: null });
+  }
 
   create(name, options, { bots = false } = {}) {
     this.#options = options;
@@ -129,7 +134,7 @@ export class App {
   }
 
   #enter(first, joined) {
-    if (first.name) this.setName(first.name);
+    if (first.name && !this.model.user) this.setName(first.name);
     this.onJoined = joined ?? null;
     this.#connect({ first });
     this.set({ state: initial, busy: true, refusal: null, result: null, panel: null, quick: first.type === "quick" });
@@ -142,7 +147,7 @@ export class App {
     this.#wasLost = false;
     this.token = way.token ?? null;
     this.#connection = new Connection({
-      ...way, client: this.#client,
+      ...way, client: this.#client, auth: () => this.account.token, url: `${location.origin}${base}v1/play`, healthURL: `${base}healthz`,
       onFrame: (frame, asked) => this.#way === way && this.#receive(frame, asked),
       onStatus: (status) => this.#way === way && this.#status(status),
     });
@@ -161,11 +166,17 @@ export class App {
     this.#disconnect();
     const kept = storage.seatOfBrowser();
     storage.forgetTab();
-    this.#history.setAddress("/");
+    this.#history.setAddress(base);
     this.set({
       screen: "lobby", state: initial, status: { kind: "idle" }, busy: false, panel: null,
       result: null, pending: null, invitation: null, unread: 0, kept, wantsSeat: false,
     });
+  }
+
+  /// Returns to the lobby because the player is done with the table, and tells the site.
+  exit() {
+    this.account.post("leave", { room: this.model.state.room });
+    this.home();
   }
 
   // MARK: At a table
@@ -175,7 +186,7 @@ export class App {
 
   /// Gives up the seat. If the room did not confirm that, the lobby offers the way back to the
   /// seat.
-  async leave() {
+  async leave(then = () => this.exit()) {
     const { spectator, phase } = this.model.state;
     const token = this.token;
     const way = this.#way;
@@ -187,7 +198,7 @@ export class App {
     }
     if (isGivenUp) storage.forgetSeat(token);
     // The player may have gone to another table in the meantime.
-    if (this.#way === way) this.home();
+    if (this.#way === way) then();
   }
 
   /// Creates a new table with the same options. If all other players were bots, adds bots and
@@ -210,14 +221,6 @@ export class App {
       old?.send({ type: "leave" }).then(() => old.close());
       then?.();
     };
-  }
-
-  /// Leaves this table and joins another.
-  async move(room) {
-    const { seat, seats } = this.model.state;
-    const name = seats[seat]?.name ?? this.model.name;
-    await this.leave();
-    this.join(room, name);
   }
 
   /// Breaks the connection in the way a network failure would. For tests.
@@ -272,7 +275,7 @@ export class App {
     this.#showLoss("gone");
     this.#disconnect();
     storage.keepGone({ ...this.model.state, room });
-    this.#history.setAddress(`/?room=${room}`);
+    this.#history.setAddress(`${base}?room=${room}`);
     this.set({ status: { kind: "idle" }, pending: null });
   }
 
@@ -290,6 +293,11 @@ export class App {
     const now = this.now();
     if (frame.type === "notice" && frame.code === "room_lost") {
       this.#showLoss("lost");
+    } else if (frame.type === "notice" && ENDINGS.includes(frame.code)) {
+      this.#pacer.push(frame, now);
+      this.#showLoss("ended");
+      this.#disconnect();
+      storage.forgetSeat(this.token);
     } else if (frame.type === "notice" && frame.code === "removed") {
       storage.forgetSeat(this.token);
       this.home();
@@ -305,7 +313,10 @@ export class App {
       this.#pacer.push({ ...frame, isResume }, now);
       this.keep();
     } else if (frame.type === "error") {
-      if (!asked) this.#refused(frame);
+      const way = this.#way;
+      const refuse = () => this.#way === way && this.#refused(frame);
+      if (frame.code === "auth_expired") this.account.renew(() => this.#connection?.retry(), refuse);
+      else if (!asked) refuse();
     } else if (frame.type !== "ok") {
       this.#pacer.push(frame, now);
     }
@@ -318,7 +329,9 @@ export class App {
       this.toast(errorText(frame), "bad");
       return;
     }
-    const { first } = this.#way;
+    const { first, onFound } = this.#way;
+    // An ordered match may have no watchers.
+    if (frame.code === "not_allowed" && onFound) return onFound();
     if (frame.code === "room_full" && first?.type === "join") return this.watch(first.room, { wantsSeat: true });
     this.#pacer.finish();
     // The room is null for a code that the player has typed.
@@ -327,11 +340,13 @@ export class App {
     if (frame.code === "bad_token") {
       // The seat or the whole table is gone.
       storage.forgetSeat(this.token);
+      // A user gets the seat without its token. From the table, that would take it from the user's other device unasked.
+      if (this.model.user && ["lobby", "taken"].includes(this.model.screen)) return this.#joinInvited(room);
       this.#askFor(room, () => this.set({ refusal: errorText(frame) }));
       return this.keep();
     }
     this.home();
-    this.set({ invitation: room, refusal: errorText(frame) });
+    this.set({ invitation: room, refusal: frame.code === "not_allowed" ? t("error.not_invited") : errorText(frame) });
   }
 
   #show({ event, frame, version, at }) {
@@ -343,13 +358,7 @@ export class App {
     }
     if (frame) return this.#showFrame(frame, at);
     const state = applyEvent(before, event, at);
-    const changes = { state, shown: this.model.shown + 1, lastEvent: event };
-    if (event.type === "played" || event.type === "trump" || event.type === "turn") changes.pending = null;
-    if (event.type === "hand") changes.result = "hand";
-    if (event.type === "match") changes.result = "match";
-    if (["hakem", "deal", "rematch"].includes(event.type)) changes.result = null;
-    if (state.chat !== before.chat && event.seat !== state.seat && this.model.panel !== "chat") changes.unread = this.model.unread + 1;
-    this.set({ ...changes, panel: panelIn(state, this.model) });
+    this.set(changesBy(event, state, this.model));
     this.announce(sentence(state, event, before));
     if (this.model.settings.sound) sound(event, this.model.settings.speed);
   }
@@ -361,7 +370,7 @@ export class App {
       Object.assign(changes, { screen: "table", busy: false, invitation: null });
       // After a resume, a pending move stays pending. Its result follows.
       if (!frame.resumed) Object.assign(changes, { pending: null, early: null, result: state.phase === "over" ? "match" : null });
-      this.#history.setAddress(`/?room=${encodeURIComponent(state.room)}`);
+      this.#history.setAddress(`${base}?room=${encodeURIComponent(state.room)}`);
     }
     if (frame.type === "queued" && !state.room) changes.screen = "queue";
     this.set(changes);
@@ -376,7 +385,7 @@ export class App {
     if (frame.type === "waiting") this.announce(t("paused"));
     if (frame.type === "running") this.announce(t("running"));
     if (frame.code === "dealt_anew" || (frame.type === "joined" && state.isDealtAnew)) this.toast(null);
-    else if (frame.type === "notice") {
+    else if (frame.type === "notice" && !state.ending) {
       this.toast(state.notice.text);
       this.announce(state.notice.text);
     }

@@ -2,6 +2,7 @@
 // the page is hidden. Each works only where the browser offers it.
 
 import { t } from "./i18n.js";
+import { isFramed } from "./site.js";
 import { sound } from "./sound.js";
 import { hasStandIn, isInMatch, isMyTurn } from "./state.js";
 
@@ -9,7 +10,8 @@ const VIBRATION = 80;
 // Screen readers announce the remaining time once, this many seconds before the deadline.
 const WARNING_SECONDS = 10;
 
-export const canRemind = () => "Notification" in globalThis && "serviceWorker" in navigator;
+// Browsers refuse notifications to a frame of another origin.
+export const canRemind = () => !isFramed && "Notification" in globalThis && "serviceWorker" in navigator;
 export const isReminding = (settings) => settings.remind && canRemind() && Notification.permission === "granted";
 
 /// Switches "Remind me" on or off. Only this function asks for the browser's permission.

@@ -1,6 +1,7 @@
 // What a player can do at a table besides playing cards: sit, arrange, start, return, mute, report.
 
 import { t } from "./i18n.js";
+import { share } from "./links.js";
 import { hasStandIn, isHosted, openSeats } from "./state.js";
 
 export class Company {
@@ -12,6 +13,22 @@ export class Company {
   constructor(app) { this.#app = app; }
 
   get #state() { return this.#app.model.state; }
+
+  /// Shares the link to this table, or shows it if the browser cannot share.
+  async share({ onlyCopy = false } = {}) {
+    const how = await share(this.#state.room, t("title"), onlyCopy);
+    if (how === "copied") this.#app.toast(t("copied"), "good");
+    this.#app.open(how === "none" ? "link" : null);
+  }
+
+  /// Leaves this table and joins another.
+  async move(room) {
+    const app = this.#app;
+    const { seat, seats } = this.#state;
+    const name = seats[seat]?.name ?? app.model.name;
+    await app.leave(() => app.home());
+    app.join(room, name);
+  }
 
   /// Starts the match. A table without a host starts as soon as bots have filled it.
   start() { this.#app.ask({ type: isHosted(this.#state) ? "start" : "bots" }); }

@@ -25,6 +25,7 @@ export class Connection {
   #socket = null;
   #first;
   #client;
+  #auth;
   #token;
   #version;
   #isReturning;
@@ -48,18 +49,20 @@ export class Connection {
   /// `first` is the message that requests a seat: create, join, quick or watch. To resume a seat
   /// instead, pass null with a `token` and the last `version` seen, or 0 for none. The fields of `client`
   /// are added to both. With a `token` or `isReturning`, the request is repeated while its room is out of reach.
-  constructor({ first = null, token = null, version = 0, isReturning = false, client = {}, onFrame, onStatus, url = playURL() }) {
+  constructor({ url, healthURL, first = null, token = null, version = 0, isReturning = false, client = {}, auth, onFrame, onStatus }) {
     this.#isReturning = isReturning || token !== null;
     this.#first = first;
     this.#client = client;
+    this.#auth = typeof auth === "function" ? auth : () => auth;
     this.#token = token;
     this.#version = version;
     this.onFrame = onFrame;
     this.onStatus = onStatus;
-    this.url = url;
+    this.url = String(url).replace(/^http/, "ws");
+    this.healthURL = healthURL;
     this.onWake = () => this.#wake();
-    addEventListener("online", this.onWake);
-    document.addEventListener("visibilitychange", this.onWake);
+    globalThis.addEventListener?.("online", this.onWake);
+    globalThis.document?.addEventListener("visibilitychange", this.onWake);
     this.#open();
   }
 
@@ -87,8 +90,13 @@ export class Connection {
     this.#over = true;
     this.#silence();
     this.#socket?.close(1000);
-    removeEventListener("online", this.onWake);
-    document.removeEventListener("visibilitychange", this.onWake);
+    globalThis.removeEventListener?.("online", this.onWake);
+    globalThis.document?.removeEventListener("visibilitychange", this.onWake);
+  }
+
+  /** Repeats a refused request for a seat. */
+  retry() {
+    if (!this.#over && !this.#joined) this.#open();
   }
 
   /// Breaks the connection in the way a network failure would. For tests.
@@ -114,7 +122,7 @@ export class Connection {
     this.#failedSockets = 0;
     const message = this.#token
       ? { type: "resume", token: this.#token, version: this.#needsState ? 0 : this.#version }
-      : this.#first;
+      : { ...this.#first, auth: this.#auth() ?? undefined };
     this.#greeting = this.#nextId++;
     this.#write({ ...message, ...this.#client, id: this.#greeting });
     this.#heard();
@@ -202,9 +210,9 @@ export class Connection {
   // A request to a machine that is down can hang, so the next one does not wait for it.
   #retry(code) {
     this.#timer = setTimeout(async () => {
-      if (this.#failedSockets < FAILED_SOCKETS_MOST) return this.#open();
+      if (this.#failedSockets < FAILED_SOCKETS_MOST || !this.healthURL) return this.#open();
       this.#retry(code);
-      if (await isServerUp() && this.#timer !== null) this.#open();
+      if (await isServerUp(this.healthURL) && this.#timer !== null) this.#open();
     }, backoff(this.#attempt++, code));
   }
 
@@ -246,7 +254,7 @@ export class Connection {
   // A connection that was opened on another network, or before the device slept, may be dead
   // without an error.
   #wake() {
-    if (document.visibilityState === "hidden" || this.#over) return;
+    if (globalThis.document?.visibilityState === "hidden" || this.#over) return;
     if (this.#timer !== null || this.#socket.readyState === WebSocket.CONNECTING) this.#open();
     else this.#ping();
   }
@@ -261,16 +269,10 @@ export class Connection {
 
 /**
  * A proxy that forwards only some paths answers with 404, and with 502 or 503 while the server is down.
+ * @param {string} url
  * @returns {Promise<boolean>}
  */
-function isServerUp() {
+function isServerUp(url) {
   const request = { method: "HEAD", cache: "no-store", redirect: "manual", signal: AbortSignal.timeout?.(OPEN_WITHIN) };
-  return fetch("/healthz", request).then(({ status }) => status < 500, () => false);
-}
-
-function playURL() {
-  const url = new URL("/v1/play", location.href);
-  url.protocol = url.protocol === "https:" ? "wss:" : "ws:";
-  url.hash = "";
-  return url.href;
+  return fetch(url, request).then(({ status }) => status < 500, () => false);
 }

@@ -1,6 +1,8 @@
 // The tab's address and history. A running match and an open panel each add an entry, so that Back
 // stays within the page. An entry is removed when its match or panel ends in another way.
 
+import { isFramed } from "./site.js";
+
 const currentDepth = () => history.state?.depth ?? 0;
 
 export class TabHistory {
@@ -11,7 +13,8 @@ export class TabHistory {
   /// `onBack` is called when the player goes back over one of the added entries.
   constructor(onBack) {
     addEventListener("popstate", () => {
-      const isByPlayer = !this.#isGoingBack;
+      // A new fragment causes this event too.
+      const isByPlayer = !this.#isGoingBack && !location.hash;
       this.#isGoingBack = false;
       if (isByPlayer && currentDepth() < this.#depth) onBack();
       this.#settle();
@@ -23,9 +26,9 @@ export class TabHistory {
     this.#settle();
   }
 
-  /// Sets the number of added entries.
+  /// Sets the number of added entries. A frame adds none, because it shares the history with its site.
   setDepth(depth) {
-    if (depth === this.#depth) return;
+    if (depth === this.#depth || isFramed) return;
     this.#depth = depth;
     this.#settle();
   }

@@ -4,8 +4,9 @@
 
 import { en } from "./en.js";
 import { fa } from "./fa.js";
+import { site } from "./site.js";
 
-const LANGUAGES = { fa, en };
+const LANGUAGES = { fa: { ...fa, ...site.fa }, en: { ...en, ...site.en } };
 const DIRECTION = { fa: "rtl", en: "ltr" };
 let language = "fa";
 
@@ -60,7 +61,10 @@ export const has = (key) => key in LANGUAGES[language];
 /// Returns the text for a number of things. The singular has its own key.
 export const counted = (key, n) => t(n === 1 ? `${key}.one` : key, { n });
 
-export const errorText = ({ code }) => (has(`error.${code}`) ? t(`error.${code}`) : t("error.other", { code: isolate(String(code)) }));
+export function errorText({ code }) {
+  if (has(`error.${code}`)) return t(`error.${code}`);
+  return t(String(code).startsWith("auth_") ? "error.auth" : "error.other", { code: isolate(String(code)) });
+}
 
 export function rankName(rank, of = language) {
   const named = LANGUAGES[of][`rank.${rank}`];

@@ -2,6 +2,7 @@
 // characters that people confuse.
 
 import { asciiDigits } from "./i18n.js";
+import { base, site } from "./site.js";
 
 const CODE = /^[0-9A-HJKMNP-TV-Z]{6}$/;
 
@@ -15,11 +16,14 @@ export function readCode(text) {
 export const roomInAddress = ({ search, hash }) =>
   readCode(new URLSearchParams(search).get("room")) ?? readCode(hash.slice(1));
 
-export const linkTo = (room) => `${location.origin}/?room=${room}`;
+const INVITATION = site.invitation ?? `${location.origin}${base}?room={room}`;
+
+export const linkTo = (room) => INVITATION.replaceAll("{room}", room);
 
 /// Returns the room code of an invitation link within a chat message, or null.
 export function roomInText(text) {
-  const found = /[?&]room=([0-9A-Za-z]{6})\b/.exec(text);
+  const after = text.split(INVITATION.split("{room}")[0])[1] ?? "";
+  const found = /^([0-9A-Za-z]{6})\b/.exec(after) ?? /[?&]room=([0-9A-Za-z]{6})\b/.exec(text);
   return found ? readCode(found[1]) : null;
 }
 

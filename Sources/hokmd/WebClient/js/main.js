@@ -8,7 +8,6 @@ import { h } from "./dom.js";
 import { installDeck } from "./faces/deck.js";
 import { setLanguage } from "./i18n.js";
 import { listen } from "./keys.js";
-import { roomInAddress } from "./links.js";
 import { unlockSound } from "./sound.js";
 import { isInMatch } from "./state.js";
 import { Root } from "./views/root.js";
@@ -35,6 +34,7 @@ function render(model) {
   document.documentElement.dataset.deck = settings.deck;
   root.update(model);
   call.update(model);
+  app.account.update(model);
   screenLock.update(isInMatch(model));
 }
 
@@ -44,9 +44,9 @@ render(app.model);
 listen(app);
 for (const type of ["click", "keyup"]) addEventListener(type, () => app.model.settings.sound && unlockSound());
 for (const type of ["pointerup", "keydown"]) addEventListener(type, () => app.company.back(), { capture: true });
-app.start({ code: roomInAddress(location) });
+app.account.start();
 // Browsers allow a service worker only over HTTPS and on localhost. The game works without it.
-navigator.serviceWorker?.register("/worker.js").catch(() => {});
+navigator.serviceWorker?.register("worker.js").catch(() => {});
 
 // For tests: gives access to the page's model.
 globalThis.hokm = { get model() { return app.model; }, drop: () => app.drop() };

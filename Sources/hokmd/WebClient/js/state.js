@@ -6,6 +6,9 @@ import { handSize, legalCards, plyOf } from "./rules.js";
 
 export const CHAT_KEPT = 100;
 
+/** The codes of the notices that end an ordered match before its last card. */
+export const ENDINGS = ["forfeit", "no_show", "abandoned", "cancelled"];
+
 const FIRST_PACKET = 5, STOCK = 42;
 
 // The part of the state that each match starts anew. `trump` is a suit, or a call without a trump.
@@ -23,11 +26,11 @@ export const initial = Object.freeze({
   room: null, seat: null, spectator: false, version: 0, level: 1, host: null, options: {}, matchNumber: 1,
   phase: null, seats: [null, null, null, null], target: 7, ...newMatch(4),
   chat: [], said: [null, null, null, null], muted: [], paused: null, notice: null, queued: null,
-  latecomers: { waiting: [], seated: [] },
+  latecomers: { waiting: [], seated: [] }, ordered: null, ending: null,
 });
 
 /** Returns what the page needs if the table is gone: its last score, and the terms for a new one. */
-export const summary = ({ phase, seats, score, target, options }) => ({ phase, seats, score, target, options });
+export const summary = ({ phase, seats, score, target, options, ordered }) => ({ phase, seats, score, target, options, ordered });
 
 /// Returns the parts of the state that the server may not send again after a reload.
 export const remembered = ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted, ...rest }) =>
@@ -53,6 +56,7 @@ export function reduce(state, frame, now) {
     case "waiting": return { ...state, paused: String(frame.reason ?? ""), turn: stopped(state.turn, now) };
     case "running": return { ...state, paused: null, turn: continued(state.turn, state.turn?.left, now) };
     case "notice":
+      if (ENDINGS.includes(frame.code)) return { ...state, ending: frame.code, turn: null };
       if (frame.code === "dealt_anew") return { ...state, isDealtAnew: true };
       return { ...state, notice: { text: String(frame.text ?? ""), at: now } };
     default: return state;
@@ -72,7 +76,7 @@ function joined(state, frame, now) {
   const seat = frame.seat ?? null;
   const level = frame.level ?? 1;
   const here = {
-    room: frame.room, seat, spectator: seat === null, queued: null, paused: null, level,
+    room: frame.room, seat, spectator: seat === null, queued: null, paused: null, level, ordered: frame.ordered ?? null,
     ...(level < 2 && { host: null, options: {} }),
   };
   // The seat was resumed without a gap: the missed events follow.
@@ -273,7 +277,7 @@ export const hasStandIn = (state, seat = state.seat) => state.level >= 2 && Bool
 
 /// Returns the seats that this player or watcher may take now.
 export function openSeats(state) {
-  const maySit = state.level >= 2 && (isBetweenMatches(state) || (state.spectator && state.options.stand_in));
+  const maySit = state.level >= 2 && !state.ordered && (isBetweenMatches(state) || (state.spectator && state.options.stand_in));
   const isOpen = (player) => !player || player.bot || (state.spectator && player.open);
   return maySit ? seatsInOrder(state).filter((seat) => isOpen(state.seats[seat])) : [];
 }
@@ -308,6 +312,17 @@ export function panelIn(state, { panel, subject, state: before }) {
   if (panel === "replay") return state.phase === "over" && state.matchNumber === before.matchNumber ? panel : null;
   const isSame = isOtherPerson(state, subject) && state.seats[subject].name === before.seats[subject]?.name;
   return PERSON_PANELS.includes(panel) && !isSame ? null : panel;
+}
+
+/** Returns the changes of the page's model by an event that has led to `state`. */
+export function changesBy(event, state, model) {
+  const changes = { state, shown: model.shown + 1, lastEvent: event, panel: panelIn(state, model) };
+  if (event.type === "played" || event.type === "trump" || event.type === "turn") changes.pending = null;
+  if (event.type === "hand") changes.result = "hand";
+  if (event.type === "match") changes.result = "match";
+  if (["hakem", "deal", "rematch"].includes(event.type)) changes.result = null;
+  if (state.chat !== model.state.chat && event.seat !== state.seat && model.panel !== "chat") changes.unread = model.unread + 1;
+  return changes;
 }
 
 /// Returns the card that the player chose before the turn, or null if that choice no longer holds.

@@ -3,6 +3,7 @@
 // that seat. If the browser refuses storage, nothing is kept.
 
 import { preferred } from "./i18n.js";
+import { base } from "./site.js";
 import { summary } from "./state.js";
 
 const SEAT = "hokm.seat";
@@ -11,16 +12,26 @@ const SETTINGS = "hokm.settings";
 const NAME = "hokm.name";
 const KEY = "hokm.key";
 const VISIT = "hokm.visit";
+const TOKEN = "hokm.token";
 const SEAT_LASTS = 12 * 3600 * 1000;
 
+let owner = "";
+
+/** Each signed-in user has seats and a key of their own. `user` is null for a guest. */
+export function selectUser(user) { owner = user ? `:${user.id}` : ""; }
+
+// Servers below different paths of one origin share the storage, but no seats.
+const place = base === "/" ? "" : base;
+const itemOf = (key) => ([SEAT, GONE, KEY].includes(key) ? key + place + owner : key === TOKEN ? key + place : key);
+
 function read(store, key) {
-  try { return JSON.parse(store().getItem(key)); } catch { return null; }
+  try { return JSON.parse(store().getItem(itemOf(key))); } catch { return null; }
 }
 
 function write(store, key, value) {
   try {
-    if (value === null) store().removeItem(key);
-    else store().setItem(key, JSON.stringify(value));
+    if (value === null) store().removeItem(itemOf(key));
+    else store().setItem(itemOf(key), JSON.stringify(value));
   } catch { /* Private mode or full: the game goes on without a memory. */ }
 }
 
@@ -64,6 +75,9 @@ export function forgetSeat(token) {
 /// Forgets the seat in this tab only. After another connection took the seat, the seat is still in
 /// use.
 export const forgetTab = () => write(tab, SEAT, null);
+
+export const savedToken = () => read(tab, TOKEN);
+export const keepToken = (token) => write(tab, TOKEN, token);
 
 export const savedName = () => read(browser, NAME) ?? "";
 

@@ -10,6 +10,7 @@ SOURCES = ROOT / "Sources"
 TYPES = {
     ".html": "text/html", ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml",
     ".webmanifest": "application/manifest+json", ".png": "image/png", ".jpg": "image/jpeg",
+    ".ts": "application/typescript",
 }
 
 
@@ -19,7 +20,7 @@ def files(server, driver, draw):
         name = "/" if path.name == "index.html" else "/" + path.relative_to(CLIENT).as_posix()
         status, headers, body = server.get(name)
         expect(status == 200, f"{name} is answered {status}")
-        if name != "/":
+        if name not in ("/", "/sdk/hokm.js"):
             expect(re.sub(rb"\?v=\w+", b"", body) == path.read_bytes(), f"{name} is not what lies in the source")
         expect(headers["Content-Type"].startswith(TYPES[path.suffix]), f"{name} is {headers['Content-Type']}")
     policy = server.get("/")[1]["Content-Security-Policy"] or ""

@@ -57,7 +57,8 @@ const withSockets = async (body) => {
   Date.now = () => time;
   const frames = [], statuses = [];
   const connection = new Connection({
-    token: "t", version: 7, url: "ws://nowhere", onFrame: (frame) => frames.push(frame), onStatus: (status) => statuses.push(status),
+    token: "t", version: 7, url: "ws://nowhere", healthURL: "/healthz",
+    onFrame: (frame) => frames.push(frame), onStatus: (status) => statuses.push(status),
   });
   try {
     await body({ connection, frames, statuses, next: () => made.shift(), pass });

@@ -22,6 +22,15 @@ package struct ScriptLinker {
         return linker.script
     }
 
+    /// Returns one module that has the exports of the module at the path `entry`.
+    static func library(_ entry: String, sources: [String: [UInt8]]) throws(WebSourceError)
+        -> String
+    {
+        var linker = ScriptLinker(sources: sources)
+        let names = try linker.add(entry).joined(separator: ", ")
+        return linker.script + "export const { \(names) } = $modules[\"\(entry)\"];\n"
+    }
+
     private init(sources: [String: [UInt8]]) {
         self.sources = sources
     }

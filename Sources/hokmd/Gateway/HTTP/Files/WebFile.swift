@@ -11,6 +11,10 @@ public struct WebFile: Sendable {
     private var compressedBody: GzipTail?
     /// Additions to the content security policy.
     private var directives: [String] = []
+    /// The origins whose pages may show this file in a frame.
+    private var embedOrigins: [String] = []
+    /// Whether scripts of all origins may import this file.
+    private var isShared = false
 
     public init(contentType: String, body: ByteBuffer) {
         self.contentType = contentType
@@ -18,16 +22,28 @@ public struct WebFile: Sendable {
         version = ContentHash(Array(buffer: body)).version
     }
 
-    init(_ page: WebPage) {
+    init(path: String, bytes: [UInt8], directives: [String] = []) {
+        self.init(contentType: Self.contentType(of: path), body: ByteBuffer(bytes: bytes))
+        self.directives = directives
+    }
+
+    init(sharedModule script: String) {
+        self.init(path: ".js", bytes: Array(script.utf8))
+        compressedBody = GzipTail(Array(script.utf8))
+        isShared = true
+    }
+
+    init(_ page: WebPage, embedOrigins: [String]) {
         self.init(contentType: "text/html; charset=utf-8", body: ByteBuffer(string: page.tail))
         head = page.head
         compressedBody = GzipTail(Array(page.tail.utf8))
         directives = page.directives
+        self.embedOrigins = embedOrigins
     }
 
     /// Returns the file, or a 304 response if the client already has this version.
     func response(to request: FileRequest) -> HTTPResponse {
-        let policy = ([Self.contentSecurityPolicy(request.hosts)] + directives)
+        let policy = ([contentSecurityPolicy(request.hosts)] + directives)
             .joined(separator: "; ")
         let start = head.map { $0 + (request.origin?.description ?? "") } ?? ""
         let gzip = request.acceptsGzip ? compressedBody : nil
@@ -43,6 +59,7 @@ public struct WebFile: Sendable {
                 "Cache-Control", isImmutable ? "max-age=31536000, immutable" : "no-cache"),
         ]
         if compressedBody != nil { headers.append(HTTPResponse.Header("Vary", "Accept-Encoding")) }
+        if isShared { headers.append(HTTPResponse.Header("Access-Control-Allow-Origin", "*")) }
         if request.hasCached(entityTag) { return HTTPResponse(.notModified, headers: headers) }
 
         headers.append(HTTPResponse.Header("Content-Type", contentType))
@@ -59,12 +76,27 @@ public struct WebFile: Sendable {
 }
 
 extension WebFile {
-    /// The page may load files and run scripts only from this server, and other pages cannot embed
-    /// it in a frame.
-    private static func contentSecurityPolicy(_ hosts: [String]) -> String {
-        "default-src 'self'; connect-src \(connectSources(hosts).joined(separator: " ")); "
+    private static func contentType(of path: String) -> String {
+        switch path.split(separator: ".").last {
+        case "css": "text/css; charset=utf-8"
+        case "js": "text/javascript; charset=utf-8"
+        case "ts": "application/typescript; charset=utf-8"
+        case "jpg": "image/jpeg"
+        case "png": "image/png"
+        case "svg": "image/svg+xml"
+        case "webmanifest": "application/manifest+json"
+        default: "application/octet-stream"
+        }
+    }
+
+    /// The page may load files and run scripts only from this server, and only pages of
+    /// `embedOrigins` can show it in a frame.
+    private func contentSecurityPolicy(_ hosts: [String]) -> String {
+        let ancestors = embedOrigins.isEmpty ? "'none'" : embedOrigins.joined(separator: " ")
+        return
+            "default-src 'self'; connect-src \(Self.connectSources(hosts).joined(separator: " ")); "
             + "img-src 'self' data:; object-src 'none'; base-uri 'none'; "
-            + "form-action 'none'; frame-ancestors 'none'"
+            + "form-action 'none'; frame-ancestors \(ancestors)"
     }
 
     /// Safari before version 16 does not include WebSockets to the page's own host in `'self'`, so
@@ -83,12 +115,11 @@ extension WebFile {
 
     private var securityHeaders: [HTTPResponse.Header] {
         // Other sites show the images in their previews of a link.
-        let readers = contentType.hasPrefix("image/") ? "cross-origin" : "same-origin"
+        let readers = isShared || contentType.hasPrefix("image/") ? "cross-origin" : "same-origin"
         return [
             HTTPResponse.Header("Referrer-Policy", "no-referrer"),
             HTTPResponse.Header("Cross-Origin-Opener-Policy", "same-origin"),
             HTTPResponse.Header("Cross-Origin-Resource-Policy", readers),
-            HTTPResponse.Header("X-Frame-Options", "DENY"),
-        ]
+        ] + (embedOrigins.isEmpty ? [HTTPResponse.Header("X-Frame-Options", "DENY")] : [])
     }
 }

@@ -3,6 +3,7 @@
 
 import { s } from "../dom.js";
 import { RANKS, SUITS, isCard, rankOf, suitOf } from "../rules.js";
+import { site } from "../site.js";
 import { court, courtDefinitions } from "./courts.js";
 import { PIPS } from "./pips.js";
 import { RANK_STROKES, RANK_TURNED } from "./ranks.js";
@@ -56,10 +57,13 @@ const lattice = () => s("pattern", { id: "lattice", width: 48, height: 48, patte
     s("path", { d: "M24 0v6M24 42v6M0 24h6M42 24h6M0 0l11 11M48 0L37 11M0 48l11-11M48 48L37 37" })),
   s("circle", { cx: 24, cy: 24, r: 5, fill: "#d9b566" }));
 
+const brandBack = () => s("pattern", { id: "lattice", x: 12, y: 12, width: 216, height: 312, patternUnits: "userSpaceOnUse" },
+  s("image", { href: site.cardBack, width: 216, height: 312, preserveAspectRatio: "xMidYMid slice" }));
+
 const back = () => s("symbol", { id: "card-back", viewBox: `0 0 ${WIDTH} ${HEIGHT}` },
   blank(),
   s("rect", { x: 12, y: 12, width: 216, height: 312, rx: 11, fill: "url(#lattice)" }),
-  s("rect", { x: 18, y: 18, width: 204, height: 300, rx: 8, fill: "none", stroke: "#d9b566", "stroke-width": 2 }));
+  !site.cardBack && s("rect", { x: 18, y: 18, width: 204, height: 300, rx: 8, fill: "none", stroke: "#d9b566", "stroke-width": 2 }));
 
 /// Adds the symbols of the pack to the page.
 export function installDeck(parent) {
@@ -68,7 +72,7 @@ export function installDeck(parent) {
     s("symbol", { id: `suit-${suit}`, viewBox: "0 0 100 100" },
       s("path", { d: SUIT_PATHS[suit], fill: "currentColor" })));
   parent.append(s("svg", { class: "deck", width: 0, height: 0, "aria-hidden": "true", focusable: "false" },
-    s("defs", {}, courtDefinitions(), lattice(), ...symbols, back(), ...suits)));
+    s("defs", {}, courtDefinitions(), site.cardBack ? brandBack() : lattice(), ...symbols, back(), ...suits)));
 }
 
 /// Returns the picture of a card. `null` and invalid cards are shown face down.

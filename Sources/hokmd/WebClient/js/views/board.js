@@ -24,7 +24,7 @@ function chair(app, state, seat, note) {
   return h(onclick ? "button" : "div", {
     class: `chair chair-${placeOf(state, seat)} ${sideOf(state, seat)} ${player ? "" : "free"} ${note === "away" ? "offline" : ""}`,
     data: { seat }, onclick,
-  }, face(state, seat, seat === state.host && h("span", { class: "tag", text: t("host") })), nameTag(player), note && h("small", { text: t(note) }));
+  }, face(state, seat, seat === state.host && h("span", { class: "tag", text: t("host") })), nameTag(player, state.ordered ? "seat.expected" : "seat.free"), note && h("small", { text: t(note) }));
 }
 
 export class Board {

@@ -67,7 +67,7 @@ export class Chat {
       h("span", { class: "line-name", dir: "auto", text: mine ? t("you") : playerName({ name, bot }) }),
       h("span", { class: `line-text ${emote ? "emote-text" : ""}`, dir: "auto", text: emote ? emoteText(emote) : text }),
       room && room !== state.room && !mine && (state.spectator || state.phase === "over")
-        ? h("button", { class: "button small", type: "button", text: t("chat.join", { code: leftToRight(room) }), onclick: () => this.app.move(room) })
+        ? h("button", { class: "button small", type: "button", text: t("chat.join", { code: leftToRight(room) }), onclick: () => this.app.company.move(room) })
         : null);
   }
 

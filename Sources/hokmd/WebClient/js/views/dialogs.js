@@ -95,7 +95,7 @@ export class Dialogs {
       case "person": return personView(app, state, subject);
       case "replay": return replayView(app, state, subject);
       case "link": return linkView(state.room);
-      case "leave": return this.#confirm(name, t("leave.sure"), "stay", () => app.leave());
+      case "leave": return this.#confirm(name, t(state.ordered ? "leave.ordered" : "leave.sure"), "stay", () => app.leave());
       case "remove": return this.#confirm(name, t("remove.sure", { name: isolate(state.seats[subject].name) }), "cancel", () => {
         this.#shut();
         app.company.remove(subject);
@@ -109,7 +109,7 @@ export class Dialogs {
     const opening = (panel, symbol = panel) => item(TITLES[panel] ?? panel, symbol, () => app.open(panel));
     return h("div", { class: "items" },
       h("p", { class: "faint", text: `${leftToRight(state.room)} – ${optionsSummary(state)}` }),
-      item("share", "share", () => app.share()),
+      !state.ordered && item("share", "share", () => app.company.share()),
       state.phase !== "waiting" && [opening("sheet"), opening("last")],
       opening("rules", "help"), opening("settings"),
       item("leave", "leave", () => (isInMatch(app.model) ? app.open("leave") : app.leave())));

@@ -23,8 +23,8 @@ export const inviteView = (app, room) => [
   h("div", { class: "invite" },
     h("div", { class: "room-code" },
       h("p", {}, h("small", { text: t("invite.code") }), h("b", { dir: "ltr", text: room })),
-      button("copy", () => app.share({ onlyCopy: true }), { look: "round", symbol: "copy", text: null, "aria-label": t("copy"), title: t("copy") })),
-    button("share", () => app.share(), { look: "button teal", symbol: "share", text: t("invite") })),
+      button("copy", () => app.company.share({ onlyCopy: true }), { look: "round", symbol: "copy", text: null, "aria-label": t("copy"), title: t("copy") })),
+    button("share", () => app.company.share(), { look: "button teal", symbol: "share", text: t("invite") })),
 ];
 
 /// Returns the link as text, for browsers that can neither share nor copy it.

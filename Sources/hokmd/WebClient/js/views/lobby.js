@@ -7,6 +7,7 @@ import { medallion } from "../faces/medallion.js";
 import { PICTURES, portrait } from "../faces/portraits.js";
 import { leftToRight, t } from "../i18n.js";
 import { roomInInput } from "../links.js";
+import { isFramed, site } from "../site.js";
 import { tool } from "./controls.js";
 import { nameField, nameLabel } from "./profile.js";
 
@@ -14,8 +15,12 @@ import { nameField, nameLabel } from "./profile.js";
 // choose something else.
 const isOnTheWay = ({ busy, status }) => busy && status.kind === "connecting";
 
-const hero = () => h("div", { class: "hero", "aria-hidden": "true" },
-  ...["AD", "JC", "QH", "KS"].map(picture));
+const hero = () => (site.logo ? h("img", { class: "logo", src: site.logo, alt: "" })
+  : h("div", { class: "hero", "aria-hidden": "true" }, ...["AD", "JC", "QH", "KS"].map(picture)));
+
+// A brand's title may be long, so it is shown in one language.
+const wordmark = () => (site.en?.title ? h("h1", { class: "wordmark branded", dir: "auto", text: t("title") })
+  : h("h1", { class: "wordmark" }, ["en", "fa"].map((lang) => h("span", { lang, text: t("title", {}, lang) }))));
 
 const way = (name, look, symbol, onclick, values) =>
   h("button", { class: `way ${look}`, type: "button", onclick, data: { way: name } }, symbol && icon(symbol),
@@ -39,13 +44,20 @@ export class Lobby {
           h("button", {
             class: "button small", type: "button", lang: this.#other(), onclick: () => app.change("language", this.#other()),
           }, icon("globe"), this.#other() === "fa" ? "فارسی" : "English")),
-        medallion(), hero(),
-        h("h1", { class: "wordmark" }, ["en", "fa"].map((lang) => h("span", { lang, text: t("title", {}, lang) }))),
+        medallion(), hero(), wordmark(),
         h("p", { class: "tagline", text: t("tagline") })),
-      h("div", { class: "lobby-main" },
-        h("h2", { class: "welcome", text: t("welcome") }),
-        h("div", { class: "you" }, this.portrait, nameLabel(this.name)),
-        this.problem, this.body));
+      h("div", { class: "lobby-main" }, this.#main(app.model)));
+  }
+
+  #main({ user }) {
+    // In a frame, the token is about to arrive.
+    if (site.requiresToken && !user) {
+      return h("section", { class: `sheet-card invited ${isFramed ? "late" : ""}` },
+        h("h2", { text: t("sign.in") }), h("p", { text: t("error.auth_required") }));
+    }
+    return [h("h2", { class: "welcome", text: t("welcome") }),
+      h("div", { class: "you" }, this.portrait, user ? h("p", { class: "signed" }, h("bdi", { text: user.name })) : nameLabel(this.name)),
+      this.problem, this.body];
   }
 
   #picture() { return this.app.person(this.name.value.trim()).picture; }

@@ -1,4 +1,5 @@
-// Screens without a table: waiting in the queue, a seat that another connection took, a lost room.
+// Screens without a table: waiting in the queue, a seat that another connection took, a lost room,
+// a match that ended early.
 
 import { teamName } from "../announce.js";
 import { h, setText } from "../dom.js";
@@ -6,6 +7,9 @@ import { picture, suitSign } from "../faces/deck.js";
 import { digits, t } from "../i18n.js";
 import { remembered, sideOf, teamsOf } from "../state.js";
 import { seatOfBrowser } from "../storage.js";
+import { button } from "./controls.js";
+
+const exitButton = (app) => button("home", () => app.exit());
 
 export function queueView(app) {
   const position = h("p", { class: "quiet-text", role: "status" });
@@ -33,7 +37,7 @@ export function takenView(app) {
         const token = kept && kept.room === room ? kept.token : app.token;
         app.resume({ token, room, seat, kept: remembered(app.model.state) });
       } }),
-      h("button", { class: "button", type: "button", text: t("home"), onclick: () => app.home() })));
+      exitButton(app)));
   return { element, update: () => {} };
 }
 
@@ -56,7 +60,16 @@ export function lostView(app, screen) {
     title,
     h("p", { class: "quiet-text", text: t(`${screen}.about`) }),
     h("div", { class: "row" },
-      h("button", { class: "button primary", type: "button", text: t("lost.again"), onclick: another }),
-      h("button", { class: "button", type: "button", text: t("home"), onclick: () => app.home() })));
+      !state.ordered && h("button", { class: "button primary", type: "button", text: t("lost.again"), onclick: another }),
+      exitButton(app)));
+  return { element, title, update: () => {} };
+}
+
+export function endedView(app) {
+  const { state } = app.model;
+  const title = h("h1", { tabindex: -1, text: t(`ended.${state.ending}`) });
+  const element = h("main", { class: "quiet" },
+    lastScore(state) ?? h("div", { class: "quiet-card", "aria-hidden": "true" }, picture(null)),
+    title, h("p", { class: "quiet-text", text: t(`ended.${state.ending}.about`) }), exitButton(app));
   return { element, title, update: () => {} };
 }

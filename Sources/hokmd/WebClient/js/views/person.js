@@ -10,13 +10,13 @@ import { item } from "./controls.js";
 /// A name with more letters is set in smaller type.
 export const SHORT_NAME = 8;
 
-export function nameTag(player) {
-  const text = player ? playerName(player) : t("seat.free");
+export function nameTag(player, empty = "seat.free") {
+  const text = player ? playerName(player) : t(empty);
   return h("bdi", { class: `seat-name ${text.length > SHORT_NAME ? "long" : ""}`, text });
 }
 
-export const face = ({ seats }, seat, ...badges) =>
-  h("span", { class: "face" }, seats[seat] ? portrait(portraitsOf(seats)[seat]) : icon("plus"), badges);
+export const face = ({ seats, ordered }, seat, ...badges) =>
+  h("span", { class: "face" }, seats[seat] ? portrait(portraitsOf(seats)[seat]) : icon(ordered ? "people" : "plus"), badges);
 
 /// Returns an invisible button that covers a person's picture.
 export const personButton = (app, player, seat) => h("button", {

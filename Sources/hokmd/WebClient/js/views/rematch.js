@@ -41,8 +41,9 @@ export class Rematch {
     this.watcher = new WatcherBar(app);
     this.again = button("rematch", () => this.#again(), { look: "button gold" });
     this.actions = h("div", { class: "end-actions" });
-    this.element = h("div", { class: "desk" },
-      h("div", {}, h("h2", { text: t("rematch.title") }), this.about), this.players, this.watcher.element, this.again, this.actions);
+    const parts = app.model.state.ordered ? h("h2", { text: t("ordered.over") })
+      : [h("div", {}, h("h2", { text: t("rematch.title") }), this.about), this.players, this.watcher.element, this.again];
+    this.element = h("div", { class: "desk" }, parts, this.actions);
   }
 
   update(model) {
@@ -68,7 +69,7 @@ export class Rematch {
     const { app } = this;
     const { state } = app.model;
     if (state.level >= 2) app.company.again(!state.ready.includes(state.seat));
-    else if (nextTable(state)) app.move(nextTable(state));
+    else if (nextTable(state)) app.company.move(nextTable(state));
     else app.rematch();
   }
 

@@ -6,14 +6,15 @@ import { Chat } from "./chat.js";
 import { Dialogs } from "./dialogs.js";
 import { Lobby } from "./lobby.js";
 import { MatchEnd } from "./match.js";
-import { lostView, queueView, takenView } from "./notices.js";
+import { endedView, lostView, queueView, takenView } from "./notices.js";
 import { TableView } from "./table.js";
 import { WaitingRoom } from "./waiting.js";
 
 const PHASE_VIEWS = { waiting: WaitingRoom, over: MatchEnd };
 
 // A screen is built anew when this key changes.
-function keyOf({ screen, state }) {
+function keyOf({ screen, state, user }) {
+  if (screen === "lobby") return JSON.stringify(user);
   if (screen !== "table") return screen;
   return [state.room, state.phase in PHASE_VIEWS ? state.phase : [state.seat, state.seats.length]].join();
 }
@@ -70,6 +71,7 @@ export class Root {
       case "table": return new (PHASE_VIEWS[state.phase] ?? TableView)(this.app, this.chat);
       case "queue": return queueView(this.app);
       case "taken": return takenView(this.app);
+      case "ended": return endedView(this.app);
       case "lost": case "gone": return lostView(this.app, screen);
       default: return new Lobby(this.app);
     }

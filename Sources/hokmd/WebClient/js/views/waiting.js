@@ -12,6 +12,7 @@ import { remindSwitch } from "./switches.js";
 import { WatcherBar } from "./watcher.js";
 
 function noteOf({ state, quick }, free) {
+  if (state.ordered) return "";
   if (free === 0) return t("start.full");
   if (quick) return t("queue.about");
   return state.options.stand_in ? counted("start.about", free) : t("start.bots");
@@ -20,6 +21,7 @@ function noteOf({ state, quick }, free) {
 export class WaitingRoom {
   constructor(app, chat) {
     this.app = app;
+    const { room, ordered } = app.model.state;
     const board = new Board(app);
     const watcher = new WatcherBar(app);
     this.parts = [board, watcher, chat];
@@ -31,7 +33,7 @@ export class WaitingRoom {
     this.element = h("div", { class: "stage waiting" },
       h("header", { class: "stage-head" }, tool(app, "menu"), h("div", {}, this.title, this.count), chat.tool, chat.preview.element),
       h("main", { class: "desk-part" }, board.element,
-        h("div", { class: "desk" }, inviteView(app, app.model.state.room),
+        h("div", { class: "desk" }, ordered ? h("p", { class: "desk-status", text: t("ordered.about") }) : inviteView(app, room),
           h("div", { class: "terms" }, this.terms, remindSwitch(app)), watcher.element, this.start, this.note)),
       chat.element);
   }
@@ -43,14 +45,16 @@ export class WaitingRoom {
     const name = state.host === null ? null : nameOf(state, state.host);
     const persons = state.seats.filter((player) => player && !player.bot).length;
     const free = state.seats.length - persons;
-    setText(this.title, t(isHost(state) ? "waiting.own" : name ? "waiting.of" : "waiting.title", { name }));
-    setText(this.count, counted("players", persons) + (free ? t("comma") + counted("seats.free", free) : ""));
+    const missing = state.seats.filter((player) => !player?.online).length;
+    setText(this.title, t(state.ordered ? "ordered.title" : isHost(state) ? "waiting.own" : name ? "waiting.of" : "waiting.title", { name }));
+    setText(this.count, state.ordered ? (missing ? counted("ordered.missing", missing) : "")
+      : counted("players", persons) + (free ? t("comma") + counted("seats.free", free) : ""));
     setText(this.note, noteOf(model, free));
     const summary = optionsSummary(state);
     const panel = isHost(state) ? "options" : "rules";
     keyed(this.terms, [summary, panel], () =>
       [h("p", { text: summary }), button(panel, () => app.open(panel), { look: "way plain", text: t(`terms.${panel}`) })]);
-    const mayStart = isHosted(state) ? isHost(state) : !state.spectator;
+    const mayStart = !state.ordered && (isHosted(state) ? isHost(state) : !state.spectator);
     keyed(this.start, [mayStart || name], () => (mayStart
       ? button("start", () => app.company.start(), { look: "button gold" })
       : name && h("p", { class: "desk-status", text: t("start.by", { name }) })));

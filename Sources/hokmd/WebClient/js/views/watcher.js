@@ -37,7 +37,7 @@ export class WatcherBar {
   }
 
   update({ state }) {
-    const isShown = state.spectator && state.level >= 2;
+    const isShown = state.spectator && state.level >= 2 && !state.ordered;
     keyed(this.element, isShown && [openSeats(state), state.seats.map((player) => player?.name), state.queued], () => isShown && offers(this.app, state));
   }
 }

@@ -1,0 +1,20 @@
+// What the operator's options tell the page, and where the page is shown.
+
+/**
+ * @typedef {object} Site
+ * @property {string[]} [origins] the origins that may frame the page, or `*`
+ * @property {boolean} [requiresToken]
+ * @property {string} [logo]
+ * @property {string} [cardBack]
+ * @property {string} [invitation] a link with `{room}` in place of the room code
+ * @property {Record<string, string>} [en] replaced texts
+ * @property {Record<string, string>} [fa]
+ */
+
+/** @type {Site} */
+export const site = JSON.parse(document.querySelector("meta[name=hokm]")?.getAttribute("content") ?? "{}");
+
+/** The page's path, below which the server has everything else. It ends in a slash. */
+export const base = new URL(".", location.href).pathname;
+
+export const isFramed = parent !== window;

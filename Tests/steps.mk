@@ -66,7 +66,7 @@ CONFORMANCE := conformance/autobahn conformance/tls conformance/proxies conforma
 
 browser-tests: test-dependencies debug
 	@$(MAKE) $(AT_ONCE) $(BROWSER)
-browser/client: FORCE
+browser/client: site-packages FORCE
 	$(STEP) Tests/System/Browser/run
 browser/dashboard: FORCE
 	$(STEP) Tests/System/Dashboard/run

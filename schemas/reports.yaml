@@ -1,0 +1,548 @@
+# The operators' reports of openapi.yaml, as JSON Schemas. docs/monitoring.md explains the figures.
+# Times are RFC 3339 in UTC, shares go from 0 to 1, and an unknown value is null. Later releases may add fields.
+
+Status:
+  type: object
+  required: [cluster, self, version, mode, ready, quorum, nodes, rooms, players, alarms]
+  properties:
+    cluster: {type: string}
+    self: {type: string, description: The node that answers.}
+    version: {type: string}
+    mode: {enum: [server, balancer, scaler, all]}
+    now: {type: string, format: date-time}
+    uptime_seconds: {type: integer}
+    ready: {type: boolean}
+    unready_reason: {type: [string, "null"]}
+    quorum: {type: boolean}
+    view:
+      type: [object, "null"]
+      properties:
+        number: {type: integer}
+        serving: {$ref: "#/Names"}
+        draining: {$ref: "#/Names"}
+        voters: {$ref: "#/Names"}
+    nodes: {type: array, items: {$ref: "#/Node"}}
+    rooms:
+      type: object
+      properties:
+        total: {type: integer}
+        replicated: {type: integer}
+        unreplicated: {type: integer}
+        paused: {type: integer}
+    players: {type: integer}
+    players_paused: {type: [integer, "null"]}
+    spectators: {type: [integer, "null"]}
+    connections: {type: integer}
+    queue: {type: integer}
+    capacity: {type: integer}
+    seats: {type: [integer, "null"]}
+    seats_per_server: {type: [integer, "null"]}
+    commit_p99_seconds: {type: [number, "null"]}
+    commit_alarm_seconds: {type: [number, "null"], description: The limit of commit_p99_seconds.}
+    servers:
+      type: [object, "null"]
+      properties:
+        ready: {type: integer}
+        wanted: {type: [integer, "null"]}
+        starting: {type: [integer, "null"]}
+        min: {type: [integer, "null"]}
+        max: {type: [integer, "null"]}
+    scaler:
+      type: [object, "null"]
+      properties:
+        acting: {type: [string, "null"]}
+        policy: {$ref: "#/PolicyInForce"}
+        instances: {type: integer}
+        last_decision: {$ref: "#/Decision"}
+        last_action: {$ref: "#/Decision"}
+    scaler_mode: {enum: [act, dry-run, "off", null]}
+    policy_fallback: {type: [string, "null"], description: The policy that decides without a forecast.}
+    policy_fallback_reason: {type: [string, "null"]}
+    cost:
+      type: [object, "null"]
+      properties:
+        currency: {type: [string, "null"]}
+        today: {type: [number, "null"]}
+        forecast: {type: [number, "null"]}
+        budget: {type: [number, "null"]}
+    matches_today:
+      description: Since midnight, or without an acting scaler since the node's start.
+      type: [object, "null"]
+      properties:
+        started: {type: integer}
+        completed: {type: integer}
+        abandoned: {type: integer}
+        lost: {type: integer}
+        ended: {type: integer}
+    availability_today:
+      description: For the same time as matches_today.
+      type: [object, "null"]
+      properties:
+        share: {type: [number, "null"]}
+        requests_in_time: {type: integer}
+        requests_missed: {type: integer}
+    storage:
+      type: [object, "null"]
+      properties:
+        rooms: {type: integer}
+        keepers: {$ref: "#/Names"}
+        bytes: {type: integer}
+        write_p99_seconds: {type: [number, "null"]}
+        restored_today: {type: integer}
+        dealt_anew_today: {type: integer}
+        lost_today: {type: integer}
+    addresses:
+      type: object
+      properties:
+        players: {type: [string, "null"]}
+        gossip: {type: [string, "null"]}
+        link: {type: [string, "null"]}
+        admin: {type: [string, "null"]}
+    alarms: {type: array, items: {$ref: "#/Alarm"}}
+    last_alarm:
+      description: The latest warning or critical alarm that ended.
+      type: [object, "null"]
+      properties:
+        name: {type: string}
+        since: {type: string, format: date-time}
+        seconds: {type: integer}
+    operator:
+      description: The client, and whether the port has tokens.
+      type: object
+      properties:
+        name: {type: [string, "null"]}
+        role: {type: string}
+        tokens: {type: boolean}
+
+Node:
+  type: object
+  required: [node, status, state, modes]
+  properties:
+    node: {type: string}
+    status: {$ref: "#/MemberStatus"}
+    state: {$ref: "#/MemberState"}
+    modes: {$ref: "#/Modes"}
+    zone: {type: string}
+    version: {type: string}
+    rooms: {type: integer}
+    players: {type: integer}
+    connections: {type: integer}
+    connections_max: {type: [integer, "null"]}
+    cpu: {type: [number, "null"]}
+    memory_bytes: {type: [integer, "null"]}
+    uptime_seconds: {type: [integer, "null"]}
+    commit_p99_seconds: {type: [number, "null"]}
+    network_in: {$ref: "#/BytesPerSecond"}
+    network_out: {$ref: "#/BytesPerSecond"}
+    disk_read: {$ref: "#/BytesPerSecond"}
+    disk_write: {$ref: "#/BytesPerSecond"}
+    silent_seconds: {type: [integer, "null"], description: Of a suspect or failed node.}
+    before:
+      description: The last figures of a suspect or failed node, which the totals lack without a quorum.
+      type: [object, "null"]
+      properties:
+        rooms: {type: integer}
+        players: {type: integer}
+        connections: {type: integer}
+
+Alarm:
+  description: docs/alarms.md lists the alarms.
+  type: object
+  required: [name, severity, text]
+  properties:
+    name: {type: string}
+    severity: {enum: [info, warning, critical]}
+    text: {type: string, description: The summary and what to do.}
+    summary: {type: [string, "null"]}
+    todo: {type: [string, "null"]}
+    node: {type: [string, "null"]}
+    since: {type: [string, "null"], format: date-time}
+    age_seconds: {type: [integer, "null"]}
+
+Members:
+  type: object
+  required: [cluster, self, quorum, members]
+  properties:
+    cluster: {type: string}
+    self: {type: string}
+    quorum: {type: boolean}
+    members:
+      type: array
+      items:
+        type: object
+        required: [node, status, state, modes]
+        properties:
+          node: {type: string}
+          status: {$ref: "#/MemberStatus"}
+          state: {$ref: "#/MemberState"}
+          modes: {$ref: "#/Modes"}
+          zone: {type: string}
+          version: {type: string}
+          gossip: {type: [string, "null"]}
+          link: {type: [string, "null"]}
+          players: {type: [string, "null"], description: The address of the player port.}
+          admin: {type: [string, "null"]}
+          rooms: {type: integer}
+          connections: {type: integer}
+
+Rooms:
+  type: object
+  required: [total, here, rooms, elsewhere]
+  properties:
+    total: {type: integer, description: In the cluster.}
+    here: {type: integer}
+    rooms: {type: array, items: {$ref: "#/Room"}, description: Those of the node that is asked.}
+    elsewhere:
+      description: The number on each other server, up to a second old.
+      type: array
+      items: {type: object, properties: {node: {type: string}, rooms: {type: integer}}}
+
+Room:
+  description: >-
+    The room's owner and successors have the details. Other nodes name only `owner` and `successors`, and can't know
+    whether the room exists; the owner answers 404.
+  type: object
+  required: [room, owner, successors]
+  properties:
+    room: {type: string}
+    owner: {type: string}
+    successor: {type: [string, "null"]}
+    successors: {$ref: "#/Names"}
+    epoch: {type: [integer, "null"]}
+    version: {type: [integer, "null"]}
+    phase: {type: [string, "null"]}
+    players: {type: [integer, "null"]}
+    bots: {type: [integer, "null"]}
+    spectators: {type: [integer, "null"]}
+    paused: {type: [string, "null"]}
+
+Keys:
+  type: object
+  required: [keys]
+  properties:
+    keys: {type: array, items: {type: object, properties: {id: {type: string}, primary: {type: boolean}}}}
+    retired:
+      type: [array, "null"]
+      items: {type: object, properties: {id: {type: string}, expires: {type: string, format: date-time}}}
+
+Scaling:
+  description: >-
+    The node's own scaler, or else the acting one; if that does not answer, only its name, policy and last decision.
+  type: object
+  required: [active, instances, decisions]
+  properties:
+    active: {type: boolean}
+    acting: {type: [string, "null"]}
+    policy: {$ref: "#/PolicyInForce"}
+    override:
+      description: A switch to another policy than the file's.
+      type: [object, "null"]
+      properties:
+        policy: {type: string}
+        replaces: {type: string}
+        since: {type: string, format: date-time}
+        until: {type: [string, "null"], format: date-time}
+        by: {type: [string, "null"]}
+    instances:
+      type: array
+      items:
+        type: object
+        properties:
+          instance: {type: string}
+          node: {type: [string, "null"]}
+          state: {type: string}
+          age_seconds: {type: integer}
+    decisions: {type: array, items: {$ref: "#/Decision"}, description: "The last 100, or the changes asked for."}
+    more: {type: [boolean, "null"], description: "While it is true, pass the last `at` as `before`."}
+    answered_by: {$ref: "#/AnsweredBy"}
+
+PolicyInForce:
+  type: [object, "null"]
+  properties:
+    name: {type: [string, "null"]}
+    file: {type: string}
+    loaded_at: {type: string, format: date-time}
+    refusal: {type: [string, "null"], description: Why the latest edit of the file was refused.}
+
+Decision:
+  type: [object, "null"]
+  required: [at, action, reason]
+  properties:
+    at: {type: string, format: date-time}
+    age_seconds: {type: integer}
+    action: {type: string}
+    count: {type: integer}
+    rule: {type: [string, "null"]}
+    reason: {type: string}
+    figures: {type: object, additionalProperties: {type: number}}
+    from: {type: [integer, "null"], description: "Counts all servers, as `to` does."}
+    to: {type: [integer, "null"]}
+    result:
+      type: [object, "null"]
+      properties:
+        state: {enum: [starting, ready, failed, draining, gone, superseded]}
+        seconds: {type: number}
+        rooms_moved: {type: [integer, "null"]}
+        reason: {type: [string, "null"], description: Of a failure.}
+
+Rollout:
+  type: object
+  required: [version, strategy, rollout]
+  properties:
+    version: {type: [string, "null"], description: That of new servers; null for the default.}
+    strategy: {type: string, description: That of the policy.}
+    rollout:
+      description: The latest one.
+      type: [object, "null"]
+      properties:
+        id: {type: integer}
+        version: {type: string}
+        from: {type: [string, "null"]}
+        strategy: {type: string}
+        by: {type: [string, "null"]}
+        started_at: {type: string, format: date-time}
+        phase: {type: string}
+        since: {type: string, format: date-time}
+        text: {type: string}
+        active: {type: boolean}
+        paused: {type: boolean}
+        failed: {type: boolean}
+        reason: {type: [string, "null"]}
+        step: {type: integer}
+        steps: {type: integer}
+        share: {type: [number, "null"], description: "Of new rooms; null for `rolling`."}
+        old: {$ref: "#/RolloutSide"}
+        new: {$ref: "#/RolloutSide"}
+        unmanaged: {$ref: "#/Names", description: The servers that the scaler did not launch.}
+    answered_by: {$ref: "#/AnsweredBy"}
+
+RolloutSide:
+  type: object
+  properties:
+    servers: {type: integer}
+    starting: {type: integer}
+    rooms: {type: integer}
+    requests: {type: integer}
+    errors: {type: integer}
+    response_seconds: {type: [number, "null"]}
+    crashes: {type: integer}
+
+History:
+  description: Each series goes from the first record until now.
+  type: object
+  required: [range, source, step_seconds, players]
+  properties:
+    range: {type: string}
+    source: {type: string}
+    start: {type: [string, "null"], format: date-time}
+    step_seconds: {type: integer}
+    players: {$ref: "#/Means"}
+    servers: {$ref: "#/Means"}
+    rooms: {$ref: "#/Means"}
+    connections: {$ref: "#/Means"}
+    cpu: {$ref: "#/Means"}
+    refused: {$ref: "#/Means", description: Requests a minute.}
+    players_max: {$ref: "#/Maxima"}
+    waiting: {$ref: "#/Maxima"}
+    cpu_max: {$ref: "#/Maxima"}
+    commit_p99_seconds: {$ref: "#/Maxima"}
+    seats: {$ref: "#/Series", description: The minimum in each step.}
+    week_ago: {$ref: "#/Series", description: The players of then.}
+    forecast:
+      description: >-
+        The players for two hours: those of a week ago, or at first of a day ago, scaled by the last hour. It is not
+        the policy's forecast.
+      type: [object, "null"]
+      properties:
+        start: {type: string, format: date-time}
+        step_seconds: {type: integer}
+        players: {$ref: "#/Series"}
+    totals:
+      type: object
+      properties:
+        matches_started: {type: integer}
+        matches_completed: {type: integer}
+        matches_abandoned: {type: integer}
+        matches_lost: {type: integer}
+        visitors: {type: integer}
+        returned_1d: {type: integer}
+        returned_7d: {type: integer}
+        stay_median_seconds: {type: [number, "null"], description: An estimate.}
+        connections_new: {type: integer}
+        turned_away: {type: integer}
+        turned_away_reason: {type: [string, "null"], description: The most frequent one.}
+        resumes: {type: integer}
+        resumes_failed: {type: integer}
+        messages: {type: integer}
+        refused: {type: integer}
+        requests_in_time: {type: integer}
+        requests_missed: {type: integer}
+        server_errors: {type: integer}
+        rooms_moved: {type: integer}
+        rooms_move_failed: {type: integer}
+        rooms_restored: {type: integer}
+        rooms_dealt_anew: {type: integer}
+        pause_max_seconds: {type: number}
+        scalings: {type: integer}
+        launches_failed: {type: integer}
+        ready_seconds: {type: [number, "null"], description: The median.}
+        short_minutes: {type: number, description: The time with more players than seats.}
+        last_short_at: {type: [string, "null"], format: date-time, description: Within 35 days.}
+    answered_by: {$ref: "#/AnsweredBy"}
+
+Minutes:
+  type: object
+  required: [minutes, more]
+  properties:
+    minutes:
+      description: "The last 4,320 before `before`, each as [seconds since 1970, players, waiting, cost]."
+      type: array
+      items: {type: array, items: {type: [number, "null"]}, minItems: 4, maxItems: 4}
+    more: {type: boolean}
+    external_capacity: {type: number}
+    external_within_limits: {type: number}
+    answered_by: {$ref: "#/AnsweredBy"}
+
+NodeHistory:
+  description: Since the node's start.
+  type: object
+  required: [range, source, step_seconds, players]
+  properties:
+    range: {type: string}
+    source: {type: string}
+    start: {type: [string, "null"], format: date-time}
+    step_seconds: {type: integer}
+    players: {$ref: "#/Series"}
+    rooms: {$ref: "#/Series"}
+    connections: {$ref: "#/Series"}
+    cpu: {$ref: "#/Series"}
+    memory_bytes: {$ref: "#/Series"}
+    commit_p99_seconds: {$ref: "#/Series"}
+    network_in: {$ref: "#/Series"}
+    network_out: {$ref: "#/Series"}
+    answered_by: {$ref: "#/AnsweredBy"}
+
+Events:
+  description: Each node keeps its last 256 events for scalers that come into reach.
+  type: object
+  required: [source, events]
+  properties:
+    source: {type: string}
+    omitted: {type: integer, description: "Beyond 256 KiB, the oldest scalings are left out."}
+    events:
+      description: Newest first.
+      type: array
+      items:
+        type: object
+        required: [at, kind, text]
+        properties:
+          at: {type: string, format: date-time}
+          kind: {$ref: "#/EventKind"}
+          text: {type: string}
+          from: {type: integer}
+          to: {type: integer}
+          node: {type: string}
+          until: {type: string, format: date-time, description: The last start of a `deploy`.}
+          by: {type: string}
+          claimed: {type: string, description: The name that the client gave itself.}
+    answered_by: {$ref: "#/AnsweredBy"}
+
+EventKind:
+  description: |
+    - `scaling`: the number of servers changes.
+    - `failure`: a node or launch fails, rooms are lost, or a quorum goes or returns. Failures within 10 s share an event.
+    - `deploy`: a node starts with a version that is new to it or the cluster.
+    - `operator`: an action succeeds, or a changed policy is loaded.
+  enum: [scaling, failure, deploy, operator]
+
+Costs:
+  description: Amounts without a price are null. Rates and revenue are for 7 days.
+  type: object
+  required: [source, days]
+  properties:
+    source: {type: string}
+    currency: {type: [string, "null"]}
+    budget: {type: [number, "null"]}
+    today: {type: [number, "null"]}
+    forecast:
+      description: Adds the day's remaining hours as they were a week ago, scaled by today's players, or else the present servers.
+      type: [number, "null"]
+    week: {type: [number, "null"]}
+    week_before: {type: [number, "null"]}
+    fixed_per_day: {type: [number, "null"]}
+    per_1000_player_hours: {type: [number, "null"]}
+    per_1000_matches: {type: [number, "null"], description: Completed ones.}
+    revenue_per_1000_matches: {type: [number, "null"]}
+    revenue_week: {type: [number, "null"]}
+    days:
+      description: Oldest first.
+      type: array
+      items:
+        type: object
+        required: [day]
+        properties:
+          day: {type: string, format: date}
+          cost: {type: [number, "null"]}
+          player_hours: {type: [number, "null"]}
+          matches_started: {type: integer}
+          matches_completed: {type: integer}
+          matches_abandoned: {type: integer}
+          matches_lost: {type: [integer, "null"]}
+          visitors: {type: integer}
+          returned_1d: {type: integer}
+          returned_7d: {type: integer}
+          requests_in_time: {type: [integer, "null"]}
+          requests_missed: {type: [integer, "null"]}
+    answered_by: {$ref: "#/AnsweredBy"}
+
+Policies:
+  description: The comparison of policies on the recorded history.
+  type: object
+  required: [source, policies]
+  properties:
+    source: {type: string}
+    computed_at: {type: [string, "null"], format: date-time}
+    took_seconds: {type: [number, "null"]}
+    from: {type: [string, "null"], format: date-time}
+    to: {type: [string, "null"], format: date-time}
+    begins_at: {type: [string, "null"], format: date-time, description: Set until there is enough history.}
+    currency: {type: [string, "null"]}
+    spent: {type: [number, "null"]}
+    deviation: {type: [number, "null"], description: Of the backtest from `spent`.}
+    suggestion: {type: [string, "null"]}
+    start: {type: [string, "null"], format: date-time, description: With step_seconds the axis of `seats`.}
+    step_seconds: {type: integer}
+    policies:
+      description: The one in force is first. The figures after wanted_now are null before the first run.
+      type: array
+      items:
+        type: object
+        required: [name, in_force]
+        properties:
+          name: {type: string}
+          label: {type: string}
+          in_force: {type: boolean}
+          switchable: {type: boolean}
+          wanted_now: {type: [integer, "null"], description: "Servers for the present load, before holds and cooldowns."}
+          cost: {type: [number, "null"]}
+          short_minutes: {type: [number, "null"]}
+          short_minutes_28d: {type: [number, "null"]}
+          players_waited: {type: [integer, "null"]}
+          least_free: {type: [number, "null"]}
+          scalings: {type: [integer, "null"]}
+          reversals: {type: [integer, "null"]}
+          seats: {type: [array, "null"], items: {type: [number, "null"]}}
+    answered_by: {$ref: "#/AnsweredBy"}
+
+AnsweredBy: {type: string, description: The node that the answer comes from.}
+BytesPerSecond: {type: [integer, "null"]}
+Maxima: {$ref: "#/Series", description: The maximum in each step.}
+Means: {$ref: "#/Series", description: The mean of each step.}
+MemberState: {enum: [joining, warming, standby, ready, draining], description: A server on standby waits without rooms.}
+MemberStatus: {enum: [alive, suspect, failed, left]}
+Modes: {type: array, items: {enum: [server, balancer, scaler]}}
+Names: {type: array, items: {type: string}}
+Series: {type: array, items: {type: [number, "null"]}, description: A value for each step; null for a gap.}
+
+Webhooks:
+  type: object

@@ -1,4 +1,5 @@
 import Gateway
+import Ledger
 import YAML
 
 /// The options that connect a node to a game site.
@@ -12,7 +13,7 @@ struct SiteOptions: Sendable {
     var brandFolder: FolderPath?
     var webhookURL: WebhookURLSetting?
     var webhookSecretFile: FilePath?
-    var webhookEvents: [WebhookEventSetting] = []
+    var webhookEvents: [WebhookEvent] = []
     var resultsSize = ByteSize(bytes: 1 << 30)
 }
 
@@ -137,7 +138,7 @@ struct BasePathSetting: SettingValue, Equatable {
     var text: String { prefix.isEmpty ? "/" : prefix }
 }
 
-/// An absolute `http` or `https` URL.
+/// An absolute `http` or `https` URL. Errors don't quote it, because it may contain a secret.
 struct WebhookURLSetting: SettingValue, Equatable {
     static let placeholder = "URL"
     let origin: WebOrigin
@@ -153,7 +154,7 @@ struct WebhookURLSetting: SettingValue, Equatable {
         let rest = text[end...].prefix { $0 != "#" }
         guard let origin = WebOrigin(text[..<end]), origin.port > 0,
             rest.utf8.allSatisfy({ (0x21...0x7E).contains($0) })
-        else { throw InvalidValue(text, expected: "a URL such as https://example.org/hooks/hokm") }
+        else { throw InvalidValue("expected a URL such as https://example.org/hooks/hokm") }
         self.origin = origin
         target = rest.hasPrefix("/") ? String(rest) : "/\(rest)"
     }
@@ -161,13 +162,7 @@ struct WebhookURLSetting: SettingValue, Equatable {
     var text: String { "\(origin)\(target)" }
 }
 
-/// The `type` of a webhook.
-enum WebhookEventSetting: String, SettingValue, CaseIterable {
-    case matchEnded = "match.ended"
-    case matchStarted = "match.started"
-    case playerReported = "player.reported"
-    case scaling, alarm
-}
+extension WebhookEvent: SettingValue {}
 
 /// A number of bytes with its unit, as in `512MiB` or `2 GB`.
 struct ByteSize: SettingValue, Comparable {

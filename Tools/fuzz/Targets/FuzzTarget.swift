@@ -11,6 +11,8 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
     case origin
     /// A word list, and the players' texts that it filters.
     case words
+    /// A player's token, and the keys of `auth-keys-file`.
+    case token
     /// A player's TLS records after the handshake.
     case records
     /// A player's socket against OpenSSL's client, with cut reads and handovers.
@@ -40,6 +42,7 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
         case .websocket: WebSocketFuzz.parse(bytes)
         case .origin: OriginFuzz.parse(bytes)
         case .words: WordFilterFuzz.filter(bytes)
+        case .token: TokenFuzz.verify(bytes)
         case .records: RecordFuzz.read(bytes)
         case .stream: StreamFuzz.run(bytes)
         case .json: JSONFuzz.scan(bytes)

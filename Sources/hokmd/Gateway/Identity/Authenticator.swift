@@ -113,9 +113,12 @@ public final class Authenticator: Sendable {
         let hokm = try member(claims["hokm"], { $0.members != nil || $0 == [] ? $0 : nil })
         let rating = try member(hokm?["rating"], \.double)
         guard abs(rating ?? 0) <= ratingMax else { throw .claims }
+        func group(_ name: String) throws(AuthRefusal) -> String? {
+            hokm?[name] == "" ? nil : try member(hokm?[name], \.identifier)
+        }
+        // Any `hokm` sends `quick` to the matchmaker, where the empty pool is that of all others.
         let user = SignedUser(
-            id: id, pool: try member(hokm?["pool"], \.identifier) ?? (hokm == nil ? nil : ""),
-            party: try member(hokm?["party"], \.identifier),
+            id: id, pool: try group("pool") ?? (hokm == nil ? nil : ""), party: try group("party"),
             rating: rating.map { Int($0.rounded()) })
         return TokenHolder(user: user, name: try member(claims["name"], \.string))
     }

@@ -1,0 +1,132 @@
+import COpenSSL
+import JSON
+import PlayerProtocol
+import Testing
+
+@testable import Gateway
+
+@Suite struct AuthenticatorTests {
+    private let fixture: TokenFixture
+    private let authenticator: Authenticator
+
+    init() throws {
+        fixture = try TokenFixture()
+        authenticator = try fixture.authenticator()
+    }
+
+    private func user(_ claims: String) throws -> SignedUser {
+        try authenticator.verify(TokenFixture.signed(claims), unixSeconds: TokenFixture.now).user
+    }
+
+    @Test(arguments: [
+        "HS256", "EdDSA", "ES256", "RS256", "ES256, r begins with a zero",
+        "ES256, s begins with a zero",
+    ])
+    func `a token from PyJWT names its user`(name: String) throws {
+        let holder = try authenticator.verify(fixture.token(name), unixSeconds: TokenFixture.now)
+        #expect(holder.user == SignedUser(id: "u1", pool: "gold", party: "p1", rating: 1_500))
+        #expect(holder.name == "مینا")
+    }
+
+    @Test(arguments: ["HS256", "EdDSA", "ES256", "RS256"])
+    func `a token that is changed or cut anywhere is refused`(name: String) throws {
+        let token = Array(try fixture.token(name))
+        for index in token.indices {
+            var changed = token
+            changed[index] = token[index] == "A" ? "B" : "A"
+            #expect(authenticator.refusal(of: String(changed)) != nil, "changed at \(index)")
+            #expect(authenticator.refusal(of: String(token[..<index])) != nil, "cut at \(index)")
+        }
+        #expect(ERR_peek_error() == 0, "the next TLS call of this thread would fail")
+    }
+
+    @Test(arguments: [("EdDSA", 64), ("ES256", 64), ("RS256", 256), ("HS256", 0)])
+    func `a signature of zeros is wrong`(name: String, count: Int) throws {
+        let message = try fixture.token(name).split(separator: ".")[..<2].joined(separator: ".")
+        let zeros = TokenFixture.encoded(repeatElement(0, count: count))
+        #expect(authenticator.refusal(of: "\(message).\(zeros)") == .signature)
+    }
+
+    @Test(arguments: [
+        (#"{"alg":"none"}"#, AuthRefusal.algorithm), (#"{"alg":"hs256"}"#, .algorithm),
+        (#"{"alg":"HS512"}"#, .algorithm), ("{}", .algorithm),
+        (#"{"alg":"HS256","kid":"RS256"}"#, .algorithm),
+        (#"{"alg":"HS256","kid":"other"}"#, .unknownKey),
+        (#"{"alg":"HS256","kid":{}}"#, .malformed),
+        (#"{"alg":"HS256","crit":["b64"]}"#, .malformed), ("[]", .malformed), ("", .malformed),
+    ])
+    func `a bad header is refused with its cause`(header: String, cause: AuthRefusal) {
+        #expect(authenticator.refusal(of: TokenFixture.signed(header: header)) == cause)
+    }
+
+    @Test func `a public key is no secret for HS256`() throws {
+        let key = try fixture.key("EdDSA")
+        let text = try #require(key["x"]?.string)
+        let secret = try #require([UInt8](base64URL: Array(text.utf8)[...]))
+        #expect(
+            try fixture.authenticator([key]).refusal(of: TokenFixture.signed(secret: secret))
+                == .algorithm)
+    }
+
+    @Test func `only three parts of base64url within the limit are a token`() {
+        let good = TokenFixture.signed()
+        let long = #"{"sub":"u","exp":2e9,"x":"\#(String(repeating: "x", count: 3_100))"}"#
+        let bad = ["", "..", "\(good).", "\(good)=", "\(good)é", "Bearer \(good)", "\(good)\n"]
+        for token in bad + [TokenFixture.signed(long)] {
+            #expect(authenticator.refusal(of: token) == .malformed, "\(token)")
+        }
+    }
+
+    @Test(arguments: [
+        (#"{"sub":"u","exp":1799999941}"#, AuthRefusal?.none),
+        (#"{"sub":"u","exp":1799999940}"#, .expired),
+        (#"{"sub":"u","exp":2e9,"nbf":1800000060}"#, nil),
+        (#"{"sub":"u","exp":2e9,"nbf":1800000060.5}"#, .notYetValid),
+        (#"{"sub":"u"}"#, .noExpiry), (#"{"sub":"u","exp":"2000000000"}"#, .noExpiry),
+        (#"{"sub":"u","exp":1800000000000}"#, .noExpiry),
+        (#"{"exp":2e9}"#, .noSubject), (#"{"sub":"","exp":2e9}"#, .noSubject),
+        (#"{"sub":"\#(String(repeating: "é", count: 64))","exp":2e9}"#, nil),
+        (#"{"sub":"\#(String(repeating: "é", count: 64))x","exp":2e9}"#, .noSubject),
+        (#"{"sub":"u","exp":2e9,"nbf":"now"}"#, .claims),
+        (#"{"sub":"u","exp":2e9,"name":7}"#, .claims),
+        (#"{"sub":"u","exp":2e9,"hokm":"gold"}"#, .claims),
+        (#"{"sub":"u","exp":2e9,"hokm":{"pool":true}}"#, .claims),
+        (#"{"sub":"u","exp":2e9,"hokm":{"rating":1e300}}"#, .claims),
+        (#"{"sub":"u","exp":2e9,"name":null,"nbf":null,"hokm":null}"#, nil),
+        ("[]", .malformed),
+    ])
+    func `claims are checked with a minute for clocks`(claims: String, cause: AuthRefusal?) {
+        #expect(authenticator.refusal(of: TokenFixture.signed(claims)) == cause)
+    }
+
+    @Test func `claims are read as sites write them`() throws {
+        #expect(
+            try user(#"{"sub":42,"exp":2e9,"hokm":{"party":7,"rating":1499.6}}"#)
+                == SignedUser(id: "42", pool: "", party: "7", rating: 1_500))
+        #expect(try !user(#"{"sub":"u","exp":2e9}"#).hasPreferences)
+        #expect(try user(#"{"sub":"u","exp":2e9,"hokm":[]}"#).hasPreferences)
+        #expect(try user(#"{"sub":"u","exp":2e9,"hokm":{"pool":"","party":""}}"#).party == nil)
+    }
+
+    @Test(arguments: [
+        (#""iss":"site","aud":"hokm""#, AuthRefusal?.none),
+        (#""iss":"site","aud":["shop","hokm"]"#, nil),
+        (#""iss":"site","aud":["shop"]"#, .audience), (#""iss":"site""#, .audience),
+        (#""iss":"Site","aud":"hokm""#, .issuer), (#""aud":"hokm""#, .issuer),
+    ])
+    func `issuer and audience are checked only if set`(claims: String, cause: AuthRefusal?) throws {
+        let token = TokenFixture.signed(#"{"sub":"u","exp":2e9,\#(claims)}"#)
+        let strict = try fixture.authenticator(issuer: "site", audience: "hokm")
+        #expect(strict.refusal(of: token) == cause)
+        #expect(authenticator.refusal(of: token) == nil)
+    }
+
+    @Test func `the mode decides about guests, and refusals are counted`() throws {
+        let optional = try fixture.authenticator(mode: .optional)
+        #expect(try optional.admit(nil, unixSeconds: 0) == nil)
+        #expect(optional.refusal(of: "x") == .malformed)
+        #expect(try Authenticator.off.admit("x", unixSeconds: 0) == nil)
+        for token in [nil, nil, "x", TokenFixture.signed()] { _ = authenticator.refusal(of: token) }
+        #expect(authenticator.refusals == [.missing: 2, .malformed: 1])
+    }
+}

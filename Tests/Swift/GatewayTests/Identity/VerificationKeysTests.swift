@@ -1,0 +1,97 @@
+import JSON
+import Testing
+
+@testable import Gateway
+
+@Suite struct VerificationKeysTests {
+    private let fixture: TokenFixture
+
+    init() throws { fixture = try TokenFixture() }
+
+    private func reason(_ text: String) -> String? {
+        #expect(throws: VerificationKeys.Invalid.self) {
+            try VerificationKeys(jwks: Array(text.utf8))
+        }?.reason
+    }
+
+    private func number(_ bytes: [UInt8]) -> JSONValue { .string(TokenFixture.encoded(bytes)) }
+
+    @Test func `keys for other purposes are ignored and verify nothing`() throws {
+        let others: [JSONValue] = [
+            try fixture.key("RS256", ["use": "enc"]), try fixture.key("RS256", ["alg": "PS256"]),
+            try fixture.key("RS256", ["key_ops": ["wrapKey"], "n": "AQAB"]),
+            ["kty": "EC", "crv": "P-384"], ["kty": "OKP", "crv": "X25519"], ["kty": "AKP"],
+        ]
+        let own = try fixture.key("ES256", ["use": "sig", "alg": "ES256", "x5c": ["MIIC"]])
+        let authenticator = try fixture.authenticator(others + [own])
+        #expect(authenticator.keys.algorithms == ["ES256"])
+        #expect(authenticator.keys.ignoredCount == others.count)
+        #expect(authenticator.refusal(of: try fixture.token("ES256")) == nil)
+        #expect(authenticator.refusal(of: try fixture.token("RS256")) == .unknownKey)
+    }
+
+    @Test func `a single key with a sign byte, padding and the standard alphabet is read`() throws {
+        let text = try #require(try fixture.key("RS256")["n"]?.string)
+        let modulus = TokenFixture.encoded(
+            [0] + (try #require(.init(base64URL: Array(text.utf8)[...]))))
+        let standard = modulus.replacing("-", with: "+").replacing("_", with: "/") + "="
+        let key = try fixture.key("RS256", ["n": .string(standard), "kid": .none])
+        let authenticator = Authenticator(
+            mode: .required, keys: try VerificationKeys(jwks: key.bytes))
+        #expect(authenticator.refusal(of: try fixture.token("RS256")) == nil)
+    }
+
+    @Test func `a weak or damaged key refuses the whole set`() throws {
+        let ones = [UInt8](repeating: 255, count: 1_025)
+        let cases: [(id: String, member: String, value: JSONValue?, reason: String)] = [
+            ("HS256", "k", number(Array(ones[..<31])), "the secret has 31 bytes"),
+            ("HS256", "k", "a password with spaces", "k is missing or not base64url"),
+            ("RS256", "n", number([127] + ones[..<255]), "n has 2047 bits"),
+            ("RS256", "n", number(ones), "n has 8200 bits"),
+            ("RS256", "e", number([0, 1]), "n and e are no public key"),
+            ("RS256", "e", "", "n and e are no public key"),
+            ("ES256", "y", number([1]), "x and y are no point"),
+            ("ES256", "y", .none, "y is missing"),
+            ("EdDSA", "x", number([1] + Array(repeating: 0, count: 31)), "x is no public key"),
+            ("EdDSA", "x", "AQAB", "x is no public key"), ("EdDSA", "kty", .none, "it lacks kty"),
+        ]
+        for (id, member, value, expected) in cases {
+            let set =
+                #"{"keys":[\#(try fixture.key(id)),\#(try fixture.key(id, [member: value]))]}"#
+            let found = reason(set) ?? ""
+            #expect(found.hasPrefix(#"key 2 (kid "\#(id)"): \#(expected)"#), "\(found)")
+        }
+    }
+
+    @Test(arguments: [
+        ("", "not JSON"), (#"{"keys":[{"kty":"oct""#, "not JSON"), ("{}", "this is no JWKS"),
+        (#"{"keys":[]}"#, "no key is for signatures"), ("-----BEGIN PUBLIC KEY", "this is PEM"),
+    ])
+    func `a file without keys is refused with its cause`(text: String, expected: String) {
+        #expect(reason(text)?.hasPrefix(expected) == true)
+    }
+
+    @Test func `without kid only the first three keys are tried`() throws {
+        let secrets = (1...4).map { [UInt8](repeating: $0, count: 32) }
+        let authenticator = try fixture.authenticator(
+            secrets.map { ["kty": "oct", "k": number($0), "kid": .int(Int64($0[0]))] })
+        let refusals = secrets.map { authenticator.refusal(of: TokenFixture.signed(secret: $0)) }
+        #expect(refusals == [nil, nil, nil, .unknownKey])
+        let header = #"{"alg":"HS256","kid":"4"}"#
+        #expect(
+            authenticator.refusal(of: TokenFixture.signed(header: header, secret: secrets[3]))
+                == nil)
+        #expect(
+            authenticator.refusal(of: TokenFixture.signed(header: header, secret: secrets[0]))
+                == .signature)
+    }
+
+    @Test func `a set with a secret or a private key is marked`() throws {
+        let keys = [
+            try fixture.key("HS256"), try fixture.key("EdDSA", ["d": "AA"]),
+            try fixture.key("EdDSA"),
+        ]
+        #expect(
+            try keys.map { try VerificationKeys(jwks: $0.bytes).hasSecret } == [true, true, false])
+    }
+}

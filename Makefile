@@ -37,7 +37,7 @@ export SEED ?= 1
 
 .PHONY: run site debug simulate simulate-clusters profile fuzz bench mutations release deb image check-package \
 	lint check-api format clean dependencies package-dependencies test-dependencies image-dependencies \
-	engines-dependencies bench-dependencies ci-dependencies bench-peers bench-moves bench-durability bench-site budgets \
+	engines-dependencies bench-dependencies ci-dependencies bench-peers bench-moves bench-durability bench-tokens bench-site budgets \
 	site-dependencies
 
 run: debug
@@ -114,6 +114,10 @@ bench-durability: bench-dependencies release
 # Orders a second, the time until a site has a result, and the memory of undelivered results.
 bench-site: bench release
 	artifacts/hokmd-bench site --binary $(PROGRAM) $(FLAGS)
+
+# The CPU time of a new wss connection, without a token and with one of each algorithm.
+bench-tokens: bench-dependencies release
+	Tools/bench/cluster/tokens $(PROGRAM) $(FLAGS)
 
 # Fails if a message costs more instructions or allocations than before. FLAGS=--update accepts them.
 budgets: bench-dependencies release

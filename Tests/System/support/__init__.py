@@ -11,7 +11,8 @@ A script puts Tests/System on its path, and imports the modules that it needs:
     wire        a WebSocket connection whose single bytes a test controls
     load        many players, from `hokmd load`
     keys        cluster keys and certificates
+    tokens      a site's keys and tokens, on the library PyJWT
     releases    the packages of earlier releases
 
-Only `player` needs more than Python's standard library.
+Only `player` and `tokens` need more than Python's standard library.
 """

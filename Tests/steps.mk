@@ -62,7 +62,7 @@ browser/basics: FORCE
 # MARK: Long tests of the debug program
 
 BROWSER := browser/client browser/dashboard
-CONFORMANCE := conformance/autobahn conformance/tls conformance/proxies conformance/prometheus
+CONFORMANCE := conformance/autobahn conformance/tls conformance/proxies conformance/prometheus conformance/interfaces
 
 browser-tests: test-dependencies debug
 	@$(MAKE) $(AT_ONCE) $(BROWSER)
@@ -77,6 +77,8 @@ conformance/autobahn conformance/tls: FORCE
 	$(STEP) Tests/System/Conformance/$(@F)
 conformance/proxies: FORCE
 	$(STEP) --own-network Tests/System/Proxies/run
+conformance/interfaces: FORCE
+	$(STEP) Tests/System/Interfaces/run
 conformance/prometheus: FORCE
 	$(STEP) packaging/monitoring/check
 

@@ -1,0 +1,115 @@
+"""Checks a node's real frames, answers and webhooks, and the shipped configuration files, against the schemas."""
+
+import asyncio
+import json
+import re
+from typing import Any
+
+import frames
+import openapi_spec_validator
+import yaml
+from described import API, DOCUMENTS, answer_schema, require, validator, webhook_schema
+from jsonschema import Draft202012Validator
+from site_node import SiteNode, site_node
+from standardwebhooks import Webhook
+
+from support.paths import FIXTURES, ROOT
+
+# The scaler of this test launches nothing.
+WEBHOOKS_NOT_SENT = {"scaling"}
+
+
+def documents_are_valid() -> None:
+    openapi_spec_validator.validate(API, base_uri=(ROOT / "schemas/openapi.yaml").as_uri())
+    for name, document in DOCUMENTS.items():
+        if name != "openapi.yaml":
+            Draft202012Validator.check_schema({"$defs": document} if name == "reports.yaml" else document)
+    paths = re.findall(r'case \w+ = "(/.*)"', (ROOT / "Sources/hokmd/Admin/AdminRoute.swift").read_text())
+    assert set(paths) == {re.sub(r"{\w+}", "*", path) for path in API["paths"]}
+
+
+def configuration_files_fit() -> None:
+    examples = [file for file in (ROOT / "packaging/examples").glob("*.yaml") if "mode:" in file.read_text()]
+    assert examples
+    for file in [ROOT / "config/hokmd.yaml", ROOT / "packaging/compose/config/hokmd.yaml", *examples]:
+        require("hokmd.schema.json", yaml.safe_load(file.read_text()))
+    for wrong in [{"auth": "on"}, {"loops": 257}, {"hold": 5}, {"webhook_url": "http://a"}, {"results-size": 9}]:
+        assert not validator("hokmd.schema.json").is_valid(wrong), wrong
+
+
+def released_reports_fit() -> None:
+    """They come from clusters, with a rollout and with figures that a new single node lacks."""
+    for file in (FIXTURES / "AdminReports").iterdir():
+        for name, report in json.loads(file.read_text()).items():
+            if name not in ("action", "error"):
+                require(answer_schema("GET", f"/v1/{name}", 200), report)
+
+
+def expect(node: SiteNode, status: int, method: str, target: str, body: Any = None) -> Any:
+    answer = node.call(method, target, body)
+    assert answer.status_code == status, (method, target, answer.text)
+    require(answer_schema(method, target, status), answer.json())
+    return answer.json()
+
+
+async def ordered_matches(node: SiteNode) -> None:
+    token = node.signers["EdDSA"].token("u1", name="Mina")
+    order = {"seats": [{"user": "u1"}, *[{"bot": "easy"}] * 3], "options": {"target": 1}, "ref": {"stake": 50}}
+    require("openapi.yaml#/components/schemas/Order", order)
+    room = expect(node, 201, "PUT", "/v1/matches/played", order)["room"]
+    expect(node, 200, "PUT", "/v1/matches/played", order)
+    expect(node, 409, "PUT", "/v1/matches/played", {**order, "ref": 1})
+    async with frames.CheckedPlayer(node.play_url) as player:
+        await player.enter("join", room=room, auth=token)
+        await player.play()
+    assert expect(node, 200, "GET", "/v1/matches/played")["result"]["reason"] == "completed"
+
+    room = expect(node, 201, "PUT", "/v1/matches/cancelled", {"seats": [{"user": "u1"}, {"user": 2}]})["room"]
+    async with frames.CheckedPlayer(node.play_url) as player:
+        await player.enter("join", room=room, auth=token, level=2)
+        expect(node, 200, "GET", f"/v1/rooms/{room}")
+        expect(node, 200, "DELETE", "/v1/matches/cancelled")
+        await player.until("notice")
+    expect(node, 404, "GET", "/v1/matches/unknown")
+    assert expect(node, 200, "GET", "/v1/matches?limit=1")["cursor"]
+
+
+def reports_fit(node: SiteNode) -> None:
+    expect(node, 200, "POST", "/v1/announce", {"text": "Hello", "by": "Test"})
+    expect(node, 200, "POST", "/v1/policy/switch", {"policy": "buffer"})
+    expect(node, 200, "POST", "/v1/webhooks/test")
+    expect(node, 200, "POST", "/v1/webhooks/resend", {"id": "played"})
+    plain = [path for path, item in API["paths"].items() if "{" not in path and "get" in item
+             and "application/json" in item["get"]["responses"]["200"]["content"]]
+    for target in [*plain, "/v1/history?range=live", "/v1/history?minutes=1", "/v1/nodes/site/history"]:
+        expect(node, 200, "GET", target)
+
+
+def webhooks_fit(node: SiteNode) -> None:
+    def bodies() -> list[dict[str, Any]]:
+        return [Webhook(node.secret).verify(body, headers) for headers, body in list(node.endpoint.received)]
+
+    assert node.process
+    # A missing keys file causes an alarm.
+    node.keys_file.unlink()
+    kinds = API["webhooks"].keys() - WEBHOOKS_NOT_SENT
+    node.process.wait_until(f"it has posted {kinds}", lambda: kinds <= {body["type"] for body in bodies()})
+    for body in bodies():
+        require(webhook_schema(body["type"]), body)
+
+
+async def main() -> None:
+    documents_are_valid()
+    configuration_files_fit()
+    released_reports_fit()
+    with site_node("--auth", "optional") as node:
+        await frames.tour(node.play_url)
+        await frames.refused_by_both(node.play_url)
+        await ordered_matches(node)
+        frames.require_all_seen()
+        reports_fit(node)
+        webhooks_fit(node)
+    print("traffic: frames, answers, webhooks and configuration files fit their schemas")
+
+
+asyncio.run(main())

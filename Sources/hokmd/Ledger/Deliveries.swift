@@ -70,7 +70,7 @@ struct Deliveries {
         let (count, since) = failures ?? (0, now)
         (failures, lastFailure) = ((count + 1, since), reason)
         isRejected = now - since >= Self.rejectedAfter
-        let pause = retryAfter ?? (count + 1 >= Self.failuresMax ? Self.probeInterval : 0)
+        let pause = max(retryAfter ?? 0, count + 1 >= Self.failuresMax ? Self.probeInterval : 0)
         pausedUntil = max(pausedUntil, now + min(pause, Self.retryDelays.upperBound))
     }
 

@@ -14,6 +14,8 @@ public struct RoomSettings: Sendable {
     /// Whether the server takes no rooms until the scaler assigns it another role.
     public var startsOnStandby = false
     public var durability = Durability.auto
+    /// Whether the site gets the result of each match, also while gossip names no node that posts it.
+    public var reportsResults = false
     public var botStrength = BotStrength.normal
     /// The delay before a bot's move is shown; 0...0 in tests.
     public var botThinkMilliseconds: ClosedRange<Milliseconds> = 500...1_400
@@ -56,6 +58,9 @@ public struct RoomSettings: Sendable {
     static let spectatorsMax = 64
     /// The time after which bots fill a table that `quick` opened.
     static let quickBotsAfterSeconds = 10
+
+    /// The players of a table that the matchmaker formed are all on their way.
+    static let matchedBotsAfterSeconds = 5
 
     // The times of level 2 (docs/protocol.md).
 

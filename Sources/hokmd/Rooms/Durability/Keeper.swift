@@ -43,6 +43,7 @@ public struct Keeper {
     private var roster = KeeperRoster()
     private var sources: [Source] = []
     private var linked: Set<NodeID> = []
+    private var holdsLinks = false
     /// Servers of the view that have `durability: off`.
     private var abstaining: Set<ServerInstance> = []
     private var schedule = WriteSchedule()
@@ -115,13 +116,19 @@ public struct Keeper {
         finishTurn(now)
     }
 
+    /// Keeps the links to the servers while this node's ledger needs them.
+    public mutating func holdLinks(_ isHolding: Bool, now: Milliseconds) {
+        holdsLinks = isHolding
+        updateLinks(now: now)
+    }
+
     private mutating func updateLinks(now: Milliseconds) {
         guard let view else { return }
         let isNeeded = roster.keepers(in: view).contains(node)
         let isReplaced =
             !isNeeded && !records.isEmpty && records.header.horizon?.view == view.number
         retireAt = isReplaced ? retireAt ?? now + Self.retireAfter : nil
-        let servers = isNeeded || !records.isEmpty ? roster.servers(in: view) : []
+        let servers = isNeeded || holdsLinks || !records.isEmpty ? roster.servers(in: view) : []
         sources.removeAll { !servers.contains($0.server.id) }
         if servers != linked { effects.append(.link(to: servers)) }
         linked = servers

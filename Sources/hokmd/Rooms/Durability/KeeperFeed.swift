@@ -147,6 +147,16 @@ struct KeeperFeed {
         return policy != previous
     }
 
+    /// Whether a quorum has this batch, however long that takes. Keepers without a working disk agree.
+    func isStored(_ batch: UInt64, by quorum: DiskQuorum) -> Bool {
+        durability == .off
+            || quorum.isReached { node in
+                links.contains { link in
+                    link.node == node && (link.stored >= batch || link.disk ?? .working != .working)
+                }
+            }
+    }
+
     // MARK: Changes
 
     func record(

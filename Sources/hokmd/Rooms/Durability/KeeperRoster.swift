@@ -12,6 +12,7 @@ public struct KeeperRoster: Equatable, Sendable {
         let isDraining: Bool
         let isSupported: Bool
         let hasDisk: Bool
+        let deliversResults: Bool
 
         var canLink: Bool { status.isPresent && isSupported }
 
@@ -38,11 +39,12 @@ public struct KeeperRoster: Equatable, Sendable {
             instance: instance, status: status, lineage: metadata.lineage,
             isServer: metadata.modes.contains(.server), isDraining: metadata.state == .draining,
             isSupported: metadata.supportsKeepers,
-            hasDisk: metadata.disk != 0 && !VoterID(node: id, disk: metadata.disk).isVolatile)
+            hasDisk: metadata.disk != 0 && !VoterID(node: id, disk: metadata.disk).isVolatile,
+            deliversResults: metadata.deliversResults)
     }
 
     /// The nodes that must be linked to the servers as keepers. Empty if no node has a disk.
-    func keepers(in view: View) -> Set<NodeID> {
+    public func keepers(in view: View) -> Set<NodeID> {
         let present = nodes.filter { $0.value.takesPart(in: view) }
         let disks = present.filter(\.value.hasDisk).keys.sorted()
         let voters = view.voters.members.filter { voter in
@@ -55,6 +57,20 @@ public struct KeeperRoster: Equatable, Sendable {
         let lacking = takesRooms ? Self.disksMin - voters.count { !$0.isVolatile } : disks.count
         keepers.formUnion(disks.filter { !keepers.contains($0) }.prefix(max(0, lacking)))
         return keepers
+    }
+
+    /// Whether a node of this release has a disk, or a voter that is away may have one.
+    func hasDisk(in view: View) -> Bool {
+        view.voters.members.contains { !$0.isVolatile && mayKeep($0.node) }
+            || nodes.values.contains { $0.hasDisk && $0.takesPart(in: view) }
+    }
+
+    /// Whether a node posts results to a site. One that is away may only be restarting.
+    ///
+    /// - Parameter ifUnknown: the answer for a voter that gossip has forgotten.
+    func deliversResults(in view: View, ifUnknown: Bool) -> Bool {
+        nodes.values.contains(where: \.deliversResults)
+            || (ifUnknown && view.voters.members.contains { nodes[$0.node] == nil })
     }
 
     /// The servers that a keeper can link to. A new one is dialled before it has announced a view.

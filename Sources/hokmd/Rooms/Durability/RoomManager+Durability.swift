@@ -1,5 +1,5 @@
 public import Core
-internal import Game
+public import Game
 internal import Gossip
 internal import Link
 
@@ -17,6 +17,10 @@ public struct StorageStatus: Equatable, Sendable {
     public var unprovenServers: [NodeID] = []
     /// Whether the rooms are paused because this server has seen no majority for too long.
     public var isLeaseOver = false
+    /// The longest time for which a room has waited for the ledgers to store its order or result.
+    public var resultsWaitedFor: Milliseconds = 0
+    /// Whether a linked ledger can post to the site.
+    public var hasWebhookLedger = false
 
     public init() {}
 }
@@ -33,6 +37,11 @@ extension RoomManager {
 
     public var storageStatus: StorageStatus {
         var status = StorageStatus()
+        status.hasWebhookLedger = desk.ledgers.hasWebhookLedger
+        if !desk.ledgers.isIdle || !desk.awaitingDisks.isEmpty {
+            let since = rooms.all.values.lazy.compactMap(\.heldSince).min()
+            status.resultsWaitedFor = since.map { turn.now - $0 } ?? 0
+        }
         guard settings.durability != .off, let view = map.view else { return status }
         let links = turn.feed.links
         status.keepers = links.filter(\.isAwaited).map(\.node).sorted()
@@ -48,6 +57,7 @@ extension RoomManager {
     // MARK: Keepers
 
     mutating func update(_ roster: KeeperRoster) {
+        updateSite(roster)
         guard settings.durability != .off else { return }
         restorer.roster = roster
     }
@@ -64,6 +74,7 @@ extension RoomManager {
     mutating func keeperLinkDown(_ link: LinkID) {
         turn.feed.linkDown(link)
         restorer.linkDown(link)
+        desk.ledgers.linkDown(link)
     }
 
     mutating func receive(

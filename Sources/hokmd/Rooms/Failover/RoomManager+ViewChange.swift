@@ -19,6 +19,7 @@ extension RoomManager {
         let wasInView = map.contains(instance)
         let before = map.servers
         map.learn(view)
+        updateSite(nil)
         let interrupted = takeovers.restart()
         peers.forgetOldLosses(now: turn.now)
         history.installed(map, after: before, now: turn.now)

@@ -23,6 +23,7 @@ public enum RoomEffect: Equatable, Sendable {
     case arrived(SessionID)
     /// A player reported this name to the operator.
     case reported(RoomCode, name: String)
+    indirect case answer(ticket: UInt64, MatchAnswer)
 }
 
 /// A turn for which a bot needs a move that takes too long for the event loop.

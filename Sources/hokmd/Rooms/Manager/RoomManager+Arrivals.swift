@@ -33,6 +33,7 @@ extension RoomManager {
         let options = rooms[code]?.room.state.options
         // The session has its seat already if the answer was lost with the previous owner.
         let hasSeat = rooms[code]?.room.state.players.seat(of: arrival.session) != nil
+        let isExpected = hasSeat || rooms[code]?.room.state.expects(arrival.profile.user) == true
         switch attach {
         case .create(_, let wanted):
             try Level1.requireSupport(of: wanted, by: arrival)
@@ -54,11 +55,23 @@ extension RoomManager {
             (quick.isPublic, quick.hasStandIn) = (true, arrival.level > 1)
             quick.botsAfterSeconds = RoomSettings.quickBotsAfterSeconds
             open(code, quick)
-        case .matched: throw .notSupported
+        case .matched(_, _, let players):
+            let pool = arrival.profile.user?.pool ?? ""
+            guard options == nil || rooms[code]?.room.state.site?.pool == pool else {
+                throw .roomFull
+            }
+            if !hasSeat { try requireCapacity() }
+            guard options == nil else { break }
+            var matched = TableOptions()
+            matched.hasStandIn = arrival.level > 1
+            matched.botsAfterSeconds = RoomSettings.matchedBotsAfterSeconds
+            open(code, matched)
+            rooms[code]?.room.state.site = SiteState(origin: .matchmaker(pool: pool))
+            rooms[code]?.room.state.seatBots(except: players)
         case .join, .watch:
             guard let options else { throw errorForMissingRoom(code, .noSuchRoom) }
             try Level1.requireSupport(of: options, by: arrival)
-            if case .join = attach, !hasSeat { try requireCapacity() }
+            if case .join = attach, !isExpected { try requireCapacity() }
         case .resume:
             guard let options else { throw errorForMissingRoom(code, .badToken) }
             try Level1.requireSupport(of: options, by: arrival)
@@ -95,13 +108,13 @@ extension RoomManager {
     /// Whether this server would know of the room if there were one. A server that missed its own
     /// removal does not: it is not connected to the server that would run the room now. Several
     /// servers that are cut off together do not either: they see no majority.
-    private func canConfirmAbsence(_ code: RoomCode) -> Bool {
+    func canConfirmAbsence(_ code: RoomCode) -> Bool {
         seesMajority
             && map.holders(of: code).allSatisfy { $0 == instance || peers.isConnected($0) }
     }
 
     /// Whether the room may have been lost with its holders.
-    private func mayHaveLost(_ code: RoomCode) -> Bool {
+    func mayHaveLost(_ code: RoomCode) -> Bool {
         guard let instance, rooms.ended.epoch(of: code) == nil, !restorer.hasAllRooms(in: map)
         else { return false }
         return history.mayHaveLost(
@@ -112,7 +125,7 @@ extension RoomManager {
         guard freeCapacity > 0 else { throw .overloaded }
     }
 
-    private mutating func open(_ code: RoomCode, _ options: TableOptions) {
+    mutating func open(_ code: RoomCode, _ options: TableOptions) {
         let identity = TableIdentity(room: code, options: options, secret: newSecret())
         let running = ReplicatedRoom(
             Room(identity, settings: settings, now: turn.now),

@@ -10,6 +10,7 @@ public import PlayerProtocol
 ///
 /// `Replication` keeps copies of each room on other servers. `Failover` handles lost servers and
 /// newer views, and continues rooms from their copies. `Durability` stores rooms on disks.
+/// `Site` takes a site's orders and stores results.
 public struct RoomManager {
     let settings: RoomSettings
     let newSecret: @Sendable () -> Seed
@@ -28,6 +29,7 @@ public struct RoomManager {
     var history: ViewHistory
     var deferred = DeferredFrames()
     var restorer = Restorer()
+    var desk = SiteDesk()
     /// Takeovers that the next turns decide, some at a time.
     var restoreQueue: [RoomCode] = []
     /// The instance numbers of the rooms that `roomsVanished` has counted.
@@ -102,6 +104,7 @@ public struct RoomManager {
         consider(history.awaitedUntil)
         // Before the first turn both times are `.min`, from which a caller can't subtract.
         consider(restorer.deadline.map { max($0, turn.now, 0) })
+        consider(desk.deadline)
         consider(turn.feed.deadline)
         consider(turn.feed.lease.deadline)
         return next
@@ -112,6 +115,7 @@ public struct RoomManager {
         turn.advance(to: now)
         if history.endWait(now: turn.now) { decideTakeovers() }
         advanceDurability()
+        if desk.deadline ?? .max <= turn.now { reviewSite() }
         giveUpExpiredTakeovers()
         rooms.runTimers(in: &turn)
     }
@@ -124,6 +128,7 @@ public struct RoomManager {
             flushRecords()
             rooms.replicateChanges(in: &turn)
         }
+        if desk.hasLedger || !turn.posting.isEmpty { postEvents() }
         announceReplicatedView()
     }
 

@@ -9,6 +9,10 @@ struct RoomsTurn {
     var tokens: TokenIssuer
     var effects: [RoomEffect] = []
     var feed: KeeperFeed
+    /// Whether the site gets the results of all matches.
+    var reportsResults = false
+    /// The rooms whose next event for the ledgers was committed in this turn.
+    var posting: [ReplicatedRoom] = []
     var counters = RoomCounters()
     private var failoverTimes: [Milliseconds] = []
     /// More times than this are not kept: the shell may never collect them.

@@ -97,7 +97,20 @@ struct RunningRooms {
         turn.counters.roomsEnded += 1
         running.matches.commit(through: .max, into: &turn.counters)
         if running.room.metrics().isInMatch { turn.counters.matchesAbandoned += 1 }
+        dropCopies(of: running, in: &turn)
+    }
+
+    /// Ends a room that the ledgers contradict. Its players see nothing more of it.
+    mutating func discard(_ running: ReplicatedRoom, in turn: inout RoomsTurn) {
+        _ = stop(running, validated: 0, in: &turn)
+        turn.counters.roomsGivenAway -= 1
+        turn.counters.roomsEnded += 1
+        dropCopies(of: running, in: &turn)
+    }
+
+    private mutating func dropCopies(of running: ReplicatedRoom, in turn: inout RoomsTurn) {
         guard isClustered else { return }
+        let code = running.room.state.code
         let epoch = running.replication.epoch
         recordEnd(of: code, epoch: epoch, in: &turn)
         let others = Set(running.replication.holders.dropFirst())
@@ -110,6 +123,8 @@ struct RunningRooms {
         var longest: (since: Milliseconds, code: RoomCode)?
         // A room that waits for its successor may run on another server by now.
         for (code, running) in all where running.pendingSince == nil {
+            guard running.room.state.site?.placed == nil, running.room.state.site?.closing == nil
+            else { continue }
             guard let since = running.room.occupancy.abandonedSince else { continue }
             if let longest, (longest.since, longest.code.number) < (since, code.number) { continue }
             longest = (since, code)
@@ -162,7 +177,8 @@ struct RunningRooms {
         of running: ReplicatedRoom, since before: RoomMetrics?, in turn: inout RoomsTurn
     ) {
         let wasInMatch = (before ?? running.room.metrics()).isInMatch
-        running.room.finish(using: &generator, effects: &turn.effects)
+        running.room.finish(
+            reportsResults: turn.reportsResults, using: &generator, effects: &turn.effects)
         let after = running.room.metrics()
         let versions = before.map { after.version - $0.version } ?? 0
         turn.counters.commits += versions % Restoration.versionStep
@@ -240,6 +256,12 @@ struct RunningRooms {
             unstored.removeFirst()
             markChanged(first.room)
         }
+    }
+
+    /// Lets a room continue whose first event the ledgers have stored.
+    mutating func posted(by running: ReplicatedRoom, in turn: inout RoomsTurn) {
+        running.posted(in: &turn)
+        change(running.room.state.code, in: &turn) { room, _ in room.state.audience.markChanged() }
     }
 
     /// Gives a room other holders, or the same holders under a newer epoch.

@@ -20,14 +20,20 @@ final class ReplicatedRoom {
     /// `nextDeadline` at the end of the last turn in which the room changed.
     var plannedDeadline: Milliseconds?
     var matches = MatchTally()
+    /// Whether the room's first event for the ledgers is on its way.
+    private var isPosting = false
+    /// Since when the players have waited for the ledgers.
+    private(set) var heldSince: Milliseconds?
 
     init(_ room: Room, _ replication: RoomReplication) {
         self.room = room
         self.replication = replication
     }
 
-    /// Since when the game has been paused because a copy or a record is unacknowledged.
-    var pendingSince: Milliseconds? { replication.pendingSince ?? storage.pendingSince }
+    /// Since when the game has been paused because a copy, a record or a result is unacknowledged.
+    var pendingSince: Milliseconds? {
+        replication.pendingSince ?? storage.pendingSince ?? heldSince
+    }
 
     /// The next time at which the room needs attention.
     var nextDeadline: Milliseconds? {
@@ -109,7 +115,16 @@ final class ReplicatedRoom {
     /// Releases the frames of committed states. Once a state is committed under this epoch, the
     /// former holders are told to drop their copies.
     private func releaseCommitted(in turn: inout RoomsTurn) {
-        let released = min(replication.committed, storage.released)
+        var released = min(replication.committed, storage.released)
+        if let first = room.state.site?.unstored.first?.revision {
+            if first <= released, replication.isSafe, !isPosting {
+                isPosting = true
+                turn.posting.append(self)
+            }
+            if let held = room.state.site?.heldRevision {
+                (released, heldSince) = (min(released, held - 1), heldSince ?? turn.now)
+            }
+        }
         room.state.audience.release(through: released, into: &turn.effects)
         matches.commit(through: replication.committed, into: &turn.counters)
         guard replication.isSafe else { return }
@@ -132,6 +147,17 @@ final class ReplicatedRoom {
         guard let pause else { return }
         turn.effects.append(.committed(after: pause, endsPause: isPauseAnnounced))
         endPause(after: pause, in: &turn)
+    }
+
+    /// Handles the ledgers' acknowledgement of the room's first event.
+    func posted(in turn: inout RoomsTurn) {
+        room.state.site?.unstored.removeFirst()
+        isPosting = false
+        guard room.state.site?.heldRevision == nil, let since = heldSince.take() else { return }
+        if isPauseAnnounced, pendingSince == nil {
+            turn.effects.append(.committed(after: turn.now - since, endsPause: true))
+        }
+        endPause(after: turn.now - since, in: &turn)
     }
 
     /// Tells the players that the room is paused once a copy has been unacknowledged for long

@@ -75,6 +75,7 @@ struct Bots {
             room.players[turn.seat] != nil
             ? min(RoomSettings.standInThinking, thinking.upperBound)
             : Milliseconds.random(in: thinking, using: &generator)
+        let strength = strength(on: turn.seat, in: room)
         planned = PlannedMove(turn: turn, due: room.now + delay, isSearching: strength.isSlow)
         guard strength.isSlow else { return }
         effects.append(
@@ -82,6 +83,14 @@ struct Bots {
                 BotMoveRequest(
                     room: room.code, mark: turn.mark, view: room.table.view(for: .seat(turn.seat)),
                     strength: strength, seed: generator.next())))
+    }
+
+    private func strength(on seat: Seat, in room: borrowing RoomState) -> BotStrength {
+        if case .bot(let ordered) = room.site?.placed?.order.seats[seat.index] {
+            ordered
+        } else {
+            strength
+        }
     }
 
     /// Accepts the result of a search, unless it belongs to an earlier turn.
@@ -95,8 +104,9 @@ struct Bots {
     /// Shows the planned move.
     func move(in room: inout RoomState, using generator: inout some RandomNumberGenerator) {
         guard let planned else { return }
-        if let found = planned.found { return room.apply(found, by: planned.turn.seat) }
-        Self.play(planned.turn, strength, in: &room, using: &generator)
+        if let found = planned.found { return Self.make(found, by: planned.turn.seat, in: &room) }
+        Self.play(
+            planned.turn, strength(on: planned.turn.seat, in: room), in: &room, using: &generator)
     }
 
     /// Chooses and makes a move on the event loop.
@@ -108,7 +118,12 @@ struct Bots {
         guard let move = Bot(strength).choose(view, using: &generator) else {
             preconditionFailure("a bot found no move for the seat on turn")
         }
-        room.apply(move, by: turn.seat)
+        make(move, by: turn.seat, in: &room)
+    }
+
+    private static func make(_ move: Action, by seat: Seat, in room: inout RoomState) {
+        room.site?.sheet?.places[seat.index].botMoves += 1
+        room.apply(move, by: seat)
     }
 }
 

@@ -44,16 +44,27 @@ struct Room {
     }
 
     mutating func handle(_ attach: Attach, of arrival: Arrival) throws(ErrorCode) {
-        let arrival = arrival.limited(toLevel: state.options.level)
+        var arrival = arrival.limited(toLevel: state.options.level)
+        switch attach {
+        case .resume, .rejoin: break
+        case .create, .join, .quick, .matched, .watch:
+            guard state.site?.closing == nil else { throw .matchOver }
+            if let user = arrival.profile.user {
+                arrival.profile.key = state.register(user: user.id)
+            }
+        }
         switch attach {
         case .create(let name, _): try Arrivals.join(arrival, name: name, seat: nil, in: &state)
         case .join(let name, let seat):
             try Arrivals.join(arrival, name: name, seat: seat, in: &state)
         case .quick(let name, _):
-            try Arrivals.join(arrival, name: name, seat: nil, in: &state)
+            // Users can't choose a partner by the moment at which they ask.
+            let free = arrival.profile.user == nil ? [] : state.position.freeSeats
+            let seat = free.isEmpty ? nil : free[Int(arrival.key % UInt64(free.count))]
+            try Arrivals.join(arrival, name: name, seat: seat, in: &state)
             bots.promise(to: arrival.session, in: &state)
         case .matched(let name, let seat, _):
-            try Arrivals.join(arrival, name: name, seat: seat, in: &state)
+            try Arrivals.join(arrival, name: name, seat: seat, isAssigned: true, in: &state)
         case .resume(let claim, let version):
             try Arrivals.resume(arrival, with: claim, from: version, in: &state)
         case .rejoin(let rejoin): try Arrivals.rejoin(arrival, rejoin, in: &state)
@@ -66,8 +77,10 @@ struct Room {
         bots.finishSearch(with: action, at: mark)
     }
 
-    /// Ends the room: all sessions receive a notice and their sockets close.
+    /// Ends the room: all sessions receive a notice and their sockets close. If the site is owed a
+    /// result, the room first waits until the ledgers have it.
     mutating func end(_ notice: String) {
+        guard !owesSite() else { return Results.close(.abandoned, in: &state) }
         state.audience.dismiss(ServerMessage.notice(notice)) { _ in true }
         hasEnded = true
     }
@@ -76,13 +89,14 @@ struct Room {
 
     /// The next time at which something happens without an input.
     var nextDeadline: Milliseconds? {
-        guard !hasEnded else { return nil }
+        guard !hasEnded, state.site?.closing == nil else { return nil }
         if let until = state.restoration.heldUntil { return until }
-        var next = expiry.deadline(of: state.table)
+        var next = expiry.deadline(of: state)
         func consider(_ time: Milliseconds?) {
             if let time { next = min(next ?? time, time) }
         }
         consider(state.table.deadline)
+        consider(state.site?.countdown?.end)
         consider(bots.fillAt)
         consider(bots.moveAt)
         consider(occupancy.deadline)
@@ -95,8 +109,11 @@ struct Room {
     mutating func advance(using generator: inout some RandomNumberGenerator) {
         let now = state.now
         func isDue(_ time: Milliseconds?) -> Bool { time ?? .max <= now }
+        guard state.site?.closing == nil else { return }
         if let until = state.restoration.heldUntil {
             if isDue(until) { Restarts.endHold(in: &state) }
+        } else if isDue(state.site?.countdown?.end) {
+            Orders.handleTimeout(in: &state)
         } else if isDue(bots.fillAt) {
             bots.fill(&state)
         } else if isDue(bots.moveAt) {
@@ -108,7 +125,7 @@ struct Room {
             Departures.giveUp(awaited.session, in: &state)
         } else if let timeout = Absences.nextTimeout(in: state), isDue(timeout.at) {
             Absences.handle(timeout.what, in: &state)
-        } else if isDue(expiry.deadline(of: state.table)) {
+        } else if isDue(expiry.deadline(of: state)) {
             end("this room has ended")
         }
     }
@@ -123,25 +140,46 @@ struct Room {
     // MARK: The end of a change
 
     /// Does everything that follows from the event.
+    ///
+    /// - Parameter reportsResults: whether the site gets the results of all matches.
     mutating func finish(
-        using generator: inout some RandomNumberGenerator, effects: inout [RoomEffect]
+        reportsResults: Bool, using generator: inout some RandomNumberGenerator,
+        effects: inout [RoomEffect]
     ) {
-        while let name = state.players.takeReport() {
+        while let (seat, name) = state.players.takeReport() {
             effects.append(.reported(state.code, name: name))
+            if reportsResults { Results.report(seat, in: &state) }
         }
-        if !hasEnded {
+        if state.site?.sheet != nil { Results.update(isWanted: false, in: &state) }
+        if !hasEnded, state.site?.closing == nil {
             Level1.endStandIns(in: &state)
             Matches.startRematchIfAllAreReady(in: &state)
             WaitingLine.seatAll(in: &state)
             Hosts.update(in: &state)
         }
         Matches.startIfFull(in: &state)
+        if reportsResults || state.site != nil, !hasEnded { finishForSite(reportsResults) }
         WaitingLine.announce(in: &state)
         if canEnd() { hasEnded = true } else { expiry.update(state) }
         // A successor must not count the player again after a failover.
         if occupancy.update(state.table.position, now: state.now) { state.audience.markChanged() }
-        bots.plan(in: state, hasEnded: hasEnded, using: &generator, effects: &effects)
-        announceVacancy(effects: &effects)
+        let isOver = hasEnded || state.site?.closing != nil
+        bots.plan(in: state, hasEnded: isOver, using: &generator, effects: &effects)
+        announceVacancy(isOver: isOver, effects: &effects)
+    }
+
+    private mutating func finishForSite(_ reportsResults: Bool) {
+        Orders.update(in: &state)
+        Results.update(isWanted: reportsResults, in: &state)
+        if state.position.isRunning, isDeserted() { Results.close(.abandoned, in: &state) }
+        guard let reason = state.site?.closing else { return }
+        Results.dismissAll(for: reason, in: &state)
+        hasEnded = !owesSite()
+    }
+
+    /// Whether a match has no result yet, or the ledgers lack an event.
+    private mutating func owesSite() -> Bool {
+        state.site?.sheet != nil || state.site?.unstored.isEmpty == false
     }
 
     /// Whether the room is empty and no player holds a token with which to return.
@@ -149,16 +187,20 @@ struct Room {
     /// The end releases all frames. So it waits for those that show an uncommitted state, from which
     /// a new owner would not continue. `mutating` avoids a copy of the room.
     mutating func canEnd() -> Bool {
-        state.audience.isEmpty && state.players.count == 0 && state.players.lapsed.isEmpty
-            && state.spectators.all.isEmpty && !state.audience.outbox.holdsTableState
+        isDeserted() && !state.audience.outbox.holdsTableState && !owesSite()
     }
 
-    private mutating func announceVacancy(effects: inout [RoomEffect]) {
+    private mutating func isDeserted() -> Bool {
+        state.audience.isEmpty && state.players.count == 0 && state.players.lapsed.isEmpty
+            && state.spectators.all.isEmpty
+    }
+
+    private mutating func announceVacancy(isOver: Bool, effects: inout [RoomEffect]) {
         guard state.options.isPublic else { return }
         // A player might wait forever at a deserted table. With house rules or bans, the room would
         // refuse some of the lobby's players, and the lobby would send them again.
         let isOpen =
-            state.position.isWaiting && !hasEnded && expiry.desertedSince == nil
+            state.position.isWaiting && !isOver && expiry.desertedSince == nil
             && state.options.houseRules.isStandard && state.bans.removed.isEmpty
         let free = isOpen ? state.position.freeSeats.count : 0
         guard free != announcedVacancy else { return }

@@ -10,7 +10,9 @@ struct RoomExpiry {
     private(set) var overSince: Milliseconds?
 
     mutating func update(_ room: borrowing RoomState) {
-        if room.position.isOver, !room.options.hasRematch { overSince = overSince ?? room.now }
+        if room.position.isOver, !room.options.hasRematch || room.site?.placed != nil {
+            overSince = overSince ?? room.now
+        }
         if !room.audience.isEmpty {
             (desertedSince, wasBarelyPlayed) = (nil, false)
         } else if desertedSince == nil {
@@ -21,10 +23,11 @@ struct RoomExpiry {
         }
     }
 
-    func deadline(of table: borrowing Table) -> Milliseconds? {
+    func deadline(of room: borrowing RoomState) -> Milliseconds? {
         let afterMatch = overSince.map { $0 + RoomSettings.endAfterMatch }
-        guard let desertedSince else { return afterMatch }
-        let hasMatch = table.position.isRunning || overSince != nil
+        // An order has its own times.
+        guard let desertedSince, room.site?.placed == nil else { return afterMatch }
+        let hasMatch = room.position.isRunning || overSince != nil
         let timeout =
             hasMatch && !wasBarelyPlayed
             ? RoomSettings.endAfterDesertion : RoomSettings.endUnstartedAfterDesertion

@@ -58,6 +58,15 @@ public struct RoomServer {
         finishTurn(now)
     }
 
+    /// Handles a request of the site. One `answer` effect with the ticket follows within 4 s.
+    public mutating func handle(
+        _ request: MatchRequest, ticket: UInt64, now: Milliseconds, wallClock: UInt64
+    ) {
+        setWallClock(wallClock)
+        manager.handle(request, ticket: ticket, now: now)
+        finishTurn(now)
+    }
+
     /// Sends a notice to every session in every room that runs here.
     mutating func announce(_ text: String, now: Milliseconds) {
         manager.announce(text, now: now)
@@ -206,6 +215,10 @@ public struct RoomServer {
             fetchIfNewer(batch.view, from: node)
             manager.receive(batch, on: link, from: node, now: now)
             finishTurn(now)
+        case .ledger(let batch):
+            fetchIfNewer(batch.view, from: node)
+            manager.receive(batch, on: link, now: now)
+            finishTurn(now)
         case .load(let load):
             lobby.record(load, of: node)
             effects.append(.storeLoad(load, of: node))
@@ -325,6 +338,7 @@ public struct RoomServer {
         gateways.flush(view: manager.map.number, effects: &effects)
         peers.flush(view: manager.map.number, effects: &effects)
         manager.turn.feed.takeOutgoing(view: manager.map.number, effects: &effects)
+        manager.desk.ledgers.takeOutgoing(view: manager.map.number, effects: &effects)
     }
 
     private mutating func route(_ effect: consuming RoomEffect) {
@@ -341,6 +355,7 @@ public struct RoomServer {
         case .vacancy(let room, let free): sendToLobby(.vacancy(room, freeSeats: free))
         case .arrived(let session): sendToLobby(.arrived(session))
         case .reported(let room, let name): effects.append(.nameReported(name, in: room))
+        case .answer(let ticket, let answer): effects.append(.answer(ticket: ticket, answer))
         }
     }
 

@@ -1,6 +1,7 @@
 public import Core
 public import Game
 public import Gossip
+public import Ledger
 public import Link
 
 /// What the caller of `RoomServer` has to carry out. Large and rare cases are `indirect`, so that
@@ -20,6 +21,9 @@ public enum RoomServerEffect: Equatable, Sendable {
     case sendToGateway(FrameBatch<RoomFrame>, GatewayRoute)
     case sendToPeer(FrameBatch<PeerFrame>, ServerInstance, on: LinkID)
     case sendToKeeper(FrameBatch<FeedFrame>, on: LinkID)
+    case sendToLedger(FrameBatch<LedgerFrame>, on: LinkID)
+    /// Answers the `MatchRequest` with this ticket.
+    indirect case answer(ticket: UInt64, MatchAnswer)
     /// Sends a frame that is encoded already.
     case send(FrameType, [UInt8], on: LinkID)
     /// Closes a link whose peer misbehaved. The peer resends its frames on the next one.

@@ -1,4 +1,5 @@
 public import Core
+public import Ledger
 public import Link
 
 /// A decoded frame that a server received on a link.
@@ -9,6 +10,7 @@ public enum ServerLinkMessage: Sendable {
     case sessions(FrameBatch<GatewayFrame>)
     case peers(FrameBatch<PeerFrame>)
     case keeper(FrameBatch<KeeperFrame>)
+    case ledger(FrameBatch<LedgerFrame>)
     case load(NodeReport.Load)
     indirect case nodeReport(NodeReport, encoded: [UInt8])
     indirect case scaler(ScalerMessage, encoded: [UInt8])
@@ -22,6 +24,7 @@ public enum ServerLinkMessage: Sendable {
         case .sessions: self = .sessions(try FrameBatch(decoding: bytes))
         case .peers: self = .peers(try FrameBatch(decoding: bytes))
         case .keeper: self = .keeper(try FrameBatch(decoding: bytes))
+        case .ledger: self = .ledger(try FrameBatch(decoding: bytes))
         case .load: self = .load(try NodeReport.Load(decoding: bytes))
         case .nodeReport:
             self = .nodeReport(try NodeReport(decoding: bytes), encoded: Self.array(bytes))

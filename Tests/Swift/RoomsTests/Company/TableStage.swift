@@ -171,7 +171,7 @@ final class TableStage {
         room.begin(at: now, tokens: TokenIssuer(sealer: sealer))
         body()
         var (effects, generator) = ([RoomEffect](), SplitMix64(seed: 0))
-        room.finish(using: &generator, effects: &effects)
+        room.finish(reportsResults: false, using: &generator, effects: &effects)
         room.state.audience.release(through: .max, into: &effects)
         for case .reported(_, let name) in effects { reports.append(name) }
         for case .send(_, let frame) in effects where framesLeft > 0 {

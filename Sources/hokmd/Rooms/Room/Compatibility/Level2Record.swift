@@ -2,7 +2,7 @@ internal import Core
 internal import Game
 internal import PlayerProtocol
 
-/// The last part of a room's record, which a table of level 1 does not have.
+/// The part of a room's record, which a table of level 1 does not have.
 ///
 /// It ends with a trailer about latecomers, which servers of release 0.2.0 skip and do not write.
 /// Without it, every spectator in line waits for the next deal and takes any seat.
@@ -36,9 +36,8 @@ enum Level2Record {
         }
 
         let left = room.bans.leftInThisHand
-        guard room.spectators.hadLine || left.indices.contains(where: { left[$0] != nil }) else {
-            return
-        }
+        let hasLeft = left.indices.contains { left[$0] != nil }
+        guard room.spectators.hadLine || hasLeft || room.site != nil else { return }
         writer.flags([room.spectators.hadLine] + left.indices.map { left[$0] != nil })
         for index in left.indices { if let key = left[index] { writer.fixed(key) } }
         writer.count(room.spectators.latecomers.count)

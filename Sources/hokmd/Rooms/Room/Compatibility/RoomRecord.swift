@@ -8,9 +8,9 @@ internal import Link
 // Format 1: the format's number; the snapshot; four seats (the generation of the tokens, the
 // session, its latest input and which earlier ones were refused); the remaining and elapsed times;
 // a byte with a bit for each player who `awaitsBots`, one for `wasBarelyPlayed` and three for
-// `Restoration`; `Level2Record`.
-// A table of level 1 has no `Level2Record`, and no byte without a bit. Readers skip the bits that
-// they do not know, and what a newer version adds at the end.
+// `Restoration`; `Level2Record`; `SiteRecord`.
+// A table of level 1 has no `Level2Record`, and no record ends with a byte without a bit. Readers
+// skip the bits that they do not know, and what a newer version adds at the end.
 extension Room {
     private static let format: UInt8 = 1
     private static let barelyPlayedBit: UInt8 = 0x10
@@ -41,8 +41,9 @@ extension Room {
         writer.time(bots.fillAt.map { $0 - now })
         writer.time(expiry.overSince.map { now - $0 })
         writer.time(expiry.desertedSince.map { now - $0 })
-        if bits != 0 || state.options.isLevel2 { writer.byte(bits) }
+        if bits != 0 || state.options.isLevel2 || state.site != nil { writer.byte(bits) }
         if state.options.isLevel2 { Level2Record.encode(state, into: &writer, now: now) }
+        if let site = state.site { SiteRecord.encode(site, of: state, into: &writer, now: now) }
         return writer.bytes
     }
 
@@ -87,6 +88,9 @@ extension Room {
         state.players = Players(places: places, lapsed: [], latestNumber: 0, creatorKey: 0)
         if table.identity.options.isLevel2 {
             state = try Level2Record.decode(from: &reader, extending: state)
+        }
+        if reader.remaining > 0, try reader.byte() == SiteRecord.mark {
+            try SiteRecord.decode(from: &reader, into: &state, revision: revision)
         }
         let occupancy = Occupancy(now: now) { seat in
             [desertedSince, state.players[seat]?.offlineSince].compactMap { $0 }.min()

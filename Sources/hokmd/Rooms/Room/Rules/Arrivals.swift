@@ -28,8 +28,10 @@ struct Arrival {
 /// The four ways into a room: a new player, a new spectator, a player with a token, and a session
 /// whose link to the room was interrupted.
 enum Arrivals {
+    /// - Parameter isAssigned: whether the matchmaker chose the seat.
     static func join(
-        _ arrival: Arrival, name: String, seat wanted: Seat?, in room: inout RoomState
+        _ arrival: Arrival, name: String, seat wanted: Seat?, isAssigned: Bool = false,
+        in room: inout RoomState
     ) throws(ErrorCode) {
         if let seat = room.players.seat(of: arrival.session) {
             // The session has its seat already, but the answer was lost.
@@ -38,15 +40,15 @@ enum Arrivals {
             room.setOnline(true, seat)
             return welcome(arrival, to: seat, in: &room)
         }
+        if let seat = room.seat(ofUser: arrival.key) {
+            // The user continues on another device.
+            try connect(arrival.session, to: seat, tokenSerial: nil, in: &room)
+            try resume(arrival, on: seat, from: 0, wasReached: false, in: &room)
+            return room.setAbsence(.present, seat)
+        }
         let player = Player(key: arrival.key, level: arrival.level)
-        let seats =
-            room.options.letsPlayersReplaceBots
-            ? room.position.seatsWithoutPlayer : room.position.freeSeats
-        guard room.position.isWaiting || (room.position.isOver && player.hasControls),
-            let first = seats.first
-        else { throw .roomFull }
-        let seat = wanted ?? first
-        guard seats.contains(seat) else { throw .seatTaken }
+        guard room.isOpen || isAssigned || room.site?.placed != nil else { throw .roomFull }
+        let seat = try seat(for: player, wanted: wanted, in: room)
         if let refusal = room.refusal(of: player.key) { throw Level1.code(refusal, for: player) }
         Restarts.endHold(in: &room)
         room.seat(
@@ -55,7 +57,27 @@ enum Arrivals {
         welcome(arrival, to: seat, in: &room)
     }
 
+    private static func seat(for player: Player, wanted: Seat?, in room: borrowing RoomState)
+        throws(ErrorCode) -> Seat
+    {
+        guard room.site?.placed == nil else {
+            guard let seat = Orders.seat(of: player.key, in: room) else { throw .notAllowed }
+            guard !room.position.isOver else { throw .matchOver }
+            return seat
+        }
+        let seats =
+            room.options.letsPlayersReplaceBots
+            ? room.position.seatsWithoutPlayer : room.position.freeSeats
+        guard room.position.isWaiting || (room.position.isOver && player.hasControls),
+            let first = seats.first
+        else { throw .roomFull }
+        let seat = wanted ?? first
+        guard seats.contains(seat) else { throw .seatTaken }
+        return seat
+    }
+
     static func watch(_ arrival: Arrival, in room: inout RoomState) throws(ErrorCode) {
+        guard room.site?.placed?.order.allowsWatchers ?? true else { throw .notAllowed }
         room.audience.remove(arrival.session)
         guard room.audience.spectatorCount < RoomSettings.spectatorsMax else { throw .overloaded }
         // As for a rejoin: an owner that missed its own removal must not show an old state.
@@ -76,6 +98,13 @@ enum Arrivals {
         // Checked before the player's return creates a new version.
         let wasReached = version > 0 && version <= room.table.version
         let seat = try takeSeat(with: claim, for: arrival.session, in: &room)
+        try resume(arrival, on: seat, from: version, wasReached: wasReached, in: &room)
+    }
+
+    private static func resume(
+        _ arrival: Arrival, on seat: Seat, from version: UInt64, wasReached: Bool,
+        in room: inout RoomState
+    ) throws(ErrorCode) {
         try Restarts.playerReturns(to: seat, from: version, isTrusted: false, in: &room)
         defer { Restarts.explain(to: arrival.connection(to: seat), from: version, in: &room) }
         room.players[seat]?.resume(level: arrival.level, atVersion: room.table.version)
@@ -90,6 +119,7 @@ enum Arrivals {
             re: arrival.id, room: room.code, seat: seat, token: room.token(for: seat),
             version: version, state: nil, remaining: room.table.remaining(at: room.now))
         if arrival.level > 1 { answer.company = CompanyView(room.table, startsIn: nil) }
+        answer.ordered = room.site?.placed?.id
         attach(arrival, to: seat, version: version, answer: answer.json(), in: &room)
         send(missed, to: arrival.connection(to: seat), in: &room)
     }
@@ -110,7 +140,18 @@ enum Arrivals {
                 Seating(room.position).seat(of: number) ?? room.reclaim(number, tokenSerial: serial)
             }
         guard let seat else { throw .badToken }
+        try connect(session, to: seat, tokenSerial: serial, in: &room)
+        return seat
+    }
+
+    /// Gives a player's seat to another session, and closes the previous one.
+    ///
+    /// - Parameter tokenSerial: nil for a signed user, who needs no token.
+    private static func connect(
+        _ session: SessionID, to seat: Seat, tokenSerial: UInt32?, in room: inout RoomState
+    ) throws(ErrorCode) {
         let previous = room.players.places[seat.index].inputs?.session
+        let serial = tokenSerial ?? room.players.places[seat.index].tokens.serial
         guard room.players.connect(session, to: seat, tokenSerial: serial) else { throw .badToken }
         for other in room.audience.connections where other.seat == seat {
             room.audience.remove(other.session)
@@ -121,7 +162,6 @@ enum Arrivals {
         room.audience.markChanged()
         // An older record would refuse the token that the player gets now.
         room.needsCheckpoint = true
-        return seat
     }
 
     /// Attaches a session again after a lost link or a failover. Its client notices nothing.
@@ -173,6 +213,7 @@ enum Arrivals {
             version: room.table.version, state: room.table.view(for: Viewer(seat)),
             remaining: room.table.remaining(at: room.now))
         if level > 1 { message.company = CompanyView(room.table, startsIn: room.startsIn) }
+        message.ordered = room.site?.placed?.id
         return message
     }
 

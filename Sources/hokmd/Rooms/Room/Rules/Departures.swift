@@ -16,6 +16,9 @@ enum Departures {
     static func withdraw(_ session: SessionID, in room: inout RoomState) {
         guard let seat = room.players.seat(of: session) else { return }
         room.audience.remove(session)
+        // A signed user needs no token to return, and may have played on another device.
+        let isUser = room.players[seat].map { room.isUser($0.key) } ?? false
+        if isUser, !room.position.isWaiting { return room.setOnline(false, seat) }
         room.vacate(seat)
     }
 

@@ -54,6 +54,7 @@ enum Inputs {
             room.audience.remove(sender.session)
             if room.players.seat(of: sender.session) == seat { room.vacate(seat) }
         case (.bots, let seat?):
+            guard room.isOpen else { throw .notAllowed }
             guard !room.options.isHosted || seat == room.position.hostSeat else {
                 throw .notTheHost
             }

@@ -4,7 +4,9 @@ internal import Game
 enum Matches {
     /// A full table starts by itself, unless it has a host who can send `start`.
     static func startIfFull(in room: inout RoomState) {
-        guard room.position.isWaiting, room.position.freeSeats.isEmpty else { return }
+        guard room.position.isWaiting, room.position.freeSeats.isEmpty, room.site?.placed == nil,
+            room.site?.closing == nil
+        else { return }
         let host = room.position.hostSeat.flatMap { room.players[$0] }
         if !room.options.isHosted || host?.hasControls == false { start(in: &room) }
     }

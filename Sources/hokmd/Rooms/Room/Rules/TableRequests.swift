@@ -19,6 +19,8 @@ enum TableRequests {
             guard room.players[seat] != nil, let name = room.position.seats[seat.index]?.name
             else { throw .badMessage }
             if room.players.report(seat, name: name) { room.audience.markChanged() }
+        case (.sit, _) where !room.isOpen: throw .notAllowed
+        case (.again, _) where room.site?.placed != nil: throw .notAllowed
         case (.sit(let wanted, let name, let picture), nil):
             guard let name else { throw .badMessage }
             let request = Spectators.SeatRequest(name: name, picture: picture, seat: wanted)

@@ -73,8 +73,10 @@ enum WaitingLine {
         room.audience.announce(Latecomers(waiting: waiting, seated: room.spectators.latecomers))
     }
 
-    /// During a match, a client may not take a second seat, since it has seen the cards of one.
+    /// During a match, a client may not take a second seat, since it has seen the cards of one. A
+    /// signed user never may.
     private static func seatsAllowed(to key: UInt64, in room: borrowing RoomState) -> [Seat] {
+        if let own = room.seat(ofUser: key) { return room.position.openSeats.filter { $0 == own } }
         guard room.position.isRunning else { return room.position.openSeats }
         guard room.options.hasStandIn else { return [] }
         let seen =

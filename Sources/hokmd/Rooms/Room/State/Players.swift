@@ -7,8 +7,8 @@ typealias PlayerNumber = Guest.Number
 /// What a room stores about a human who has a seat, and does not show. The table has the rest:
 /// name, picture, number, and whether the player is online.
 struct Player {
-    /// The client's key, or else the ID of its first session.
-    let key: UInt64
+    /// The key of the signed user, else the client's key, or else the ID of its first session.
+    var key: UInt64
     /// The level of the player's latest connection.
     var level: Int
     /// A resume from this version or an earlier one gets the full state, because the events would
@@ -73,8 +73,8 @@ struct Players {
     private(set) var lapsed: [Lapsed] = []
     private(set) var latestNumber: PlayerNumber = 0
     private(set) var creatorKey: UInt64 = 0
-    /// Reported names that the server has not logged yet.
-    private var reports: [String] = []
+    /// Reported players that the server has not logged yet.
+    private var reports: [(seat: Seat, name: String)] = []
 
     init() {}
 
@@ -157,6 +157,8 @@ struct Players {
                 player: player, tokens: places[seat.index].tokens))
     }
 
+    mutating func forgetLapsed(_ key: UInt64) { lapsed.removeAll { $0.player.key == key } }
+
     mutating func restore(_ former: Lapsed) {
         lapsed.removeAll { $0.seat == former.seat }
         places[former.seat.index] = Place(player: former.player, tokens: former.tokens)
@@ -199,9 +201,9 @@ struct Players {
     mutating func report(_ seat: Seat, name: String) -> Bool {
         guard self[seat]?.isReported == false else { return false }
         self[seat]?.isReported = true
-        reports.append(name)
+        reports.append((seat, name))
         return true
     }
 
-    mutating func takeReport() -> String? { reports.popLast() }
+    mutating func takeReport() -> (seat: Seat, name: String)? { reports.popLast() }
 }

@@ -23,6 +23,7 @@ struct RoomState {
     /// Set by a change that no restart may undo, until the room's record is written.
     var needsCheckpoint = false
     var restoration = Restoration()
+    var site: SiteState?
     /// The time of the present change, and the keys for its tokens.
     private(set) var now: Milliseconds
     private(set) var tokens: TokenIssuer?
@@ -36,6 +37,11 @@ struct RoomState {
     var options: TableOptions { table.identity.options }
     /// The time until the rematch, while its countdown runs.
     var startsIn: Milliseconds? { rematchAt.map { max(0, $0 - now) } }
+
+    /// Seconds since 1970.
+    var wallClock: UInt64 { tokens?.wallClock ?? 0 }
+    /// Whether the players may choose their seats, and others may take one.
+    var isOpen: Bool { site?.origin == nil }
 
     /// The newer one of the seat's two valid tokens.
     func token(for seat: Seat?) -> String? {
@@ -58,6 +64,9 @@ struct RoomState {
         table.postponeDeadline(by: pause, at: now)
         players.postpone(by: pause, at: now)
         rematchAt = rematchAt.map { min($0 + pause, now + RoomSettings.rematchAfter) }
+        guard var site = site.take() else { return }
+        Orders.postpone(by: pause, at: now, in: &site)
+        self.site = site
     }
 
     // MARK: After a restart
@@ -99,8 +108,9 @@ struct RoomState {
 
     /// Applies an action that a client asked for, and sends its events.
     mutating func attempt(_ action: Action, by seat: Seat) throws(RuleViolation) {
-        let hand = position.handNumber
+        let (hand, hakem) = (position.handNumber, position.hakem)
         let events = try table.apply(action, by: seat, at: now)
+        site?.sheet?.record(events, hakem: hakem)
         audience.markChanged()
         updateClocks()
         if position.handNumber > hand {
@@ -134,8 +144,8 @@ struct RoomState {
         apply(.change(.absence(absence)), by: seat)
     }
 
-    mutating func seatBots() {
-        for seat in position.freeSeats { apply(.sitBot, by: seat) }
+    mutating func seatBots(except reserved: [Seat] = []) {
+        for seat in position.freeSeats where !reserved.contains(seat) { apply(.sitBot, by: seat) }
     }
 
     /// Sends `seat` to the sessions whose seat or token a change has outdated.
@@ -174,6 +184,9 @@ struct RoomState {
         player.needsStateAtNextResume = position.isRunning
         let number = players.add(player, inputs: inputs, on: seat)
         apply(options.seating(name, number: number, picture: picture), by: seat)
+        // Another device's token must not get the user a second seat.
+        if isUser(player.key) { players.forgetLapsed(player.key) }
+        if let person = person(on: seat) { site?.sheet?.seat(person, on: seat) }
     }
 
     /// Takes a seat from its player, whose tokens become invalid. In a match, a bot gets it.

@@ -1,0 +1,208 @@
+internal import Core
+internal import Game
+internal import Ledger
+internal import PlayerProtocol
+
+/// The end of the record of a room that has a `SiteState`. Servers of release 0.2.0 skip it.
+enum SiteRecord {
+    /// The first byte, which is also the version of this part.
+    static let mark: UInt8 = 0x51
+    /// Each seat, each lapsed seat, each spectator, and one who was refused.
+    private static let usersMax = 2 * Seat.all.count + RoomSettings.spectatorsMax + 1
+
+    static func encode(
+        _ site: SiteState, of room: borrowing RoomState, into writer: inout WireWriter,
+        now: Milliseconds
+    ) {
+        let (placed, pool) = (site.placed, site.pool)
+        writer.byte(mark)
+        writer.flags([placed != nil, pool != nil, site.sheet != nil, site.countdown != nil])
+        placed?.encode(into: &writer)
+        if let pool { writer.text(pool) }
+        writer.count(site.users.count)
+        for (key, id) in site.users {
+            writer.text(id)
+            // A table of level 1 stores no keys.
+            writer.count(room.players.seats { $0.key == key }.first?.index ?? Seat.all.count)
+        }
+        site.sheet?.encode(into: &writer)
+        if let countdown = site.countdown {
+            writer.byte(countdown.kind.rawValue)
+            writer.time(countdown.end - now)
+        }
+        writer.reason(site.closing)
+        writer.count(site.unstored.count)
+        for (event, _) in site.unstored { event.encode(into: &writer) }
+    }
+
+    /// - Parameter revision: that of the record. Its events count as part of the next one, which is
+    ///   the first that the new owner commits.
+    static func decode(from reader: inout WireReader, into room: inout RoomState, revision: UInt64)
+        throws(WireError)
+    {
+        var site = SiteState()
+        let has = try reader.flags(count: 4)
+        if has[0] { site.origin = .order(try PlacedOrder(from: &reader)) }
+        if has[1] { site.origin = .matchmaker(pool: try reader.user()) }
+        for _ in 0..<(try reader.count(max: usersMax)) {
+            let id = try reader.user()
+            let (key, seat) = (room.key(ofUser: id), Seat(try reader.count(max: Seat.all.count)))
+            site.users.append((key, id))
+            if let seat { room.players[seat]?.key = key }
+        }
+        if has[2] { site.sheet = try MatchSheet(from: &reader) }
+        if has[3] {
+            guard has[0], let kind = SiteState.Countdown.Kind(rawValue: try reader.byte()),
+                let left = try reader.time()
+            else { throw .badValue }
+            site.countdown = SiteState.Countdown(kind: kind, end: room.now + left)
+        }
+        site.closing = try reader.reason()
+        for _ in 0..<(try reader.count(max: reader.remaining)) {
+            site.unstored.append((try SiteEvent(from: &reader), revision + 1))
+        }
+        let counts = [site.sheet?.places.count, site.placed?.order.seats.count]
+        guard counts.allSatisfy({ $0 ?? room.position.seatCount == room.position.seatCount }),
+            site.placed == nil || room.options.hasStandIn
+        else { throw .badValue }
+        room.site = site
+    }
+}
+
+extension PlacedOrder {
+    func encode(into writer: inout WireWriter) {
+        writer.text(id)
+        order.write(to: &writer)
+        writer.fixed(instance, lineage)
+        writer.varint(time)
+        writer.varint(view)
+    }
+
+    @_lifetime(reader: copy reader)
+    init(from reader: inout WireReader) throws(WireError) {
+        id = try reader.text(maxBytes: MatchOrder.idBytesMax)
+        order = try MatchOrder(from: &reader)
+        (instance, lineage) = (try reader.fixed(), try reader.fixed())
+        (time, view) = (try reader.seconds(), try reader.varint())
+    }
+}
+
+extension SiteEvent {
+    private enum Kind: UInt8 { case ordered, started, ended, reported }
+
+    /// These bytes are also the fingerprint of a result, so a later release must keep them.
+    func encode(into writer: inout WireWriter) {
+        switch self {
+        case .ordered: writer.byte(Kind.ordered.rawValue)
+        case .started(let sheet, let time):
+            writer.byte(Kind.started.rawValue)
+            sheet.encode(into: &writer)
+            writer.varint(time)
+        case .ended(let sheet, let ending):
+            writer.byte(Kind.ended.rawValue)
+            sheet.encode(into: &writer)
+            writer.reason(ending.reason)
+            writer.count(ending.winner.map { $0.index + 1 } ?? 0)
+            writer.bytes(ending.score.map { UInt8(clamping: $0) })
+            writer.varint(ending.time)
+        case .reported(let person, let revision, let time):
+            writer.byte(Kind.reported.rawValue)
+            writer.person(person)
+            writer.varint(revision)
+            writer.varint(time)
+        }
+    }
+
+    @_lifetime(reader: copy reader)
+    fileprivate init(from reader: inout WireReader) throws(WireError) {
+        guard let kind = Kind(rawValue: try reader.byte()) else { throw .badValue }
+        switch kind {
+        case .ordered: self = .ordered
+        case .started: self = .started(try MatchSheet(from: &reader), time: try reader.seconds())
+        case .ended:
+            let sheet = try MatchSheet(from: &reader)
+            guard let reason = try reader.reason() else { throw .badValue }
+            let winner = Team(rawValue: try reader.byte() &- 1)
+            let score = try reader.bytes(max: 3).map(Int.init)
+            self = .ended(
+                sheet,
+                MatchEnding(
+                    reason: reason, winner: winner, score: score, time: try reader.seconds()))
+        case .reported:
+            guard let person = try reader.person() else { throw .badValue }
+            self = .reported(person, revision: try reader.varint(), time: try reader.seconds())
+        }
+    }
+}
+
+extension MatchSheet {
+    fileprivate func encode(into writer: inout WireWriter) {
+        writer.count(match)
+        writer.count(places.count)
+        for place in places {
+            writer.person(place.person)
+            writer.person(place.replacedBy)
+            writer.count(place.botMoves)
+            writer.byte(place.isAbsent ? 1 : 0)
+        }
+        writer.count(hands.count)
+        for hand in hands {
+            writer.count(hand.number)
+            writer.byte(
+                hand.hakem.rawValue | hand.winner.rawValue << 2 | hand.kot.rawValue << 4
+                    | UInt8(hand.points) << 6)
+        }
+    }
+
+    @_lifetime(reader: copy reader)
+    fileprivate init(from reader: inout WireReader) throws(WireError) {
+        self.init(match: try reader.count(max: Int(Int32.max)), places: [])
+        for _ in 0..<(try reader.count(max: Seat.all.count)) {
+            places.append(
+                Place(
+                    person: try reader.person(), replacedBy: try reader.person(),
+                    botMoves: try reader.count(max: Int(Int32.max)),
+                    isAbsent: try reader.flags(count: 1)[0]))
+        }
+        guard places.count >= 2 else { throw .badValue }
+        for _ in 0..<(try reader.count(max: Int(UInt8.max))) {
+            let (number, packed) = (try reader.count(max: Int(Int32.max)), try reader.byte())
+            guard let winner = Team(rawValue: packed >> 2 & 3),
+                let kot = Kot(rawValue: packed >> 4 & 3)
+            else { throw .badValue }
+            hands.append(
+                HandScore(
+                    number: number, hakem: Seat.all[Int(packed & 3)], winner: winner, kot: kot,
+                    points: Int(packed >> 6)))
+        }
+    }
+}
+
+extension WireWriter {
+    fileprivate mutating func person(_ person: MatchSheet.Person?) {
+        byte((person?.user == nil ? 0 : 1) | (person?.name == nil ? 0 : 2))
+        if let user = person?.user { text(user) }
+        if let name = person?.name { text(name) }
+    }
+
+    fileprivate mutating func reason(_ reason: MatchEnding.Reason?) {
+        count(reason.flatMap(MatchEnding.Reason.allCases.firstIndex).map { $0 + 1 } ?? 0)
+    }
+}
+
+extension WireReader {
+    @_lifetime(self: copy self)
+    fileprivate mutating func person() throws(WireError) -> MatchSheet.Person? {
+        let has = try flags(count: 2)
+        guard has[0] || has[1] else { return nil }
+        return MatchSheet.Person(
+            user: has[0] ? try user() : nil,
+            name: has[1] ? try text(maxBytes: PlayerText.nameBytesMax) : nil)
+    }
+
+    @_lifetime(self: copy self)
+    fileprivate mutating func reason() throws(WireError) -> MatchEnding.Reason? {
+        let number = try count(max: MatchEnding.Reason.allCases.count)
+        return number == 0 ? nil : MatchEnding.Reason.allCases[number - 1]
+    }
+}

@@ -1,0 +1,88 @@
+internal import Game
+internal import Link
+internal import PlayerProtocol
+
+/// Keeps the sheet of a match for the site, and turns it into the match's only result.
+enum Results {
+    /// Follows the start and the end of a match.
+    ///
+    /// - Parameter isWanted: whether the site gets the results of matches that it has not ordered.
+    static func update(isWanted: Bool, in room: inout RoomState) {
+        guard room.site?.closing == nil else { return }
+        if case .over(let winner) = room.position.phase {
+            record(.completed, winner: winner, in: &room)
+        } else if isWanted, room.position.isRunning, room.site?.sheet == nil {
+            let places = room.options.seats.map { MatchSheet.Place(person: room.person(on: $0)) }
+            let sheet = MatchSheet(match: room.position.company?.match ?? 1, places: places)
+            room.site = room.site ?? SiteState()
+            room.site?.sheet = sheet
+            announceStart(in: &room)
+        }
+    }
+
+    static func announceStart(in room: inout RoomState) {
+        guard let sheet = room.site?.sheet else { return }
+        add(.started(sheet, time: room.wallClock), in: &room)
+    }
+
+    static func report(_ seat: Seat, in room: inout RoomState) {
+        guard let person = room.person(on: seat) else { return }
+        room.site = room.site ?? SiteState()
+        let revision = room.audience.newestRevision << 2 | UInt64(seat.rawValue)
+        add(.reported(person, revision: revision, time: room.wallClock), in: &room)
+    }
+
+    /// Ends the match early, unless it has a result, and then the room.
+    static func close(_ reason: MatchEnding.Reason, winner: Team? = nil, in room: inout RoomState) {
+        guard room.site?.closing == nil else { return }
+        let closing = room.site?.sheet == nil ? .completed : reason
+        room.site?.closing = closing
+        record(reason, winner: winner, in: &room)
+        room.audience.markChanged()
+    }
+
+    /// Tells all sessions of a closing room why it ends, also those that return after a failover.
+    static func dismissAll(for reason: MatchEnding.Reason, in room: inout RoomState) {
+        guard !room.audience.connections.isEmpty else { return }
+        let (code, text): (StaticString?, String) =
+            switch reason {
+            case .forfeit: ("forfeit", "the match has ended, because a player left or stayed away")
+            case .noShow: ("no_show", "the match does not take place, because players did not come")
+            case .cancelled: ("cancelled", "the match was cancelled")
+            case .abandoned: ("abandoned", "the match has ended, because its players are gone")
+            case .completed, .lost: (nil, "this room has ended")
+            }
+        room.audience.dismiss(ServerMessage.notice(text, code: code)) { _ in true }
+    }
+
+    /// Whether the seat's player is missing, or lets a bot play.
+    static func isAbsent(_ seat: Seat, in room: borrowing RoomState) -> Bool {
+        room.position.isPlayedByBot(seat) || room.position.seats[seat.index]?.isOnline != true
+    }
+
+    private static func record(
+        _ reason: MatchEnding.Reason, winner: Team?, in room: inout RoomState
+    ) {
+        guard var sheet = room.site?.sheet.take() else { return }
+        for seat in room.options.seats where reason != .lost {
+            let place = sheet.places[seat.index]
+            sheet.places[seat.index].isAbsent =
+                place.person != nil && (place.replacedBy != nil || isAbsent(seat, in: room))
+        }
+        let ending = MatchEnding(
+            reason: reason, winner: winner,
+            score: room.table.identity.variant.teams.map { room.position.score[$0] },
+            time: reason == .lost ? room.site?.placed?.time ?? 0 : room.wallClock)
+        room.site?.countdown = nil
+        add(.ended(sheet, ending), in: &room)
+    }
+
+    static func add(_ event: SiteEvent, in room: inout RoomState) {
+        guard let count = room.site?.unstored.count,
+            event.holdsPlayers || count < SiteState.unstoredMax
+        else { return }
+        room.audience.markChanged()
+        room.site?.unstored.append((event, room.audience.newestRevision))
+        if event.holdsPlayers { room.needsCheckpoint = true }
+    }
+}

@@ -1,0 +1,154 @@
+internal import Core
+internal import DequeModule
+internal import Game
+internal import Gossip
+internal import Ledger
+internal import Link
+
+/// A server's side of its links to the ledgers. It repeats each lookup and each store until a quorum
+/// has answered (docs/decisions/results.md), and relays what the ledgers send each other.
+struct LedgerClient<Purpose> {
+    enum Request {
+        case lookUp(String)
+        case store(LedgerEntry)
+    }
+
+    struct Operation {
+        let request: Request
+        let purpose: Purpose
+        let since: Milliseconds
+        fileprivate var answered: [NodeID] = []
+        /// The furthest entry of all answers. For a store it contradicts the stored one.
+        fileprivate(set) var found: LedgerEntry?
+        /// The newest view of the ledgers that answered.
+        fileprivate(set) var view: UInt64 = 0
+    }
+
+    private struct LedgerLink {
+        let id: LinkID
+        var status: LedgerStatus
+        var outgoing: [LedgerFrame] = []
+
+        func takes(_ request: Request) -> Bool {
+            if case .store = request { status.takesEntries } else { true }
+        }
+    }
+
+    private var links: [LedgerLink] = []
+    private var hasNewStatus = false
+    private var hasOutgoing = false
+    private var operations: [UInt64: Operation] = [:]
+    private var lastTicket: UInt64 = 0
+    private var finished: Deque<Operation> = []
+    var quorum = DiskQuorum()
+
+    var isIdle: Bool { operations.isEmpty }
+    var hasWebhookLedger: Bool { links.contains { $0.status.hasWebhook && $0.status.takesEntries } }
+
+    mutating func popFinished() -> Operation? { finished.popFirst() }
+
+    mutating func start(_ request: Request, for purpose: Purpose, now: Milliseconds) {
+        lastTicket += 1
+        operations[lastTicket] = Operation(request: request, purpose: purpose, since: now)
+        for index in links.indices { send(request, ticket: lastTicket, to: index) }
+    }
+
+    /// Drops the operations that are no longer needed, and stops waiting for late ledgers.
+    mutating func review(now: Milliseconds, isNeeded: (Purpose) -> Bool) {
+        operations = operations.filter { isNeeded($0.value.purpose) }
+        for ticket in operations.keys.sorted() { finishIfAnswered(ticket, now: now) }
+    }
+
+    // MARK: Links
+
+    mutating func linkDown(_ link: LinkID) {
+        guard let index = links.firstIndex(where: { $0.id == link }) else { return }
+        links.remove(at: index)
+        (hasNewStatus, hasOutgoing) = (true, true)
+    }
+
+    mutating func receive(_ frame: LedgerFrame, view: UInt64, on link: LinkID, now: Milliseconds) {
+        if case .status(let status) = frame { return update(status, on: link) }
+        guard let node = links.first(where: { $0.id == link })?.status.node else { return }
+        if let (peer, relayed) = frame.relayed(from: node) {
+            guard let index = links.lastIndex(where: { $0.status.node == peer }) else { return }
+            links[index].outgoing.append(relayed)
+            hasOutgoing = true
+        } else if case .answer(let ticket, let entry) = frame, var operation = operations[ticket] {
+            operation.answered.append(node)
+            operation.view = max(operation.view, view)
+            if let entry, operation.found?.isOrder ?? true { operation.found = entry }
+            operations[ticket] = operation
+            finishIfAnswered(ticket, now: now)
+        }
+    }
+
+    private mutating func update(_ status: LedgerStatus, on link: LinkID) {
+        let known = links.firstIndex { $0.id == link }
+        if known == nil { links.append(LedgerLink(id: link, status: status)) }
+        let index = known ?? links.count - 1
+        let isNewlyReady =
+            known == nil || (status.takesEntries && !links[index].status.takesEntries)
+        links[index].status = status
+        (hasNewStatus, hasOutgoing) = (true, true)
+        guard isNewlyReady else { return }
+        for (ticket, operation) in operations.sorted(by: { $0.key < $1.key })
+        where !operation.answered.contains(status.node) {
+            send(operation.request, ticket: ticket, to: index)
+        }
+    }
+
+    private mutating func send(_ request: Request, ticket: UInt64, to index: Int) {
+        guard links[index].takes(request) else { return }
+        switch request {
+        case .lookUp(let key): links[index].outgoing.append(.lookUp(ticket: ticket, key: key))
+        case .store(let entry): links[index].outgoing.append(.store(ticket: ticket, entry))
+        }
+        hasOutgoing = true
+    }
+
+    private mutating func finishIfAnswered(_ ticket: UInt64, now: Milliseconds) {
+        guard let operation = operations[ticket], !operation.answered.isEmpty else { return }
+        let silent = links.filter { !operation.answered.contains($0.status.node) }
+        let isPatient = now < operation.since + KeeperFeed.patience
+        guard !(isPatient && silent.contains { $0.takes(operation.request) }),
+            quorum.isReached(by: { node in
+                operation.answered.contains(node)
+                    || silent.contains { $0.status.node == node && !$0.status.isWorking }
+            })
+        else { return }
+        operations[ticket] = nil
+        finished.append(operation)
+    }
+
+    mutating func takeOutgoing(view: UInt64, effects: inout Deque<RoomServerEffect>) {
+        guard hasOutgoing else { return }
+        let peers = hasNewStatus ? [LedgerFrame.peers(links.map(\.status))] : []
+        for index in links.indices {
+            let frames = peers + links[index].outgoing
+            guard !frames.isEmpty else { continue }
+            effects.append(
+                .sendToLedger(FrameBatch(view: view, frames: frames), on: links[index].id))
+            links[index].outgoing = []
+        }
+        (hasNewStatus, hasOutgoing) = (false, false)
+    }
+}
+
+/// A quorum of the voters, in which those that can store nothing count as agreeing.
+struct DiskQuorum {
+    private var voters = Voters([])
+    private var diskless: Set<NodeID> = []
+
+    init() {}
+
+    init(_ view: View, _ roster: KeeperRoster) {
+        voters = view.voters
+        diskless = Set(
+            voters.members.filter { $0.isVolatile || !roster.mayKeep($0.node) }.map(\.node))
+    }
+
+    func isReached(by agrees: (NodeID) -> Bool) -> Bool {
+        voters.isQuorum { diskless.contains($0.node) || agrees($0.node) }
+    }
+}

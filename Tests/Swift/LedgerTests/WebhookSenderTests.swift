@@ -133,7 +133,7 @@ import hokmd_bench
             try writeSecrets(text)
             sender.reloadSecrets()
             #expect(await sender.post("a") == .accepted)
-            return try [old, new].map(try #require(site.posts.last).isSigned)
+            return [old, new].map(try #require(site.posts.last).isSigned)
         }
         #expect(try await signers(after: "# two\r\n\(new.line)\r\n \(old.line)") == [true, true])
         #expect(try await signers(after: new.line) == [false, true])

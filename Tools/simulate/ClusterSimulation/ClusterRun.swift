@@ -20,6 +20,8 @@ package struct ClusterRun: FaultRun {
         /// The number of frames to players that were checked for cards that the player may not see.
         package let framesChecked: Int
         package let scaling: ScalingStatistics?
+        /// How often each situation of orders and results has occurred; empty without a site.
+        package let site: [String: Int]
         /// What the seed has drawn, beyond the faults of `run`.
         package let setup: String
         package let violation: Violation?
@@ -30,6 +32,7 @@ package struct ClusterRun: FaultRun {
     private var run: SeedRun
     package let clients: SimulatedPlayers
     private let cloud: Cloud?
+    private let site: SimulatedSite?
     /// The outcome before the extra time that scalers get to recover.
     private var recovered: SeedRun.Outcome?
 
@@ -41,6 +44,7 @@ package struct ClusterRun: FaultRun {
     ///   - durability: nil for the seed's own, which is mostly the default.
     ///   - scales: whether scalers launch and end servers.
     ///   - hasFriends: whether the tables have level 2 and house rules.
+    ///   - hasSite: whether a site orders matches and receives results. It needs a `durability`.
     ///   - variesPlacement: whether nodes have random regions, and servers change their roles.
     ///   - hasCipher: whether gossip is encrypted as in the product. Otherwise it only has a
     ///     checksum, which costs a twentieth of the time. The run is the same except for the
@@ -48,22 +52,26 @@ package struct ClusterRun: FaultRun {
     package init(
         seed: UInt64, minutes: Double = 1, interval: Duration? = nil,
         durability: Durability? = nil, scales: Bool = false,
-        hasFriends: Bool = false, hasCipher: Bool = false,
+        hasFriends: Bool = false, hasSite: Bool = false, hasCipher: Bool = false,
         bug: InjectedClusterBug = .none,
         variesPlacement: Bool = false, regions: Regions? = nil, reader: ((String) -> Void)? = nil
     ) {
         var random = Randomness(seed: seed)
+        let hasSite = hasSite || bug.isOfSite
         let clients = SimulatedPlayers(
             seed: random.next(), tables: random.pick(1...4),
-            areFriends: hasFriends || bug.isOfFriends,
+            areFriends: hasFriends || bug.isOfFriends, hasSite: hasSite,
             bug: bug,
-            durability: durability ?? (seed % 8 == 7 ? .off : seed % 8 == 6 ? .move : .auto),
+            durability: durability
+                ?? (seed % 8 == 7 && !hasSite ? .off : seed % 8 == 6 ? .move : .auto),
             reader: reader)
         self.clients = clients
         let cloud =
             scales || bug.isOfScalers
             ? Cloud(seed: random.next(), bug: bug) { clients.roomCount(at: $0) } : nil
         self.cloud = cloud
+        let site = hasSite ? SimulatedSite(beside: clients, seed: random.next()) : nil
+        self.site = site
         run = SeedRun(
             seed: seed, nodesMax: Self.nodesMax, minutes: minutes, interval: interval,
             regions: regions,
@@ -75,7 +83,7 @@ package struct ClusterRun: FaultRun {
                 return [node, ScalingActor(index: host.index, node: node, cloud: cloud)]
             }
             if variesPlacement { world.zoneOfNode = RandomLocations(seed: seed).label }
-            world.attach(clients, hasCipher: hasCipher)
+            world.attach(clients, site: site, hasCipher: hasCipher)
             if let cloud {
                 world.control { cloud.control(&$0, haveFaultsEnded: clients.faultsEndedAt != nil) }
             }
@@ -86,9 +94,10 @@ package struct ClusterRun: FaultRun {
     package static func search(
         for bug: InjectedClusterBug, in seeds: some Sequence<UInt64>, minutes: Double = 1
     ) -> (seed: UInt64, finding: Violation)? {
-        if bug.isOfStorage {
+        if bug.isOfStorage || bug.isOfSite {
             return BugSearch.first(in: seeds) { seed, hasBug in
-                PowerRun(seed: seed, minutes: minutes, bug: hasBug ? bug : .none)
+                PowerRun(
+                    seed: seed, minutes: minutes, hasSite: bug.isOfSite, bug: hasBug ? bug : .none)
             }
         }
         return BugSearch.first(in: seeds) { seed, hasBug in
@@ -107,6 +116,7 @@ package struct ClusterRun: FaultRun {
 
     package mutating func recover() {
         run.recover()
+        if let site { run.check(site.settle) }
         recovered = run.outcome
         guard let cloud, finding == nil, recovered?.isSurvivable == true else { return }
         cloud.endFaults()
@@ -122,6 +132,7 @@ package struct ClusterRun: FaultRun {
             run: outcome, players: clients.statistics, singleFaults: singleFaults,
             faultDuration: min(run.plan.faultDuration, outcome.simulated),
             framesChecked: clients.oracle.deck.checked, scaling: cloud?.statistics,
+            site: site?.counts ?? [:],
             setup: "durability=\(clients.storage.durability)", violation: run.world.violation)
     }
 }

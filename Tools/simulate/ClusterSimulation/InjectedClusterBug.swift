@@ -86,6 +86,25 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
     /// A server renews its lease without a majority.
     case leaseIgnored
 
+    // Bugs of orders and results, which the files in `Site` inject.
+
+    /// A ledger answers before its commit is on disk.
+    case answeredBeforeCommit
+    /// A failed request to the site counts as accepted.
+    case failureIgnored
+    /// Each request to the site has the present time in its body.
+    case timestampRenewed
+    /// A ledger answers that it has no such entry.
+    case entryNotFound
+    /// A ledger starts without the contents of its file.
+    case ledgerNotRead
+    /// No ledger asks whether the rooms of open orders are lost.
+    case ordersNotChecked
+    /// All orders of one ID have the same digest.
+    case bodyNotCompared
+    /// Every player counts as the first user of the order.
+    case userNotChecked
+
     var isOfStorage: Bool {
         [
             .storedBeforeWrite, .checkpointPassedAsExact, .checkpointDropped, .finalRecordDropped,

@@ -5,13 +5,16 @@ internal import Simulation
 
 extension World {
     /// Adds the players, and gives links the product's timeout. Call it before any node starts.
-    mutating func attach(_ clients: SimulatedPlayers, hasCipher: Bool = false) {
+    mutating func attach(
+        _ clients: SimulatedPlayers, site: SimulatedSite? = nil, hasCipher: Bool = false
+    ) {
         actorsReportReady = true
         linkTimeout = LinkTiming(region: network.regions == nil ? "" : "any").silenceMax
         linksArePinged = true
         actorsRequestProbes = true
-        externalClients = clients
+        let outside: any ExternalClients = site ?? clients
+        (externalClients, deliversResults) = (outside, site != nil)
         sum = hasCipher ? nil : Checksum.sum
-        act(clients.wake(now: now))
+        act(outside.wake(now: now))
     }
 }

@@ -16,6 +16,7 @@ struct ClusterCommand {
     let durability: Durability?
     let scales: Bool
     let hasFriends: Bool
+    let hasSite: Bool
     let hasCipher: Bool
     let variesPlacement: Bool
     let bug: InjectedClusterBug
@@ -32,6 +33,7 @@ struct ClusterCommand {
         var (hours, faultDuration, hash) = (0.0, 0.0, UInt64(0))
         var (restored, dealtAnew, excused, lost) = (0, 0, 0, 0)
         var received: [String: Int] = [:]
+        var situations: [String: Int] = [:]
         let count = seeds ?? (isTraced ? 1 : seconds == nil ? 100 : .max - first)
         for seed in first..<first + count {
             if let seconds, Cores.seconds - start > Double(seconds) { break }
@@ -42,6 +44,7 @@ struct ClusterCommand {
             excused += outcome.players.excused
             lost += outcome.players.lost
             received.merge(outcome.players.received, uniquingKeysWith: +)
+            situations.merge(outcome.site, uniquingKeysWith: +)
             hours += outcome.hours
             singleFaults += outcome.singleFaults
             faultDuration += outcome.faultDuration / .seconds(1)
@@ -53,9 +56,8 @@ struct ClusterCommand {
             print(outcome.line)
             fflush(nil)
         }
-        if hasFriends {
-            print("received=" + received.map { "\($0):\($1)" }.sorted().joined(separator: ","))
-        }
+        if hasFriends { print("received=" + Self.text(received)) }
+        if hasSite { print("site=" + Self.text(situations)) }
         let took = Cores.seconds - start
         print(
             """
@@ -75,12 +77,13 @@ struct ClusterCommand {
         if cutsPower {
             var run = PowerRun(
                 seed: seed, minutes: minutes, durability: durability, hasFriends: hasFriends,
+                hasSite: hasSite,
                 bug: bug, reader: reader)
             return run.simulate()
         }
         var run = ClusterRun(
             seed: seed, minutes: minutes, interval: interval, durability: durability,
-            scales: scales, hasFriends: hasFriends, hasCipher: hasCipher,
+            scales: scales, hasFriends: hasFriends, hasSite: hasSite, hasCipher: hasCipher,
             bug: bug, variesPlacement: variesPlacement, regions: regions, reader: reader)
         return run.simulate()
     }
@@ -104,6 +107,10 @@ struct ClusterCommand {
             fflush(nil)
         }
         if missed > 0 { throw ExitCode.failure }
+    }
+
+    private static func text(_ counts: [String: Int]) -> String {
+        counts.map { "\($0):\($1)" }.sorted().joined(separator: ",")
     }
 
     private static func text(_ number: Double) -> String {

@@ -57,6 +57,9 @@ struct Simulate: ParsableCommand {
     @Flag(help: "With --cluster: tables of level 2, with hosts, rematches and house rules.")
     var friends = false
 
+    @Flag(help: "With --cluster: a site that orders matches for its users, and receives results.")
+    var site = false
+
     @Flag(help: "With --cluster: random regions, and servers that become canaries or stand by.")
     var placement = false
 
@@ -80,6 +83,9 @@ struct Simulate: ParsableCommand {
         if let durability, Durability(rawValue: durability) == nil {
             throw ValidationError("unknown durability '\(durability)'; expected auto, move or off")
         }
+        guard !site || durability != Durability.off.rawValue else {
+            throw ValidationError("--site needs stores; omit --durability off")
+        }
         guard !placement || roundTrip == nil else {
             throw ValidationError("--placement draws regions of its own; omit --round-trip")
         }
@@ -101,7 +107,7 @@ struct Simulate: ParsableCommand {
                 seeds: seeds, first: seed ?? UInt64.random(in: 1...(1 << 40)), seconds: seconds,
                 minutes: minutes, interval: interval > 0 ? .seconds(interval) : nil,
                 cutsPower: power, durability: durability.flatMap(Durability.init), scales: scaling,
-                hasFriends: friends,
+                hasFriends: friends, hasSite: site,
                 hasCipher: cipher, variesPlacement: placement,
                 bug: chosenBug(or: InjectedClusterBug.none), isTraced: trace, regions: regions
             ).run(findsBugs: findBugs)

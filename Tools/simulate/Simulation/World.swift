@@ -40,6 +40,8 @@ package struct World {
     /// Whether a node becomes ready when its actors report it. If false, it becomes ready once it
     /// is in a view.
     package var actorsReportReady = false
+    /// Whether the nodes with a state directory announce a webhook.
+    package var deliversResults = false
     /// The zone of the node with an index, unless `addNode` is given one.
     package var zoneOfNode: (Int) -> String = { "z\($0 % 3)" }
     /// The players, if there are any.

@@ -1,4 +1,5 @@
 internal import Gossip
+internal import Ledger
 internal import Link
 internal import Rooms
 
@@ -34,6 +35,55 @@ extension KeeperFrame {
 extension StoredRoom {
     fileprivate var summary: String {
         "\(room) \(kind) \(epoch)/\(revision) of \(writer.id) batch \(sequence)"
+    }
+}
+
+extension LedgerEntry {
+    fileprivate var summary: String {
+        "\(key) \(event?.rawValue ?? "order") \(fingerprint % 1_000)\(isDelivered ? " delivered" : "")"
+    }
+}
+
+extension LedgerFrame {
+    var summary: String {
+        switch self {
+        case .store(let ticket, let entry): "store \(ticket) \(entry.summary)"
+        case .answer(let ticket, let entry): "answer \(ticket) \(entry?.summary ?? "-")"
+        case .changes(let peer, _, let through, let entries):
+            "changes \(peer) through \(through) \(entries.map(\.summary).joined(separator: ", "))"
+        default: "\(self)"
+        }
+    }
+}
+
+extension LedgerInput {
+    var summary: String {
+        switch self {
+        case .cluster(let view, let isKeeper): "view \(view.number), keeper: \(isKeeper)"
+        case .received(let batch, let link):
+            "\(batch.frames.map(\.summary).joined(separator: "; ")) on \(link.rawValue)"
+        default: "\(self)"
+        }
+    }
+}
+
+extension LedgerEffect {
+    var summary: String {
+        switch self {
+        case .send(let batch, let link): LedgerInput.received(batch, on: link).summary
+        case .deliver(let entry): "deliver \(entry.summary)"
+        case .needsLinks: "\(self)"
+        }
+    }
+}
+
+extension MatchAnswer {
+    var summary: String {
+        switch self {
+        case .created(let json): "created \(String(decoding: json, as: UTF8.self))"
+        case .found(let json): "found \(String(decoding: json, as: UTF8.self))"
+        default: "\(self)"
+        }
     }
 }
 

@@ -32,7 +32,9 @@ final class GatewayActor {
         bugs = GatewayBugs(clients.bug)
         let tokens = SeatTokens(key: [UInt8](repeating: 1, count: 32))
         gateway = GatewayServer(
-            sessions: SessionTable(firstID: generator.next(), tokens: tokens, hold: .seconds(30)))
+            sessions: SessionTable(
+                firstID: generator.next(), tokens: tokens, hold: .seconds(30),
+                authenticator: clients.site == nil ? .off : SiteKey.authenticator))
     }
 
     var nextDeadline: Instant {

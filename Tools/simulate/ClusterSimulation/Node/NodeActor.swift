@@ -2,6 +2,7 @@ package import Core
 internal import Game
 internal import Gateway
 internal import Gossip
+internal import Ledger
 internal import Link
 internal import PlayerProtocol
 internal import Rooms
@@ -94,6 +95,13 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         case .closed(let link): links.closed(link, now: now, using: &generator)
         case .reachability(let seesMajority, _):
             rooms?.update(seesMajority: seesMajority, now: time)
+        case .socket(let socket, let event) where SimulatedSite.isRequest(socket):
+            guard case .bytes(let bytes) = event else { break }
+            if let rooms, let request = try? MatchRequest(decoding: bytes.span.bytes) {
+                rooms.handle(request, ticket: UInt64(socket.number), now: time)
+            } else {
+                effects.append(.closeOutside(socket, code: 0))
+            }
         case .socket(let socket, let event):
             gateway?.handle(
                 event, on: socket, now: now, wallClock: Int64(clients.wallClock) * 1_000)
@@ -122,7 +130,8 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         var purposes: [LinkPurpose] = [.keeper]
         if member.metadata.modes.contains(.server) {
             rooms = RoomsActor(
-                instance: instance, wasSingleNode: clients.wasSingleNode(index), clients: clients,
+                instance: instance, wasSingleNode: clients.wasSingleNode(index),
+                hasWebhook: clients.site != nil && node.hasStateDirectory, clients: clients,
                 seed: generator.next())
             purposes.append(.node)
         }
@@ -169,6 +178,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         guard view.number > links.view else { return }
         links.view = view.number
         clients.oracle.learned(view, by: instance)
+        clients.site?.installed(view, at: node)
         rooms?.install(view, now: now.milliseconds)
         keeper?.install(view, now: now)
         gateway?.install(view, now: now)
@@ -226,6 +236,11 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
                 links.send(.peers, batch, on: WorldLinkID(link))
             case .sendToKeeper(let batch, .local): keeper?.receive(batch, on: .local, now: now)
             case .sendToKeeper(let batch, let link): links.send(.feed, batch, on: WorldLinkID(link))
+            case .sendToLedger(let batch, .local): keeper?.receive(batch, on: .local)
+            case .sendToLedger(let batch, let link):
+                links.send(.ledger, batch, on: WorldLinkID(link))
+            case .answer(let ticket, let answer):
+                effects.append(.sendOutside(SocketID(number: Int(ticket)), answer.encode()))
             case .send(let type, let payload, let link):
                 links.send(type, payload, on: WorldLinkID(link))
             case .closeLink(let link, _):
@@ -310,8 +325,11 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         }
         do throws(WireError) {
             if link.isOfOwnKeeper {
-                guard type == .feed else { return }
-                keeper?.receive(try FrameBatch(decoding: payload), on: link.serverLink.id, now: now)
+                let id = link.serverLink.id
+                if type == .feed {
+                    keeper?.receive(try FrameBatch(decoding: payload), on: id, now: now)
+                }
+                if type == .ledger { keeper?.receive(try FrameBatch(decoding: payload), on: id) }
                 return
             }
             let message = try ServerLinkMessage(type, decoding: payload)

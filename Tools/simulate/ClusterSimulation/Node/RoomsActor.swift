@@ -30,12 +30,16 @@ final class RoomsActor {
     private var checkedTakeovers = 0
     private var checkedRooms: [RoomStatus] = []
 
-    init(instance: ServerInstance, wasSingleNode: Bool, clients: SimulatedPlayers, seed: UInt64) {
+    init(
+        instance: ServerInstance, wasSingleNode: Bool, hasWebhook: Bool, clients: SimulatedPlayers,
+        seed: UInt64
+    ) {
         self.clients = clients
         bugs = RoomBugs(clients.bug, instance: instance)
         watch = StorageWatch(clients)
         var settings = RoomSettings()
         settings.durability = clients.storage.durability
+        settings.reportsResults = hasWebhook
         settings.capacity = clients.capacity
         settings.replicas = clients.replicas
         settings.botStrength = .easy
@@ -86,6 +90,11 @@ final class RoomsActor {
     func use(_ tokens: SeatTokens) { run { $0.use(tokens) } }
     func register(_ gateway: GatewayID) { run { $0.register(gateway) } }
     func reportLoad(now: Milliseconds) { run { $0.reportLoad(now: now) } }
+
+    func handle(_ request: MatchRequest, ticket: UInt64, now: Milliseconds) {
+        run { $0.handle(request, ticket: ticket, now: now, wallClock: clients.wallClock) }
+    }
+
     func park(now: Milliseconds) { run { $0.park(now: now) } }
 
     func wake(now: Milliseconds) {
@@ -181,6 +190,9 @@ final class RoomsActor {
             )
             watch.received(batch, on: link.id)
             needsCheck = true
+        case .ledger(let batch):
+            clients.reader?(
+                "\(id) receives \(batch.frames.map(\.summary)) from ledger \(link.peer.id)")
         default: break
         }
         run { $0.receive(message, on: link.id, from: link.peer.id, now: now) }

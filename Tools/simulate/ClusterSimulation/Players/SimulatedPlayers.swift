@@ -14,6 +14,8 @@ package final class SimulatedPlayers: ExternalClients {
     let oracle: RoomOracle
     private(set) lazy var restores = RestoreOracle(self)
     let storage: Stores
+    /// The world owns the site, if the run has one.
+    weak var site: SimulatedSite?
     let bug: InjectedClusterBug
     /// Whether the tables have level 2.
     let areFriends: Bool
@@ -65,7 +67,7 @@ package final class SimulatedPlayers: ExternalClients {
     static let lostRoomWaitMax = Duration.seconds(640)
 
     package init(
-        seed: UInt64, tables count: Int, areFriends: Bool = false,
+        seed: UInt64, tables count: Int, areFriends: Bool = false, hasSite: Bool = false,
         bug: InjectedClusterBug = .none,
         replicas: Int? = nil, durability: Durability = .auto, reader: ((String) -> Void)? = nil
     ) {
@@ -76,9 +78,9 @@ package final class SimulatedPlayers: ExternalClients {
         self.reader = reader
         let drawnReplicas = generator.chance(0.2) ? 3 : 2
         self.replicas = replicas ?? drawnReplicas
-        oracle = RoomOracle(replicas: self.replicas, hasLevelTwo: areFriends)
+        oracle = RoomOracle(replicas: self.replicas, hasLevelTwo: areFriends || hasSite)
         let pace = generator.pick(0...3)
-        if areFriends {
+        if areFriends || hasSite {
             // Fast enough for several matches while the faults last.
             think = [80...150, 80...150, 80...400, 200...2_000][pace]
             botThinkMilliseconds = generator.chance(0.8) ? 20...150 : 500...1_400
@@ -275,7 +277,7 @@ package final class SimulatedPlayers: ExternalClients {
 
     /// Whether at least one server and one open gateway are running. Without them no player can be
     /// served.
-    private var canServe: Bool {
+    var canServe: Bool {
         runningNodes.values.contains { $0.actor.rooms != nil }
             && runningNodes.keys.contains { isOpen($0) }
     }

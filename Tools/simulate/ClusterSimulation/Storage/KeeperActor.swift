@@ -1,14 +1,16 @@
 internal import Core
 internal import Game
 internal import Gossip
+internal import Ledger
 internal import Link
 internal import Rooms
 internal import Simulation
 
-/// Drives the product's `Keeper` on a simulated node, with its store and its links to the servers.
+/// Drives the product's `Keeper` on a simulated node, with its store, its ledger and its links to the servers.
 final class KeeperActor {
     private var keeper: Keeper
     private let store: SimulatedStore?
+    private let ledger: LedgerActor?
     private let links: NodeLinks
     private let clients: SimulatedPlayers
     private let bugs: StorageBugs
@@ -29,6 +31,7 @@ final class KeeperActor {
         (self.own, self.store, self.links, self.rooms) = (own, store, links, rooms)
         (self.clients, bugs) = (clients, StorageBugs(clients.bug))
         keeper = Keeper(node: own.id, hasDisk: store != nil)
+        ledger = clients.site.flatMap { site in store.map { LedgerActor(beside: $0, site: site) } }
         guard let file = store?.file, clients.bug != .storeNotRead else { return }
         do {
             keeper = try Keeper(node: own.id, header: file.header, records: file.records)
@@ -37,8 +40,8 @@ final class KeeperActor {
         }
     }
 
-    var nextDeadline: Instant { min(keeperDeadline, writtenAt) }
-    var hasStopped: Bool { keeper.hasStopped }
+    var nextDeadline: Instant { min(keeperDeadline, writtenAt, ledger?.nextDeadline ?? .never) }
+    var hasStopped: Bool { keeper.hasStopped && ledger?.isWriting != true }
 
     private func run(_ event: (inout Keeper) -> Void) {
         event(&keeper)
@@ -62,7 +65,7 @@ final class KeeperActor {
     func update(_ member: Gossip.Member, now: Instant) {
         let instance = member.incarnation.instance
         roster.update(member.id, instance: instance, member.status, member.metadata)
-        run { $0.update(view: view, roster: roster, now: now.milliseconds) }
+        updateCluster(now: now)
         if clients.bug == .endForged, member.status == .failed {
             recordEnd(of: [member.id], now: now)
         }
@@ -75,7 +78,12 @@ final class KeeperActor {
 
     func install(_ view: View, now: Instant) {
         self.view = view
+        updateCluster(now: now)
+    }
+
+    private func updateCluster(now: Instant) {
         run { $0.update(view: view, roster: roster, now: now.milliseconds) }
+        if let view { ledger?.update(view, isKeeper: roster.keepers(in: view).contains(own.id)) }
     }
 
     func recordEnd(of nodes: Set<NodeID>, now: Instant) {
@@ -84,9 +92,17 @@ final class KeeperActor {
 
     func linkUp(_ link: LinkID, to server: ServerInstance, now: Instant) {
         run { $0.linkUp(link, to: server, now: now.milliseconds) }
+        ledger?.handle(.linkUp(link, server: server.id))
     }
 
-    func linkDown(_ link: LinkID) { run { $0.linkDown(link) } }
+    func linkDown(_ link: LinkID) {
+        run { $0.linkDown(link) }
+        ledger?.handle(.linkDown(link))
+    }
+
+    func receive(_ batch: FrameBatch<LedgerFrame>, on link: LinkID) {
+        ledger?.handle(.received(batch, on: link))
+    }
 
     func receive(_ batch: FrameBatch<FeedFrame>, on link: LinkID, now: Instant) {
         let batch = bugs.receiving(batch)
@@ -108,7 +124,7 @@ final class KeeperActor {
     func performEffects(
         into effects: inout [ActorEffect], now: Instant, using generator: inout Randomness
     ) -> Bool {
-        guard mayHaveEffects else { return false }
+        guard mayHaveEffects else { return performLedgerEffects(now: now) }
         while let effect = keeper.popEffect() {
             switch effect {
             case .send(let batch, .local):
@@ -125,6 +141,20 @@ final class KeeperActor {
         mayHaveEffects = false
         keeperDeadline = keeper.nextDeadline.map { Instant(milliseconds: $0) } ?? .never
         return true
+    }
+
+    private func performLedgerEffects(now: Instant) -> Bool {
+        guard let effects = ledger?.advance(to: now) else { return false }
+        for effect in effects {
+            switch effect {
+            case .send(let batch, .local):
+                rooms?.receive(.ledger(batch), on: localLink, now: now.milliseconds)
+            case .send(let batch, let link): links.send(.ledger, batch, on: WorldLinkID(link))
+            case .needsLinks(let isNeeded): run { $0.holdLinks(isNeeded, now: now.milliseconds) }
+            case .deliver: break
+            }
+        }
+        return !effects.isEmpty
     }
 
     private func begin(_ write: KeeperWrite, now: Instant) {

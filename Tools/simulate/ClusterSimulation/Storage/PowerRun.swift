@@ -32,6 +32,7 @@ package struct PowerRun: FaultRun {
     private var world: World
     private var random: Randomness
     private let clients: SimulatedPlayers
+    private let site: SimulatedSite?
     private let layout: Layout
     private var outages = FaultMix<Outage>()
     private var done: [String: Int] = [:]
@@ -53,12 +54,15 @@ package struct PowerRun: FaultRun {
     /// - Parameter durability: nil for the seed's own.
     package init(
         seed: UInt64, minutes: Double = 1, durability: Durability? = nil, hasFriends: Bool = false,
+        hasSite: Bool = false,
         bug: InjectedClusterBug = .none, reader: ((String) -> Void)? = nil
     ) {
         var random = Randomness(seed: seed)
+        let hasSite = hasSite || bug.isOfSite
         let drawn: Durability = random.chance(0.3) ? .move : .auto
         let clients = SimulatedPlayers(
-            seed: random.next(), tables: random.pick(1...3), areFriends: hasFriends, bug: bug,
+            seed: random.next(), tables: random.pick(1...3), areFriends: hasFriends,
+            hasSite: hasSite, bug: bug,
             durability: durability ?? drawn, reader: reader)
         // Hands and rooms must end between two outages.
         if !hasFriends { clients.think = [30...150, 50...300, 200...2_000][random.pick(0...2)] }
@@ -69,7 +73,8 @@ package struct PowerRun: FaultRun {
         world = World(seed: random.next())
         world.trace.reader = reader
         world.makeActors = { [NodeActor(on: $0, clients: clients)] }
-        world.attach(clients)
+        site = hasSite ? SimulatedSite(beside: clients, seed: ~seed) : nil
+        world.attach(clients, site: site)
         layout = Layout.allCases[random.pick(0...Layout.allCases.count - 1)]
         outageCount = max(1, Int(minutes * Double(random.pick(1...4))))
         outages.add(.powerCutOfAll, weight: 1)
@@ -130,7 +135,7 @@ package struct PowerRun: FaultRun {
         return ClusterRun.Outcome(
             run: run, players: clients.statistics,
             singleFaults: done.values.reduce(run.injectedCount, +), faultDuration: faultDuration,
-            framesChecked: clients.oracle.deck.checked, scaling: nil,
+            framesChecked: clients.oracle.deck.checked, scaling: nil, site: site?.counts ?? [:],
             setup: "durability=\(clients.storage.durability) layout=\(layout) outages=\(outages)",
             violation: world.violation)
     }
@@ -147,13 +152,18 @@ package struct PowerRun: FaultRun {
     }
 
     package mutating func recover() {
+        recoverRooms()
+        site?.settle(in: &world)
+    }
+
+    private mutating func recoverRooms() {
         pass(0...3_000)
         injector?.endFaults(&world)
         injector = nil
         let calm = world.now.advanced(by: Self.calmAfter)
         clients.storage.calmSince = min(clients.storage.calmSince, calm)
         pass(13_000...13_000)
-        world.act(clients.faultsEnded(now: world.now))
+        world.act(world.externalClients?.faultsEnded(now: world.now) ?? [])
         // Launched servers may vote beside a balancer without a disk, and all these votes can be lost.
         guard
             layout != .scalers || world.nodes.contains(where: { $0.isUp && $0.views.seesMajority })

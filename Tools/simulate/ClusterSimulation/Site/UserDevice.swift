@@ -1,0 +1,202 @@
+internal import CSodium
+internal import Core
+internal import Gateway
+internal import Gossip
+internal import JSON
+internal import PlayerProtocol
+internal import Referee
+internal import Simulation
+
+/// Simulates one device of a user in an ordered match, or that of a stranger who has its code.
+final class UserDevice: SocketOwner {
+    /// Nil for a guest.
+    private let user: String?
+    /// The seat that the order names; nil for a stranger.
+    private let seat: Int?
+    private unowned let match: OrderedMatch
+    private let hasLevelTwo: Bool
+    /// Only chooses the moves. The other devices change the seat without this one's knowledge.
+    private var referee = MatchReferee()
+    private let viewer: Int
+    private var socket: SocketID?
+    private var isJoined = false
+    private var nextID = 1
+    private var moveID: Int?
+    /// When to connect, or to give up a socket that has not joined.
+    private var connectAt: Instant
+    private var moveAt = Instant.never
+    /// When the user leaves, or only closes the page.
+    private var departAt = Instant.never
+
+    private var site: SimulatedSite { match.site }
+    private var room: String { match.room.map { "\($0)" } ?? "" }
+    private var name: String { "\(user ?? "a guest") at \(match.id)" }
+
+    init(of user: String?, seat: Int?, in match: OrderedMatch, arrivesIn time: ClosedRange<Int>) {
+        (self.user, self.seat, self.match) = (user, seat, match)
+        hasLevelTwo = !match.order.options.houseRules.isStandard || match.site.random.chance(0.7)
+        viewer = referee.addViewer()
+        connectAt = match.site.moment(in: time)
+        if match.site.random.chance(0.15) { departAt = match.site.moment(in: 1_000...12_000) }
+    }
+
+    var nextDeadline: Instant { min(connectAt, moveAt, departAt) }
+
+    func wake() {
+        if departAt <= site.now {
+            if isJoined, site.random.chance(0.6) { request(["type": "leave"]) }
+            quit()
+        } else if connectAt <= site.now {
+            disconnect(for: 100...1_000)
+            guard let node = site.players.knownGateways.randomElement(using: &site.random) else {
+                return
+            }
+            (socket, connectAt) = (site.connect(self, to: node), site.moment(in: 40_000...40_000))
+        } else if moveAt <= site.now {
+            moveAt = .never
+            guard let move = referee.choose(for: viewer, using: &site.random) else { return }
+            moveID = nextID
+            request(move.message(id: nextID))
+        }
+    }
+
+    private func disconnect(for time: ClosedRange<Int>) {
+        if let socket { site.close(socket) }
+        referee.disconnected(viewer)
+        (socket, isJoined, nextID, moveID, moveAt) = (nil, false, 1, nil, .never)
+        connectAt = site.moment(in: time)
+    }
+
+    private func quit() {
+        disconnect(for: 0...0)
+        (connectAt, departAt) = (.never, .never)
+    }
+
+    private func request(_ message: JSONValue) {
+        guard let socket else { return }
+        var message = message
+        message["id"] = .int(Int64(nextID))
+        nextID += 1
+        site.players.reader?("\(name) sends \(message)")
+        referee.sent(message, by: viewer)
+        site.send(message.bytes, on: socket)
+    }
+
+    // MARK: Messages from the server
+
+    func opened(_ socket: SocketID) {
+        referee.connected(viewer)
+        var greeting: JSONValue = ["type": "join", "room": .string(room), "name": "Someone"]
+        let named = match.order.seats.lazy.compactMap { place -> String? in
+            if case .user(let user) = place { user } else { nil }
+        }
+        if let user = site.players.bug == .userNotChecked ? named.first : user {
+            greeting["auth"] = .string(SiteKey.token(for: user))
+        }
+        if seat == nil, site.random.chance(0.3) { greeting["type"] = "watch" }
+        if let token = referee.token(of: viewer), site.random.chance(0.7) {
+            let version = Int64(referee.version(of: viewer))
+            greeting = ["type": "resume", "token": .string(token), "version": .int(version)]
+        }
+        if hasLevelTwo { greeting["level"] = 2 }
+        request(greeting)
+    }
+
+    func received(_ bytes: [UInt8], on socket: SocketID) {
+        guard let message = try? JSONValue.parse(bytes) else {
+            return match.expect(false, "\(name) received a message that is not JSON")
+        }
+        site.players.reader?("\(name) receives \(message)")
+        referee.received(message, by: viewer)
+        if let moveID, message["re"]?.int == moveID { self.moveID = nil }
+        switch message["type"]?.string {
+        case "joined":
+            // Another match may have got the code after this one's end.
+            guard message["ordered"]?.string == match.id else {
+                match.expect(message["seat"]?.isNull == true, "\(name) sits in another match")
+                return quit()
+            }
+            joined(message)
+        case "error" where !isJoined: return refused(message["code"]?.string ?? "")
+        case "seat":
+            match.expect(message["seat"]?.int == seat, "\(name) is moved: \(message)")
+        default: break
+        }
+        site.oracle.received(message, in: room, id: match.id)
+        let events = message["events"]?.array ?? []
+        if message["state"]?["phase"] == "over" || events.contains(where: { $0["type"] == "match" })
+        {
+            if site.random.chance(0.5) { request(["type": "leave"]) }
+            return quit()
+        }
+        // The match pauses while bots play all seats.
+        if hasLevelTwo,
+            events.contains(where: { $0["stand_in"] == true && $0["seat"]?.int == seat })
+        {
+            request(["type": "back"])
+        }
+        var random = site.random
+        if moveAt == .never, moveID == nil, referee.choose(for: viewer, using: &random) != nil {
+            moveAt = site.moment(in: 80...250)
+        }
+    }
+
+    private func joined(_ message: JSONValue) {
+        (isJoined, connectAt) = (true, .never)
+        match.expect(message["seat"]?.int == seat, "\(name) gets another seat: \(message)")
+        guard seat == nil else {
+            if hasLevelTwo { request(["type": "back"]) }
+            return
+        }
+        match.expect(match.order.allowsWatchers, "\(name) may watch")
+        if hasLevelTwo { request(["type": "sit", "name": "Someone"]) }
+    }
+
+    private func refused(_ code: String) {
+        site.count(code)
+        switch code {
+        case "bad_token":
+            referee.lostSeat(viewer)
+            disconnect(for: 0...500)
+        case "unavailable", "overloaded": disconnect(for: 300...2_000)
+        case "no_such_room", "match_over", "not_allowed": quit()
+        default:
+            match.expect(seat == nil, "\(name) gets \(code)")
+            quit()
+        }
+    }
+
+    func closed(_ socket: SocketID, code: UInt16?) {
+        guard code == CloseCode.takenOver.rawValue else { return disconnect(for: 100...1_000) }
+        site.count("taken_over")
+        quit()
+    }
+}
+
+/// The key with which the site signs its users' tokens.
+enum SiteKey {
+    private static let secret = [UInt8](repeating: 9, count: 32)
+
+    static let authenticator: Authenticator = {
+        let key: JSONValue = ["kty": "oct", "k": .string(text(secret))]
+        guard let keys = try? VerificationKeys(jwks: key.bytes) else {
+            preconditionFailure("the site's key must be valid")
+        }
+        return Authenticator(mode: .optional, keys: keys)
+    }()
+
+    static func token(for user: String) -> String {
+        let parts: [JSONValue] = [["alg": "HS256"], ["sub": .string(user), "exp": 2_000_000_000]]
+        let signed = parts.map { text($0.bytes) }.joined(separator: ".")
+        var signature = [UInt8](repeating: 0, count: 32)
+        crypto_auth_hmacsha256(&signature, Array(signed.utf8), UInt64(signed.utf8.count), secret)
+        return "\(signed).\(text(signature))"
+    }
+
+    private static func text(_ bytes: [UInt8]) -> String {
+        let variant = sodium_base64_VARIANT_URLSAFE_NO_PADDING
+        var text = [CChar](repeating: 0, count: sodium_base64_encoded_len(bytes.count, variant))
+        sodium_bin2base64(&text, text.count, bytes, bytes.count, variant)
+        return String(decoding: text.prefix { $0 != 0 }.map(UInt8.init), as: UTF8.self)
+    }
+}

@@ -1,0 +1,73 @@
+internal import Core
+internal import Gossip
+internal import Ledger
+internal import Simulation
+
+/// The site's receiver of webhooks, with its faults.
+final class WebhookEndpoint {
+    private enum Condition: CaseIterable {
+        case healthy, down, slow, failing
+        /// Takes the event, and the answer is lost.
+        case forgetful
+        /// Answers 429 with `Retry-After`.
+        case busy
+        /// The firewall of every other node drops the requests.
+        case unreachableForSome
+    }
+
+    private let oracle: ResultOracle
+    private unowned let players: SimulatedPlayers
+    private var random: Randomness
+    private var condition = Condition.healthy
+    private var changesAt = Instant.origin
+    private let faultShare: Double
+
+    /// The product's limit for a request.
+    private static let timeMax = Duration.seconds(15)
+
+    init(_ oracle: ResultOracle, players: SimulatedPlayers, seed: UInt64) {
+        (self.oracle, self.players, random) = (oracle, players, Randomness(seed: seed))
+        faultShare = [0, 0.3, 0.6, 0.9][random.pick(0...3)]
+    }
+
+    /// The time for one way between a node and the site.
+    func drawDelay() -> Duration { .milliseconds(random.pick(1...40)) }
+
+    /// Returns what the node learns of its request, and after which time.
+    func receive(_ body: [UInt8], id: String, from node: Int) -> (DeliveryOutcome, Duration) {
+        if changesAt <= players.now {
+            let fault = Condition.allCases[random.pick(1...Condition.allCases.count - 1)]
+            condition = random.chance(faultShare) ? fault : .healthy
+            changesAt = players.now.advanced(by: .milliseconds(random.pick(1_000...40_000)))
+        }
+        if players.faultsEndedAt != nil { condition = .healthy }
+        players.reader?("the site is \(condition), and n\(node) posts \(id)")
+        let timeout = (DeliveryOutcome.failed(reason: "timeout", retryAfter: nil), Self.timeMax)
+        // Also a request that fails must never have other contents.
+        let isTaken: Bool
+        defer { oracle.posted(body, id: id, isTaken: isTaken) }
+        switch condition {
+        case .down, .failing:
+            isTaken = condition == .failing && random.chance(0.5)
+            return (isTaken ? .accepted : .failed(reason: "500", retryAfter: nil), drawDelay())
+        case .busy:
+            isTaken = false
+            return (
+                .failed(reason: "429", retryAfter: Int64(random.pick(1...20)) * 1_000), drawDelay()
+            )
+        case .unreachableForSome where node.isMultiple(of: 2):
+            isTaken = false
+            return timeout
+        case .forgetful:
+            isTaken = true
+            return random.chance(0.5)
+                ? timeout : (.failed(reason: "reset", retryAfter: nil), drawDelay())
+        case .slow:
+            isTaken = true
+            return (.accepted, .milliseconds(random.pick(500...14_000)))
+        case .healthy, .unreachableForSome:
+            isTaken = true
+            return (.accepted, drawDelay())
+        }
+    }
+}

@@ -50,7 +50,7 @@ enum Layers {
             "Ledger", "Sources/hokmd/Ledger",
             [
                 "Core", "Game", "Gossip", "Link", "JSON", "Platform", "Store", "HTTPClient",
-                "CSodium", "CSQLite",
+                "CSodium", "CSQLite", "Sockets",
             ], isShell: true),
         Row(
             "Rooms", "Sources/hokmd/Rooms",
@@ -91,7 +91,7 @@ enum Layers {
             [
                 "Game", "Policy", "Gossip", "PlayerProtocol", "Link", "Sockets", "Platform",
                 "Rooms", "Gateway", "Scaler",
-                "Core", "JSON", "Text", "EmbeddedFiles", "CSodium",
+                "Core", "JSON", "Text", "EmbeddedFiles", "CSodium", "YAML", "Ledger",
             ], isShell: true),
         // Plays from outside: it uses the protocol as any client does, and imports nothing of the
         // nodes.

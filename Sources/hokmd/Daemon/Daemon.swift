@@ -200,7 +200,8 @@ struct Daemon: Sendable {
             settings: settings, node: node, gossip: gossip, output: output,
             alarms: AlarmWatch(
                 node: node, gossip: gossip, founders: settings.bootstrapExpect,
-                storesRooms: settings.rooms.durability != .off))
+                storesRooms: settings.rooms.durability != .off,
+                hasWebhookURL: settings.site.webhookURL != nil))
         let cluster = ClusterService(
             gossip: gossip, node: node, log: log, hasRooms: settings.mode.hasRooms)
         let admin = AdminService(

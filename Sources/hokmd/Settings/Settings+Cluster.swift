@@ -17,6 +17,7 @@ extension Settings {
         options.timeScale = timeScale
         options.metadata = Metadata(
             modes: mode.modes, capacity: rooms.viewWeight, zone: location.label, version: version)
+        options.metadata.deliversResults = deliversResults
         return options
     }
 

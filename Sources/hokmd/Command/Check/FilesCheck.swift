@@ -12,14 +12,14 @@ struct FilesCheck {
     let settings: Settings
 
     var findings: [CheckFinding] {
-        [keyFile, stateDirectory] + policy + auditLog + adminPort + certificate + playerFiles
+        [keyFile, stateDirectory] + policy + auditLog + adminPort + certificate + reloadedFiles
     }
 
-    /// Throws if the admin port, a file of the player port or a certificate would prevent the node
+    /// Throws if the admin port, a reloaded file or a certificate would prevent the node
     /// from starting. Called before gossip starts: otherwise the node would join or found a cluster, or
     /// launch servers, only to leave at once.
     func requireUsable() throws(Failure) {
-        if let wrong = (adminPort + playerFiles).first(where: { $0.outcome == .error }) {
+        if let wrong = (adminPort + reloadedFiles).first(where: { $0.outcome == .error }) {
             throw Failure(.badConfiguration, "\(wrong.subject): \(wrong.text)")
         }
         guard let files = try settings.certificate() else { return }
@@ -28,11 +28,11 @@ struct FilesCheck {
         } catch { throw Failure(.badConfiguration, error.description) }
     }
 
-    private var playerFiles: [CheckFinding] {
+    private var reloadedFiles: [CheckFinding] {
         [
             settings.wordFilterPath.map(WordFilterFile.finding),
             settings.authKeysPath.map(AuthKeysFile.finding),
-            settings.brandPath.map(BrandFolder.finding),
+            settings.brandPath.map(BrandFolder.finding), settings.webhookFinding,
         ].compactMap { $0 }
     }
 

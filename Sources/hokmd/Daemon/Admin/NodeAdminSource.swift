@@ -106,6 +106,7 @@ struct NodeAdminSource: AdminSource {
         if let totals = try? await game.keeper?.totals().get() {
             families += Collectors.store(totals)
         }
+        families += node.ledger?.families ?? []
         if let totals = try? await game.rooms?.totals().get() {
             families += Collectors.rooms(totals)
         }

@@ -1,6 +1,7 @@
 import Admin
 internal import Core
 import Gossip
+import Ledger
 import Link
 import Platform
 import Rooms
@@ -35,6 +36,7 @@ final class AlarmWatch: Sendable {
         var ofCluster = AlarmTracker()
         var ofNode = AlarmTracker()
         var elsewhere = AlarmTracker()
+        var changes = AlarmChanges()
         var previous = Alarms(ofCluster: [], ofNode: [], elsewhere: [])
     }
 
@@ -42,6 +44,7 @@ final class AlarmWatch: Sendable {
     private let gossip: GossipService
     private let founders: Int
     private let storesRooms: Bool
+    private let hasWebhookURL: Bool
     private let trackers = Mutex(Trackers())
     private let replaced = Mutex<Set<NodeID>>([])
 
@@ -51,8 +54,11 @@ final class AlarmWatch: Sendable {
     /// - Parameters:
     ///   - founders: how many nodes found the cluster together; 0 if this node only joins one.
     ///   - storesRooms: false with `durability: off`.
-    init(node: LocalNode, gossip: GossipService, founders: Int, storesRooms: Bool = true) {
-        self.storesRooms = storesRooms
+    init(
+        node: LocalNode, gossip: GossipService, founders: Int, storesRooms: Bool = true,
+        hasWebhookURL: Bool = false
+    ) {
+        (self.storesRooms, self.hasWebhookURL) = (storesRooms, hasWebhookURL)
         self.node = node
         self.gossip = gossip
         self.founders = founders
@@ -65,7 +71,7 @@ final class AlarmWatch: Sendable {
         let snapshot = gossip.snapshot
         let members = snapshot.participants
         let (reading, now) = (ClusterReading(snapshot, node.reports), SystemClock.nanoseconds)
-        let cluster = ClusterCauses(
+        var cluster = ClusterCauses(
             snapshot: snapshot, load: reading.load,
             scaler: ScalerPresence(snapshot: snapshot, acting: acting(among: members)),
             founders: founders, replaced: replacedServers(snapshot, reading),
@@ -80,8 +86,24 @@ final class AlarmWatch: Sendable {
         let storage = StorageCauses(
             snapshot: snapshot, keeper: node.keeperTotals.withLock { $0 },
             rooms: storesRooms ? totals?.storage : nil)
-        // Gossip may have found the disk slow too.
-        own += storage.all.filter { cause in !own.contains { $0.alarm.name == cause.alarm.name } }
+        let ledger = node.ledger?.totals
+        let results = ResultCauses(
+            name: node.name, ledger: ledger, waitedFor: totals?.storage.resultsWaitedFor ?? 0)
+        // Gossip, the store and the ledger may find the same fault of the disk.
+        for cause in storage.all + results.all
+        where !own.contains(where: { $0.alarm.name == cause.alarm.name }) {
+            own.append(cause)
+        }
+        if hasWebhookURL || snapshot.hasWebhook, snapshot.view != nil,
+            !snapshot.ledgers.contains(where: \.metadata.deliversResults)
+        {
+            // Gossip tells the other nodes only of a webhook-url on a node with a disk.
+            if snapshot.hasWebhook {
+                cluster.append(ResultCauses.withoutSender)
+            } else {
+                own.append(ResultCauses.withoutSender)
+            }
+        }
         let links = BrokenLinkCauses(snapshot)
         if links.reason(of: snapshot.own.id) == nil, let unlinked = UnlinkedServer(snapshot, totals)
         {
@@ -89,7 +111,7 @@ final class AlarmWatch: Sendable {
         }
         for index in own.indices { own[index].alarm.node = node.name }
         let others = causesElsewhere(snapshot)
-        let alarms = trackers.withLock { [own] trackers in
+        let alarms = trackers.withLock { [own, cluster] trackers in
             let (uptime, previous) = (node.uptime, trackers.previous)
             var alarms = Alarms(
                 ofCluster: trackers.ofCluster.update(cluster + links.all + service, uptime: uptime),
@@ -101,6 +123,11 @@ final class AlarmWatch: Sendable {
                     ?? previous.lastEnded
             }
             trackers.previous = alarms
+            // A node that stops loses sight of the cluster.
+            let isSender = ledger?.isSender == true && snapshot.own.state != .draining
+            for (alarm, isRaised) in trackers.changes.update(alarms, isSender: isSender) {
+                node.siteEvents.add(alarm, isRaised: isRaised)
+            }
             return alarms
         }
         node.reports.hasCriticalAlarm = alarms.all.first?.severity == .critical

@@ -11,7 +11,7 @@ struct StorageCauses {
     let rooms: StorageStatus?
 
     /// The cause is over at once, so the alarm stays for long enough to be noticed.
-    private static let discardShownFor = Duration.seconds(600)
+    static let discardShownFor = Duration.seconds(600)
     /// More names would push the advice out of an alarm that is sent to other nodes.
     private static let namesMax = 6
 
@@ -86,7 +86,7 @@ extension StorageStatus {
 }
 
 extension ClusterMember {
-    fileprivate var canStoreRooms: Bool {
+    var canStoreRooms: Bool {
         metadata.supportsKeepers && metadata.disk != 0
             && !VoterID(node: id, disk: metadata.disk).isVolatile
     }

@@ -1,5 +1,6 @@
 import Admin
 import Gateway
+import Ledger
 import Link
 import Rooms
 import Scaler
@@ -37,6 +38,7 @@ final class LocalNode: Sendable {
     let counted: NodeMetrics
     /// The event loops that the watchdog checks.
     let loops = LiveLoops()
+    let siteEvents: SiteEvents
     private let began = ContinuousClock.now
     private let state = Mutex(Phase.starting)
     private let adminAddress = Mutex<HostPort?>(nil)
@@ -47,6 +49,7 @@ final class LocalNode: Sendable {
     private let scalerService = Mutex<ScalerService?>(nil)
     let drains = Mutex(DrainOrders())
     let history = Mutex(LocalHistory())
+    let revenue = Mutex<RevenueMeter?>(nil)
     /// At most a second old.
     let keeperTotals = Mutex(KeeperTotals())
     /// Why the latest content of a reloaded file was refused, by the alarm that reports it.
@@ -56,6 +59,7 @@ final class LocalNode: Sendable {
         self.name = name
         metrics = MetricsRegistry()
         counted = NodeMetrics(metrics)
+        siteEvents = SiteEvents(node: name)
     }
 
     var phase: Phase { state.withLock { $0 } }
@@ -68,6 +72,8 @@ final class LocalNode: Sendable {
         case .running(let game), .stopping(let game): game
         }
     }
+
+    var ledger: LedgerService? { game?.keeper?.ledger }
 
     /// The address of the admin port; nil until it listens.
     var admin: HostPort? {

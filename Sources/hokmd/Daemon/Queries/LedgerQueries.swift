@@ -1,20 +1,131 @@
 import Admin
+internal import Core
+import Gossip
+import JSON
+import Ledger
 import Link
+import Rooms
 
 /// Finds the ledger that can answer a query, and answers for the ledger of this node.
 struct LedgerQueries: Sendable {
     let queries: NodeQueries
 
+    /// How long a ledger may take if another one can be asked after it.
+    private static let attemptTimeMax = Duration.seconds(3)
+
     func ask(_ query: NodeQuery) async throws(AdminRefusal) -> NodeQueries.Answer {
-        throw AdminRefusal(.unavailable, "no node stores results")
+        let ledgers = queries.gossip.snapshot.ledgers
+        if query.topic == .webhooks { return await status(of: ledgers) }
+        guard [.testWebhook, .resendWebhook].contains(query.topic) else {
+            return try await askInTurn(ledgers, query)
+        }
+        let senders = ledgers.filter(\.metadata.deliversResults)
+        guard !senders.isEmpty else {
+            throw AdminRefusal(.conflict, "no node with a state-dir has a webhook-url")
+        }
+        return query.topic == .testWebhook
+            ? try await test(from: senders) : try await askInTurn(senders, query)
     }
 
-    func answerHere(_ query: NodeQuery) async -> NodeAnswer { noLedger }
+    func answerHere(_ query: NodeQuery) async -> NodeAnswer {
+        guard let ledger = queries.node.ledger else { return noLedger }
+        return await LedgerAnswers(
+            ledger: ledger, node: queries.node.name, loop: queries.gossip.eventLoop
+        )
+        .answer(query)
+    }
 
-    /// Stores the event of a `NodeRequest.post`.
-    func storeHere(_ event: [UInt8]) async -> NodeAnswer { noLedger }
+    /// Stores the event of a `NodeRequest.post`, if the site wants it.
+    func storeHere(_ event: [UInt8]) async -> NodeAnswer {
+        guard let ledger = queries.node.ledger else { return noLedger }
+        var reader = WireReader(event.span.bytes)
+        guard let entry = try? LedgerEntry(from: &reader), let type = entry.event, !entry.isResult
+        else { return .refused(.invalid, "\(queries.node.name) can't read the event") }
+        if ledger.options.events.contains(type) {
+            ledger.submit(.post(entry))
+            let stored = try? await ledger.perform { storage throws(LedgerFailure) in
+                try storage.entry(entry.key)
+            }
+            guard stored != nil else { return noLedger }
+        }
+        return .json(Array("{}".utf8))
+    }
 
     private var noLedger: NodeAnswer {
         .refused(.unavailable, "\(queries.node.name) stores no results")
     }
+
+    private func askInTurn(_ ledgers: [ClusterMember], _ query: NodeQuery)
+        async throws(AdminRefusal) -> NodeQueries.Answer
+    {
+        let end = ContinuousClock.now + QueryLimits.answerTimeMax
+        var reasons: [String] = []
+        for ledger in ledgers where ContinuousClock.now < end {
+            let time = ledger == ledgers.last ? end - .now : min(end - .now, Self.attemptTimeMax)
+            do throws(AdminRefusal) {
+                return try await queries.ask(ledger, query, within: time)
+            } catch {
+                guard error.code == .unavailable else { throw error }
+                reasons.append(error.reason)
+            }
+        }
+        throw AdminRefusal(
+            .unavailable,
+            reasons.isEmpty ? "no node with a state-dir runs" : reasons.joined(separator: "; "))
+    }
+
+    /// Asks all at once. The answers are in the order of the names.
+    private func askAll(_ ledgers: [ClusterMember], _ topic: NodeQuery.Topic) async
+        -> [(node: String, answer: Result<[UInt8], AdminRefusal>)]
+    {
+        let tasks = ledgers.sorted { $0.name < $1.name }.map { ledger in
+            Task { () -> (String, Result<[UInt8], AdminRefusal>) in
+                do throws(AdminRefusal) {
+                    return (
+                        ledger.name, .success(try await queries.ask(ledger, NodeQuery(topic)).json)
+                    )
+                } catch { return (ledger.name, .failure(error)) }
+            }
+        }
+        var answers: [(String, Result<[UInt8], AdminRefusal>)] = []
+        for task in tasks { answers.append(await task.value) }
+        return answers
+    }
+
+    private func status(of ledgers: [ClusterMember]) async -> NodeQueries.Answer {
+        let reports = await askAll(ledgers, .webhooks).map { node, answer in
+            var unknown = WebhooksReport.Keeper(node: node, role: "unknown")
+            if case .failure(let refusal) = answer { unknown.problem = refusal.reason }
+            return (try? WebhooksReport.Keeper(json: answer.get())) ?? unknown
+        }
+        return (WebhooksReport(keepers: reports).encodedJSON, queries.node.name)
+    }
+
+    /// Each of them may become the sender, and has a network and a secret file of its own.
+    private func test(from senders: [ClusterMember]) async throws(AdminRefusal)
+        -> NodeQueries.Answer
+    {
+        let answers = await askAll(senders, .testWebhook)
+        let failures = answers.compactMap {
+            if case .failure(let refusal) = $0.answer { refusal.reason } else { nil }
+        }
+        guard failures.isEmpty else {
+            throw AdminRefusal(.unavailable, failures.joined(separator: "; "))
+        }
+        let names = answers.map(\.node).joined(separator: ", ")
+        let done = ["done": "the site has accepted a test event from \(names)"]
+        return (done.encodedJSON, queries.node.name)
+    }
+}
+
+extension ClusterSnapshot {
+    /// The present keepers that have a disk; this node first, if it is one.
+    var ledgers: [ClusterMember] {
+        let keepers = view.map(KeeperRoster(members).keepers) ?? []
+        let all = present.filter { keepers.contains($0.id) && $0.canStoreRooms }
+        return all.filter { $0.id == own.id } + all.filter { $0.id != own.id }
+    }
+
+    /// Whether a node posts events to a site, or did until it failed.
+    var hasWebhook: Bool { members.contains { $0.metadata.deliversResults && $0.status != .left } }
 }

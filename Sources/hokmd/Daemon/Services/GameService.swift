@@ -37,11 +37,14 @@ struct GameService: Service {
         node.loops.add(loop)
         defer { node.loops.remove(loop) }
         let keeper = try await KeeperService(
-            folder: settings.storeFolder, identity: settings.linkIdentity(.keeper, of: gossip),
+            folder: settings.storeFolder, ledger: try settings.makeLedger(log: log),
+            identity: settings.linkIdentity(.keeper, of: gossip),
             keyring: keyring, gossip: gossip, loop: loop, logger: log,
             observeWrite: { [counted = node.counted] in counted.storeWrites.record($0) })
         // In a handover the old process has the store until this one has taken over.
         if inheritance == nil { await Self.open(keeper, settings) }
+        let posting = Task { await node.siteEvents.run(NodeQueries(node: node, gossip: gossip)) }
+        defer { posting.cancel() }
         var rooms: RoomsRuntime?
         do {
             if settings.mode.hasRooms {

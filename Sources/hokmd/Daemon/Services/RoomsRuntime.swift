@@ -29,9 +29,11 @@ struct RoomsRuntime {
         }
         let botThreads = NIOThreadPool(numberOfThreads: max(1, Machine().threads / 2))
         botThreads.start()
+        var rooms = settings.rooms
+        rooms.reportsResults = settings.site.webhookURL != nil
         do {
             let service = try await RoomsService(
-                settings: settings.rooms, tokens: tokens,
+                settings: rooms, tokens: tokens,
                 node: RoomsService.Node(
                     identity: settings.linkIdentity(.node, of: gossip), keyring: keyring,
                     timing: LinkTiming(region: gossip.snapshot.own.region), listen: address),

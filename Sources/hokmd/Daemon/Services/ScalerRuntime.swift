@@ -159,7 +159,8 @@ final class ScalerRuntime: Service {
                 try await audit.record(AuditEvent(event, fields))
             },
             auditEvent: { event, fields in node.audit?.note(AuditEvent(event, fields)) },
-            count: { _, outcome in
+            count: { action, outcome in
+                node.siteEvents.add(action, outcome)
                 switch outcome {
                 case .done: node.counted.scalings.add()
                 case .failed: node.counted.scalingFailures.add()

@@ -1,18 +1,21 @@
 internal import Core
 internal import Game
 internal import Gossip
+internal import Ledger
 internal import Link
 internal import Logging
 internal import NIOCore
 internal import Sockets
 internal import Store
 
-/// Runs a `Keeper` on an event loop, with its links and its store. Confined to that loop.
+/// Runs a `Keeper` on an event loop, with its links and its store, and connects the node's ledger
+/// to these links. Confined to that loop.
 final class KeeperLoop {
     private let hub: LinkHub
     /// Gets no event before the store is loaded.
     private var keeper: Keeper
     private let store: KeeperStore
+    private let ledger: LedgerService?
     private let gossip: GossipService
     private let clock: Clock
     private var keyring: Keyring?
@@ -25,8 +28,8 @@ final class KeeperLoop {
     private var timer: (task: Scheduled<Void>, deadline: Milliseconds)?
     private var stopped: EventLoopPromise<Void>?
 
-    init(hub: LinkHub, store: KeeperStore, gossip: GossipService) {
-        (self.hub, self.store, self.gossip) = (hub, store, gossip)
+    init(hub: LinkHub, store: KeeperStore, ledger: LedgerService?, gossip: GossipService) {
+        (self.hub, self.store, self.ledger, self.gossip) = (hub, store, ledger, gossip)
         clock = Clock(timeScale: gossip.timeScale)
         keeper = Keeper(node: gossip.snapshot.own.id, hasDisk: false)
         // Gossip gets no hints: the other links of this node and of the server give enough.
@@ -51,6 +54,9 @@ final class KeeperLoop {
             guard stopped == nil else { return opened.succeed() }
             keeper = loaded
             let bound = NIOLoopBound(self, eventLoop: loop)
+            ledger?.start { effects in
+                bound.eventLoop.execute { effects.forEach(bound.value.perform) }
+            }
             subscription = gossip.subscribe(on: loop) {
                 bound.value.handle($0)
                 opened.succeed()
@@ -74,7 +80,10 @@ final class KeeperLoop {
             timer?.task.cancel()
             let rooms = keeper.roomCount
             keeper = Keeper(node: gossip.snapshot.own.id, hasDisk: false)
-            hub.stop().and(store.close(rooms: rooms)).whenComplete { _ in closed.succeed() }
+            let ledgerClosed = loop.makePromise(of: Void.self)
+            ledger?.close { ledgerClosed.succeed() } ?? ledgerClosed.succeed()
+            hub.stop().and(store.close(rooms: rooms)).and(ledgerClosed.futureResult)
+                .whenComplete { _ in closed.succeed() }
         }
         return closed.futureResult
     }
@@ -95,17 +104,23 @@ final class KeeperLoop {
         local?.linked = wanted
         if linked != nil {
             keeper.linkDown(.local)
+            ledger?.submit(.linkDown(.local))
             rooms.localKeeperLink(isUp: false)
         }
         guard let wanted else { return }
         // Both sides have the link before the effects of either are carried out.
         keeper.linkUp(.local, to: wanted, now: clock.now)
+        ledger?.submit(.linkUp(.local, server: wanted.id))
         rooms.localKeeperLink(isUp: true)
         run { _, _ in }
     }
 
     func receive(_ batch: FrameBatch<FeedFrame>, on link: LinkID) {
         run { $0.receive(batch, on: link, now: $1) }
+    }
+
+    func receive(_ batch: FrameBatch<LedgerFrame>, on link: LinkID) {
+        ledger?.submit(.received(batch, on: link))
     }
 
     // MARK: Events
@@ -119,7 +134,12 @@ final class KeeperLoop {
         let snapshot = update.snapshot
         self.snapshot = snapshot
         hub.view = snapshot.view?.number ?? 0
-        run { $0.update(view: snapshot.view, roster: KeeperRoster(snapshot.members), now: $1) }
+        let roster = KeeperRoster(snapshot.members)
+        if let view = snapshot.view {
+            ledger?.submit(
+                .cluster(view, isKeeper: roster.keepers(in: view).contains(snapshot.own.id)))
+        }
+        run { $0.update(view: snapshot.view, roster: roster, now: $1) }
         for case .dismissed(let node) in update.events
         where snapshot[node]?.status.isPresent != true {
             run { $0.recordEnd(of: [node], now: $1) }
@@ -129,16 +149,20 @@ final class KeeperLoop {
 
     private func handle(_ event: LinkEvent) {
         switch event {
-        case .up(let link): run { $0.linkUp(link.id, to: ServerLink(link).peer, now: $1) }
-        case .down(let link, _): run { keeper, _ in keeper.linkDown(link.id) }
+        case .up(let link):
+            ledger?.submit(.linkUp(link.id, server: link.node))
+            run { $0.linkUp(link.id, to: ServerLink(link).peer, now: $1) }
+        case .down(let link, _):
+            ledger?.submit(.linkDown(link.id))
+            run { keeper, _ in keeper.linkDown(link.id) }
         case .incompatible, .broken: break
         }
     }
 
     private func receive(_ type: FrameType, _ payload: RawSpan, on link: LinkID) {
-        guard type == .feed else { return }
         do throws(WireError) {
-            receive(try FrameBatch(decoding: payload), on: link)
+            if type == .feed { receive(try FrameBatch<FeedFrame>(decoding: payload), on: link) }
+            if type == .ledger { receive(try FrameBatch<LedgerFrame>(decoding: payload), on: link) }
         } catch {
             hub.closeMisbehavingLink(link, "\(error)")
         }
@@ -168,6 +192,16 @@ final class KeeperLoop {
             keepLinks()
         case .fetchView(let number, let node): gossip.newerView(number, at: node)
         case .discardedForeignRooms: store.discarded("rooms.db belongs to another cluster")
+        }
+    }
+
+    private func perform(_ effect: LedgerEffect) {
+        switch effect {
+        case .send(let batch, .local):
+            if let (rooms, linked) = local, linked != nil { rooms.receive(fromLocalLedger: batch) }
+        case .send(let batch, let link): hub.send(.ledger, batch, on: link)
+        case .needsLinks(let isNeeded): run { $0.holdLinks(isNeeded, now: $1) }
+        case .deliver: break
         }
     }
 

@@ -1,20 +1,25 @@
-public import Gossip
-public import Link
-public import Logging
+package import Gossip
+package import Ledger
+package import Link
+package import Logging
 public import NIOCore
-public import Sockets
+package import Sockets
 
 /// Runs the keeper of a node on one event loop: that of the node's rooms, if it has some.
 public final class KeeperService: Sendable {
+    /// Nil without a state directory. It starts and stops with the keeper.
+    package let ledger: LedgerService?
     private let state: NIOLoopBound<KeeperLoop>
 
     /// - Parameters:
     ///   - folder: where the rooms are stored; nil for a keeper without a disk.
     ///   - observeWrite: receives the time of each write, on the event loop.
-    public init(
-        folder: String?, identity: LinkIdentity, keyring: Keyring, gossip: GossipService,
+    package init(
+        folder: String?, ledger: LedgerService?, identity: LinkIdentity, keyring: Keyring,
+        gossip: GossipService,
         loop: SocketLoop, logger: Logger, observeWrite: @escaping @Sendable (Duration) -> Void
     ) async throws {
+        self.ledger = ledger
         state = try await loop.submit {
             let hub = try LinkHub(
                 eventLoop: loop, identity: identity, keyring: keyring,
@@ -23,7 +28,8 @@ public final class KeeperService: Sendable {
             let store = KeeperStore(
                 folder: folder, keyring: keyring, loop: loop, logger: logger,
                 observeWrite: observeWrite)
-            return NIOLoopBound(KeeperLoop(hub: hub, store: store, gossip: gossip), eventLoop: loop)
+            return NIOLoopBound(
+                KeeperLoop(hub: hub, store: store, ledger: ledger, gossip: gossip), eventLoop: loop)
         }.get()
     }
 

@@ -1,6 +1,7 @@
 internal import Core
 internal import Game
 internal import Gossip
+internal import Ledger
 internal import Link
 internal import Logging
 internal import NIOCore
@@ -25,6 +26,9 @@ final class RoomsLoop {
     private var timer: (task: Scheduled<Void>, deadline: Milliseconds)?
     private var reporting: RepeatedTask?
     private var drainWaiters: [EventLoopPromise<Bool>] = []
+    /// The callers that wait for answers about matches, by ticket; nil after `stop`.
+    private var matchWaiters: [UInt64: CheckedContinuation<MatchAnswer, Never>]? = [:]
+    private var lastTicket: UInt64 = 0
     private var parked: EventLoopPromise<Void>?
     /// The counters when restored rooms were last logged.
     private var logged = RoomCounters()
@@ -35,6 +39,7 @@ final class RoomsLoop {
     private static let turnMax = TimeAmount.milliseconds(50)
     /// Deadlines are rounded up to this, so that the timers of many rooms share one wake-up.
     private static let timerStep: Milliseconds = 10
+    private static let stopping = MatchAnswer.unavailable("the server is stopping")
 
     init(
         settings: RoomSettings, tokens: SeatTokens, instance: ServerInstance, hub: LinkHub,
@@ -68,6 +73,7 @@ final class RoomsLoop {
         timer?.task.cancel()
         reporting?.cancel()
         completeDrain()
+        for (_, waiter) in matchWaiters.take() ?? [:] { waiter.resume(returning: Self.stopping) }
         return hub.stop()
     }
 
@@ -142,6 +148,17 @@ final class RoomsLoop {
 
     func receive(fromLocalKeeper batch: FrameBatch<KeeperFrame>) {
         run { $0.receive(.keeper(batch), on: .local, from: $0.instance.id, now: $1) }
+    }
+
+    func receive(fromLocalLedger batch: FrameBatch<LedgerFrame>) {
+        run { $0.receive(.ledger(batch), on: .local, from: $0.instance.id, now: $1) }
+    }
+
+    func handle(_ request: MatchRequest, _ waiter: CheckedContinuation<MatchAnswer, Never>) {
+        guard matchWaiters != nil else { return waiter.resume(returning: Self.stopping) }
+        lastTicket += 1
+        matchWaiters?[lastTicket] = waiter
+        run { $0.handle(request, ticket: lastTicket, now: $1, wallClock: clock.wallSeconds) }
     }
 
     func announce(_ text: String) { run { $0.announce(text, now: $1) } }
@@ -254,6 +271,10 @@ final class RoomsLoop {
         case .sendToPeer(let batch, _, let link): hub.send(.peers, batch, on: link)
         case .sendToKeeper(let batch, .local): keeper?.receive(batch, on: .local)
         case .sendToKeeper(let batch, let link): hub.send(.feed, batch, on: link)
+        case .sendToLedger(let batch, .local): keeper?.receive(batch, on: .local)
+        case .sendToLedger(let batch, let link): hub.send(.ledger, batch, on: link)
+        case .answer(let ticket, let answer):
+            matchWaiters?.removeValue(forKey: ticket)?.resume(returning: answer)
         case .send(let type, let payload, let link): hub.send(type, payload.span.bytes, on: link)
         case .closeLink(let link, let reason): hub.closeMisbehavingLink(link, reason)
         case .processBacklog(afterPause: false): processBacklog(of: &server, now: now)

@@ -1,0 +1,70 @@
+import Admin
+import ArgumentParser
+import Policy
+
+/// `hokmd webhooks`: shows, tests and repeats the delivery of events to the site.
+struct WebhooksCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "webhooks", abstract: "Shows, tests and repeats the delivery of results.",
+        subcommands: [Status.self, Test.self, Resend.self], defaultSubcommand: Status.self)
+
+    struct Status: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "status", abstract: "Shows which node sends, and what the site lacks.")
+        @OptionGroup var options: OperatorOptions
+
+        func run() throws { try options.show(.webhooks, WebhooksCommand.lines) }
+    }
+
+    struct Test: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "test",
+            abstract: "Posts an event of the type `test` from each node that may send.")
+        @OptionGroup var options: OperatorOptions
+
+        func run() throws { try options.perform(.testWebhook) }
+    }
+
+    struct Resend: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "resend", abstract: "Sends events again, each with its first webhook-id.",
+            discussion: """
+                Without an argument it sends all undelivered events now, also those that were given \
+                up after three days. An event that the site has accepted before gets one attempt.
+                """)
+        @Argument(help: "The ID of a match, to send only its result.")
+        var id: String?
+        @Option(help: "Sends all events since then: a date, a time, or a distance such as 2h.")
+        var since: MomentArgument?
+        @OptionGroup var options: OperatorOptions
+
+        func validate() throws {
+            // An empty argument, as from an unset variable, must not select all events.
+            guard id != "", id == nil || since == nil else {
+                throw ValidationError("name either a match or --since")
+            }
+        }
+
+        func run() throws {
+            try options.perform(.resendWebhook, [("id", id), ("since", since?.past.text)])
+        }
+    }
+
+    static func lines(_ report: WebhooksReport, _ style: TerminalStyle) -> [String] {
+        guard !report.keepers.isEmpty else { return ["no node with a state-dir runs"] }
+        var table = TextTable([
+            .init("NODE"), .init("ROLE"), .init("SITE"), .init("UNDELIVERED", number: true),
+            .init("OLDEST", number: true), .init("STORED", number: true), .init("PROBLEM"),
+        ])
+        for keeper in report.keepers {
+            table.rows.append([
+                .init(keeper.node), .init(keeper.role), .init(keeper.site ?? "-"),
+                .init(keeper.undelivered.map { "\($0)" } ?? "-"),
+                .init(keeper.oldestUndeliveredSeconds.map(Quantities.time) ?? "-"),
+                .init(keeper.bytes.map(Quantities.bytes) ?? "-"),
+                .init(keeper.problem ?? keeper.lastFailure ?? "", .bad),
+            ])
+        }
+        return table.lines(style)
+    }
+}

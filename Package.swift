@@ -133,7 +133,8 @@ let sources: [Target] = [
     .module(
         "Scaler", "Sources/hokmd/Scaler",
         ["CSodium", "EmbeddedFiles", "HTTPClient", "Link", "Policy"] + io),
-    .module("Admin", "Sources/hokmd/Admin", ["EmbeddedFiles", "Gateway", "Rooms", "Text"] + io),
+    .module(
+        "Admin", "Sources/hokmd/Admin", ["EmbeddedFiles", "Gateway", "Rooms", "Text", "YAML"] + io),
     .module("Referee", "Sources/hokmd/Referee", ["JSON"]),
     .module(
         "Load", "Sources/hokmd/Load",

@@ -22,6 +22,7 @@ package enum AdminPath: String, CaseIterable, Sendable {
     case policies = "/v1/policies"
     case rollout = "/v1/rollout"
     case matches = "/v1/matches"
+    case match = "/v1/matches/*"
     case webhooks = "/v1/webhooks"
     case drain = "/v1/drain"
     case announce = "/v1/announce"
@@ -146,6 +147,7 @@ enum AdminRoute: Hashable, Sendable {
     case report(AdminReport)
     /// A query about one node, or about the cluster, that another node may have to answer.
     case query(NodeQuery, node: String? = nil)
+    case match(MatchRoute)
     /// `claimed` is the name that the client gave itself.
     case perform(AdminAction, claimed: String? = nil)
 
@@ -160,6 +162,7 @@ enum AdminRoute: Hashable, Sendable {
         }
         guard let (path, name) = matches.first else { throw .notFound }
         self = try Self.route(to: path, name: name, request)
+        if case .match = self { return }
         if case .perform(let action, _) = self {
             let fields = try ActionFields(request)
             let claimed = try fields.line("by", "a name", bytesMax: AdminLimits.nameBytesMax)
@@ -194,6 +197,7 @@ enum AdminRoute: Hashable, Sendable {
         case .policies: return .query(NodeQuery(.policies))
         case .rollout: return .query(NodeQuery(.rollout))
         case .matches: return .query(try request.query(.matches, "since", "limit", "cursor"))
+        case .match: return .match(try MatchRoute(request, name: name))
         case .webhooks: return .query(NodeQuery(.webhooks))
         case .drain: return .perform(.drain(node: try body().optional("node")))
         case .announce: return .perform(.announce(try body().announcement()))

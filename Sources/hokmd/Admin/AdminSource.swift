@@ -1,4 +1,5 @@
 package import Link
+package import Rooms
 
 /// The node behind the admin port: provides its reports and carries out operators' actions.
 ///
@@ -27,6 +28,9 @@ package protocol ClusterSource: Sendable {
     func answer(
         _ query: NodeQuery, about name: String?
     ) async throws(AdminRefusal) -> (json: [UInt8], node: String)
+
+    /// Asks the server that has the match, or would get it. It waits for the end of a failover.
+    func answer(_ action: MatchRequest.Action, aboutMatch id: String) async -> MatchAnswer
 
     /// Adds an action that was carried out to the timeline, with the fields of its audit entry.
     func recordAction(_ fields: [String: String]) async

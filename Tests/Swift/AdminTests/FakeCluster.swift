@@ -1,4 +1,5 @@
 import Link
+import Rooms
 import Synchronization
 
 @testable import Admin
@@ -7,6 +8,8 @@ import Synchronization
 final class FakeCluster: ClusterSource {
     let queries = Mutex<[NodeQuery]>([])
     let actions = Mutex<[[String: String]]>([])
+    let matches = Mutex<[(id: String, action: MatchRequest.Action)]>([])
+    let matchAnswer = Mutex(MatchAnswer.notFound)
     private let refusal: AdminRefusal?
 
     /// - Parameter refusal: the answer to every query; with nil, each gets its number.
@@ -23,6 +26,11 @@ final class FakeCluster: ClusterSource {
             return queries.count
         }
         return (Array(#"{"number":\#(number)}"#.utf8), name ?? "sc1")
+    }
+
+    func answer(_ action: MatchRequest.Action, aboutMatch id: String) async -> MatchAnswer {
+        matches.withLock { $0.append((id, action)) }
+        return matchAnswer.withLock { $0 }
     }
 
     func recordAction(_ fields: [String: String]) async { actions.withLock { $0.append(fields) } }

@@ -41,6 +41,8 @@ package struct Operator: Hashable, Sendable {
         case look
         /// May also carry out actions.
         case operate
+        /// May order, read and cancel matches, and nothing else.
+        case site
     }
 
     /// The name of the operator's token; nil if the token has none, or the port requires no token.

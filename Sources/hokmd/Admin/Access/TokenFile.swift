@@ -43,6 +43,11 @@ package struct TokenFile: Sendable {
             } catch { throw .malformed(path, line: index + 1, reason: error.reason) }
         }
         guard !lines.isEmpty else { throw .malformed(path, line: 1, reason: "there is no token") }
+        // Releases without this role take a file's only line as a token for all actions.
+        if rows.dropFirst().allSatisfy(\.isEmpty), lines[0].owner.role == .site {
+            let reason = "a site's token must not be the only line; add a token for operators"
+            throw .malformed(path, line: 1, reason: reason)
+        }
     }
 
     static func read(_ path: String) throws(FileError) -> [UInt8] {
@@ -69,8 +74,15 @@ package struct TokenFile: Sendable {
     var tokens: [AdminToken] { lines.map { AdminToken($0.secret, of: $0.owner) } }
 
     /// The first line of an operator; with nil, the line without a name.
-    package func line(of name: String?) -> TokenLine? { lines.first { $0.owner.name == name } }
+    package func line(of name: String?) -> TokenLine? {
+        operatorLines.first { $0.owner.name == name }
+    }
 
     /// The line for a command that changes nothing.
-    package var lineForReading: TokenLine { lines.first { $0.owner.role == .look } ?? lines[0] }
+    package var lineForReading: TokenLine {
+        lines.first { $0.owner.role == .look } ?? operatorLines.first ?? lines[0]
+    }
+
+    /// The lines that commands can use.
+    package var operatorLines: [TokenLine] { lines.filter { $0.owner.role != .site } }
 }

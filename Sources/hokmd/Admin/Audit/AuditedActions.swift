@@ -18,7 +18,14 @@ final class AuditedActions: Sendable {
     func perform(
         _ action: AdminAction, on source: any AdminSource, for requester: Requester
     ) async throws(AdminRefusal) -> String {
-        let fields = action.fields + requester.fields
+        try await perform(action.fields + requester.fields) { () throws(AdminRefusal) in
+            try await source.perform(action, by: requester.name ?? requester.claimed)
+        }
+    }
+
+    func perform<Outcome>(
+        _ fields: [(key: String, value: String)], _ action: () async throws(AdminRefusal) -> Outcome
+    ) async throws(AdminRefusal) -> Outcome {
         if let audit {
             do {
                 try await audit.record(AuditEvent("action", fields))
@@ -29,7 +36,7 @@ final class AuditedActions: Sendable {
         }
         log.notice("admin action", metadata: metadata(fields))
         do throws(AdminRefusal) {
-            let done = try await source.perform(action, by: requester.name ?? requester.claimed)
+            let done = try await action()
             await conclude(fields + [("outcome", "done")])
             return done
         } catch {

@@ -42,11 +42,20 @@ struct AdminGuard: Sendable {
                     401, error: "unauthorized", reason: "needs the admin port's token",
                     headers: [AdminResponse.Header("WWW-Authenticate", "Bearer")]))
         }
-        guard owner.role == .operate || request.method != .post else {
-            let reason = "this token has the role look; actions need the role operate"
-            return .refused(AdminResponse(403, error: "forbidden", reason: reason), owner)
+        guard let lack = Self.lack(of: owner.role, for: request) else { return .allowed(owner) }
+        let reason = "this token has the role \(owner.role); \(lack)"
+        return .refused(AdminResponse(403, error: "forbidden", reason: reason), owner)
+    }
+
+    /// Why the role does not allow the request; nil if it does.
+    private static func lack(of role: Operator.Role, for request: AdminRequest) -> String? {
+        switch role {
+        case .operate: nil
+        case .site: request.isAboutMatches ? nil : "it may use \(AdminPath.matches.rawValue) only"
+        // Results name users and what they played for.
+        case .look where request.isAboutMatches: "matches need the role site or operate"
+        case .look: request.method.changesState ? "actions need the role operate" : nil
         }
-        return .allowed(owner)
     }
 
     /// The response to a request that another web page may have caused; nil for any other request.
@@ -65,7 +74,7 @@ struct AdminGuard: Sendable {
             return AdminResponse(
                 403, error: "forbidden", reason: "other pages may not use this port")
         }
-        if request.method == .post, !request.body.isEmpty, !hasJSON(request) {
+        if request.method.changesState, !request.body.isEmpty, !hasJSON(request) {
             return AdminResponse(
                 415, error: "invalid", reason: "a body must be application/json")
         }
@@ -83,7 +92,7 @@ struct AdminGuard: Sendable {
         if sites.contains(where: { $0 != "same-origin" && $0 != "none" }) {
             // Other pages may link to this port, because following a link changes nothing.
             let isLink = request.header("sec-fetch-mode") == "navigate"
-            if !(isLink && request.method != .post) { return true }
+            if !isLink || request.method.changesState { return true }
         }
         return (request.headers["origin"] ?? []).contains { text in
             guard let origin = WebOrigin(text) else { return true }

@@ -4,7 +4,9 @@ internal import NIOHTTP1
 /// An HTTP request in the form that the routes use.
 struct AdminRequest: Equatable, Sendable {
     enum Method: Equatable, Sendable {
-        case get, head, post, options, other
+        case get, head, post, put, delete, options, other
+
+        var changesState: Bool { self == .post || self == .put || self == .delete }
     }
 
     var method: Method
@@ -33,6 +35,8 @@ struct AdminRequest: Equatable, Sendable {
             case .GET: .get
             case .HEAD: .head
             case .POST: .post
+            case .PUT: .put
+            case .DELETE: .delete
             case .OPTIONS: .options
             default: .other
             }
@@ -51,6 +55,11 @@ struct AdminRequest: Equatable, Sendable {
         case "/", "*": method == .options
         default: false
         }
+    }
+
+    /// Whether the path belongs to the API for sites.
+    var isAboutMatches: Bool {
+        path == AdminPath.matches.rawValue || path.hasPrefix(AdminPath.match.text(name: ""))
     }
 
     /// The value of the header field; nil if the field is missing or repeated.
@@ -99,7 +108,7 @@ struct AdminRequest: Equatable, Sendable {
     }
 
     /// Decodes percent encoding (RFC 3986 section 2.1). A `%` without two hex digits is kept.
-    private static func decoded(_ text: Substring) -> String {
+    static func decoded(_ text: Substring) -> String {
         var rest = text.utf8
         var bytes: [UInt8] = []
         while let byte = rest.popFirst() {

@@ -41,6 +41,7 @@ struct AdminResponder: Sendable {
             do throws(AdminRequestError) {
                 let route = try AdminRoute(request)
                 let reply = reply(for: route, to: requester, isFirst: isFirst)
+                if request.isAboutMatches { return reply.map(\.withRetryAfter) }
                 guard route == .report(.status) else { return reply }
                 let json = (owner ?? Operator()).json(hasTokens: tokens != nil)
                 return reply.map { $0.adding("operator", json) }
@@ -70,7 +71,8 @@ struct AdminResponder: Sendable {
         case .query(let query, _) where query.isForLedger: nil
         // The live figures get a new point every 5 seconds.
         case .query(let query, _): query.isLive ? .seconds(5) : .seconds(10)
-        case .dashboard, .metrics, .health, .readiness, .scalingTrace, .report, .perform: nil
+        case .dashboard, .metrics, .health, .readiness, .scalingTrace, .report, .match, .perform:
+            nil
         }
     }
 
@@ -88,6 +90,7 @@ struct AdminResponder: Sendable {
             return AdminResponse(503, text: reason)
         case .report(let report): return await answer(report: report)
         case .query(let query, let node): return await answer(query, about: node)
+        case .match(let match): return await match.response(from: cluster, actions, to: requester)
         case .scalingTrace:
             guard let trace = await source.scalingTrace() else {
                 return AdminResponse(404, error: "not_found", reason: "this node runs no scaler")

@@ -27,8 +27,8 @@ struct AdminResponse: Equatable, Sendable {
     init(report: some Encodable) { self.init(object: report.encodedJSON) }
 
     /// A JSON object, with a line feed for people who use curl.
-    init(object: [UInt8]) {
-        self.init(200, contentType: "application/json", body: object + [UInt8(ascii: "\n")])
+    init(_ status: Int = 200, object: [UInt8]) {
+        self.init(status, contentType: "application/json", body: object + [UInt8(ascii: "\n")])
     }
 
     init(_ status: Int, text: String) {
@@ -50,6 +50,13 @@ struct AdminResponse: Equatable, Sendable {
             case .unavailable, .noScaler, .unaudited: 503
             }
         self.init(status, error: refusal.code.rawValue, reason: refusal.reason)
+    }
+
+    /// The response, which tells a program when to repeat a request that may succeed later.
+    var withRetryAfter: AdminResponse {
+        var response = self
+        if status == 503 { response.headers.append(Header("Retry-After", "1")) }
+        return response
     }
 
     /// The response with one more member in its JSON object, which is not parsed for this.

@@ -98,7 +98,7 @@ struct OperatorOptions: ParsableArguments {
         let name = operatorName ?? Self.variable("SUDO_USER") ?? Self.variable("USER")
         if let line = tokens.line(of: name) ?? tokens.line(of: nil) { return line.bearer }
         if let operatorName { throw Failure(.badUsage, "\(file) has no token of \(operatorName)") }
-        guard !isAction || tokens.lines.count == 1 else {
+        guard !isAction || tokens.operatorLines.count <= 1 else {
             throw Failure(
                 .badUsage, "\(file) has several tokens: select yours with --operator NAME")
         }

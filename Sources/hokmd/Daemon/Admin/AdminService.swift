@@ -6,6 +6,7 @@ import Link
 import Logging
 import NIOCore
 import NIOPosix
+import Rooms
 import ServiceLifecycle
 
 /// Runs a node's admin port, metrics and audit log. It starts before the game does and stops after
@@ -190,6 +191,10 @@ struct NodeClusterSource: ClusterSource {
         _ query: NodeQuery, about name: String?
     ) async throws(AdminRefusal) -> NodeQueries.Answer {
         try await queries.answer(query, about: name)
+    }
+
+    func answer(_ action: MatchRequest.Action, aboutMatch id: String) async -> MatchAnswer {
+        await queries.answer(action, aboutMatch: id)
     }
 
     func recordAction(_ fields: [String: String]) async {

@@ -62,11 +62,15 @@ struct NodeQueries: Sendable {
             return node.answer(query)
         case .query(let query) where query.topic == .audit:
             return await ScalerAudit.answer(query, on: node)
+        case .query(let query) where query.topic == .revenue:
+            return await revenue(in: query.parameters["field"] ?? "")
+        case .query(let query) where query.topic == .costs:
+            return await addingRevenue(to: node.scaler?.answer(query) ?? starting)
         case .query(let query) where query.isForLedger:
             return await LedgerQueries(queries: self).answerHere(query)
         case .query(let query): return await node.scaler?.answer(query) ?? starting
         case .post(let event): return await LedgerQueries(queries: self).storeHere(event)
-        case .match: return .refused(.unavailable, "\(node.name) runs no rooms")
+        case .match(let bytes): return await answerHere(match: bytes)
         case .record(let events):
             guard let scaler = node.scaler else { return starting }
             scaler.record(events)
@@ -121,7 +125,7 @@ struct NodeQueries: Sendable {
 }
 
 extension AdminRefusal {
-    fileprivate init(_ failure: QueryFailure, of member: ClusterMember) {
+    init(_ failure: QueryFailure, of member: ClusterMember) {
         let name = member.name
         switch failure {
         case .noRoute:

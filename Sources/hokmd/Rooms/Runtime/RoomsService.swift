@@ -145,6 +145,13 @@ public final class RoomsService: RoomsPort {
         loop.submit { self.state.value.listing(of: room) }
     }
 
+    /// Handles a site's request about a match. The answer comes within four seconds.
+    public func answer(_ request: MatchRequest) async -> MatchAnswer {
+        await withCheckedContinuation { waiter in
+            loop.execute { self.state.value.handle(request, waiter) }
+        }
+    }
+
     /// Sends a notice to every session in every room that runs here.
     public func announce(_ text: String) -> EventLoopFuture<Void> {
         loop.submit { self.state.value.announce(text) }

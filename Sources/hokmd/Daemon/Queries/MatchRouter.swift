@@ -1,0 +1,86 @@
+import Admin
+internal import Core
+import Game
+import Gossip
+import Link
+import Rooms
+
+/// Takes a site's request to the server that owns the match's room, and repeats it through a
+/// failover. A repeat does no harm, since the owner looks the ID up before it acts.
+struct MatchRouter: Sendable {
+    /// Longer than a failover takes, and shorter than the usual timeouts of HTTP clients.
+    var timeMax = Duration.seconds(10)
+    /// Sends a request to the owner of its room in the newest view, and waits at most this long.
+    let send: @Sendable (MatchRequest, Duration) async -> MatchAnswer
+
+    /// The pause before a repeat doubles within this range, because hundreds of requests may wait.
+    private static let pauses = Duration.milliseconds(25)...Duration.milliseconds(200)
+    /// With a million rooms, a thousandth of the codes is taken.
+    private static let codesMax = 8
+
+    func answer(_ request: MatchRequest) async -> MatchAnswer {
+        let end = ContinuousClock.now + timeMax
+        var (request, pause, codes) = (request, Self.pauses.lowerBound, 1)
+        while true {
+            let answer = await send(request, min(end - .now, QueryLimits.answerTimeMax))
+            switch answer {
+            case .elsewhere(let room) where codes < Self.codesMax:
+                (request.room, codes) = (room, codes + 1)
+            // The last attempt needs time for an answer, or its timeout would hide the reason.
+            case .unavailable where .now + pause + Self.pauses.upperBound < end:
+                try? await Task.sleep(for: pause)
+                pause = min(pause + pause, Self.pauses.upperBound)
+            case .created, .found, .conflict, .notFound, .elsewhere, .unavailable, .refused:
+                return answer
+            }
+        }
+    }
+}
+
+extension NodeQueries {
+    func answer(_ action: MatchRequest.Action, aboutMatch id: String) async -> MatchAnswer {
+        let snapshot = gossip.snapshot
+        guard let view = snapshot.view else { return .refused("this node is not in a cluster yet") }
+        if case .order = action,
+            let old = view.servers.compactMap({ snapshot[$0.id] })
+                .first(where: { !$0.metadata.supportsKeepers })
+        {
+            return .refused(Self.tooOld(old))
+        }
+        let router = MatchRouter { await askOwner($0, within: $1) }
+        return await router.answer(MatchRequest(id: id, action, lineage: view.lineage))
+    }
+
+    /// Answers a `NodeRequest.match` for the server of this node.
+    func answerHere(match bytes: [UInt8]) async -> NodeAnswer {
+        guard let request = try? MatchRequest(decoding: bytes.span.bytes) else {
+            return .refused(.unsupported, "\(node.name) can't read the request")
+        }
+        let answer = await node.game?.rooms?.answer(request)
+        return .json((answer ?? .unavailable("\(node.name) is starting")).encode())
+    }
+
+    private func askOwner(_ request: MatchRequest, within time: Duration) async -> MatchAnswer {
+        let (snapshot, key) = (gossip.snapshot, PlacementKey(code: request.room.number))
+        guard let id = snapshot.view.flatMap({ Rendezvous($0).owner(of: key) }) else {
+            return .unavailable("no server takes rooms")
+        }
+        guard let owner = snapshot[id] else {
+            return .unavailable("\(snapshot.name(of: id)) is out of reach")
+        }
+        do throws(QueryFailure) {
+            switch try await send(.match(request.encode()), to: owner, within: time) {
+            case .json(let bytes):
+                return (try? MatchAnswer(decoding: bytes.span.bytes))
+                    ?? .refused("\(owner.name) sent an answer that this node can't read")
+            case .refused(.unsupported, _): return .refused(Self.tooOld(owner))
+            case .refused(_, let reason): return .unavailable(reason)
+            }
+        } catch { return .unavailable(AdminRefusal(error, of: owner).reason) }
+    }
+
+    private static func tooOld(_ server: ClusterMember) -> String {
+        "\(server.name) runs version \(server.version), which has no ordered matches: "
+            + "upgrade all servers"
+    }
+}

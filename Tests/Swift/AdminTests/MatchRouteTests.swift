@@ -1,0 +1,122 @@
+import Game
+import Rooms
+import Synchronization
+import Testing
+
+@testable import Admin
+@testable import hokmd
+
+@Suite struct MatchRouteTests {
+    private static let order = #"{"seats":[{"user":"a"},{"user":"b"}]}"#
+    private static let tokens = """
+        shop:site:site-0123456789abcdef
+        wall:look:look-0123456789abcdef
+        ops:operate-0123456789abcdef
+        """
+
+    @Test(
+        arguments: [
+            (.created(Array("{}".utf8)), 201), (.found(Array("{}".utf8)), 200),
+            (.conflict("another order"), 409), (.notFound, 404), (.unavailable("no owner"), 503),
+            (.refused("full"), 503),
+        ] as [(MatchAnswer, Int)])
+    func `each answer of a server has its status`(answer: MatchAnswer, status: Int) async throws {
+        let cluster = FakeCluster()
+        cluster.matchAnswer.withLock { $0 = answer }
+        try await withAdmin(cluster: cluster) { _, port in
+            let response = try await request(
+                "PUT", "/v1/matches/a%3A1", body: Self.order, port: port)
+            #expect(response.status == status)
+            #expect(response.head.contains("Retry-After: 1") == (status == 503))
+        }
+        #expect(cluster.matches.withLock { $0.map(\.id) } == ["a:1"])
+    }
+
+    @Test func `bad requests reach no server`() async throws {
+        let cluster = FakeCluster()
+        try await withAdmin(cluster: cluster) { _, port in
+            for id in ["", "..", "a/b", "a%20b", "%C3%A9", "~a", String(repeating: "a", count: 65)]
+            {
+                let response = try await request(
+                    "PUT", "/v1/matches/\(id)", body: Self.order, port: port)
+                #expect(response.status == 400, "\(id)")
+            }
+            let path = "/v1/matches/m"
+            #expect(try await request("PUT", path, body: "{}", port: port).status == 400)
+            #expect(try await request("POST", path, body: Self.order, port: port).status == 405)
+            #expect(try await request("DELETE", "/v1/matches", port: port).status == 405)
+            let form = ["Content-Type: text/plain"]
+            #expect(
+                try await request("PUT", path, form, body: Self.order, port: port).status == 415)
+            let link = ["Sec-Fetch-Site: cross-site", "Sec-Fetch-Mode: navigate"]
+            #expect(try await request("DELETE", path, link, port: port).status == 403)
+            #expect(cluster.matches.withLock { $0.isEmpty })
+            #expect(try await get("/v1/matches/~a", port: port).status == 404)
+        }
+    }
+
+    @Test(arguments: AdminPath.allCases.filter { ![.dashboard, .health, .readiness].contains($0) })
+    func `a site may use the matches only, and a reader may not use them`(path: AdminPath) throws {
+        let tokens = try TokenFile(Array(Self.tokens.utf8), path: "tokens").tokens
+        let isForSites = path == .match || path == .matches
+        for method: AdminRequest.Method in [.get, .post, .put, .delete] {
+            let allowed = ["site", "look", "operate"].filter { role in
+                let request = AdminRequest(
+                    method, path.text(name: "x"),
+                    headers: ["host": ["h"], "authorization": ["Bearer \(role)-0123456789abcdef"]])
+                let verdict = AdminGuard(host: "h", tokens: tokens).verdict(on: request)
+                return if case .allowed = verdict { true } else { false }
+            }
+            #expect(
+                allowed == (isForSites ? ["site"] : method == .get ? ["look"] : []) + ["operate"])
+        }
+    }
+
+    @Test func `commands take no token of a site, and it is never a file's only line`() throws {
+        let file = try TokenFile(
+            Array(Self.tokens.replacing(":look:", with: ":site:").utf8), path: "t")
+        #expect(file.lineForReading.owner.name == "ops" && file.line(of: "shop") == nil)
+        #expect(throws: TokenFile.FileError.self) {
+            try TokenFile(Array("shop:site:0123456789abcdef\n".utf8), path: "t")
+        }
+    }
+
+    @Test func `the audit log has cancellations, but no orders`() async throws {
+        let (folder, cluster) = (try TemporaryFolder(), FakeCluster())
+        cluster.matchAnswer.withLock { $0 = .found(Array("{}".utf8)) }
+        let audit = try AuditLog(path: "\(folder.path)/audit", node: "b1", log: quiet)
+        let file = folder.write("tokens", Self.tokens)
+        try await withAdmin(cluster: cluster, tokenFile: file, audit: audit) { _, port in
+            let token = ["Authorization: Bearer site-0123456789abcdef"]
+            _ = try await request("PUT", "/v1/matches/ordered", token, body: Self.order, port: port)
+            _ = try await request("DELETE", "/v1/matches/dropped", token, port: port)
+        }
+        await audit.close()
+        let lines = folder.read("audit").split(separator: "\n")
+        #expect(lines.count { $0.contains("dropped") && $0.contains("shop") } == 2)
+        #expect(!lines.contains { $0.contains("ordered") })
+        #expect(cluster.matches.withLock { $0.last?.action } == .cancel)
+    }
+
+    @Test func `a request follows its room, and is repeated until a server answers`() async throws {
+        let (request, other) = (
+            MatchRequest(id: "m", .get, lineage: 1), try #require(RoomCode("K7M2QX"))
+        )
+        let answers = Mutex<[MatchAnswer]>([.unavailable("moves"), .elsewhere(other), .notFound])
+        let rooms = Mutex<[RoomCode]>([])
+        let router = MatchRouter { request, _ in
+            rooms.withLock { $0.append(request.room) }
+            return answers.withLock { $0.removeFirst() }
+        }
+        #expect(await router.answer(request) == .notFound)
+        #expect(rooms.withLock { $0 } == [request.room, request.room, other])
+    }
+
+    @Test func `repeats end at the deadline and after some codes`() async {
+        let request = MatchRequest(id: "m", .get, lineage: 1)
+        for answer in [MatchAnswer.unavailable("no owner"), .elsewhere(request.room)] {
+            let router = MatchRouter(timeMax: .milliseconds(300)) { _, _ in answer }
+            #expect(await router.answer(request) == answer)
+        }
+    }
+}

@@ -20,7 +20,8 @@ capacity: {playersPerInstance: 150, startTime: auto}
 
 # onBudget: hold (no more instances once the day's budget is spent), cap (never more than the rest
 # of the day can pay for), alert (only say so). A day begins at midnight UTC. `min` is always kept.
-# For reports only: currency (such as EUR), revenuePerMatch, fixedPerHour (of balancers and scalers).
+# For reports only: currency (such as EUR), revenuePerMatch, fixedPerHour (of balancers and scalers),
+# revenueField (the member of an ordered match's ref that has its revenue, such as fee).
 cost: {pricePerInstanceHour: 0.048, spotPrice: 0.016, spotShare: 0.5, budgetPerDay: 20, onBudget: hold}
 
 guards:

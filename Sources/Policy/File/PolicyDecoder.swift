@@ -107,7 +107,7 @@ private struct PolicyDecoder {
     private func cost(_ node: YAMLNode) throws(YAMLError) -> Cost {
         _ = try node.mapping(allowedKeys: [
             "pricePerInstanceHour", "spotPrice", "spotShare", "budgetPerDay", "onBudget",
-            "currency", "revenuePerMatch", "fixedPerHour",
+            "currency", "revenuePerMatch", "revenueField", "fixedPerHour",
         ])
         let range = 0...1_000_000.0
         let price = try node.required("pricePerInstanceHour").double(in: range)
@@ -119,7 +119,17 @@ private struct PolicyDecoder {
             onBudget: try node["onBudget"]?.choice() ?? .alert,
             currency: try node["currency"].map(currency),
             revenuePerMatch: try node["revenuePerMatch"]?.double(in: range),
+            revenueField: try node["revenueField"].map(field),
             fixedPerHour: try node["fixedPerHour"]?.double(in: range))
+    }
+
+    private func field(_ node: YAMLNode) throws(YAMLError) -> String {
+        let path = try node.string()
+        let keys = path.split(separator: ".", omittingEmptySubsequences: false)
+        guard path.utf8.count <= 100, !keys.contains(""),
+            path.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "._-".contains($0)) })
+        else { throw node.expected("the name of a member of ref, such as fee or price.fee") }
+        return path
     }
 
     private func currency(_ node: YAMLNode) throws(YAMLError) -> String {

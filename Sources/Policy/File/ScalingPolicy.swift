@@ -61,6 +61,9 @@ package struct Cost: Equatable, Sendable {
     /// The ISO 4217 code. It and the following amounts appear only in reports.
     package var currency: String?
     package var revenuePerMatch: Double?
+    /// The member of an ordered match's `ref` that has the match's revenue. Dots separate the keys
+    /// of nested objects.
+    package var revenueField: String?
     /// What the nodes cost that the scaler does not launch.
     package var fixedPerHour: Double?
 

@@ -58,7 +58,8 @@ struct CostScreen {
                 (costs.per1000PlayerHours, "for player-hours"),
                 (costs.per1000Matches, "for matches")),
             "revenue  ": amounts(
-                (costs.revenueWeek, "in 7 days"), (costs.revenuePer1000Matches, "per 1000 matches")),
+                (costs.revenueWeek, "in 7 days"), (costs.revenuePer1000Matches, "per 1000 matches"))
+                ?? costs.revenueField.map { _ in "unknown: no node has counted its stored results" },
             "fixed    ": amounts((costs.fixedPerDay, "a day on top, for balancers and scalers"))
                 ?? "balancers and scalers are not included: set cost.fixedPerHour",
         ]

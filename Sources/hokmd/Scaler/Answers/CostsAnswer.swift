@@ -32,6 +32,37 @@ package struct CostsReport: Codable, Sendable {
     package var revenueWeek: Double?
     package var fixedPerDay: Double?
     package var days: [Day]
+    /// The policy's `revenueField`. With it, the revenue is nil unless there are `results`.
+    package var revenueField: String?
+    package var results: ResultTotals?
+
+    /// Replaces the estimated revenue. The estimate stays for completed matches without an amount.
+    ///
+    /// - Parameter totals: nil if no ledger has answered.
+    package mutating func replaceEstimate(by totals: ResultTotals?) {
+        let estimate = (revenuePer1000Matches ?? 0) / 1_000
+        results = totals
+        revenueWeek = rounded(
+            totals.map { $0.amount + estimate * Double($0.completedWithoutAmount) })
+        revenuePer1000Matches = CostsAnswer.perThousand(
+            revenueWeek, of: Double(totals?.completed ?? 0))
+    }
+}
+
+/// Sums over the stored results of the last seven days.
+package struct ResultTotals: Codable, Equatable, Sendable {
+    package var completed = 0
+    package var completedWithoutAmount = 0
+    /// The sum of the amounts of the results that have a winner.
+    package var amount = 0.0
+
+    package init() {}
+
+    package mutating func add(_ other: ResultTotals) {
+        completed += other.completed
+        completedWithoutAmount += other.completedWithoutAmount
+        amount += other.amount
+    }
 }
 
 /// Computes a `CostsReport`.
@@ -65,7 +96,8 @@ struct CostsAnswer {
             revenuePer1000Matches: rounded(prices?.revenuePerMatch.map { $0 * 1_000 }),
             revenueWeek: rounded(prices?.revenuePerMatch.map { $0 * matches }),
             fixedPerDay: rounded(prices?.fixedPerHour.map { $0 * 24 }),
-            days: (now.day - days + 1...now.day).compactMap(day))
+            days: (now.day - days + 1...now.day).compactMap(day),
+            revenueField: prices?.revenueField)
         return .json(report.encodedJSON)
     }
 
@@ -90,7 +122,7 @@ struct CostsAnswer {
         return minutes.count >= length * 95 / 100 && minutes.cost > 0 ? minutes.cost : nil
     }
 
-    private static func perThousand(_ cost: Double?, of count: Double) -> Double? {
+    fileprivate static func perThousand(_ cost: Double?, of count: Double) -> Double? {
         rounded(count > 0 ? cost.map { $0 / count * 1_000 } : nil)
     }
 }

@@ -1,0 +1,120 @@
+import Gossip
+import JSON
+import Ledger
+import Link
+import Platform
+import Scaler
+import Store
+import Synchronization
+
+/// Sums an amount in the `ref` of a ledger's results of the last seven days.
+///
+/// The ledger has each result once, so the sum needs no state of its own. The meter only caches it
+/// for each minute, and reads a minute again when its number of entries has changed.
+struct RevenueMeter: Sendable {
+    let field: String
+    private var minutes: [Int64: (entries: Int64, totals: ResultTotals)] = [:]
+
+    private static let weekSeconds: Int64 = 7 * 86_400
+    /// The ledger's thread also stores results, so each query is short.
+    private static let secondsPerQuery: Int64 = 3_600
+    private static let resultsPerQuery = 200
+    /// Larger amounts are no money, and their sum could overflow.
+    private static let amountMax = 1e15
+
+    init(field: String) { self.field = field }
+
+    /// Returns nil at the deadline. The next call continues the work.
+    ///
+    /// - Parameter now: in seconds since 1970.
+    mutating func totals(
+        in ledger: LedgerService, now: Int64, until deadline: ContinuousClock.Instant
+    )
+        async throws(LedgerFailure) -> ResultTotals?
+    {
+        let first = (now - Self.weekSeconds) / 60
+        minutes = minutes.filter { $0.key >= first }
+        var sum = ResultTotals()
+        for start in stride(from: first * 60, through: now, by: Int(Self.secondsPerQuery)) {
+            let counts = try await ledger.perform { storage throws(LedgerFailure) in
+                try storage.read(
+                    """
+                    SELECT time / 60, count(*) FROM entries \
+                    WHERE event IS NOT NULL AND time >= ? AND time < ? GROUP BY 1
+                    """, [.integer(start), .integer(start + Self.secondsPerQuery)]
+                ) { ($0.integer(0), $0.integer(1)) }
+            }
+            for (minute, count) in counts {
+                if minutes[minute]?.entries != count {
+                    guard .now < deadline else { return nil }
+                    minutes[minute] = (count, try await totals(of: minute, in: ledger))
+                }
+                sum.add(minutes[minute]?.totals ?? ResultTotals())
+            }
+        }
+        return sum
+    }
+
+    private func totals(of minute: Int64, in ledger: LedgerService) async throws(LedgerFailure)
+        -> ResultTotals
+    {
+        var (sum, position) = (ResultTotals(), StoredLedger.Position(time: UInt64(minute * 60)))
+        while true {
+            let page = try await ledger.perform { [position] storage throws(LedgerFailure) in
+                try storage.results(after: position, limit: Self.resultsPerQuery)
+            }
+            let results = page.prefix { $0.time / 60 == minute }
+            for result in results { sum.add(totals(ofResult: result.data)) }
+            guard results.count == Self.resultsPerQuery, let last = results.last else { return sum }
+            position = StoredLedger.Position(time: last.time, key: last.key)
+        }
+    }
+
+    /// A site pays a stake out if the match has a winner, and otherwise gives it back.
+    private func totals(ofResult json: [UInt8]) -> ResultTotals {
+        var totals = ResultTotals()
+        guard let result = try? JSONValue.parse(json, depthMax: 32) else { return totals }
+        let value = field.split(separator: ".").reduce(result["ref"]) { $0?[String($1)] }
+        let amount = (value?.double ?? value?.string.flatMap(Double.init))
+            .flatMap { abs($0) <= Self.amountMax ? $0 : nil }
+        if result["winner"]?.int != nil { totals.amount = amount ?? 0 }
+        if result["reason"] == "completed" {
+            (totals.completed, totals.completedWithoutAmount) = (1, amount == nil ? 1 : 0)
+        }
+        return totals
+    }
+}
+
+extension NodeQueries {
+    /// The second includes the first, and stays below the time that a scaler has for its answer.
+    private static let countingTimeMax = Duration.seconds(1)
+    private static let revenueTimeMax = Duration.seconds(2)
+
+    /// A scaler's answer about costs, with the revenue from results if its policy names their field.
+    func addingRevenue(to answer: NodeAnswer) async -> NodeAnswer {
+        guard case .json(let json) = answer, var costs = try? CostsReport(json: json),
+            let field = costs.revenueField
+        else { return answer }
+        let (query, end) = (
+            NodeQuery(.revenue, ["field": field]), ContinuousClock.now + Self.revenueTimeMax
+        )
+        var totals: ResultTotals?
+        for ledger in gossip.snapshot.ledgers where totals == nil && .now < end {
+            totals = try? await ResultTotals(json: ask(ledger, query, within: end - .now).json)
+        }
+        costs.replaceEstimate(by: totals)
+        return .json(costs.encodedJSON)
+    }
+
+    /// Answers for the ledger of this node.
+    func revenue(in field: String) async -> NodeAnswer {
+        let unknown = NodeAnswer.refused(.unavailable, "\(node.name) has not counted all results")
+        guard let ledger = node.ledger, ledger.totals.isCurrent else { return unknown }
+        var meter =
+            node.revenue.withLock { $0?.field == field ? $0 : nil } ?? RevenueMeter(field: field)
+        let totals = try? await meter.totals(
+            in: ledger, now: SystemClock.seconds, until: .now + Self.countingTimeMax)
+        node.revenue.withLock { [meter] in $0 = meter }
+        return totals.map { .json($0.encodedJSON) } ?? unknown
+    }
+}

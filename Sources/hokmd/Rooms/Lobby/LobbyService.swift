@@ -2,15 +2,17 @@ internal import Core
 internal import Game
 internal import Gossip
 internal import Link
+internal import PlayerProtocol
 
-/// The part of a server that seats the players of `quick`. Every server has one, and that of the
-/// owner of `key` gets the players.
+/// The part of a server that seats the players of `quick`: a lobby and a matchmaker. Every server
+/// has one, and that of the owner of `key` gets the players.
 ///
 /// `load` is always the present load of this server, which sends itself no reports.
 struct LobbyService {
     private let node: NodeID
     private var lobby = Lobby()
-    /// For the codes of new rooms.
+    private var matchmaker = Matchmaker()
+    /// For the codes of new rooms, and the seats at the matchmaker's tables.
     private var generator: SplitMix64
     private var isHere = false
 
@@ -22,29 +24,39 @@ struct LobbyService {
     }
 
     /// The number of players who wait because all servers are full.
-    var queueLength: Int { lobby.queueLength }
+    var queueLength: Int { lobby.queueLength + matchmaker.queueLength }
 
     /// Returns when `advance` must be called next, or `other` if that is earlier.
-    func deadline(before other: Milliseconds?) -> Milliseconds? { other }
+    func deadline(before other: Milliseconds?) -> Milliseconds? {
+        guard let own = matchmaker.nextDeadline else { return other }
+        return min(own, other ?? own)
+    }
 
-    func isDue(at now: Milliseconds) -> Bool { lobby.queueLength > 0 }
+    func isDue(at now: Milliseconds) -> Bool { lobby.queueLength > 0 || isRoundDue(at: now) }
 
     /// Assigns the seats that have become free. Call it after each turn if `isDue`.
     mutating func advance(to now: Milliseconds, load: NodeReport.Load) -> [LobbyEffect] {
         lobby.record(load, of: node)
-        return lobby.assignSeats(using: &generator)
+        let effects = lobby.assignSeats(using: &generator)
+        guard isRoundDue(at: now) else { return effects }
+        matchmaker.record(load, of: node)
+        return effects + matchmaker.advance(to: now, using: &generator)
     }
+
+    private func isRoundDue(at now: Milliseconds) -> Bool { matchmaker.nextDeadline ?? .max <= now }
 
     /// - Parameter owner: the owner of `key` in the view.
     mutating func install(_ view: View, owner: NodeID?) -> [LobbyEffect] {
         lobby.install(view)
+        matchmaker.install(view)
         defer { isHere = owner == node }
-        return isHere && owner != node ? lobby.close() : []
+        return isHere && owner != node ? lobby.close() + matchmaker.close() : []
     }
 
     /// Handles the load report of another server.
     mutating func record(_ load: NodeReport.Load, of server: NodeID) {
         lobby.record(load, of: server)
+        matchmaker.record(load, of: server)
     }
 
     /// Handles a `seek` or an `abandon`.
@@ -53,10 +65,15 @@ struct LobbyService {
         now: Milliseconds
     ) -> [LobbyEffect] {
         lobby.record(load, of: node)
-        guard case .seek(let session, let id, _, let wasFull, _) = frame else {
+        guard case .seek(let session, let id, _, let wasFull, let user) = frame else {
+            matchmaker.abandon(frame.session, of: gateway)
             return lobby.abandon(frame.session, of: gateway, using: &generator)
         }
         guard isHere else { return [LobbyEffect(gateway, .moved(session))] }
+        if let user {
+            return matchmaker.seek(
+                session, of: gateway, as: user, id: id, wasFull: wasFull, region: region, now: now)
+        }
         return lobby.seek(
             session, of: gateway, id: id, wasFull: wasFull, region: region, using: &generator)
     }
@@ -71,6 +88,7 @@ struct LobbyService {
             return lobby.update(room, freeSeats: free, by: server, using: &generator)
         case .arrived(let session):
             lobby.arrived(session)
+            matchmaker.arrived(session)
             return []
         default: preconditionFailure("the lobby receives only vacancies and arrivals")
         }
@@ -78,8 +96,12 @@ struct LobbyService {
 
     mutating func lost(_ gateway: GatewayID, load: NodeReport.Load) -> [LobbyEffect] {
         lobby.record(load, of: node)
+        matchmaker.lost(gateway)
         return lobby.lost(gateway, using: &generator)
     }
 
-    mutating func lost(_ server: NodeID) { lobby.lost(server) }
+    mutating func lost(_ server: NodeID) {
+        lobby.lost(server)
+        matchmaker.lost(server)
+    }
 }

@@ -27,6 +27,8 @@ struct WebhooksReport: Codable {
         var problem: String?
     }
 
+    /// The highest number among the keepers; nil if none has reported one.
+    var undelivered: Int?
     var keepers: [Keeper]
 }
 
@@ -102,8 +104,11 @@ struct LedgerAnswers {
         return .json(writer.bytes)
     }
 
-    /// A ledger that still copies from the others would leave results out.
+    /// A ledger that can't write, or still copies from the others, would leave results out.
     func current() throws(AdminRefusal) -> LedgerService {
+        if let reason = ledger.totals.failure {
+            throw AdminRefusal(.unavailable, "\(node): \(reason)")
+        }
         guard ledger.totals.isCurrent else {
             throw AdminRefusal(.unavailable, "\(node) is still copying the results")
         }

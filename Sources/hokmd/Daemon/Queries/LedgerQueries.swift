@@ -98,7 +98,11 @@ struct LedgerQueries: Sendable {
             if case .failure(let refusal) = answer { unknown.problem = refusal.reason }
             return (try? WebhooksReport.Keeper(json: answer.get())) ?? unknown
         }
-        return (WebhooksReport(keepers: reports).encodedJSON, queries.node.name)
+        let undelivered = reports.compactMap(\.undelivered).max()
+        return (
+            WebhooksReport(undelivered: undelivered, keepers: reports).encodedJSON,
+            queries.node.name
+        )
     }
 
     /// Each of them may become the sender, and has a network and a secret file of its own.

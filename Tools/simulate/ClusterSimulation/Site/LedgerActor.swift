@@ -6,7 +6,7 @@ internal import Link
 internal import Simulation
 
 /// The file `results.db` of one state directory.
-final class LedgerFile {
+final class SimulatedLedgerFile {
     /// The world owns the node.
     unowned let node: SimulatedNode
     let disk: UInt64
@@ -38,7 +38,7 @@ final class LedgerActor {
 
     private var machine: LedgerMachine
     private let storage: MemoryLedger
-    private let file: LedgerFile
+    private let file: SimulatedLedgerFile
     /// The rooms' file on the same disk, whose faults this one shares.
     private let store: SimulatedStore
     private unowned let site: SimulatedSite

@@ -37,7 +37,7 @@ final class ResultOracle {
     private struct Stored {
         let entry: LedgerEntry
         let result: JSONValue?
-        var files: [LedgerFile] = []
+        var files: [SimulatedLedgerFile] = []
     }
 
     private unowned let players: SimulatedPlayers
@@ -51,7 +51,7 @@ final class ResultOracle {
     private var taken: [String: JSONValue] = [:]
     private var excused: Set<String> = []
     private var goneCount = 0
-    var files: [LedgerFile] = []
+    var files: [SimulatedLedgerFile] = []
     /// Called with each result that leaves the cluster.
     var inspect: (JSONValue) -> Void = { _ in }
 
@@ -73,7 +73,7 @@ final class ResultOracle {
 
     // MARK: Disks
 
-    func committed(_ entries: [LedgerEntry], to file: LedgerFile) {
+    func committed(_ entries: [LedgerEntry], to file: SimulatedLedgerFile) {
         reviewFiles()
         for entry in entries where entry.isOrder || entry.isResult {
             let result = entry.isResult ? try? JSONValue.parse(entry.data) : nil

@@ -80,17 +80,18 @@ final class SimulatedSite: ExternalClients {
     }
 
     /// A node with a new disk begins without entries, or with those of a backup.
-    func openFile(at node: SimulatedNode) -> LedgerFile {
+    func openFile(at node: SimulatedNode) -> SimulatedLedgerFile {
         let former = oracle.files.last { $0.node === node }
         if let former, !former.isDestroyed { return former }
         let backup = random.chance(0.5) ? former?.backup : nil
-        let file = LedgerFile(on: node, identity: random.next() | 1, contents: backup ?? .init())
+        let file = SimulatedLedgerFile(
+            on: node, identity: random.next() | 1, contents: backup ?? .init())
         oracle.files.append(file)
         oracle.committed(Array(file.contents.entries.values), to: file)
         return file
     }
 
-    func finishCommit(of file: LedgerFile) {
+    func finishCommit(of file: SimulatedLedgerFile) {
         guard let contents = file.unfinished else { return }
         let changed = contents.entries.values.filter { file.contents.entries[$0.key] != $0 }
         oracle.committed(changed, to: file)

@@ -48,15 +48,17 @@ import Testing
             socket: SocketState(descriptor: 3, records: records, unread: [23, 3], unsent: [9]),
             address: address, nextPing: time, unfinishedFrames: [0x89],
             session: SavedSession(
-                id: id, profile: ClientProfile(level: 2, picture: 1, key: 6),
+                id: id, profile: ClientProfile(level: 2, picture: 1, key: 6), signedName: nil,
                 place: .room(membership)),
             usage: .inRoom(.byCode, since: time), isInOthersRoom: true)
         let echo = SavedPlayer(
             socket: SocketState(descriptor: 4), address: nil, nextPing: time, unfinishedFrames: [])
         var (outside, queued) = (echo, echo)
-        outside.session = SavedSession(id: id, profile: ClientProfile(), place: .outside)
+        outside.session = SavedSession(
+            id: id, profile: ClientProfile(), signedName: nil, place: .outside)
         queued.session = SavedSession(
-            id: id, profile: ClientProfile(), place: .queued(name: "Ana", position: 3))
+            id: id, profile: ClientProfile(), signedName: nil,
+            place: .queued(name: "Ana", position: 3))
         queued.usage = .asking(.newRoom, since: time)
         return [seated, echo, outside, queued]
     }

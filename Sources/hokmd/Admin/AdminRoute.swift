@@ -186,7 +186,8 @@ enum AdminRoute: Hashable, Sendable {
         case .room: return .report(.room(name))
         case .keys: return .report(.keys)
         case .logLevel:
-            guard request.method == .post else { return .report(.logLevel) }
+            guard request.method != .get, request.method != .head else { return .report(.logLevel) }
+            guard request.method == .post else { throw .method("GET, HEAD, POST") }
             return .perform(.setLogLevel(try body().required("level")))
         case .scaling: return .query(try request.query(.scaling, "changes", "before", "limit"))
         case .scalingTrace: return .scalingTrace

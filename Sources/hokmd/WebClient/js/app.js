@@ -346,7 +346,7 @@ export class App {
       return this.keep();
     }
     this.home();
-    this.set({ invitation: room, refusal: frame.code === "not_allowed" ? t("error.not_invited") : errorText(frame) });
+    this.set(frame.code === "not_allowed" ? { refusal: t("error.not_invited") } : { invitation: room, refusal: errorText(frame) });
   }
 
   #show({ event, frame, version, at }) {

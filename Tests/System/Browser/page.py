@@ -49,17 +49,13 @@ class Page:
     """A tab with settings, storage and a size of its own."""
 
     patience = PATIENCE
+    # Where the page's frame is in the tab.
+    offset = (0, 0)
 
     def __init__(self, driver, url, view=DESKTOP, language="fa", name="سارا", settings=None, path="/",
                  still=True):
-        self.driver, self.url, self.touch = driver, url, view[2]
-        self.preferences = {}
-        driver.switch_to.new_window("tab")
-        self.handle = driver.current_window_handle
-        self.resize(*view[:2])
-        self.cdp("Emulation.setTouchEmulationEnabled", enabled=view[2])
-        if still:
-            self.media("prefers-reduced-motion", "reduce")
+        self.url = url
+        self.open_tab(driver, view, still)
         wanted = json.dumps({"speed": "instant", "sound": False, "language": language, **(settings or {})})
         driver.get(url + BLANK)
         self.run("""sessionStorage.clear(); localStorage.removeItem('hokm.seat'); localStorage.removeItem('hokm.key');
@@ -69,6 +65,16 @@ class Page:
         if path != "/":
             self.cdp("Page.addScriptToEvaluateOnNewDocument", source=OTHER_BROWSER)
         driver.get(url + path)
+
+    def open_tab(self, driver, view, still=True):
+        self.driver, self.touch = driver, view[2]
+        self.preferences = {}
+        driver.switch_to.new_window("tab")
+        self.handle = driver.current_window_handle
+        self.resize(*view[:2])
+        self.cdp("Emulation.setTouchEmulationEnabled", enabled=view[2])
+        if still:
+            self.media("prefers-reduced-motion", "reduce")
 
     def cdp(self, command, **parameters):
         return self.driver.execute_cdp_cmd(command, parameters)
@@ -160,7 +166,7 @@ class Page:
 
     def press(self, css):
         """A click, or a tap where there are fingers."""
-        x, y = self.point(css)
+        x, y = map(sum, zip(self.point(css), self.offset))
         if self.touch:
             self.cdp("Input.dispatchTouchEvent", type="touchStart", touchPoints=[{"x": x, "y": y}])
             self.cdp("Input.dispatchTouchEvent", type="touchEnd", touchPoints=[])
@@ -189,8 +195,8 @@ class Page:
 
     def complaints(self):
         """What the console holds against the page. A broken socket or a server that is down is not its fault,
-        and an icon is asked for by the bare script that a tab begins with."""
-        excused = ("WebSocket", "/healthz", "ERR_CONNECTION_REFUSED", "/favicon.ico")
+        and an icon is asked for by the bare script that a tab begins with. Chromium on Linux lacks web-share."""
+        excused = ("WebSocket", "/healthz", "ERR_CONNECTION_REFUSED", "/favicon.ico", "'web-share'")
         return [entry["message"] for entry in self.driver.get_log("browser")
                 if entry["level"] in ("SEVERE", "WARNING") and not any(word in entry["message"] for word in excused)]
 

@@ -1,34 +1,6 @@
 import JSON
 import Testing
 
-/// A connection that sends one message at a time and waits for its reply.
-private struct Caller {
-    private let mailbox = Mailbox<ProtocolClient.Arrival>()
-    private let client: ProtocolClient
-
-    /// - Parameter address: the client's address as a proxy would name it.
-    init(_ node: ClusterNode, from address: String? = nil) async throws {
-        client = try await ProtocolClient.connect(
-            port: await node.waitForPort("players"), forwardedFor: address, into: mailbox)
-    }
-
-    func ask(_ fields: String) async throws -> JSONValue {
-        client.send(text: Array(#"{"id":1,\#(fields)}"#.utf8))
-        while true {
-            guard case .message(let message) = try await mailbox.next(fields).incoming else {
-                throw ConnectionLost(code: nil)
-            }
-            if message["re"] == 1 { return message }
-        }
-    }
-
-    /// The reply's error code, or its type.
-    func outcome(_ fields: String) async throws -> String {
-        let reply = try await ask(fields)
-        return try reply["code"]?.string ?? reply.text("type")
-    }
-}
-
 extension EndToEnd {
     @Suite struct AbuseTests {
         private let create = #""type":"create","name":"Ana","level":2,"options":{"hosted":true}"#

@@ -47,12 +47,29 @@ struct FrameDraw {
     }
 
     mutating func profile() -> ClientProfile {
-        guard coin() else { return ClientProfile() }
-        return ClientProfile(level: 2, picture: UInt8(number(0...6)), key: coin() ? word() : nil)
+        var profile = ClientProfile()
+        if coin() {
+            profile = ClientProfile(
+                level: 2, picture: UInt8(number(0...6)), key: coin() ? word() : nil)
+        }
+        profile.user = user()
+        return profile
+    }
+
+    mutating func user() -> SignedUser? {
+        guard coin() else { return nil }
+        return SignedUser(
+            id: name(), pool: coin() ? name() : nil, party: coin() ? name() : nil,
+            rating: id().map { Int($0) })
+    }
+
+    mutating func seatAmongPlayers() -> (Seat, [Seat]) {
+        let own = Seat.all[number(0...3)]
+        return (own, Seat.all.filter { $0 == own || coin() })
     }
 
     mutating func attach(to room: RoomCode) -> Attach {
-        switch number(0...5) {
+        switch number(0...6) {
         case 0: return .create(name: name(), options())
         case 1: return .join(name: name(), seat())
         case 2: return .quick(name: name(), isNew: generator.next() % 2 == 0)
@@ -62,6 +79,9 @@ struct FrameDraw {
                 generation: UInt32(truncatingIfNeeded: word()), expires: word())
             return .resume(claim, version: word())
         case 4: return .watch
+        case 5:
+            let (seat, players) = seatAmongPlayers()
+            return .matched(name: name(), seat, players: players)
         default:
             return .rejoin(
                 Rejoin(
@@ -94,14 +114,14 @@ struct FrameDraw {
             return .attach(session(), id: id(), room, attach(to: room), profile())
         case 1: return .input(session(), id: id(), room(), index: word(), input())
         case 2: return .detach(session(), room())
-        case 3: return .seek(session(), id: id(), name: name(), wasFull: coin())
+        case 3: return .seek(session(), id: id(), name: name(), wasFull: coin(), user: user())
         case 4: return .abandon(session())
         default: return .echo(session(), coin() ? room() : nil, isBinary: coin(), bytes())
         }
     }
 
     mutating func roomFrame() -> RoomFrame {
-        switch number(0...11) {
+        switch number(0...12) {
         case 0:
             let attached = Attached(
                 room: room(), seat: seat(), roomInstance: word(), version: word(),
@@ -118,6 +138,9 @@ struct FrameDraw {
         case 8: return .close(session(), [.left, .takenOver, .tryLater][number(0...2)])
         case 9: return .queued(session(), id: id(), position: number(0...Int(Int32.max)))
         case 10: return .matched(session(), room(), isNew: generator.next() % 2 == 0)
+        case 11:
+            let (seat, players) = seatAmongPlayers()
+            return .assigned(session(), room(), seat, players: players)
         default: return .echoed(session(), isBinary: coin(), bytes())
         }
     }

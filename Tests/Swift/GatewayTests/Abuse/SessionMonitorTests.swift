@@ -44,6 +44,27 @@ import Testing
         #expect(admitted(create, second: 15) == 64)
     }
 
+    @Test func `a user's quota follows him, and is independent of his address's`() {
+        func created(by user: String, from address: UInt64?) -> Int {
+            (0..<300).count { _ in
+                var monitor = connect(address)
+                return monitor.screen(create, of: SignedUser(id: user), now: at(0)) == nil
+            }
+        }
+        #expect(created(by: "ana", from: 1) == 256)
+        #expect(created(by: "ana", from: 2) == 0 && created(by: "ana", from: nil) == 0)
+        #expect(admitted(create) == 256)
+        #expect(created(by: "ben", from: 1) == 256)
+    }
+
+    @Test func `bad tokens count as wrong codes of the address`() {
+        var monitor = connect()
+        _ = monitor.screen(watch, of: SignedUser(id: "ana"), now: at(0))
+        #expect((0..<300).count { _ in monitor.allowsBadToken(now: at(0)) } == 64)
+        #expect(admitted(watch) == 0)
+        #expect(monitor.screen(watch, of: SignedUser(id: "ana"), now: at(0)) == nil)
+    }
+
     @Test func `rooms that are refused or left are not counted`() {
         #expect(admitted(create, answer: .overloaded) == 300)
         #expect(admitted(create, leaves: true) == 300)

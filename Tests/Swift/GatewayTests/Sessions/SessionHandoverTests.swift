@@ -8,19 +8,6 @@ import Testing
 
 /// Tests that a session continues in the table of another process.
 @Suite struct SessionHandoverTests {
-    /// Replaces the bench by a new one, and returns what the old and the new one have sent.
-    private func handOver(_ bench: inout TableBench) throws -> [TableBench.Event] {
-        var writer = WireWriter()
-        try #require(bench.table.saved(bench.id)).encode(into: &writer)
-        let bytes = writer.bytes
-        var reader = WireReader(bytes.span.bytes)
-        let saved = try SavedSession(from: &reader)
-        let last = bench.events { $0.table.suspend($0.id) }
-        #expect(bench.table.count == 0)
-        bench = TableBench()
-        return last + bench.events { $0.table.restore(saved, now: $0.now) }
-    }
-
     @Test func `a seated player rejoins with the pending inputs, and the room sees no detach`()
         throws
     {
@@ -29,7 +16,7 @@ import Testing
         _ = bench.player(#"{"type":"bots","id":2}"#)
         _ = bench.player(#"{"type":"trump","id":3,"suit":"H"}"#)
         _ = bench.server(anna, bench.output(6), .acknowledged(bench.id, index: 1, message: [2]))
-        let sent = try handOver(&bench)
+        let sent = try bench.handOver()
         #expect(
             sent == [bench.rejoin(anna, after: 6), bench.input(anna, 2, .trump(.hearts), id: 3)])
         #expect(bench.player(#"{"type":"bots"}"#) == [bench.input(anna, 3, .bots)])
@@ -42,7 +29,7 @@ import Testing
         bench.join()
         _ = bench.down(anna)
         _ = bench.after(.seconds(2))
-        _ = try handOver(&bench)
+        _ = try bench.handOver()
         #expect(
             bench.server(anna, .attached(bench.id, bench.attached(5), message: nil)) == [
                 .send(ServerMessage.running())
@@ -66,7 +53,7 @@ import Testing
         let lobby = try #require(bench.table.router.routeToLobby.node)
         _ = bench.player(#"{"type":"quick","id":1,"name":"Ana"}"#)
         _ = bench.server(lobby, .queued(bench.id, id: 1, position: 3))
-        let sent = try handOver(&bench)
+        let sent = try bench.handOver()
         #expect(
             sent == [
                 .to(lobby, .abandon(bench.id)),

@@ -3,6 +3,7 @@ import Game
 import Gossip
 import Link
 import PlayerProtocol
+import Testing
 
 @testable import Gateway
 
@@ -48,15 +49,20 @@ struct TableBench {
     var table: SessionTable
     var now = Instant.origin
     var generator = SplitMix64(seed: 7)
+    var screen: (ClientMessage.Body, SignedUser?) -> ErrorCode? = { _, _ in nil }
+    var allowsBadToken = true
     let id: SessionID
     /// A room that Anna owns while both servers serve.
     let room: RoomCode
+    private let authenticator: Authenticator
     static let hold = Duration.seconds(30)
     static let tokens = SeatTokens(key: [UInt8](repeating: 9, count: 32))
 
     /// - Parameter isReady: whether there is a view of both servers, and links to them.
-    init(isReady: Bool = true) {
-        table = SessionTable(firstID: .max, tokens: Self.tokens, hold: Self.hold)
+    init(isReady: Bool = true, authenticator: Authenticator = .off) {
+        self.authenticator = authenticator
+        table = SessionTable(
+            firstID: .max, tokens: Self.tokens, hold: Self.hold, authenticator: authenticator)
         room = Self.code(of: anna)
         id = table.newID()
         table.open(id, now: now)
@@ -97,10 +103,10 @@ struct TableBench {
 
     mutating func player(_ text: String) -> [Event] {
         events { bench in
-            let bytes = Array(text.utf8)
+            let (bytes, allowsBadToken) = (Array(text.utf8), bench.allowsBadToken)
             bench.table.received(
                 bytes.span.bytes, from: bench.id, now: bench.now, wallClock: 1_234,
-                using: &bench.generator)
+                using: &bench.generator, screen: bench.screen, allowsBadToken: { allowsBadToken })
         }
     }
 
@@ -122,6 +128,19 @@ struct TableBench {
     mutating func after(_ time: Duration) -> [Event] {
         now = now.advanced(by: time)
         return events { $0.table.tick($0.id, now: $0.now) }
+    }
+
+    /// Replaces the bench by a new one, and returns what the old and the new one have sent.
+    mutating func handOver() throws -> [Event] {
+        var writer = WireWriter()
+        try #require(table.saved(id)).encode(into: &writer)
+        let bytes = writer.bytes
+        var reader = WireReader(bytes.span.bytes)
+        let saved = try SavedSession(from: &reader)
+        let last = events { $0.table.suspend($0.id) }
+        #expect(table.count == 0)
+        self = TableBench(authenticator: authenticator)
+        return last + events { $0.table.restore(saved, now: $0.now) }
     }
 
     // MARK: Shorthands

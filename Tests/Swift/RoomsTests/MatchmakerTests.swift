@@ -1,0 +1,241 @@
+import Core
+import FaultInjection
+import Game
+import Gossip
+import Link
+import PlayerProtocol
+import Testing
+
+@testable import Rooms
+
+/// A user's number is also that of his first session.
+@Suite struct MatchmakerTests {
+    private struct Table {
+        let room: RoomCode
+        let at: Milliseconds
+        var seats: [Int: Seat] = [:]
+
+        var users: Set<Int> { Set(seats.keys) }
+
+        func arePartners(_ one: Int, _ other: Int) -> Bool {
+            seats[one] != nil && seats[one]?.partner == seats[other]
+        }
+    }
+
+    private let gateway = GatewayID(1)
+    private let server = NodeID(rawValue: 9)
+    private var matchmaker = Matchmaker()
+    private var generator = SplitMix64(seed: TestSeed.value)
+    private var now: Milliseconds = 0
+
+    init() { matchmaker.install(view([.init(id: server, instance: 1)])) }
+
+    private func view(_ servers: [View.Server]) -> View {
+        View(number: 1, lineage: 1, servers: servers, voters: Voters([]))
+    }
+
+    private func session(_ number: Int) -> SessionID { SessionID(UInt64(number)) }
+
+    @discardableResult
+    private mutating func seek(
+        _ numbers: some Sequence<Int>, pool: String = "", party: String? = nil, rating: Int? = nil,
+        region: String = "", wasFull: Bool = false
+    ) -> [RoomFrame] {
+        numbers.flatMap {
+            matchmaker.seek(
+                session($0), of: gateway,
+                as: SignedUser(id: "u\($0)", pool: pool, party: party, rating: rating), id: 1,
+                wasFull: wasFull, region: region, now: now
+            ).map(\.frame)
+        }
+    }
+
+    /// Runs the rounds until this time, and returns their tables in order.
+    private mutating func run(until end: Milliseconds) -> [Table] {
+        var tables: [Table] = []
+        while let deadline = matchmaker.nextDeadline, deadline <= end {
+            let frames = matchmaker.advance(to: deadline, using: &generator).map(\.frame)
+            var announced: [RoomCode: [Seat]] = [:]
+            for case .assigned(let session, let room, let seat, let players) in frames {
+                if tables.last?.room != room { tables.append(Table(room: room, at: deadline)) }
+                tables[tables.count - 1].seats[Int(session.rawValue)] = seat
+                announced[room] = players
+            }
+            for table in tables where table.at == deadline {
+                #expect(table.seats.values.sorted { $0.index < $1.index } == announced[table.room])
+            }
+        }
+        now = end
+        return tables
+    }
+
+    @Test mutating func `four users of a pool play at once, and fewer get bots after ten seconds`()
+    {
+        #expect(seek([1], pool: "a") == [.queued(session(1), id: 1, position: 1)])
+        seek(2...5, pool: "b")
+        seek(6...7, pool: "a")
+        #expect(matchmaker.queueLength == 0)
+        let tables = run(until: 60_000)
+        #expect(tables.map(\.users) == [[2, 3, 4, 5], [1, 6, 7]])
+        #expect(tables.map(\.at) == [250, 10_000])
+        #expect(matchmaker.nextDeadline == nil)
+    }
+
+    @Test mutating func `a party are partners, and strangers who ask together mostly are not`() {
+        var partnerships = 0
+        for _ in 0..<300 {
+            seek([1, 2])
+            seek([3, 4], party: "p")
+            seek(5...8, pool: "strangers")
+            let tables = run(until: now + 250)
+            #expect(tables.count == 2 && tables[0].arePartners(3, 4))
+            if tables.last?.arePartners(5, 6) == true { partnerships += 1 }
+        }
+        #expect((50...150).contains(partnerships))
+    }
+
+    @Test mutating func `the member of a party waits for his partner`() {
+        seek([1], party: "p")
+        seek(2...4)
+        #expect(run(until: 14_000).map(\.users) == [[2, 3, 4]])
+        seek([5], party: "p")
+        let tables = run(until: 60_000)
+        #expect(tables.map(\.at) == [24_000] && tables[0].arePartners(1, 5))
+    }
+
+    @Test mutating func `without his partner he plays with strangers`() {
+        seek([1], party: "p")
+        seek([2], pool: "other", party: "p")
+        #expect(run(until: 14_000).isEmpty)
+        seek(3...5)
+        let tables = run(until: 60_000)
+        #expect(tables.map(\.users) == [[1, 3, 4, 5], [2]])
+        #expect(tables.map(\.at) == [15_000, 25_000])
+    }
+
+    @Test mutating func `a party never sits on both sides`() {
+        seek(1...5, party: "p")
+        #expect(run(until: 60_000).map(\.users) == [[1, 2], [3, 4], [5]])
+    }
+
+    @Test mutating func `the closest ratings play together, and the range widens`() {
+        for (number, rating) in [1500, 900, 1590, 1420, 1510, 1560, 1000, 1150, 1250].enumerated() {
+            seek([number], rating: rating)
+        }
+        var tables = run(until: 60_000)
+        #expect(tables.map(\.users) == [[0, 3, 4, 5], [1, 6, 7, 8], [2]])
+        #expect(tables.map(\.at) == [250, 3_000, 10_000])
+        seek([1], rating: .min)
+        seek([2], rating: .max)
+        tables = run(until: 120_000)
+        #expect(tables.map(\.users) == [[1, 2]] && tables.map(\.at) == [70_000])
+    }
+
+    @Test mutating func `a user without a rating plays with those who have one`() {
+        seek(1...3, rating: 2_000)
+        seek([4])
+        #expect(run(until: 250).map(\.users) == [[1, 2, 3, 4]])
+    }
+
+    @Test mutating func `a second device takes the place of the first`() {
+        seek([1])
+        _ = run(until: 6_000)
+        let other = GatewayID(2)
+        #expect(
+            matchmaker.seek(
+                session(7), of: other, as: SignedUser(id: "u1", pool: ""), id: 3, now: now)
+                == [
+                    LobbyEffect(gateway, .close(session(1), .takenOver)),
+                    LobbyEffect(other, .queued(session(7), id: 3, position: 1)),
+                ])
+        matchmaker.abandon(session(1), of: gateway)
+        #expect(run(until: 10_000).map(\.users) == [[7]])
+    }
+
+    @Test mutating func `users leave with their socket or gateway, but not with a former link`() {
+        seek(1...3)
+        matchmaker.abandon(session(1), of: gateway)
+        let user = SignedUser(id: "u2", pool: "")
+        #expect(matchmaker.seek(session(2), of: GatewayID(2), as: user, id: nil, now: 0).count == 1)
+        matchmaker.abandon(session(2), of: gateway)
+        matchmaker.lost(gateway)
+        #expect(run(until: 60_000).map(\.users) == [[2]])
+    }
+
+    @Test mutating func `a table needs four free seats, and the oldest gets them`() {
+        seek(1...4, pool: "z")
+        seek(5...8, pool: "a")
+        matchmaker.record(NodeReport.Load(players: 5, capacity: 8), of: server)
+        #expect(run(until: 20_000).isEmpty && matchmaker.queueLength == 8)
+        matchmaker.record(NodeReport.Load(players: 4, capacity: 8), of: server)
+        #expect(run(until: 21_000).map(\.users) == [[1, 2, 3, 4]])
+        // This report does not include them yet.
+        matchmaker.record(NodeReport.Load(players: 4, capacity: 8), of: server)
+        #expect(run(until: 22_000).isEmpty && matchmaker.queueLength == 4)
+    }
+
+    @Test mutating func `users whom a full server refused keep their places`() {
+        seek(1...4)
+        _ = run(until: 250)
+        seek(5...8)
+        seek(1...4, wasFull: true)
+        #expect(run(until: 1_000).isEmpty)
+        matchmaker.record(NodeReport.Load(players: 0, capacity: 4), of: server)
+        #expect(run(until: 2_000).map(\.users) == [[1, 2, 3, 4]])
+    }
+
+    @Test mutating func `users play in their region, and a party in that of its first member`() {
+        let servers = ["eu", "us"].map {
+            View.Server(
+                id: NodeID(name: $0), instance: 1, zone: NodeLocation(region: $0, zone: "a").label,
+                isRegional: true)
+        }
+        matchmaker.install(view(servers))
+        seek([1], party: "p", region: "eu")
+        seek([2], party: "p", region: "us")
+        seek(3...6, region: "us")
+        seek(7...8, region: "eu")
+        let tables = run(until: 250)
+        #expect(tables.map(\.users) == [[1, 2, 7, 8], [3, 4, 5, 6]])
+        let owners = tables.map {
+            Rendezvous(view(servers)).owner(of: PlacementKey(code: $0.room.number))
+        }
+        #expect(owners == servers.map(\.id))
+    }
+
+    @Test mutating func `a full queue is seated once, with pools and parties intact`() {
+        var users: [Int: SignedUser] = [:]
+        for number in 0..<Lobby.waitingMax {
+            let pool = "\(number / 2 % 7)"
+            let party = number % 6 < 2 ? "\(number / 2)" : nil
+            users[number] = SignedUser(id: "", pool: pool, party: party)
+            seek(
+                [number], pool: pool, party: party,
+                rating: .random(in: 0...3_000, using: &generator))
+        }
+        #expect(seek([9_999]) == [.refused(session(9_999), .overloaded)])
+        let tables = run(until: 10_000)
+        #expect(tables.flatMap(\.users).sorted() == Array(0..<Lobby.waitingMax))
+        #expect(tables.count { $0.users.count < 4 } <= 14)
+        for table in tables {
+            #expect(Set(table.users.map { users[$0]?.pool }).count == 1)
+            #expect(
+                table.users.allSatisfy { users[$0]?.party == nil || table.arePartners($0, $0 ^ 1) })
+        }
+    }
+
+    @Test func `waiting users are sent to the new owner when the lobby moves`() {
+        var service = LobbyService(on: server, seed: 1)
+        let (view, load) = (
+            view([.init(id: server, instance: 1)]), NodeReport.Load(players: 0, capacity: 9)
+        )
+        let seek = GatewayFrame.seek(session(1), id: 1, name: "Ana", user: SignedUser(id: "u1"))
+        let moved = [LobbyEffect(gateway, .moved(session(1)))]
+        _ = service.install(view, owner: server)
+        _ = service.receive(seek, from: gateway, region: "", load: load, now: 0)
+        #expect(service.deadline(before: 900) == 250 && service.deadline(before: 100) == 100)
+        #expect(service.install(view, owner: NodeID(rawValue: 1)) == moved)
+        #expect(service.deadline(before: nil) == nil)
+        #expect(service.receive(seek, from: gateway, region: "", load: load, now: 0) == moved)
+    }
+}

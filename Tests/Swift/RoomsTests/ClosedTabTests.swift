@@ -73,9 +73,9 @@ extension Stage {
             record: room.record(at: stage.now), revision: 1, settings: stage.manager.settings,
             now: 0)
         var (effects, generator) = ([RoomEffect](), SplitMix64(seed: 0))
-        copy.finish(using: &generator, effects: &effects)
+        copy.finish(reportsResults: false, using: &generator, effects: &effects)
         #expect(copy.occupancy.present == 0)
-        #expect(copy.expiry.deadline(of: copy.table) == Milliseconds(600_000 - 15_000))
+        #expect(copy.expiry.deadline(of: copy.state) == Milliseconds(600_000 - 15_000))
     }
 
     @Test func `a full server ends its longest-deserted room for each new player`() {

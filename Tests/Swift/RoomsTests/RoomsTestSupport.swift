@@ -180,7 +180,7 @@ final class Stage {
             case .findBotMove(let request): botRequests.append(request)
             case .cancelBotMove(let room): stopped.append(room)
             case .vacancy(_, let free): vacancies.append(free)
-            case .arrived, .reported: break
+            case .arrived, .reported, .answer: break
             case .peer, .closeMisbehavingLink, .committed: Issue.record("there is no other server")
             }
         }

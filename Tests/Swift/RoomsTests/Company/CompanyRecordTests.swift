@@ -93,7 +93,7 @@ import Testing
                 _ = ServerMessage.replay(re: 1, hand: 1, of: room.table.log)
                 var (effects, now) = ([RoomEffect](), Milliseconds(0))
                 for _ in 0..<1_000 where !room.hasEnded {
-                    room.finish(using: &generator, effects: &effects)
+                    room.finish(reportsResults: false, using: &generator, effects: &effects)
                     now = max(now, room.nextDeadline ?? now)
                     room.begin(at: now, tokens: TokenIssuer(sealer: stage.sealer))
                     room.advance(using: &generator)

@@ -2,6 +2,7 @@ import Core
 import Game
 import Gossip
 import JSON
+import Ledger
 import Link
 import PlayerProtocol
 import Testing
@@ -38,6 +39,7 @@ final class DiskStage {
 
     struct Player {
         var session: SessionID
+        var profile = ClientProfile()
         var token = ""
         var version: UInt64 = 0
         var inputs: UInt64 = 0
@@ -55,11 +57,16 @@ final class DiskStage {
     private(set) var nodes: [Node] = []
     var voters: [Node] = []
     var players: [Player] = []
+    let ledgers: StageLedgers?
+    private(set) var answers: [UInt64: MatchAnswer] = [:]
     private var view: View?
     private var sessions: UInt64 = 0
     private let gateway = GatewayID(1)
+    private let secrets = StageSecrets()
 
-    init(_ durability: Durability = .auto) { self.durability = durability }
+    init(_ durability: Durability = .auto, ledgers: StageLedgers? = nil) {
+        (self.durability, self.ledgers) = (durability, ledgers)
+    }
 
     // MARK: Nodes
 
@@ -78,6 +85,7 @@ final class DiskStage {
         node.keeper =
             node.header.flatMap { try? Keeper(node: node.id, header: $0, records: node.records) }
             ?? Keeper(node: node.id, hasDisk: node.hasDisk)
+        if node.hasDisk { ledgers?.start(node.id, now: now) }
         guard node.isServer else { return }
         var settings = RoomSettings()
         settings.durability = durability
@@ -85,7 +93,7 @@ final class DiskStage {
         node.server = RoomServer(
             settings: settings, tokens: tokens, instance: node.instance,
             wasSingleNode: nodes.count == 1, using: &generator,
-            newSecret: { Game.Seed(bytes: [UInt8](repeating: 3, count: 32))! })
+            newSecret: { [secrets] in secrets.next() })
         node.server?.setWallClock(wallClock)
         node.server?.register(gateway)
         for other in nodes where other !== node && other.server != nil {
@@ -101,10 +109,12 @@ final class DiskStage {
         for node in victims {
             (node.server, node.keeper, node.unfinished) = (nil, nil, nil)
             (node.status, node.dialled) = (.failed, [])
+            ledgers?.kill(node.id)
             for other in nodes {
                 other.server?.linkDown(peerLink(to: node, .dialled), now: now)
                 other.server?.linkDown(keeperLink(from: node), now: now)
                 other.keeper?.linkDown(LinkID(node.id.rawValue))
+                ledgers?.pass(.linkDown(LinkID(node.id.rawValue)), to: other.id)
                 other.dialled.remove(node.id)
             }
         }
@@ -145,9 +155,10 @@ final class DiskStage {
     func announce() {
         var roster = KeeperRoster()
         for node in nodes {
-            let metadata = Metadata(
+            var metadata = Metadata(
                 modes: node.isServer ? .server : .balancer, state: .ready, version: node.version,
                 disk: node.disk, lineage: lineage)
+            metadata.deliversResults = node.hasDisk && ledgers?.hasWebhook == true
             roster.update(node.id, instance: node.number, node.status, metadata)
         }
         for node in nodes {
@@ -155,6 +166,9 @@ final class DiskStage {
                 views: view.map { [$0] } ?? [], draining: [], seesMajority: seesMajority,
                 roster: roster, now: now)
             node.keeper?.update(view: view, roster: roster, now: now)
+            guard let view else { continue }
+            let isKeeper = roster.keepers(in: view).contains(node.id)
+            ledgers?.pass(.cluster(view, isKeeper: isKeeper), to: node.id)
         }
         deliver()
     }
@@ -163,7 +177,8 @@ final class DiskStage {
         let end = now + time
         repeat {
             deliver()
-            let next = nodes.flatMap { [$0.server?.nextDeadline, $0.keeper?.nextDeadline] }
+            var next = nodes.flatMap { [$0.server?.nextDeadline, $0.keeper?.nextDeadline] }
+            next.append(ledgers?.nextDeadline)
             now = min(end, max(now + 1, next.compactMap { $0 }.min() ?? end))
             for node in nodes {
                 node.server?.advance(to: now)
@@ -192,8 +207,10 @@ final class DiskStage {
         sessions += 1
         (players[player].session, players[player].inputs) = (SessionID(sessions), 0)
         players[player].refusal = nil
-        send(.attach(SessionID(sessions), id: 1, code, attach))
+        send(.attach(SessionID(sessions), id: 1, code, attach, players[player].profile))
     }
+
+    func disconnect(_ player: Int) { send(.detach(players[player].session, code)) }
 
     func resume(_ player: Int, version: UInt64? = nil) {
         let claim = tokens.open(players[player].token)!
@@ -278,6 +295,9 @@ final class DiskStage {
                     isBusy = true
                 }
                 if finishWrite(of: node) { isBusy = true }
+                guard let effects = ledgers?.turn(of: node.id, now: now) else { continue }
+                for effect in effects { perform(effect, of: node) }
+                isBusy = true
             }
         }
     }
@@ -291,7 +311,22 @@ final class DiskStage {
         case .sendToKeeper(let batch, let link):
             self.node(link.rawValue).keeper?
                 .receive(sent(batch), on: LinkID(node.id.rawValue), now: now)
+        case .sendToLedger(let batch, let link):
+            let input = LedgerInput.received(sent(batch), on: LinkID(node.id.rawValue))
+            ledgers?.pass(input, to: NodeID(rawValue: link.rawValue))
+        case .answer(let ticket, let answer): answers[ticket] = answer
         default: break
+        }
+    }
+
+    private func perform(_ effect: LedgerEffect, of node: Node) {
+        switch effect {
+        case .send(let batch, let link) where node.dialled.contains(NodeID(rawValue: link.rawValue)):
+            self.node(link.rawValue).server?
+                .receive(
+                    .ledger(sent(batch)), on: LinkID(node.id.rawValue), from: node.id, now: now)
+        case .needsLinks(let isNeeded): node.keeper?.holdLinks(isNeeded, now: now)
+        case .send, .deliver: break
         }
     }
 
@@ -307,8 +342,10 @@ final class DiskStage {
                 if servers.contains(other.id) {
                     other.server?.linkUp(keeperLink(from: node), now: now)
                     node.keeper?.linkUp(LinkID(other.id.rawValue), to: other.instance, now: now)
+                    ledgers?.pass(.linkUp(LinkID(other.id.rawValue), server: other.id), to: node.id)
                 } else {
                     other.server?.linkDown(keeperLink(from: node), now: now)
+                    ledgers?.pass(.linkDown(LinkID(other.id.rawValue)), to: node.id)
                 }
             }
             node.dialled = servers

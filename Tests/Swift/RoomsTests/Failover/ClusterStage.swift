@@ -284,7 +284,7 @@ final class ClusterStage {
                 disconnect(server.instance, target)
                 connect(server.instance, target)
             case .vacancy(let room, let freeSeats): vacancies.append((room, freeSeats))
-            case .findBotMove, .cancelBotMove, .committed, .arrived, .reported: break
+            case .findBotMove, .cancelBotMove, .committed, .arrived, .reported, .answer: break
             }
         }
         failovers += server.manager.takeFailoverTimes()

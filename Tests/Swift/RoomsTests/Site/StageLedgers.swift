@@ -1,0 +1,157 @@
+import Core
+import Game
+import Gossip
+import JSON
+import Ledger
+import Link
+import PlayerProtocol
+import Synchronization
+import Testing
+
+@testable import Rooms
+
+/// The ledgers of a `DiskStage`, and the site to which they post.
+final class StageLedgers {
+    var hasWebhook = true
+    var events: Set<WebhookEvent> = [.matchEnded]
+    var isSiteDown = false
+    /// The frames of these nodes' ledgers wait, in both directions.
+    var hanging: Set<NodeID> = []
+    private(set) var disks: [NodeID: MemoryLedger] = [:]
+    private var machines: [NodeID: LedgerMachine] = [:]
+    private var inputs: [NodeID: [LedgerInput]] = [:]
+    /// The accepted requests.
+    private(set) var received: [(id: String, body: JSONValue)] = []
+
+    var results: [JSONValue] {
+        received.filter { $0.body["type"] == "match.ended" }.compactMap { $0.body["data"] }
+    }
+
+    var nextDeadline: Milliseconds? {
+        machines.filter { !hanging.contains($0.key) }.values.compactMap(\.nextDeadline).min()
+    }
+
+    func start(_ node: NodeID, now: Milliseconds) {
+        let disk = disks[node] ?? MemoryLedger(identity: node.rawValue)
+        disks[node] = disk
+        machines[node] = LedgerMachine(
+            node: node, storage: disk, events: hasWebhook ? events : [], now: now)
+    }
+
+    func kill(_ node: NodeID) {
+        (machines[node], inputs[node]) = (nil, nil)
+        hanging.remove(node)
+    }
+
+    func pass(_ input: LedgerInput, to node: NodeID) {
+        if machines[node] != nil { inputs[node, default: []].append(input) }
+    }
+
+    /// Runs a turn of the node's ledger if one is due, and returns the effects for the stage.
+    func turn(of node: NodeID, now: Milliseconds) -> [LedgerEffect]? {
+        guard !hanging.contains(node),
+            inputs[node] != nil || machines[node]?.nextDeadline ?? .max <= now
+        else { return nil }
+        let effects = machines[node]?.turn(inputs.removeValue(forKey: node) ?? [], now: now) ?? []
+        for case .deliver(let entry) in effects {
+            if !isSiteDown { received.append((entry.webhookID, try! JSONValue.parse(entry.body))) }
+            let failure = DeliveryOutcome.failed(reason: "down", retryAfter: nil)
+            pass(.delivered(key: entry.key, isSiteDown ? failure : .accepted), to: node)
+        }
+        return effects
+    }
+}
+
+extension MatchOrder {
+    /// A match of one hand for the users "u0" to "u3", without a time limit.
+    static func ofFour(_ configure: (inout MatchOrder) -> Void = { _ in }) -> MatchOrder {
+        var order = MatchOrder(seats: (0..<4).map { .user("u\($0)") }, digest: 1)
+        (order.options.target, order.options.turnSeconds) = (1, 0)
+        order.ref = Array(#"{"stake":50}"#.utf8)
+        configure(&order)
+        return order
+    }
+}
+
+extension MatchAnswer {
+    var json: JSONValue? {
+        switch self {
+        case .created(let bytes), .found(let bytes): try? JSONValue.parse(bytes)
+        default: nil
+        }
+    }
+
+    var isCreated: Bool { if case .created = self { true } else { false } }
+    var isConflict: Bool { if case .conflict = self { true } else { false } }
+}
+
+extension DiskStage {
+    /// Three voters with disks, and two servers without.
+    static func cluster() -> (DiskStage, voters: [Node], servers: [Node]) {
+        let stage = DiskStage(ledgers: StageLedgers())
+        let voters = (0..<3).map { _ in stage.add(isServer: false) }
+        stage.voters = voters
+        let servers = (0..<2).map { _ in stage.add(hasDisk: false) }
+        stage.agree()
+        return (stage, voters, servers)
+    }
+
+    static func single(_ ledgers: StageLedgers = StageLedgers()) -> DiskStage {
+        let stage = DiskStage(ledgers: ledgers)
+        stage.add()
+        stage.agree()
+        return stage
+    }
+
+    var results: [JSONValue] { ledgers?.results ?? [] }
+
+    /// Sends a request about the match "m1" to the owner of the stage's code.
+    ///
+    /// - Returns: nil if it has no answer after 200 ms.
+    @discardableResult
+    func ask(_ action: MatchRequest.Action, id: String = "m1", at room: RoomCode? = nil)
+        -> MatchAnswer?
+    {
+        var request = MatchRequest(id: id, action, lineage: lineage)
+        request.room = room ?? code
+        let ticket = UInt64(now)
+        let owner = nodes.first { $0.server?.manager.isOwner(of: request.room) == true }
+        owner?.server?.handle(request, ticket: ticket, now: now, wallClock: wallClock)
+        wait(200)
+        return answers[ticket]
+    }
+
+    /// Lets the user "uN" join as player N.
+    func signIn(_ player: Int, as user: String? = nil, level: Int = 2, _ how: Attach? = nil) {
+        while players.count <= player { players.append(Player(session: SessionID(0))) }
+        players[player].profile = ClientProfile(level: level)
+        players[player].profile.user = SignedUser(id: user ?? "u\(player)")
+        attach(player, how ?? .join(name: "P\(player)", nil))
+    }
+
+    func startOrdered(_ order: MatchOrder = .ofFour()) {
+        #expect(ask(.order(order))?.isCreated == true)
+        for player in 0..<4 { signIn(player) }
+    }
+
+    /// Plays until the next card ends the match.
+    func playToLastCard() {
+        while var next = table, let turn = next.turn, let hand = next.position.hand {
+            if turn.kind == .play {
+                _ = try? next.apply(
+                    .play(hand.legalPlays(of: turn.seat).lowest!), by: turn.seat, at: now)
+            }
+            if next.position.isOver { return }
+            play()
+        }
+    }
+}
+
+/// The secrets of a stage's rooms, which differ and are the same in each run.
+final class StageSecrets: Sendable {
+    private let count = Atomic<UInt8>(2)
+
+    func next() -> Game.Seed {
+        Game.Seed(bytes: Array(repeating: count.add(1, ordering: .relaxed).newValue, count: 32))!
+    }
+}

@@ -100,6 +100,11 @@ public struct LedgerMachine {
             servers.discardFrames()
             peers.startOver()
         }
+        if storage.identity != status.identity {
+            // The contents were lost, so the other ledgers must fill this one again.
+            (status.isCurrent, timers.currentAt) = (false, now + Self.peersAwaitedMax)
+            peers.startOver()
+        }
         (status.identity, status.head) = (storage.identity, storage.head)
         (status.isWorking, status.isRejected) = (isWriting, deliveries.isRejected)
         if !isWriting { isSender = false }

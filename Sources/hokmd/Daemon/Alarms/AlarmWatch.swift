@@ -94,9 +94,8 @@ final class AlarmWatch: Sendable {
         where !own.contains(where: { $0.alarm.name == cause.alarm.name }) {
             own.append(cause)
         }
-        if hasWebhookURL || snapshot.hasWebhook, snapshot.view != nil,
-            !snapshot.ledgers.contains(where: \.metadata.deliversResults)
-        {
+        let senders = snapshot.ledgers.filter(\.metadata.deliversResults).map(\.name)
+        if hasWebhookURL || snapshot.hasWebhook, snapshot.view != nil, senders.isEmpty {
             // Gossip tells the other nodes only of a webhook-url on a node with a disk.
             if snapshot.hasWebhook {
                 cluster.append(ResultCauses.withoutSender)
@@ -110,6 +109,11 @@ final class AlarmWatch: Sendable {
             own.append(.init(.unlinked, unlinked.reason))
         }
         for index in own.indices { own[index].alarm.node = node.name }
+        // Without another sender, the events wait for this node's disk. A node that stops loses
+        // sight of the cluster.
+        let isSender =
+            (ledger?.isSender == true || (ledger?.failure != nil && senders == [node.name]))
+            && snapshot.own.state != .draining
         let others = causesElsewhere(snapshot)
         let alarms = trackers.withLock { [own, cluster] trackers in
             let (uptime, previous) = (node.uptime, trackers.previous)
@@ -123,8 +127,6 @@ final class AlarmWatch: Sendable {
                     ?? previous.lastEnded
             }
             trackers.previous = alarms
-            // A node that stops loses sight of the cluster.
-            let isSender = ledger?.isSender == true && snapshot.own.state != .draining
             for (alarm, isRaised) in trackers.changes.update(alarms, isSender: isSender) {
                 node.siteEvents.add(alarm, isRaised: isRaised)
             }

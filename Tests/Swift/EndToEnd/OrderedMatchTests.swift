@@ -85,11 +85,11 @@ extension EndToEnd {
                 let policy = """
                     apiVersion: hokmd/v1
                     kind: ScalingPolicy
-                    policy: none
-                    limits: {min: 0, max: 1}
+                    policy: one
+                    limits: {min: 1, max: 1}
                     capacity: {playersPerInstance: 100}
                     cost: {pricePerInstanceHour: 1, revenuePerMatch: 100, revenueField: price.fee}
-                    policies: {none: {fixed: 0}}
+                    policies: {one: {fixed: 1}}
                     """
                 let flags = ["--policy", "\(fleet.folder)/policy.yaml"]
                 try PrivateFile.create(flags[1], Array(policy.utf8))

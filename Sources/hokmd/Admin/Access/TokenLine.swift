@@ -30,7 +30,7 @@ package struct TokenLine: Equatable, Sendable {
         if parts.count > 1 { owner.name = try Self.name(parts[0]) }
         if parts.count > 2 {
             guard let role = Self.role(in: parts) else {
-                throw Mistake(reason: "the role in NAME:ROLE:TOKEN must be look, operate or site")
+                throw Mistake(reason: "the role in NAME:ROLE:TOKEN must be site, look or operate")
             }
             owner.role = role
         }

@@ -78,6 +78,14 @@ import YAML
         for key in ["today", "forecast", "week", "revenue_week"] { #expect(costs[key] == .null) }
     }
 
+    @Test(arguments: ["a..b", ".a", "$.fee", "''"])
+    func `the field of the revenue must be a path of names`(text: String) {
+        let error = #expect(throws: YAMLError.self) {
+            try pricedPolicy(currency: "EUR, revenueField: \(text)")
+        }
+        #expect(error?.description.contains("such as fee") == true)
+    }
+
     @Test(arguments: ["eur", "EURO", "€"])
     func `a currency must be a code of three letters`(text: String) {
         let error = #expect(throws: YAMLError.self) { try pricedPolicy(currency: text) }

@@ -237,3 +237,47 @@ log-level: info
 # The format of log lines.
 # --log-format logfmt|json, HOKMD_LOG_FORMAT
 log-format: logfmt
+
+# Whether players need a token that the site signed. `optional` also admits guests.
+# --auth off|optional|required, HOKMD_AUTH
+auth: off
+
+# The JWKS file with the keys that verify players' tokens. A valid edit takes effect within seconds.
+# --auth-keys-file FILE, HOKMD_AUTH_KEYS_FILE
+# auth-keys-file: FILE
+
+# The `iss` that a token must have.
+# --auth-issuer TEXT, HOKMD_AUTH_ISSUER
+# auth-issuer: TEXT
+
+# The `aud` that a token must have.
+# --auth-audience TEXT, HOKMD_AUTH_AUDIENCE
+# auth-audience: TEXT
+
+# An origin whose pages may show the game in a frame.
+# --embed-origin ORIGIN, HOKMD_EMBED_ORIGIN
+# embed-origin: [ORIGIN]
+
+# The path below which the player port serves everything.
+# --base-path PATH, HOKMD_BASE_PATH
+base-path: /
+
+# A folder with the page's title, logo, colours, card back and texts.
+# --brand-dir DIR, HOKMD_BRAND_DIR
+# brand-dir: DIR
+
+# The URL to which nodes with a `state-dir` post each match's result.
+# --webhook-url URL, HOKMD_WEBHOOK_URL
+# webhook-url: URL
+
+# The file with the `whsec_…` secrets that sign webhooks, one per line, protected like the key file.
+# --webhook-secret-file FILE, HOKMD_WEBHOOK_SECRET_FILE
+# webhook-secret-file: FILE
+
+# Further events to post.
+# --webhook-events match.ended|match.started|player.reported|scaling|alarm, HOKMD_WEBHOOK_EVENTS
+# webhook-events: [match.ended|match.started|player.reported|scaling|alarm]
+
+# The disk space for results in `state-dir`. From 1MiB to 1TiB.
+# --results-size SIZE, HOKMD_RESULTS_SIZE
+results-size: 1GiB

@@ -8,7 +8,7 @@ info:
     Players use a WebSocket at the player port instead: see `client-message.schema.json` and
     `server-message.schema.json`.
 
-    A body must be `application/json` and may have 16 KiB. An empty query parameter counts as absent.
+    A body must be `application/json` and may have 16 KiB. Times must be in the years 1900 to 2999.
     Later releases may add fields to answers and webhooks.
 servers:
   - url: http://127.0.0.1:7801
@@ -71,16 +71,20 @@ paths:
     get:
       operationId: listMatches
       tags: [matches]
-      summary: Lists ended matches, for reconciling.
+      summary: Lists ended matches by their end time, for reconciling.
+      description: A result that waited for a disk appears later with its earlier time, so let `since` overlap by some minutes.
       parameters:
         - name: since
           in: query
+          allowEmptyValue: true
           schema: {type: string, format: date-time}
         - name: limit
           in: query
+          allowEmptyValue: true
           schema: {type: integer, minimum: 1, maximum: 1000, default: 100}
         - name: cursor
           in: query
+          allowEmptyValue: true
           description: That of the previous page.
           schema: {type: string, maxLength: 200}
       responses:
@@ -93,7 +97,7 @@ paths:
                 required: [matches, cursor]
                 properties:
                   matches: {type: array, items: {$ref: "#/components/schemas/Match"}}
-                  cursor: {type: [string, "null"], description: Null on the last page.}
+                  cursor: {type: [string, "null"], description: Null on the last page. Any page may be shorter than `limit`.}
                   answered_by: {$ref: "reports.yaml#/AnsweredBy"}
         default: {$ref: "#/components/responses/Refusal"}
 
@@ -121,6 +125,7 @@ paths:
       operationId: resendWebhooks
       tags: [webhooks]
       summary: Posts stored events again, with their previous `webhook-id`.
+      description: Give `id` or `since`. Without them, all undelivered events are posted now.
       requestBody:
         content:
           application/json:
@@ -128,7 +133,7 @@ paths:
               type: object
               properties:
                 id: {type: [string, "null"], minLength: 1, description: The ID of a match.}
-                since: {type: [string, "null"], format: date-time}
+                since: {type: [string, "null"], format: date-time, minLength: 1}
                 by: {$ref: "#/components/schemas/By"}
       responses:
         "200": {$ref: "#/components/responses/Done"}
@@ -235,13 +240,16 @@ paths:
       parameters:
         - name: changes
           in: query
+          allowEmptyValue: true
           description: With 1, or with `before`, `decisions` has the changes of 35 days.
           schema: {type: integer, enum: [0, 1]}
         - name: before
           in: query
+          allowEmptyValue: true
           schema: {type: string, format: date-time}
         - name: limit
           in: query
+          allowEmptyValue: true
           schema: {type: integer, minimum: 1, maximum: 50, default: 50}
       responses:
         "200":
@@ -264,18 +272,21 @@ paths:
       parameters:
         - name: range
           in: query
+          allowEmptyValue: true
           description: >-
             Steps have 2 minutes for `24h`, 15 for `7d`, and an hour for `35d`. `live` is the node's own last hour in
             steps of 5 s, without `week_ago`, `forecast` and totals about scaling.
           schema: {enum: [live, 24h, 7d, 35d], default: 24h}
         - name: minutes
           in: query
+          allowEmptyValue: true
           description: With a value such as 1, the answer has single minutes.
-          schema: {type: string, maxLength: 50}
+          schema: {type: string, maxLength: 200}
         - name: before
           in: query
-          description: Only for `minutes`.
-          schema: {type: string, format: date-time}
+          allowEmptyValue: true
+          description: A time of RFC 3339. It is ignored without `minutes`.
+          schema: {type: string, maxLength: 200}
       responses:
         "200":
           description: The report.
@@ -290,6 +301,7 @@ paths:
         - {name: name, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9._-]{1,63}$"}}
         - name: range
           in: query
+          allowEmptyValue: true
           description: "`24h` has steps of a minute."
           schema: {enum: [live, 24h], default: 24h}
       responses:
@@ -305,9 +317,11 @@ paths:
       parameters:
         - name: range
           in: query
+          allowEmptyValue: true
           schema: {enum: [live, 24h, 7d, 35d], default: 24h}
         - name: kind
           in: query
+          allowEmptyValue: true
           schema: {$ref: "reports.yaml#/EventKind"}
       responses:
         "200":
@@ -322,6 +336,7 @@ paths:
       parameters:
         - name: days
           in: query
+          allowEmptyValue: true
           schema: {type: integer, minimum: 1, maximum: 400, default: 35}
       responses:
         "200":
@@ -389,7 +404,7 @@ paths:
               type: object
               required: [text]
               properties:
-                text: {type: string, minLength: 1}
+                text: {type: string, minLength: 1, maxLength: 512, description: One visible line of at most 512 bytes.}
                 by: {$ref: "#/components/schemas/By"}
       responses:
         "200": {$ref: "#/components/responses/Done"}
@@ -457,7 +472,7 @@ paths:
               type: object
               required: [key]
               properties:
-                key: {type: string, minLength: 1, description: A line of a key file.}
+                key: {type: string, pattern: "^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$", description: 32 bytes in base64.}
                 by: {$ref: "#/components/schemas/By"}
       responses:
         "200": {$ref: "#/components/responses/Done"}
@@ -475,7 +490,7 @@ paths:
               type: object
               required: [id]
               properties:
-                id: {type: string, minLength: 1}
+                id: {type: string, pattern: "^[0-9a-fA-F]{8}$"}
                 by: {$ref: "#/components/schemas/By"}
       responses:
         "200": {$ref: "#/components/responses/Done"}
@@ -493,7 +508,7 @@ paths:
               type: object
               required: [id]
               properties:
-                id: {type: string, minLength: 1}
+                id: {type: string, pattern: "^[0-9a-fA-F]{8}$"}
                 now: {type: [boolean, "null"], description: Also ends the seat tokens that were made with it.}
                 by: {$ref: "#/components/schemas/By"}
       responses:
@@ -513,7 +528,7 @@ paths:
               required: [policy]
               properties:
                 policy: {type: [string, "null"], minLength: 1, description: Null goes back to the file.}
-                until: {type: [string, "null"], format: date-time}
+                until: {type: [string, "null"], format: date-time, minLength: 1}
                 by: {$ref: "#/components/schemas/By"}
       responses:
         "200": {$ref: "#/components/responses/Done"}
@@ -638,7 +653,7 @@ webhooks:
   scaling:
     post:
       operationId: scaling
-      summary: The number of servers changed. It needs `webhook-events`.
+      summary: An action of the scaler ended. It needs `webhook-events`.
       security: []
       parameters:
         - $ref: "#/components/parameters/WebhookID"
@@ -684,7 +699,7 @@ webhooks:
   test:
     post:
       operationId: test
-      summary: An operator ran `hokmd webhooks test`.
+      summary: An operator ran `hokmd webhooks test`. It is not repeated.
       security: []
       parameters:
         - $ref: "#/components/parameters/WebhookID"
@@ -758,7 +773,7 @@ components:
         421 `misdirected`; 501 `unsupported`; 503 `unavailable`, `no_scaler` or `unaudited`.
       content: {application/json: {schema: {$ref: "#/components/schemas/Refusal"}}}
     Delivered:
-      description: The site has stored the event.
+      description: The site has stored the event, or does not know its type.
     NotDelivered:
       description: The event is repeated for three days. Redirects are not followed.
       headers:
@@ -885,14 +900,32 @@ components:
         name: {type: string}
     ScalingEvent:
       type: object
+      required: [action, subject, reason, outcome, failure]
+      properties:
+        action: {enum: [launch, drain, terminate, roll_back]}
+        subject: {type: string, description: A server or a version.}
+        reason: {type: string}
+        outcome: {enum: [done, failed, unknown]}
+        failure: {type: [string, "null"]}
     AlarmEvent:
       type: object
+      required: [name, state, severity, node, text]
+      properties:
+        name: {type: string}
+        state: {enum: [raised, ended]}
+        severity: {enum: [info, warning, critical]}
+        node: {type: [string, "null"]}
+        text: {type: string}
     TestEvent:
       type: object
+      required: [node]
+      properties:
+        node: {type: string}
     By:
-      description: The name that the client gives itself in the audit log, of at most 64 bytes.
+      description: The name that the client gives itself in the audit log; one visible line of at most 64 bytes.
       type: [string, "null"]
       minLength: 1
+      maxLength: 64
     LogLevel:
       enum: [trace, debug, info, notice, warning, error, critical]
     LogLevelReport:

@@ -444,7 +444,7 @@ Events:
           node: {type: string}
           until: {type: string, format: date-time, description: The last start of a `deploy`.}
           by: {type: string}
-          claimed: {type: string, description: The name that the client gave itself.}
+          claimed: {type: boolean, description: The client gave itself the name in `by`.}
     answered_by: {$ref: "#/AnsweredBy"}
 
 EventKind:
@@ -474,6 +474,14 @@ Costs:
     per_1000_matches: {type: [number, "null"], description: Completed ones.}
     revenue_per_1000_matches: {type: [number, "null"]}
     revenue_week: {type: [number, "null"]}
+    revenue_field: {type: [string, "null"], description: "The policy's field of `ref`. With it, revenue needs `results`."}
+    results:
+      description: Sums over the stored results.
+      type: [object, "null"]
+      properties:
+        completed: {type: integer}
+        completed_without_amount: {type: integer}
+        amount: {type: number, description: Of the results that have a winner.}
     days:
       description: Oldest first.
       type: array
@@ -534,6 +542,28 @@ Policies:
           seats: {type: [array, "null"], items: {type: [number, "null"]}}
     answered_by: {$ref: "#/AnsweredBy"}
 
+Webhooks:
+  type: object
+  required: [keepers]
+  properties:
+    undelivered: {type: [integer, "null"], description: The events that the site has not accepted yet.}
+    keepers:
+      type: array
+      items:
+        type: object
+        required: [node, role]
+        properties:
+          node: {type: string}
+          role: {enum: [sender, standby, copying, failing, unknown]}
+          site: {type: [string, "null"], description: "The scheme, host and port of `webhook-url`."}
+          undelivered: {type: [integer, "null"]}
+          oldest_undelivered_seconds: {type: [integer, "null"]}
+          last_failure: {type: [string, "null"]}
+          bytes: {type: [integer, "null"]}
+          bytes_max: {type: [integer, "null"]}
+          problem: {type: [string, "null"]}
+    answered_by: {$ref: "#/AnsweredBy"}
+
 AnsweredBy: {type: string, description: The node that the answer comes from.}
 BytesPerSecond: {type: [integer, "null"]}
 Maxima: {$ref: "#/Series", description: The maximum in each step.}
@@ -543,6 +573,3 @@ MemberStatus: {enum: [alive, suspect, failed, left]}
 Modes: {type: array, items: {enum: [server, balancer, scaler]}}
 Names: {type: array, items: {type: string}}
 Series: {type: array, items: {type: [number, "null"]}, description: A value for each step; null for a gap.}
-
-Webhooks:
-  type: object

@@ -1,0 +1,33 @@
+"""Tells schemathesis the rules of the API that a JSON Schema can't express."""
+
+import re
+from typing import Any
+
+import schemathesis
+from schemathesis.openapi.checks import RejectedPositiveData
+
+# The reasons for which the node may answer 400 to a request that fits its schema.
+RULES = re.compile("|".join([
+    # Lengths in bytes, and text that is visible.
+    r"must have 1 to \d+ bytes, visible text",
+    r"may have at most \d+ bytes",
+    r"user must be a text of 1 to 128 bytes",
+    # Values that depend on each other.
+    r"has another seat already",
+    r"options\.players must be the number of seats",
+    r"name either a match or a time",
+    r'"until" needs a policy',
+    r"^before must be a time",
+    # Values that depend on the time or on the cluster.
+    r"is in the past",
+    r"cursor must be that of an earlier answer",
+    # The range of a time with its unit, of a year, and of an offset from UTC.
+    r"'((?!19|2)\d{4}-.*|.*[+-](1[4-9]|2\d):\d\d)' where a time",
+    r"join_within must be a time from",
+]))
+
+
+@schemathesis.hook
+def filter_failure(_context: Any, failure: Any, _case: Any, response: Any) -> bool:
+    is_refusal = isinstance(failure, RejectedPositiveData) and response.status_code == 400
+    return not (is_refusal and RULES.search(response.json()["reason"]))

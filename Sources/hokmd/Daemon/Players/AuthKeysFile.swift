@@ -69,7 +69,7 @@ final class AuthKeysFile: Sendable {
 
     private static func summary(_ keys: VerificationKeys) -> String {
         keys.algorithms.joined(separator: ", ")
-            + (keys.ignoredCount > 0 ? "; \(keys.ignoredCount) of other kinds ignored" : "")
+            + keys.ignored.map { "; \($0) is of another kind, and ignored" }.joined()
     }
 
     private static func read(_ path: String) -> Result<Content, SettingsError> {

@@ -110,7 +110,7 @@ public final class Authenticator: Sendable {
     private static func holder(of claims: JSONValue) throws(AuthRefusal) -> TokenHolder {
         guard let id = claims["sub"]?.identifier else { throw .noSubject }
         // PHP writes an empty object as `[]`.
-        let hokm = try member(claims["hokm"], { $0.members != nil || $0 == [] ? $0 : nil })
+        let hokm = try member(claims["hokm"], { $0.members != nil || $0 == [] ? $0 : .none })
         let rating = try member(hokm?["rating"], \.double)
         guard abs(rating ?? 0) <= ratingMax else { throw .claims }
         func group(_ name: String) throws(AuthRefusal) -> String? {

@@ -8,8 +8,8 @@ public struct VerificationKeys: Sendable {
     }
 
     private var keys: [(id: String?, key: VerificationKey)] = []
-    /// How many keys are for another purpose or algorithm. An identity provider's set has such keys.
-    public private(set) var ignoredCount = 0
+    /// Names the keys for another purpose or algorithm, which an identity provider's set has.
+    public private(set) var ignored: [String] = []
     /// Whether a reader of the set could sign tokens.
     public private(set) var hasSecret = false
 
@@ -33,26 +33,26 @@ public struct VerificationKeys: Sendable {
         }
         for (index, entry) in entries.enumerated() {
             let id = entry["kid"]?.text
+            let kid = id.map { " (kid \(JSONValue.string(String($0.prefix(64)))))" } ?? ""
+            let name = "key \(index + 1)\(kid)"
             do throws(Invalid) {
-                try add(entry, id: id)
-            } catch {
-                let name = id.map { " (kid \(JSONValue.string(String($0.prefix(64)))))" } ?? ""
-                throw Invalid(reason: "key \(index + 1)\(name): \(error.reason)")
-            }
+                if try !add(entry, id: id) { ignored.append(name) }
+            } catch { throw Invalid(reason: "\(name): \(error.reason)") }
         }
         guard !keys.isEmpty else {
             throw Invalid(reason: "no key is for signatures with HS256, EdDSA, ES256 or RS256")
         }
     }
 
-    private mutating func add(_ entry: JSONValue, id: String?) throws(Invalid) {
+    /// Returns false for a key of another purpose or algorithm.
+    private mutating func add(_ entry: JSONValue, id: String?) throws(Invalid) -> Bool {
         guard let type = entry["kty"]?.string else { throw Invalid(reason: "it lacks kty") }
         let operations = entry["key_ops"]?.array ?? ["verify"]
         guard let algorithm = SignatureAlgorithm(keyType: type, curve: entry["crv"]?.string),
             entry["alg"]?.string.map({ SignatureAlgorithm(name: $0) == algorithm }) ?? true,
             entry["use"]?.string ?? "sig" == "sig",
             operations.contains("verify") || operations.contains("sign")
-        else { return ignoredCount += 1 }
+        else { return false }
         let key = try VerificationKey(algorithm) { name throws(Invalid) in
             // Some tools write keys in the standard alphabet, or with padding.
             let text = entry[name]?.string?.utf8.filter { $0 != UInt8(ascii: "=") }.map {
@@ -66,6 +66,7 @@ public struct VerificationKeys: Sendable {
         }
         keys.append((id, key))
         hasSecret = hasSecret || algorithm == .hs256 || entry["d"] != nil
+        return true
     }
 
     /// The algorithm of each key, in the order of the set.

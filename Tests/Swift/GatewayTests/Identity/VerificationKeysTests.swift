@@ -25,7 +25,8 @@ import Testing
         let own = try fixture.key("ES256", ["use": "sig", "alg": "ES256", "x5c": ["MIIC"]])
         let authenticator = try fixture.authenticator(others + [own])
         #expect(authenticator.keys.algorithms == ["ES256"])
-        #expect(authenticator.keys.ignoredCount == others.count)
+        #expect(authenticator.keys.ignored.count == others.count)
+        #expect(authenticator.keys.ignored.first == #"key 1 (kid "RS256")"#)
         #expect(authenticator.refusal(of: try fixture.token("ES256")) == nil)
         #expect(authenticator.refusal(of: try fixture.token("RS256")) == .unknownKey)
     }

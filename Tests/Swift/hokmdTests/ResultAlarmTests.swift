@@ -1,0 +1,60 @@
+import Platform
+import Testing
+
+@testable import Admin
+@testable import Ledger
+@testable import hokmd
+
+@Suite struct ResultAlarmTests {
+    private var ledger = LedgerTotals(folder: "/state", bytesMax: 1 << 20)
+
+    private func alarms(waitedFor: Int64 = 0) -> [Alarm] {
+        var tracker = AlarmTracker()
+        let causes = ResultCauses(name: "a1", ledger: ledger, waitedFor: waitedFor).all
+        return tracker.update(causes, uptime: .zero)
+    }
+
+    @Test mutating func `the sender names the age of the oldest event, and the last failure`() {
+        ledger.backlog = .init(count: 3, oldest: SystemClock.seconds - 7_200, isRetried: true)
+        ledger.lastDeliveryFailure = "the site answered 500"
+        #expect(alarms() == [])
+        ledger.isSender = true
+        #expect(
+            alarms().map(\.summary) == [
+                "The site lacks 3 events, the oldest for 2h: the site answered 500."
+            ])
+        ledger.backlog?.isRetried = false
+        #expect(alarms().first?.todo?.contains("hokmd webhooks resend") == true)
+        ledger.backlog?.oldest = SystemClock.seconds
+        #expect(alarms() == [])
+    }
+
+    @Test mutating func `each problem of the ledger has its alarm`() {
+        #expect(alarms(waitedFor: 9_000) == [])
+        (ledger.failure, ledger.secretProblem, ledger.isTooLarge) = ("full", "empty", true)
+        (ledger.discarded, ledger.discardedAt, ledger.busySince) = (
+            "damaged", .now, .now - .seconds(2)
+        )
+        #expect(
+            alarms(waitedFor: 10_000).map(\.name) == [
+                "webhook_secret_refused", "store_not_writable", "store_discarded", "disk_slow",
+                "results_too_large", "results_waiting",
+            ])
+    }
+
+    @Test func `an alarm becomes one event when it is raised and one when it ends`() {
+        var changes = AlarmChanges()
+        func events(_ ages: [AlarmKind: Int], isSender: Bool = true) -> [String] {
+            let all = ages.map { Alarm($0.rawValue, $0.severity, "", ageSeconds: $1) }
+            return changes.update(
+                .init(ofCluster: all, ofNode: [], elsewhere: []), isSender: isSender
+            )
+            .map { ($1 ? "+" : "-") + $0.name }
+        }
+        // Another sender has reported the older one, and has failed before the newer one.
+        #expect(events([.noQuorum: 10, .nodeFailed: 1], isSender: false) == [])
+        #expect(events([.noQuorum: 11, .nodeFailed: 2, .webhookFailing: 30]) == ["+node_failed"])
+        #expect(events([.nodeFailed: 3]) == ["-no_quorum"])
+        #expect(events([.nodeFailed: 4]) == [])
+    }
+}

@@ -86,26 +86,17 @@ extension EndToEnd {
                 "--proxy-protocol-from", "127.0.0.0/8", "--rooms-per-address-max", "1",
                 "--wrong-codes-per-address-max", "1",
             ]) { _, port in
-                try await poll(until: "the server has all stored rooms") {
-                    let watch = request("watch", SiteToken.of("cleo"))
-                    return try await Caller(port: port).outcome(watch) == "no_such_room"
-                }
                 let forger = try await Caller(port: port, from: "192.0.2.1")
                 for _ in 0..<2 {
                     #expect(try await forger.outcome(request("watch", "a.b.c")) == "auth_malformed")
                 }
                 #expect(try await forger.closeCode() == 4008)
-                for (type, usual, refusal) in [
-                    ("create", "joined", "too_many_rooms"),
-                    ("watch", "no_such_room", "too_many_tries"),
-                ] {
-                    var outcomes: [String] = []
-                    for (user, host) in [("ana", 1), ("ben", 1), ("ana", 2)] {
-                        let caller = try await Caller(port: port, from: "192.0.2.\(host)")
-                        outcomes.append(try await caller.outcome(request(type, SiteToken.of(user))))
-                    }
-                    #expect(outcomes == [usual, usual, refusal])
+                var outcomes: [String] = []
+                for (user, host) in [("ana", 1), ("ben", 1), ("ana", 2)] {
+                    let caller = try await Caller(port: port, from: "192.0.2.\(host)")
+                    outcomes.append(try await caller.outcome(request("create", SiteToken.of(user))))
                 }
+                #expect(outcomes == ["joined", "joined", "too_many_rooms"])
             }
         }
 

@@ -27,8 +27,8 @@ extension EndToEnd {
             }
         }
 
-        /// More than the requests at a time.
-        private static let matches = 18
+        /// The results of the cancelled matches occupy all connections to the site.
+        private static let (cancelled, played) = (16, 2)
 
         /// The troubles run at the same time, because each waits half a minute for its alarm.
         @Test func `a bad endpoint raises an alarm, slows no game, and loses nothing`() async throws
@@ -45,11 +45,15 @@ extension EndToEnd {
             try await withFleet(flags: office.flags) { fleet in
                 let node = try await fleet.start(.all)
                 try await office.use([node])
+                for number in 0..<Self.cancelled {
+                    try await office.order("c\(number)")
+                    try await office.ask("DELETE", "/v1/matches/c\(number)")
+                }
                 var options = SimulatedClients.Options()
                 (options.seed, options.think) = (seed, .milliseconds(20)...(.milliseconds(50)))
                 let players = try await SimulatedClients(options)
                 try await players.setEndpoints(of: [node])
-                _ = try await concurrently(0..<Self.matches, width: 3) {
+                _ = try await concurrently(0..<Self.played, width: 1) {
                     try await office.play("\($0)", on: players)
                 }
                 let statistics = try await players.abort()
@@ -66,7 +70,8 @@ extension EndToEnd {
                 site.behave { _ in .accept }
                 try await site.comeUp()
                 try await poll(until: "the site that was \(trouble) has all results") {
-                    Set(site.posts.dropFirst(refused).map(\.id)).count == Self.matches
+                    Set(site.posts.dropFirst(refused).map(\.id)).count == Self.cancelled
+                        + Self.played
                 }
                 try await poll(until: "the alarm has ended") {
                     try await AdminPort.ask("/v1/status", node)["alarms"]?.array?

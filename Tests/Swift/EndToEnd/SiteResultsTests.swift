@@ -1,0 +1,182 @@
+import Glibc
+import JSON
+import Load
+import NIOCore
+import Platform
+import Synchronization
+import Testing
+import hokmd_bench
+
+extension EndToEnd {
+    /// Tests that a site gets one true result for each ordered match, whatever fails.
+    @Suite(.tags(.slow)) struct SiteResults {
+        /// `MATCHES=2000` gives the full size: 50 killed servers, and a site that is down for a
+        /// minute.
+        private static let matches = getenv("MATCHES").flatMap { Int(String(cString: $0)) } ?? 48
+        private static let kills = max(2, matches / 40)
+        private static let outage = TimeAmount.milliseconds(30 * Int64(matches))
+        private static let tables = min(matches / 6, 30)
+
+        @Test func `each match has one result through kills, a restart and an outage`() async throws
+        {
+            let office = try SiteOffice(endpoint: await MockSite())
+            // The site stores some results without an answer, so repeats are certain.
+            office.endpoint.behave { $0 % 20 == 0 ? .hangUp : .accept }
+            try await withFleet(flags: office.flags) { fleet in
+                try await fleet.start(balancers: 2, servers: 3)
+                try await office.use(fleet.balancers)
+                let tables = try await play(at: office, on: fleet)
+                let bodies = try await results(at: office, on: fleet)
+                try #require(bodies.count == Self.matches)
+                var ids: Set<String> = []
+                for body in bodies {
+                    let event = try JSONValue.parse(body)
+                    let result = try #require(event["data"])
+                    let id = try #require(result["id"]?.string)
+                    #expect(event["type"] == "match.ended" && ids.insert(id).inserted)
+                    try compare(result, of: id, with: try #require(Int(id).flatMap { tables[$0] }))
+                    #expect(try await office.ask("GET", "/v1/matches/\(id)")["result"] == result)
+                }
+                try await verify(bodies, in: fleet.folder)
+                #expect(fleet.loggedErrors.filter { !$0.contains("alarm") } == [])
+                let hands = tables.values.reduce(0) { $0 + $1.hands.count }
+                print(
+                    "\(ids.count) results in \(office.endpoint.posts.count) requests;",
+                    "\(hands) hands compared; \(Self.kills) servers killed")
+            }
+        }
+
+        /// Plays all matches under faults.
+        private func play(at office: SiteOffice, on fleet: Fleet) async throws -> [Int:
+            OrderedTable]
+        {
+            var options = SimulatedClients.Options()
+            (options.seed, options.think) = (seed, .milliseconds(10)...(.milliseconds(40)))
+            let players = try await SimulatedClients(options)
+            try await players.setEndpoints(of: fleet.balancers)
+            let progress = Progress()
+            let games = Task {
+                defer { progress.isOver.store(true, ordering: .relaxed) }
+                return try await concurrently(0..<Self.matches, width: Self.tables) { number in
+                    try await until("the turn of match \(number)", within: .minutes(10)) {
+                        try Task.checkCancellation()
+                        return number < progress.allowed.load(ordering: .relaxed)
+                    }
+                    progress.started.add(1, ordering: .relaxed)
+                    return try await office.play(
+                        "\(number)", target: number % 5 == 0 ? 2 : 1, level: 1 + number % 2,
+                        on: players)
+                }
+            }
+            do {
+                try await injectFaults(Storm(fleet, players, seed: seed), office, progress)
+                progress.allowed.store(.max, ordering: .relaxed)
+                try await until("the end of all matches", within: .minutes(3)) {
+                    progress.isOver.load(ordering: .relaxed)
+                }
+            } catch {
+                games.cancel()
+                Issue.record("\(try await problems(of: players))")
+                throw error
+            }
+            #expect(try await problems(of: players) == [])
+            return try await games.value
+        }
+
+        /// Ends the players. Closed sockets are no problem, because the restart closes all.
+        private func problems(of players: SimulatedClients) async throws -> [String] {
+            Array(try await players.abort().problems.filter { !$0.hasPrefix("closed:") }.prefix(20))
+        }
+
+        /// Spreads the faults over the matches, so that each hits running ones on any machine.
+        private func injectFaults(_ storm: Storm, _ office: SiteOffice, _ progress: Progress)
+            async throws
+        {
+            let faults = Self.kills + 1
+            var outage: Task<Void, any Error>?
+            for fault in 0..<faults {
+                // The site goes first, so that the restart hits undelivered results.
+                let outageEnd = fault == faults / 2 ? NIODeadline.now() + Self.outage : nil
+                if outageEnd != nil { office.endpoint.goDown() }
+                let allowed = Self.matches * (fault + 1) / faults
+                progress.allowed.store(allowed, ordering: .relaxed)
+                try await until("the matches before fault \(fault)", within: .minutes(3)) {
+                    progress.started.load(ordering: .relaxed) >= allowed - Self.tables / 2
+                        || progress.isOver.load(ordering: .relaxed)
+                }
+                if progress.isOver.load(ordering: .relaxed) { break }
+                guard let outageEnd else {
+                    _ = try await storm.killServer()
+                    continue
+                }
+                try await restartAll(storm.fleet, office)
+                outage = Task {
+                    try await pause(max(.zero, outageEnd - .now()))
+                    try await office.endpoint.comeUp()
+                }
+                try await storm.clients.waitForMoves()
+            }
+            try await outage?.value
+        }
+
+        private func restartAll(_ fleet: Fleet, _ office: SiteOffice) async throws {
+            let (nodes, killed) = (fleet.running, fleet.nodes.filter { !$0.isRunning })
+            try await fleet.crash(nodes)
+            for node in nodes { try await fleet.restart(node) }
+            try await fleet.waitForStableView(within: .seconds(60))
+            // Stored rooms would wait for the leases of the servers that were killed lately. The
+            // nodes refuse the names that they have forgotten by themselves.
+            for node in killed {
+                let body: JSONValue = ["node": .string(node.name)]
+                _ = try? await office.ask("POST", "/v1/forget", body.bytes)
+            }
+        }
+
+        /// The body of each `webhook-id`, when no ledger has anything left to send.
+        private func results(at office: SiteOffice, on fleet: Fleet) async throws -> [[UInt8]] {
+            try await until("all results at the site", within: .minutes(2)) {
+                guard Set(office.endpoint.posts.map(\.id)).count >= Self.matches else {
+                    return false
+                }
+                return try await office.ask("GET", "/v1/webhooks")["undelivered"] == 0
+            }
+            let posts = office.endpoint.posts
+            #expect(posts.count > Self.matches)
+            #expect(posts.allSatisfy { $0.isSigned(with: office.secret) })
+            return Dictionary(grouping: posts, by: \.id).map { id, posts in
+                #expect(posts.allSatisfy { $0.body == posts[0].body }, "the repeats of \(id)")
+                return posts[0].body
+            }
+        }
+
+        private func compare(_ result: JSONValue, of id: String, with table: OrderedTable) throws {
+            let score = try #require(table.score, "the players did not see the end of \(result)")
+            #expect(result["reason"] == "completed" && result["ref"] == ["match": .string(id)])
+            #expect(result["score"]?.array?.map(\.int) == score, "\(result)")
+            #expect(result["winner"]?.int == (score[0] > score[1] ? 0 : 1), "\(result)")
+            #expect(table.seats == [0, 1, 2, 3])
+            #expect(result["seats"]?.array?.map { $0["user"]?.string } == SiteOffice.users(of: id))
+            for (number, seen) in table.hands {
+                let hand = result["hands"]?.array?.first { $0["hand"]?.int == number }
+                for member in seen.members ?? [] {
+                    #expect(hand?[member.key] == member.value, "\(seen) in \(result)")
+                }
+            }
+        }
+
+        private func verify(_ bodies: [[UInt8]], in folder: String) async throws {
+            try PrivateFile.create("\(folder)/results", Array(bodies.joined(separator: [0x0a])))
+            let (ending, output, errors) = try await hokmd(["verify", "\(folder)/results"])
+            #expect(ending == .exit(0), "\(errors)")
+            #expect(output.split(separator: "\n").count { $0.hasPrefix("match ") } == bodies.count)
+        }
+    }
+}
+
+/// How far the matches of a test have come.
+private final class Progress: Sendable {
+    /// Only matches with a lower number may start.
+    let allowed = Atomic(0)
+    let started = Atomic(0)
+    let isOver = Atomic(false)
+}

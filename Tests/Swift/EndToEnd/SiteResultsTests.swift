@@ -40,6 +40,8 @@ extension EndToEnd {
                 try await verify(bodies, in: fleet.folder)
                 #expect(fleet.loggedErrors.filter { !$0.contains("alarm") } == [])
                 let hands = tables.values.reduce(0) { $0 + $1.hands.count }
+                // Players miss the end of a hand only while they reconnect.
+                #expect(hands > Self.matches / 2)
                 print(
                     "\(ids.count) results in \(office.endpoint.posts.count) requests;",
                     "\(hands) hands compared; \(Self.kills) servers killed")

@@ -1,4 +1,5 @@
 import Game
+import NIOPosix
 import Rooms
 import Synchronization
 import Testing
@@ -7,6 +8,7 @@ import Testing
 @testable import hokmd
 
 @Suite struct MatchRouteTests {
+    private let loop = MultiThreadedEventLoopGroup.singleton.next()
     private static let order = #"{"seats":[{"user":"a"},{"user":"b"}]}"#
     private static let tokens = """
         shop:site:site-0123456789abcdef
@@ -104,7 +106,7 @@ import Testing
         )
         let answers = Mutex<[MatchAnswer]>([.unavailable("moves"), .elsewhere(other), .notFound])
         let rooms = Mutex<[RoomCode]>([])
-        let router = MatchRouter { request, _ in
+        let router = MatchRouter(loop: loop) { request, _ in
             rooms.withLock { $0.append(request.room) }
             return answers.withLock { $0.removeFirst() }
         }
@@ -115,7 +117,7 @@ import Testing
     @Test func `repeats end at the deadline and after some codes`() async {
         let request = MatchRequest(id: "m", .get, lineage: 1)
         for answer in [MatchAnswer.unavailable("no owner"), .elsewhere(request.room)] {
-            let router = MatchRouter(timeMax: .milliseconds(300)) { _, _ in answer }
+            let router = MatchRouter(timeMax: .milliseconds(300), loop: loop) { _, _ in answer }
             #expect(await router.answer(request) == answer)
         }
     }

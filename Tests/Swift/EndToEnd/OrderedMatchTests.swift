@@ -75,7 +75,7 @@ extension EndToEnd {
         }
 
         private static func order(_ members: String) -> String {
-            #"{"seats":[{"user":"ann"},{"user":"bob"}],\#(members)}"#
+            #"{"seats":[{"user":"ann"},{"user":"bob"},{"bot":"easy"},{"bot":"easy"}],\#(members)}"#
         }
 
         @Test func `matches end in each way, their results are verified, and each earns once`()

@@ -3,6 +3,7 @@ internal import Core
 import Game
 import Gossip
 import Link
+import NIOCore
 import Rooms
 
 /// Takes a site's request to the server that owns the match's room, and repeats it through a
@@ -10,6 +11,7 @@ import Rooms
 struct MatchRouter: Sendable {
     /// Longer than a failover takes, and shorter than the usual timeouts of HTTP clients.
     var timeMax = Duration.seconds(10)
+    let loop: any EventLoop
     /// Sends a request to the owner of its room in the newest view, and waits at most this long.
     let send: @Sendable (MatchRequest, Duration) async -> MatchAnswer
 
@@ -28,7 +30,8 @@ struct MatchRouter: Sendable {
                 (request.room, codes) = (room, codes + 1)
             // The last attempt needs time for an answer, or its timeout would hide the reason.
             case .unavailable where .now + pause + Self.pauses.upperBound < end:
-                try? await Task.sleep(for: pause)
+                let timer = loop.scheduleTask(in: TimeAmount(pause)) {}
+                guard (try? await timer.futureResult.get()) != nil else { return answer }
                 pause = min(pause + pause, Self.pauses.upperBound)
             case .created, .found, .conflict, .notFound, .elsewhere, .unavailable, .refused:
                 return answer
@@ -47,7 +50,7 @@ extension NodeQueries {
         {
             return .refused(Self.tooOld(old))
         }
-        let router = MatchRouter { await askOwner($0, within: $1) }
+        let router = MatchRouter(loop: gossip.eventLoop) { await askOwner($0, within: $1) }
         return await router.answer(MatchRequest(id: id, action, lineage: view.lineage))
     }
 

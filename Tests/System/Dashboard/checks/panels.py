@@ -100,10 +100,13 @@ def losses_and_what_really_decides_are_named(cluster: Cluster, driver: Chrome) -
                 replace(member, players=member["players"] or "10.77.0.1:33565")
         if path == "/v1/history" and "totals" in answer:
             replace(answer["totals"], rooms_moved=7, rooms_move_failed=80, rooms_restored=12, rooms_dealt_anew=5)
+        if path == "/v1/costs" and "days" in answer:
+            replace(answer, revenue_field="fee", revenue_week=1250.5, results={"completed": 2000})
         return answer
 
     with Proxy(cluster.entry.address("admin"), change) as proxy, Tab(driver, proxy.url) as tab:
         tab.shows("#empty", rf"Players connect to {cluster.entry.address('players')} \(b1\)\.$")
+        tab.shows("#totals", "Revenue in 7 days €1,250.50, 2,000 completed matches")
         tab.shows("#matches-number", "0 of 119 today; 80 lost")
         tab.shows("#moves", "Rooms lost 80 Moved without a loss 8 % Restored from a disk 12 Of these, dealt anew 5")
         tab.shows("#storage", "Time of a write, p99 3(.0)? ms")

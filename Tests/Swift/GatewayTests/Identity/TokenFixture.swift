@@ -1,5 +1,5 @@
 import CSodium
-import Foundation
+import FoundationEssentials
 import JSON
 import TestSupport
 import Testing
@@ -15,7 +15,7 @@ struct TokenFixture {
 
     init() throws {
         let path = Checkout.root + "/Tests/Fixtures/Tokens/pyjwt.json"
-        file = try JSONValue.parse(Array(try Data(contentsOf: URL(fileURLWithPath: path))))
+        file = try JSONValue.parse(Array(try Data(contentsOf: URL(filePath: path))))
     }
 
     func token(_ name: String) throws -> String { try #require(file["tokens"]?[name]?.string) }

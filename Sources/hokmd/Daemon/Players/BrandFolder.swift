@@ -1,3 +1,4 @@
+import Admin
 import Gateway
 import Logging
 import Synchronization
@@ -33,7 +34,7 @@ final class BrandFolder: Sendable {
     }
 
     /// Reads the folder, which blocks. If it is missing or invalid, the previous brand stays.
-    func reloadIfChanged() {
+    func reloadIfChanged(on node: LocalNode) {
         latest.withLockIfAvailable { latest in
             let files = Result { () throws(BrandError) in try BrandFiles(folder: path) }
             guard files != latest else { return }
@@ -41,7 +42,11 @@ final class BrandFolder: Sendable {
             do throws(BrandError) {
                 site.apply(try files.get().brand())
                 log.notice("brand reloaded")
-            } catch { log.error("brand refused", metadata: ["reason": "\(error)"]) }
+                node.fileProblems.withLock { $0[.brandRefused] = nil }
+            } catch {
+                log.error("brand refused", metadata: ["reason": "\(error)"])
+                node.fileProblems.withLock { $0[.brandRefused] = error.description }
+            }
         }
     }
 }

@@ -112,7 +112,9 @@ struct PlayersRuntime {
             ) { _ in
                 moderation.expire(now: gossip.timeScale.instant(.now()))
                 if let words { NIOThreadPool.singleton.submit { _ in words.reloadIfChanged() } }
-                if let brand { NIOThreadPool.singleton.submit { _ in brand.reloadIfChanged() } }
+                if let brand {
+                    NIOThreadPool.singleton.submit { _ in brand.reloadIfChanged(on: node) }
+                }
                 if let keys {
                     NIOThreadPool.singleton.submit { _ in keys.reloadIfChanged(on: node) }
                 }

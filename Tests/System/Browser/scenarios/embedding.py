@@ -14,6 +14,7 @@ from play import MINE, play_on
 from relay import relay_to, response
 from selenium.webdriver import Chrome
 from server import Server
+from support.admin import Admin
 from support.nodes import BareNode
 from support.waiting import wait
 
@@ -168,6 +169,8 @@ def brand(server: Server, driver: Chrome, draw: Random) -> None:
         wait("the brand is loaded", lambda: "brand reloaded" in node.text())
         settings.write_text('{"titel": 1}')
         wait("the mistake is logged", lambda: re.search("brand refused.*titel", node.text()))
+        admin = Admin(node.address("admin"))
+        wait("an alarm names it", lambda: "brand_refused" in admin.read("/v1/status"))
 
         game = f"http://{node.address('players')}/hokm"
         tab = Tab(driver)

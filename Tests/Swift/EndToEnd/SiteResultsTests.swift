@@ -99,7 +99,10 @@ extension EndToEnd {
             for fault in 0..<faults {
                 // The site goes first, so that the restart hits undelivered results.
                 let outageEnd = fault == faults / 2 ? NIODeadline.now() + Self.outage : nil
-                if outageEnd != nil { office.endpoint.goDown() }
+                if outageEnd != nil {
+                    try await forgetKilled(storm.fleet, office)
+                    office.endpoint.goDown()
+                }
                 let allowed = Self.matches * (fault + 1) / faults
                 progress.allowed.store(allowed, ordering: .relaxed)
                 try await until("the matches before fault \(fault)", within: .minutes(3)) {
@@ -111,26 +114,25 @@ extension EndToEnd {
                     _ = try await storm.killServer()
                     continue
                 }
-                try await restartAll(storm.fleet, office)
+                let nodes = storm.fleet.running
+                try await storm.fleet.crash(nodes)
+                for node in nodes { try await storm.fleet.restart(node) }
+                try await storm.fleet.waitForStableView(within: .seconds(60))
                 outage = Task {
                     try await pause(max(.zero, outageEnd - .now()))
                     try await office.endpoint.comeUp()
                 }
-                try await storm.clients.waitForMoves()
+                // Rooms wait for at most one lease.
+                try await storm.clients.waitForMoves(within: .seconds(200))
             }
             try await outage?.value
         }
 
-        private func restartAll(_ fleet: Fleet, _ office: SiteOffice) async throws {
-            let (nodes, killed) = (fleet.running, fleet.nodes.filter { !$0.isRunning })
-            try await fleet.crash(nodes)
-            for node in nodes { try await fleet.restart(node) }
-            try await fleet.waitForStableView(within: .seconds(60))
-            // Stored rooms would wait for the leases of the servers that were killed lately. The
-            // nodes refuse the names that they have forgotten by themselves.
-            for node in killed {
+        /// Otherwise stored rooms would wait for the leases of these servers after a restart.
+        private func forgetKilled(_ fleet: Fleet, _ office: SiteOffice) async throws {
+            for node in fleet.nodes where !node.isRunning {
                 let body: JSONValue = ["node": .string(node.name)]
-                _ = try? await office.ask("POST", "/v1/forget", body.bytes)
+                try await office.ask("POST", "/v1/forget", body.bytes)
             }
         }
 

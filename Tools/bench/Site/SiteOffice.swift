@@ -90,7 +90,7 @@ package final class SiteOffice: Sendable {
     package func ask(_ method: String, _ path: String, _ body: [UInt8] = []) async throws
         -> JSONValue
     {
-        let deadline = NIODeadline.now() + .seconds(90)
+        let deadline = NIODeadline.now() + .seconds(200)
         while true {
             try Task.checkCancellation()
             let number = requestsCount.add(1, ordering: .relaxed).newValue

@@ -110,7 +110,12 @@ struct LedgerClient<Purpose> {
     private mutating func finishIfAnswered(_ ticket: UInt64, now: Milliseconds) {
         guard let operation = operations[ticket], !operation.answered.isEmpty else { return }
         let silent = links.filter { !operation.answered.contains($0.status.node) }
-        let isPatient = now < operation.since + KeeperFeed.patience
+        var isPatient = now < operation.since + KeeperFeed.patience
+        // A late ledger may be the only one with the entry, unless the others are a quorum of disks.
+        if case .lookUp = operation.request, operation.found == nil {
+            isPatient =
+                isPatient || !quorum.voters.isQuorum { operation.answered.contains($0.node) }
+        }
         guard !(isPatient && silent.contains { $0.takes(operation.request) }),
             quorum.isReached(by: { node in
                 operation.answered.contains(node)
@@ -137,7 +142,7 @@ struct LedgerClient<Purpose> {
 
 /// A quorum of the voters, in which those that can store nothing count as agreeing.
 struct DiskQuorum {
-    private var voters = Voters([])
+    private(set) var voters = Voters([])
     private var diskless: Set<NodeID> = []
 
     init() {}

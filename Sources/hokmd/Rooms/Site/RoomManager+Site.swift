@@ -55,7 +55,12 @@ extension RoomManager {
                 if query.absentIn != map.number || operation.view > map.number {
                     query.absentIn = nil
                 }
-                decide(query, stored: operation.found)
+                // Behind a cut, the voters without a disk and any one ledger can be a quorum.
+                if operation.found == nil, !seesMajority || operation.view > map.number {
+                    answer(query, .unavailable("this server's view of the cluster may be old"))
+                } else {
+                    decide(query, stored: operation.found)
+                }
             case (.post(let running, let entry), let request):
                 guard rooms[running.room.state.code] === running else { continue }
                 if operation.found.map(entry.contradicts) == true {

@@ -89,6 +89,11 @@ extension RoomManager {
     /// are not, it is told to drop them. No server waits for its confirmation.
     mutating func offerCopies(to peer: ServerInstance) {
         guard let instance, map.contains(peer) else { return }
+        // A former holder that was out of reach may still offer the peer a room that has ended.
+        for (code, epoch) in rooms.ended.since(turn.now - RoomSettings.newestCopyWaitMax)
+        where map.holders(of: code).first == peer {
+            turn.send(.drop(code, epoch: epoch), to: peer)
+        }
         for offer in copies.offers(to: peer, in: map) { turn.send(.offer(offer), to: peer) }
         if map.contains(instance) { turn.send(.offered, to: peer) }
     }

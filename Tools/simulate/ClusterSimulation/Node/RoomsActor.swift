@@ -191,6 +191,7 @@ final class RoomsActor {
             watch.received(batch, on: link.id)
             needsCheck = true
         case .ledger(let batch):
+            watch.received(batch, on: link.id)
             clients.reader?(
                 "\(id) receives \(batch.frames.map(\.summary)) from ledger \(link.peer.id)")
         default: break
@@ -237,6 +238,9 @@ final class RoomsActor {
             clients.reader?("\(id) sends \(batch.frames.map(\.summary)) to keeper link \(link)")
             watch.sent(batch, on: link)
             needsCheck = true
+            return effect
+        case .sendToLedger(let batch, _):
+            watch.sent(batch)
             return effect
         case .committed, .installedView, .failedOver:
             needsCheck = true

@@ -68,6 +68,8 @@ final class OrderedMatch: SocketOwner {
     }
 
     private func add(_ action: Action, in milliseconds: ClosedRange<Int>) {
+        // A request finds a lost room too, and would hide this bug.
+        guard room == nil || site.players.bug != .ordersNotChecked else { return }
         requests.append(Request(action: action, at: site.moment(in: milliseconds)))
     }
 
@@ -177,7 +179,9 @@ final class OrderedMatch: SocketOwner {
             // The other order may fail after all.
             if room == nil { return retry(index, in: 500...2_000) }
         case .notFound:
-            expect(!request.followsAnswer, "\(request.action) does not find the answered order")
+            expect(
+                !request.followsAnswer || site.oracle.isExposed(id),
+                "\(request.action) does not find the answered order")
         }
         site.close(socket)
         requests.remove(at: index)

@@ -9,7 +9,8 @@ internal import Simulation
 /// reaches the site, and no match has two results.
 ///
 /// A match is *excused* once no file with its order or its result is left, if a fault has destroyed
-/// one of them. Nodes that only leave must hand their entries over.
+/// one of them. Nodes that only leave must hand their entries over. It is also excused if it gets a
+/// second room within the decision's limit for fewer than three voters with disks.
 final class ResultOracle {
     /// The end of a match as a player saw it.
     private struct Sighting: Equatable {
@@ -50,6 +51,8 @@ final class ResultOracle {
     private var bodies: [String: [UInt8]] = [:]
     private var taken: [String: JSONValue] = [:]
     private var excused: Set<String> = []
+    /// The matches that a server has looked up while that limit applied.
+    private var exposed: Set<String> = []
     private var goneCount = 0
     var files: [SimulatedLedgerFile] = []
     /// Called with each result that leaves the cluster.
@@ -82,7 +85,10 @@ final class ResultOracle {
             let index = known.firstIndex {
                 $0.entry.data == entry.data && $0.entry.room == entry.room
             }
-            if index == nil { known.append(Stored(entry: entry, result: result)) }
+            if index == nil {
+                if entry.isOrder, isExposed(match) { excused.insert(match) }
+                known.append(Stored(entry: entry, result: result))
+            }
             // A result stands for its order too.
             for each in known.indices
             where each == index ?? known.count - 1 || (entry.isResult && known[each].entry.isOrder)
@@ -94,6 +100,17 @@ final class ResultOracle {
             stored[match] = known
         }
     }
+
+    /// A ledger has answered that it lacks this match, to a server that is linked to these.
+    func missed(_ match: String, in view: View, among ledgers: [NodeID]) {
+        guard view.voters.members.count(where: { !$0.isVolatile }) < 3,
+            let files = stored[match]?.first?.files,
+            !files.contains(where: { !$0.isDestroyed && ledgers.contains($0.node.id) })
+        else { return }
+        exposed.insert(match)
+    }
+
+    func isExposed(_ match: String) -> Bool { exposed.contains(match) }
 
     /// Call this before a file gets entries, since these could hide a loss.
     private func reviewFiles() {

@@ -159,7 +159,7 @@ final class UserDevice: SocketOwner {
             referee.lostSeat(viewer)
             disconnect(for: 0...500)
         case "unavailable", "overloaded": disconnect(for: 300...2_000)
-        case "no_such_room", "match_over", "not_allowed": quit()
+        case "no_such_room", "match_over", "not_allowed", "needs_level_2": quit()
         default:
             match.expect(seat == nil, "\(name) gets \(code)")
             quit()

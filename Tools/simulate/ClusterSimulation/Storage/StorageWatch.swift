@@ -1,6 +1,7 @@
 internal import Core
 internal import Game
 internal import Gossip
+internal import Ledger
 internal import Link
 internal import Rooms
 internal import Simulation
@@ -18,6 +19,8 @@ final class StorageWatch {
         var awaitedFrom: UInt64?
         /// The view of the keeper's latest list of orphans.
         var inventory: UInt64 = 0
+        /// Whether the ledger has sent its status.
+        var hasLedger = false
         /// The rooms that have ended, each with the batch that deletes it.
         var ended: [(instance: UInt64, sequence: UInt64)] = []
     }
@@ -33,6 +36,8 @@ final class StorageWatch {
     private var rooms: [UInt64: WatchedRoom] = [:]
     private var counters = RoomCounters()
     private var view: View?
+    /// The keys of this server's lookups, by their tickets.
+    private var lookUps: [UInt64: String] = [:]
 
     private var oracle: RestoreOracle { clients.restores }
 
@@ -68,6 +73,19 @@ final class StorageWatch {
             oracle.deleted(each.instance, from: links[index].contents)
         }
         links[index].ended.removeAll { $0.sequence <= sequence }
+    }
+
+    func sent(_ batch: FrameBatch<LedgerFrame>) {
+        for case .lookUp(let ticket, let key) in batch.frames { lookUps[ticket] = key }
+    }
+
+    func received(_ batch: FrameBatch<LedgerFrame>, on link: LinkID) {
+        guard let index = links.firstIndex(where: { $0.id == link }) else { return }
+        links[index].hasLedger = true
+        for case .answer(let ticket, nil) in batch.frames {
+            guard let key = lookUps[ticket], let view else { continue }
+            clients.site?.oracle.missed(key, in: view, among: links.filter(\.hasLedger).map(\.node))
+        }
     }
 
     /// The stores that must have what the server shows now: those for which it raises no alarm, once

@@ -207,7 +207,8 @@ extension RoomManager {
         let (code, bytes) = (query.request.room, stored.data)
         var reader = WireReader(bytes.span.bytes)
         // A room is only lost with a server, and so in a later view.
-        guard query.absentIn != nil, isCertainlyAbsent(code), let view = map.view,
+        guard desk.missing.hasWaited(for: stored.key, now: turn.now), query.absentIn != nil,
+            isCertainlyAbsent(code), let view = map.view,
             let placed = try? PlacedOrder(from: &reader),
             view.lineage != placed.lineage || view.number > placed.view
         else { return answer(query, .unavailable("the room's servers do not answer")) }

@@ -35,6 +35,7 @@ struct SiteDesk {
     /// Whether a node of the cluster has a ledger, or will have one again.
     private(set) var hasLedger = false
     private var roster = KeeperRoster()
+    var missing = MissingRooms()
 
     /// Less than a node waits for another node's answer.
     static let queryTimeMax: Milliseconds = 3_500
@@ -64,5 +65,25 @@ struct SiteDesk {
     mutating func scheduleReview(now: Milliseconds) {
         guard deadline == nil, !queries.isEmpty || !ledgers.isIdle else { return }
         deadline = now + Self.reviewInterval
+    }
+}
+
+/// The orders for which this server has found neither a room nor a result. A ledger that is
+/// restarting may be the only one with the result, so they don't count as lost at once.
+struct MissingRooms {
+    private var seen: [String: (first: Milliseconds, latest: Milliseconds)] = [:]
+    private var sweptAt: Milliseconds = 0
+
+    /// Records that an order's room is missing.
+    ///
+    /// - Returns: whether it has been so for as long as a room waits for a lost copy.
+    mutating func hasWaited(for id: String, now: Milliseconds) -> Bool {
+        let wait = RoomSettings.newestCopyWaitMax
+        if sweptAt + wait <= now {
+            (seen, sweptAt) = (seen.filter { $0.value.latest + wait > now }, now)
+        }
+        let first = seen[id]?.first ?? now
+        seen[id] = (first, now)
+        return first + wait <= now
     }
 }

@@ -112,6 +112,23 @@ import Testing
         #expect(stage.table == nil)
     }
 
+    @Test func `a match is not lost while the only ledger with its result restarts`() {
+        let stage = DiskStage(ledgers: StageLedgers())
+        let (first, second) = (stage.add(isServer: false), stage.add(isServer: false))
+        stage.add(hasDisk: false)
+        stage.agree()
+        stage.startOrdered()
+        stage.stop(second)
+        stage.ask(.cancel)
+        stage.stop(first)
+        stage.voters = [second]
+        stage.restart(second)
+        stage.wait(300_000)
+        stage.restart(first)
+        stage.wait(RoomSettings.newestCopyWaitMax)
+        #expect(stage.results.map { $0["reason"] } == ["cancelled"])
+    }
+
     @Test func `a room that returns from an old record shows no second result`() {
         let stage = DiskStage.single()
         let node = stage.nodes[0]

@@ -19,8 +19,6 @@ public struct StorageStatus: Equatable, Sendable {
     public var isLeaseOver = false
     /// The longest time for which a room has waited for the ledgers to store its order or result.
     public var resultsWaitedFor: Milliseconds = 0
-    /// Whether a linked ledger can post to the site.
-    public var hasWebhookLedger = false
 
     public init() {}
 }
@@ -37,7 +35,6 @@ extension RoomManager {
 
     public var storageStatus: StorageStatus {
         var status = StorageStatus()
-        status.hasWebhookLedger = desk.ledgers.hasWebhookLedger
         if !desk.ledgers.isIdle || !desk.awaitingDisks.isEmpty {
             let since = rooms.all.values.lazy.compactMap(\.heldSince).min()
             status.resultsWaitedFor = since.map { turn.now - $0 } ?? 0

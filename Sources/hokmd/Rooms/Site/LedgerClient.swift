@@ -43,7 +43,6 @@ struct LedgerClient<Purpose> {
     var quorum = DiskQuorum()
 
     var isIdle: Bool { operations.isEmpty }
-    var hasWebhookLedger: Bool { links.contains { $0.status.hasWebhook && $0.status.takesEntries } }
 
     mutating func popFinished() -> Operation? { finished.popFirst() }
 

@@ -145,11 +145,7 @@ extension JSONWriter {
         key("points")
         int(points)
         key("kot")
-        switch kot {
-        case .none: string("none")
-        case .kot: string("kot")
-        case .hakemKot: string("hakem_kot")
-        }
+        string(kot.name)
     }
 
     private mutating func write(_ result: HandResult) {

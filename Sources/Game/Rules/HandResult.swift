@@ -12,4 +12,13 @@ public struct HandResult: Hashable, Sendable {
 /// How one-sided a hand was.
 public enum Kot: UInt8, Sendable {
     case none, kot, hakemKot
+
+    /// The value in messages to players and in results.
+    package var name: String {
+        switch self {
+        case .none: "none"
+        case .kot: "kot"
+        case .hakemKot: "hakem_kot"
+        }
+    }
 }

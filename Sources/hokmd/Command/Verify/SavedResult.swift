@@ -105,14 +105,8 @@ private struct SavedHand {
             SavedHands.Fault.broken(hand: number).description)
         let outcome = variant.outcome(
             winner: winner, hakem: hakem, losersTricks: value["kot"] == "none" ? 1 : 0)
-        let kot: JSONValue =
-            switch outcome.0 {
-            case .none: "none"
-            case .kot: "kot"
-            case .hakemKot: "hakem_kot"
-            }
         try SavedResult.require(
-            value["kot"] == kot && points == outcome.points,
+            value["kot"] == .string(outcome.0.name) && points == outcome.points,
             "hand \(number): its points do not follow from its hakem, winner and kot")
     }
 }

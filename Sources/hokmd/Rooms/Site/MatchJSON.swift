@@ -140,15 +140,9 @@ public enum MatchJSON {
             table.position.company?.playing(match: sheet.match).identity ?? table.identity
         return sheet.hands.map { hand in
             let seed = identity.secret.subkey(hand.number)
-            let kot =
-                switch hand.kot {
-                case .none: "none"
-                case .kot: "kot"
-                case .hakemKot: "hakem_kot"
-                }
             return HandJSON(
-                hand: hand.number, hakem: hand.hakem.index, winner: hand.winner.index, kot: kot,
-                points: hand.points,
+                hand: hand.number, hakem: hand.hakem.index, winner: hand.winner.index,
+                kot: hand.kot.name, points: hand.points,
                 commitment: Hex.encode(
                     Commitment(seed: seed, room: identity.room, hand: hand.number).bytes),
                 seed: Hex.encode(seed.bytes))

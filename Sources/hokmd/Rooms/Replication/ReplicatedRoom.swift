@@ -51,10 +51,7 @@ final class ReplicatedRoom {
     func store(in turn: inout RoomsTurn) -> Bool {
         room.state.audience.closeRevision()
         if let pause = storage.confirm(through: turn.feed.confirmed, now: turn.now) {
-            if isPauseAnnounced, pendingSince == nil {
-                turn.effects.append(.committed(after: pause, endsPause: true))
-            }
-            endPause(after: pause, in: &turn)
+            endWaitForDisks(after: pause, in: &turn)
         }
         let (policy, isLeaseOver) = (turn.feed.policy, turn.feed.lease.isOver(at: turn.now))
         guard policy.isActive || isLeaseOver else {
@@ -154,10 +151,7 @@ final class ReplicatedRoom {
         room.state.site?.unstored.removeFirst()
         isPosting = false
         guard room.state.site?.heldRevision == nil, let since = heldSince.take() else { return }
-        if isPauseAnnounced, pendingSince == nil {
-            turn.effects.append(.committed(after: turn.now - since, endsPause: true))
-        }
-        endPause(after: turn.now - since, in: &turn)
+        endWaitForDisks(after: turn.now - since, in: &turn)
     }
 
     /// Tells the players that the room is paused once a copy has been unacknowledged for long
@@ -169,6 +163,14 @@ final class ReplicatedRoom {
         isPauseAnnounced = true
         turn.counters.pauses += 1
         announcePause(true, in: &turn)
+    }
+
+    /// The keepers have the room's record, or the ledgers its order or result.
+    private func endWaitForDisks(after pause: Milliseconds, in turn: inout RoomsTurn) {
+        if isPauseAnnounced, pendingSince == nil {
+            turn.effects.append(.committed(after: pause, endsPause: true))
+        }
+        endPause(after: pause, in: &turn)
     }
 
     private func endPause(after pause: Milliseconds, in turn: inout RoomsTurn) {

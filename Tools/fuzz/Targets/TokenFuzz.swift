@@ -6,7 +6,7 @@ import PlayerProtocol
 enum TokenFuzz {
     private static let secret = Array("0123456789abcdef0123456789abcdef".utf8)
     private static let ownKeys = try? VerificationKeys(
-        jwks: Array(#"{"kty":"oct","k":"\#(encoded(secret))"}"#.utf8))
+        jwks: Array(#"{"kty":"oct","k":"\#(Base64URL.encode(secret))"}"#.utf8))
 
     static func verify(_ bytes: [UInt8]) {
         if let keys = try? VerificationKeys(jwks: bytes) { forge(with: bytes, for: keys) }
@@ -16,9 +16,11 @@ enum TokenFuzz {
             let message = text.split(separator: ".").dropLast().joined(separator: ".")
             precondition(text == signed(message), "a token without its signature was accepted")
         }
-        let claims = encoded(Array(#"{"sub":"u","exp":2e9}"#.utf8))
-        _ = holder(of: signed("\(encoded(bytes)).\(claims)"), ownKeys)
-        guard let user = holder(of: signed("\(header("HS256")).\(encoded(bytes))"), ownKeys)?.user
+        let claims = Base64URL.encode(Array(#"{"sub":"u","exp":2e9}"#.utf8))
+        _ = holder(of: signed("\(Base64URL.encode(bytes)).\(claims)"), ownKeys)
+        guard
+            let user = holder(of: signed("\(header("HS256")).\(Base64URL.encode(bytes))"), ownKeys)?
+                .user
         else { return }
         let sizes = [user.id, user.pool, user.party].map { $0?.utf8.count ?? 0 }
         precondition(
@@ -30,7 +32,7 @@ enum TokenFuzz {
     private static func forge(with bytes: [UInt8], for keys: VerificationKeys) {
         let authenticator = Authenticator(mode: .required, keys: keys)
         for (algorithm, count) in [("HS256", 32), ("EdDSA", 64), ("ES256", 64), ("RS256", 256)] {
-            let token = "\(header(algorithm)).e30.\(encoded(Array(bytes.suffix(count))))"
+            let token = "\(header(algorithm)).e30.\(Base64URL.encode(Array(bytes.suffix(count))))"
             do throws(AuthRefusal) {
                 _ = try authenticator.verify(token, unixSeconds: 0)
             } catch .signature, .algorithm, .unknownKey { continue } catch {}
@@ -43,19 +45,12 @@ enum TokenFuzz {
     }
 
     private static func header(_ algorithm: String) -> String {
-        encoded(Array(#"{"alg":"\#(algorithm)"}"#.utf8))
+        Base64URL.encode(Array(#"{"alg":"\#(algorithm)"}"#.utf8))
     }
 
     private static func signed(_ message: String) -> String {
         var mac = [UInt8](repeating: 0, count: 32)
         crypto_auth_hmacsha256(&mac, Array(message.utf8), UInt64(message.utf8.count), secret)
-        return "\(message).\(encoded(mac))"
-    }
-
-    private static func encoded(_ bytes: [UInt8]) -> String {
-        var text = [CChar](repeating: 0, count: bytes.count * 2 + 2)
-        sodium_bin2base64(
-            &text, text.count, bytes, bytes.count, sodium_base64_VARIANT_URLSAFE_NO_PADDING)
-        return String(decoding: text.prefix { $0 != 0 }.map(UInt8.init), as: UTF8.self)
+        return "\(message).\(Base64URL.encode(mac))"
     }
 }

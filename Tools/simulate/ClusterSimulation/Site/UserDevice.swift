@@ -178,7 +178,7 @@ enum SiteKey {
     private static let secret = [UInt8](repeating: 9, count: 32)
 
     static let authenticator: Authenticator = {
-        let key: JSONValue = ["kty": "oct", "k": .string(text(secret))]
+        let key: JSONValue = ["kty": "oct", "k": .string(Base64URL.encode(secret))]
         guard let keys = try? VerificationKeys(jwks: key.bytes) else {
             preconditionFailure("the site's key must be valid")
         }
@@ -187,16 +187,9 @@ enum SiteKey {
 
     static func token(for user: String) -> String {
         let parts: [JSONValue] = [["alg": "HS256"], ["sub": .string(user), "exp": 2_000_000_000]]
-        let signed = parts.map { text($0.bytes) }.joined(separator: ".")
+        let signed = parts.map { Base64URL.encode($0.bytes) }.joined(separator: ".")
         var signature = [UInt8](repeating: 0, count: 32)
         crypto_auth_hmacsha256(&signature, Array(signed.utf8), UInt64(signed.utf8.count), secret)
-        return "\(signed).\(text(signature))"
-    }
-
-    private static func text(_ bytes: [UInt8]) -> String {
-        let variant = sodium_base64_VARIANT_URLSAFE_NO_PADDING
-        var text = [CChar](repeating: 0, count: sodium_base64_encoded_len(bytes.count, variant))
-        sodium_bin2base64(&text, text.count, bytes, bytes.count, variant)
-        return String(decoding: text.prefix { $0 != 0 }.map(UInt8.init), as: UTF8.self)
+        return "\(signed).\(Base64URL.encode(signature))"
     }
 }

@@ -2,7 +2,7 @@ internal import Core
 internal import Game
 internal import PlayerProtocol
 
-/// The part of a room's record, which a table of level 1 does not have.
+/// The part of a room's record that a table of level 1 does not have.
 ///
 /// It ends with a trailer about latecomers, which servers of release 0.2.0 skip and do not write.
 /// Without it, every spectator in line waits for the next deal and takes any seat.

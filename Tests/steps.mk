@@ -20,6 +20,9 @@ SWIFT_TESTS := env SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=2 \
 	.build/debug/hokmdPackageTests.xctest --testing-library swift-testing
 # CPU-bound tests have a process of their own. They would hold the threads that tests with timers need.
 COMPUTING := (Core|Game|JSON|PlayerProtocol|Policy|Referee|Simulation|Text|YAML)Tests|RandomFailoverTests|StormTests
+# An exit test of Swift Testing never ends while its process has another zombie child. So these suites run with
+# the CPU-bound tests, which start no programs.
+EXITING := FailedWriteTests|BadResultsFileTests
 END_TO_END := ^EndToEnd\.EndToEnd/([A-Za-z]+)/
 SUITES_END_TO_END = $(or $(shell $(SWIFT_TESTS) --list-tests | sed -nE 's,$(END_TO_END).*,\1,p' | sort -u),\
 	$(error the test program lists no end-to-end suite))
@@ -42,9 +45,9 @@ test-steps: build-tests
 		$(SUITES_END_TO_END:%=end-to-end/%)
 
 unit/computing: FORCE
-	$(STEP) --idle $(SWIFT_TESTS) --filter '$(COMPUTING)' --skip '$(END_TO_END)'
+	$(STEP) --idle $(SWIFT_TESTS) --filter '$(COMPUTING)|$(EXITING)' --skip '$(END_TO_END)'
 unit/waiting: FORCE
-	$(STEP) --own-network $(SWIFT_TESTS) --skip '$(COMPUTING)|$(END_TO_END)'
+	$(STEP) --own-network $(SWIFT_TESTS) --skip '$(COMPUTING)|$(EXITING)|$(END_TO_END)'
 end-to-end/%: FORCE
 	$(STEP) --own-network $(SWIFT_TESTS) --filter '^EndToEnd\.EndToEnd/$*/'
 docs/commands: FORCE

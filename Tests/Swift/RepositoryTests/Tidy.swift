@@ -35,6 +35,9 @@ enum Tidy {
             !$0.hasPrefix("Sources/Gossip/") && !$0.hasPrefix("Tools/simulate/Simulation/")
                 || $0.hasPrefix("Sources/Gossip/Network/")
         },
+        Rule("processExitsWith", "it can hang; see EXITING in Tests/steps.mk") {
+            !$0.hasSuffix("/FailedWriteTests.swift") && !$0.hasSuffix("/BadResultsFileTests.swift")
+        },
         Rule("import Foundation", "it triples the binary; FoundationEssentials where needed") { _ in
             true
         },

@@ -79,8 +79,16 @@ package final class ChildProcess: Sendable {
         NIOPipeBootstrap(group: NIOSingletons.posixEventLoopGroup).channelInitializer { channel in
             channel.eventLoop.makeCompletedFuture {
                 try channel.pipeline.syncOperations.addHandler(Reader { self.add($0) })
+                channel.closeFuture.whenComplete { _ in self.reap(on: channel.eventLoop) }
             }
         }.takingOwnershipOfDescriptor(input: descriptor).whenComplete { _ in }
+    }
+
+    /// Leaves no zombie, even if no caller reads `ending`. The kernel closes the pipe shortly before
+    /// the exit status is ready.
+    private func reap(on loop: any EventLoop) {
+        guard ending == nil else { return }
+        loop.scheduleTask(in: .milliseconds(10)) { self.reap(on: loop) }
     }
 
     private func add(_ bytes: ByteBufferView) {

@@ -2,6 +2,7 @@ import Core
 import Glibc
 import NIOCore
 import NIOPosix
+import Platform
 import Testing
 
 @testable import Scaler
@@ -118,12 +119,13 @@ import Testing
         var provisioner: ProcessProvisioner? = try provisioner(
             "test \"$HOKMD_INSTANCE_LIFELINE\" = 1 || exit 1; read -r line; exit 0",
             endWithScaler: true)
-        _ = try await provisioner?.launch(LaunchRequest(InstanceID("auto-1")))
+        let place = try await provisioner?.launch(LaunchRequest(InstanceID("auto-1")))
         // During its exec, a process has no name that others can read.
         while try await watcher.list().count != 1 { await Task.yield() }
         provisioner = nil
         // Only the end of the pipe ends these servers, since their script waits for it.
         while try await watcher.list() != [] {}
+        ChildProcesses.waitForEnd(of: try pid(try #require(place)))
     }
 
     @Test func `a program that is not there is an error that names it`() async throws {

@@ -67,7 +67,7 @@ extension EndToEnd {
         @Test func `undelivered results outlive a crash, and an operator can send them again`()
             async throws
         {
-            site.goDown()
+            try await site.goDown()
             try await withFleet(flags: office.flags) { fleet in
                 var node = try await fleet.start(.all)
                 try await office.use([node])

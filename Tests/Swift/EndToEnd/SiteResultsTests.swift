@@ -101,7 +101,7 @@ extension EndToEnd {
                 let outageEnd = fault == faults / 2 ? NIODeadline.now() + Self.outage : nil
                 if outageEnd != nil {
                     try await forgetKilled(storm.fleet, office)
-                    office.endpoint.goDown()
+                    try await office.endpoint.goDown()
                 }
                 let allowed = Self.matches * (fault + 1) / faults
                 progress.allowed.store(allowed, ordering: .relaxed)

@@ -17,9 +17,9 @@ extension EndToEnd {
             case redirecting = "the site answered 307; redirects are not followed"
             case endless = "the response is larger than"
 
-            func start(at site: MockSite) {
+            func start(at site: MockSite) async throws {
                 switch self {
-                case .down: site.goDown()
+                case .down: try await site.goDown()
                 case .slow: site.behave { _ in .silence }
                 case .redirecting: site.behave { _ in .status(307, "Location: /elsewhere") }
                 case .endless: site.behave { _ in .endlessBody }
@@ -41,7 +41,7 @@ extension EndToEnd {
         private func endure(_ trouble: Trouble) async throws {
             let site = try await MockSite()
             let office = try SiteOffice(endpoint: site)
-            trouble.start(at: site)
+            try await trouble.start(at: site)
             try await withFleet(flags: office.flags) { fleet in
                 let node = try await fleet.start(.all)
                 try await office.use([node])
@@ -66,7 +66,7 @@ extension EndToEnd {
                     return try await node.alarms.contains { $0.contains(trouble.rawValue) }
                 }
                 let refused = site.posts.count
-                site.goDown()
+                try await site.goDown()
                 site.behave { _ in .accept }
                 try await site.comeUp()
                 try await poll(until: "the site that was \(trouble) has all results") {

@@ -56,7 +56,7 @@ import hokmd_bench
         async let outcomes = concurrently(0..<40, width: 40) { await sender.post("\($0)") }
         try await until("16 requests", within: .minutes(5)) { site.posts.count >= 16 }
         #expect(site.connectionsCount == 16 && site.posts.count == 16)
-        site.goDown()
+        try await site.goDown()
         #expect(try await outcomes.values.count { $0 != .accepted } >= 16)
     }
 
@@ -105,7 +105,7 @@ import hokmd_bench
 
     @Test func `a site that was down gets requests again`() async throws {
         let sender = try sender()
-        site.goDown()
+        try await site.goDown()
         try await until("a refused connection") {
             await sender.post("a") == .failure("cannot connect: Connection refused")
         }

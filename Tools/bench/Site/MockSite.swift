@@ -78,7 +78,7 @@ package final class MockSite: Sendable {
     }
 
     deinit {
-        goDown()
+        _ = closeChannels()
         close(reservation)
     }
 
@@ -92,10 +92,15 @@ package final class MockSite: Sendable {
         state.withLock { $0.manner = manner }
     }
 
-    /// Closes all connections, and refuses new ones.
-    package func goDown() {
+    /// Closes all connections, and refuses new ones. Returns when the port is free for `comeUp`.
+    package func goDown() async throws {
+        for closed in closeChannels() { try await closed.get() }
+    }
+
+    private func closeChannels() -> [EventLoopFuture<Void>] {
         let channels = state.withLock { [$0.listener.take()].compactMap { $0 } + $0.open.values }
         for channel in channels { channel.close(promise: nil) }
+        return channels.map(\.closeFuture)
     }
 
     package func comeUp() async throws {

@@ -106,7 +106,7 @@ struct SiteBenchmark: AsyncParsableCommand {
         try await cancel(0..<delivered)
         try await Self.waitForResults(delivered, at: office.endpoint)
         let before = try fleet.running.map(Self.residentMegabytes)
-        office.endpoint.goDown()
+        try await office.endpoint.goDown()
         try await cancel(delivered..<delivered + results)
         for (node, before) in zip(fleet.running, before) {
             let after = try Self.residentMegabytes(of: node)

@@ -53,7 +53,7 @@ actor AdminService: Service {
         close()
         await stopServing.take()?(.zero)
         node.loops.remove(group)
-        try await group.shutdownGracefully()
+        // The loop is not shut down, because the sampler may still get totals from another loop.
     }
 
     /// Opens the audit log, and serves on this listening socket or on a new one.

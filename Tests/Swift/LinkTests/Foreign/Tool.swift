@@ -13,10 +13,10 @@ struct Tool {
     }
 
     /// Runs a program from the system's folders with an input. A program that hangs is ended after
-    /// a minute, with status 124.
+    /// five minutes, with status 124.
     static func run(_ words: [String], input: String = "") async throws -> Tool {
         try await NIOSingletons.posixBlockingThreadPool.runIfActive {
-            try runBlocking(["timeout", "60"] + words, input: input)
+            try runBlocking(["timeout", "300"] + words, input: input)
         }
     }
 

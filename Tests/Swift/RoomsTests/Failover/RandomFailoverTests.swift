@@ -23,10 +23,13 @@ import Testing
 
     private static let faults = Mutex(0)
 
-    /// Seeds that find the rare bugs, for which a search takes hundreds of runs.
+    /// Seeds that find the rare bugs, for which a search takes ten to hundreds of runs.
     private static let knownSeeds: [InjectedBug: [UInt64]] = [
         .ownCopyPreferred: [10_891_817], .stalePromoted: [69_225_870],
-        .offersNotAwaited: [93_627_727],
+        .offersNotAwaited: [93_627_727], .acknowledgedBeforeTheSuccessor: [2_618_226],
+        .toldBeforeTheCommit: [2_618_226], .acknowledgedAndNotKept: [2_618_226],
+        .indexNotInTheRecord: [2_618_226], .pairNotChecked: [3_141_871],
+        .committedAlone: [3_141_871], .droppedWhenOffered: [942_562],
     ]
 
     /// A change of the code can outdate a known seed. The test then searches, and prints a new one.

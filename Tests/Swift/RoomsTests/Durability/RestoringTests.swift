@@ -218,6 +218,34 @@ import Testing
         expectExact(before)
     }
 
+    @Test(arguments: [1, 2], [1, 2])
+    func `the token of a player whom the record lacks opens no other seat`(level: Int, crashes: Int)
+    {
+        let node = stage.add()
+        stage.agree()
+        stage.players = Array(repeating: .init(session: SessionID(0)), count: crashes + 2)
+        for player in stage.players.indices { stage.players[player].profile.level = level }
+        var options = options(turnSeconds: 0)
+        options.hasStandIn = level > 1
+        stage.attach(0, .create(name: "P0", options))
+        let stored = (node.header, node.records)
+        for player in 1...crashes {
+            node.isHanging = true
+            stage.attach(player, .join(name: "Lost", nil))
+            stage.wait(KeeperFeed.patience)
+            stage.kill(node)
+            (node.header, node.records) = stored
+            stage.restart(node)
+            #expect(stage.table?.position.freeSeats.count == 3)
+        }
+        stage.attach(crashes + 1, .join(name: "New", nil))
+        #expect(stage.table?.position.freeSeats.count == 2)
+        for player in 1...crashes {
+            stage.resume(player)
+            #expect(stage.players[player].refusal == .badToken)
+        }
+    }
+
     @Test func `after a clean stop no player can`() {
         let node = stage.add()
         let before = play()

@@ -139,8 +139,7 @@ enum Arrivals {
             case .player(let number):
                 Seating(room.position).seat(of: number) ?? room.reclaim(number, tokenSerial: serial)
             }
-        // After a restore that lacks this user's arrival, another user may have the same number.
-        guard let seat, room.site?.placed == nil || seat == claim.seat else { throw .badToken }
+        guard let seat else { throw .badToken }
         try connect(session, to: seat, tokenSerial: serial, in: &room)
         return seat
     }

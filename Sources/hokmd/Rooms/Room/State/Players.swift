@@ -145,6 +145,16 @@ struct Players {
             keepsPlace ? Place(tokens: old.tokens.revoked, inputs: old.inputs) : Place()
     }
 
+    /// A record may lack players who have got a token since. No later player must get the same token.
+    ///
+    /// - Parameter ofSeats: see `TableOptions.bindsTokensToSeats`.
+    mutating func skipTokens(_ count: UInt32, ofSeats: Bool) {
+        guard ofSeats else { return latestNumber = min(latestNumber + count, Guest.numberMax) }
+        for index in places.indices where places[index].player == nil {
+            places[index].tokens = ValidTokens(serial: places[index].tokens.serial + count)
+        }
+    }
+
     mutating func rearrange(_ order: SeatOrder) { order.rearrange(&places) }
 
     mutating func rememberLapsed(_ seat: Seat, _ occupant: Occupant) {

@@ -30,4 +30,8 @@ struct Restoration {
     static let versionStep: UInt64 = 1 << 20
     static let notice =
         "the server restarted during the hand, so it is dealt anew; the score stands"
+
+    /// Far more players than sit down between two records. The count depends on the view, because the
+    /// same record may be restored twice.
+    static func tokensSkipped(inView view: UInt64) -> UInt32 { 32 * UInt32(1 + view % 64) }
 }

@@ -81,6 +81,10 @@ struct RoomState {
         let versions = (view - min(table.version / step, view - 1)) * step
         (restoration.wasRestored, restoration.heldUntil) = (true, now + Restoration.holdMax)
         restoration.wasRestoredHere = true
+        if kind != .final {
+            players.skipTokens(
+                Restoration.tokensSkipped(inView: view), ofSeats: options.bindsTokensToSeats)
+        }
         if kind == .exact { restoration.doubt = Restoration.Doubt(skip: versions) }
         return kind != .checkpoint || dealAnew(skipping: versions)
     }

@@ -26,6 +26,8 @@ EXITING := FailedWriteTests|BadResultsFileTests
 END_TO_END := ^EndToEnd\.EndToEnd/([A-Za-z]+)/
 SUITES_END_TO_END = $(or $(shell $(SWIFT_TESTS) --list-tests | sed -nE 's,$(END_TO_END).*,\1,p' | sort -u),\
 	$(error the test program lists no end-to-end suite))
+# These suites measure pauses and rates of a whole cluster, which other steps distort on a slow machine.
+ALONE := end-to-end/Failover end-to-end/FiguresTests
 
 ifdef FILTER
 test: build-tests
@@ -42,14 +44,14 @@ build-tests: test-dependencies
 
 test-steps: build-tests
 	@$(MAKE) $(AT_ONCE) unit/computing unit/waiting docs/commands first-use/make-run browser/basics example/site \
-		$(SUITES_END_TO_END:%=end-to-end/%)
+		$(filter-out $(ALONE),$(SUITES_END_TO_END:%=end-to-end/%)) $(ALONE)
 
 unit/computing: FORCE
 	$(STEP) --idle $(SWIFT_TESTS) --filter '$(COMPUTING)|$(EXITING)' --skip '$(END_TO_END)'
 unit/waiting: FORCE
 	$(STEP) --own-network $(SWIFT_TESTS) --skip '$(COMPUTING)|$(EXITING)|$(END_TO_END)'
 end-to-end/%: FORCE
-	$(STEP) --own-network $(SWIFT_TESTS) --filter '^EndToEnd\.EndToEnd/$*/'
+	$(STEP) $(if $(filter $@,$(ALONE)),--alone) --own-network $(SWIFT_TESTS) --filter '^EndToEnd\.EndToEnd/$*/'
 docs/commands: FORCE
 	$(STEP) --own-network Tests/System/Docs/run
 first-use/make-run: FORCE
@@ -136,7 +138,7 @@ ci-debug:
 # Fixed seeds and counts, so that the result depends neither on the commit's name nor on the machine's speed.
 ci-optimised:
 	@BINARY=$(abspath $(PROGRAM)) $(MAKE) $(AT_ONCE) --jobs=6 engines/brief package/bookworm simulation/clusters \
-		simulation/gossip end-to-end/Failover $(UPGRADES) end-to-end/Partitions cost/budgets
+		simulation/gossip $(UPGRADES) end-to-end/Partitions cost/budgets end-to-end/Failover
 simulation/gossip: FORCE
 	$(STEP) --idle Tests/System/Simulation/gossip $(SIMULATOR) 0
 simulation/clusters: FORCE

@@ -75,7 +75,8 @@ import hokmd_bench
         (.answer("SSH-2.0\r\n"), "the response is not valid HTTP"),
         (.endlessBody, "the response is larger than 1048576 bytes"),
         (
-            .endless(start: "HTTP/1.1 200 OK\r\n", rest: "A: b\r\n"),
+            .endless(
+                start: "HTTP/1.1 200 OK\r\n", rest: String(repeating: "A: b\r\n", count: 1_000)),
             "the response is not valid HTTP"
         ),
     ])
@@ -91,8 +92,8 @@ import hokmd_bench
 
     @Test(arguments: [
         MockSite.Manner.silence,
-        .endless(start: "HTTP/1.1 200 OK\r\n\r\n", rest: "x", pause: .milliseconds(10)),
-        .endless(start: "", rest: "HTTP/1.1 102 Processing\r\n\r\n", pause: .milliseconds(10)),
+        .endless(start: "HTTP/1.1 200 OK\r\n\r\n", rest: "x"),
+        .endless(start: "", rest: "HTTP/1.1 102 Processing\r\n\r\n"),
     ])
     func `the deadline covers the whole answer, and closes the connection`(manner: MockSite.Manner)
         async throws

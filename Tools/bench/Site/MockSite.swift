@@ -17,8 +17,8 @@ package final class MockSite: Sendable {
         /// Closes the connection, as if the answer was lost.
         case hangUp
         case silence
-        /// Sends `start`, and then `rest` again and again with a pause.
-        case endless(start: String, rest: String, pause: TimeAmount = .zero)
+        /// Sends `start`, and then `rest` again and again.
+        case endless(start: String, rest: String)
 
         package static let accept = status(204)
         package static let endlessBody = endless(
@@ -139,7 +139,9 @@ package final class MockSite: Sendable {
         case .answer(let text): channel.writeAndFlush(ByteBuffer(string: text), promise: nil)
         case .hangUp: channel.close(promise: nil)
         case .silence: break
-        case .endless(let start, let rest, let pause):
+        case .endless(let start, let rest):
+            // Without a pause, the shared loop would read no socket until this one's buffer is full.
+            let pause = TimeAmount.milliseconds(10)
             channel.write(ByteBuffer(string: start), promise: nil)
             channel.eventLoop.scheduleRepeatedAsyncTask(initialDelay: .zero, delay: pause) { task in
                 channel.writeAndFlush(ByteBuffer(string: rest)).recover { _ in task.cancel() }

@@ -191,7 +191,7 @@ extension RoomManager {
         }
         // The keepers' status may have arrived in this turn.
         rooms.reviewStorage(in: &turn)
-        for stored in outdated where rooms[stored.room] == nil {
+        for stored in outdated where rooms[stored.room] == nil && !isReplacedByCopy(stored) {
             turn.feed.remove(stored.room, through: stored.epoch)
         }
         for code in restorer.orphans.keys where rooms[code] == nil && isOwner(of: code) {
@@ -202,6 +202,17 @@ extension RoomManager {
         }
         guard wasWaiting || !outdated.isEmpty || !takeovers.pending.isEmpty else { return }
         restoreQueue = takeovers.sortedCodes
+    }
+
+    /// Whether a server of the view has stored this room for one that drained. Its record has the same
+    /// epoch, so the removal of the outdated record would delete both.
+    private func isReplacedByCopy(_ stored: StoredRoom) -> Bool {
+        var offers = takeovers.pending[stored.room]?.offers ?? [:]
+        if let instance { offers[instance] = copies[stored.room]?.offer(of: stored.room) }
+        return offers.contains { server, copy in
+            map.contains(server) && !copy.pair.contains(server) && copy.epoch == stored.epoch
+                && copy.revision >= stored.revision
+        }
     }
 
     /// Restores a room of which no server has a sure copy, if it is stored and the time has come.

@@ -53,6 +53,7 @@ final class DiskStage {
     var lineage = GossipLimits.lineageMin
     var wallClock: UInt64 = 1_700_000_000
     var seesMajority = true
+    var draining: Set<ServerInstance> = []
     private(set) var now: Milliseconds = 1_000
     private(set) var nodes: [Node] = []
     var voters: [Node] = []
@@ -139,11 +140,11 @@ final class DiskStage {
         agree()
     }
 
-    /// Installs a view with all running servers.
-    func agree() {
+    /// Installs a view with these servers, or else with all running ones.
+    func agree(on servers: [Node]? = nil) {
         view = View(
             number: (view?.number ?? 0) + 1, lineage: lineage,
-            servers: nodes.filter { $0.server != nil }.map {
+            servers: (servers ?? nodes.filter { $0.server != nil }).map {
                 .init(id: $0.id, instance: $0.number)
             },
             voters: Voters(voters.map { VoterID(node: $0.id, disk: $0.disk) }))
@@ -163,7 +164,7 @@ final class DiskStage {
         }
         for node in nodes {
             node.server?.updateCluster(
-                views: view.map { [$0] } ?? [], draining: [], seesMajority: seesMajority,
+                views: view.map { [$0] } ?? [], draining: draining, seesMajority: seesMajority,
                 roster: roster, now: now)
             node.keeper?.update(view: view, roster: roster, now: now)
             guard let view else { continue }

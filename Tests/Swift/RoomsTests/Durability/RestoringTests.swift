@@ -158,6 +158,34 @@ import Testing
         #expect(stage.table == nil && keeper.records.isEmpty)
     }
 
+    @Test(arguments: [false, true])
+    func `a late keeper's old record does not delete a drained server's copy`(moves: Bool) {
+        let (voter, late) = (stage.add(isServer: false), stage.add(isServer: false))
+        let drained = stage.add(hasDisk: false)
+        let before = play()
+        let (dead, owner) = (stage.add(hasDisk: false), stage.add(hasDisk: false))
+        stage.kill(dead, late)
+        stage.announce()
+        stage.draining = [drained.instance]
+        stage.agree(on: [dead])
+        stage.agree(on: [owner])
+        var servers = [owner]
+        while moves, stage.owner === owner {
+            servers.append(stage.add(hasDisk: false))
+            stage.announce()
+            stage.agree(on: servers)
+        }
+        #expect(stage.table == nil)
+        stage.start(late)
+        stage.announce()
+        stage.wait(100)
+        #expect(voter.records.count == 1)
+        for node in stage.nodes { stage.kill(node) }
+        stage.restart(voter, late, owner)
+        stage.wait(RoomLease.awaited)
+        expectExact(before)
+    }
+
     @Test func `the rooms of another cluster are not restored`() {
         let node = stage.add()
         _ = play()
@@ -218,6 +246,15 @@ import Testing
         expectExact(before)
     }
 
+    @Test func `after a clean stop no player can`() {
+        let node = stage.add()
+        let before = play()
+        stage.stop(node)
+        stage.restart(node)
+        for player in 0..<4 { stage.resume(player, version: before.version + 5) }
+        expectExact(before)
+    }
+
     @Test(arguments: [1, 2], [1, 2])
     func `the token of a player whom the record lacks opens no other seat`(level: Int, crashes: Int)
     {
@@ -244,15 +281,6 @@ import Testing
             stage.resume(player)
             #expect(stage.players[player].refusal == .badToken)
         }
-    }
-
-    @Test func `after a clean stop no player can`() {
-        let node = stage.add()
-        let before = play()
-        stage.stop(node)
-        stage.restart(node)
-        for player in 0..<4 { stage.resume(player, version: before.version + 5) }
-        expectExact(before)
     }
 
     // MARK: Time

@@ -5,7 +5,7 @@
 # Four steps that wait and one that computes keep two cores busy.
 JOBS ?= 5
 AT_ONCE = --no-print-directory --jobs=$(JOBS) --keep-going --output-sync=target
-STEP = @Tests/step $@
+STEP = @Tests/step $@ $(if $(filter $@,$(ALONE)),--alone)
 
 # Packages of earlier releases, for the tests of upgrades; without any, these are left out.
 RELEASED_PACKAGES ?= $(wildcard ../*/released/*/hokmd_*.deb)
@@ -20,14 +20,15 @@ SWIFT_TESTS := env SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=2 \
 	.build/debug/hokmdPackageTests.xctest --testing-library swift-testing
 # CPU-bound tests have a process of their own. They would hold the threads that tests with timers need.
 COMPUTING := (Core|Game|JSON|PlayerProtocol|Policy|Referee|Simulation|Text|YAML)Tests|RandomFailoverTests|StormTests
+COMPUTING := $(COMPUTING)|(RandomCompany|RandomRooms|ViewMachine|SWIM|NameConflict)Tests
 # An exit test of Swift Testing never ends while its process has another zombie child. So these suites run with
 # the CPU-bound tests, which start no programs.
 EXITING := FailedWriteTests|BadResultsFileTests
 END_TO_END := ^EndToEnd\.EndToEnd/([A-Za-z]+)/
 SUITES_END_TO_END = $(or $(shell $(SWIFT_TESTS) --list-tests | sed -nE 's,$(END_TO_END).*,\1,p' | sort -u),\
 	$(error the test program lists no end-to-end suite))
-# These suites measure pauses and rates of a whole cluster, which other steps distort on a slow machine.
-ALONE := end-to-end/Failover end-to-end/FiguresTests
+# These steps measure pauses and rates of a whole cluster, which other steps distort on a slow machine.
+ALONE := docs/commands end-to-end/Failover end-to-end/FiguresTests
 
 ifdef FILTER
 test: build-tests
@@ -43,7 +44,7 @@ build-tests: test-dependencies
 	@swift build --build-tests
 
 test-steps: build-tests
-	@$(MAKE) $(AT_ONCE) unit/computing unit/waiting docs/commands first-use/make-run browser/basics example/site \
+	@$(MAKE) $(AT_ONCE) unit/computing unit/waiting first-use/make-run browser/basics example/site \
 		$(filter-out $(ALONE),$(SUITES_END_TO_END:%=end-to-end/%)) $(ALONE)
 
 unit/computing: FORCE
@@ -51,7 +52,7 @@ unit/computing: FORCE
 unit/waiting: FORCE
 	$(STEP) --own-network $(SWIFT_TESTS) --skip '$(COMPUTING)|$(EXITING)|$(END_TO_END)'
 end-to-end/%: FORCE
-	$(STEP) $(if $(filter $@,$(ALONE)),--alone) --own-network $(SWIFT_TESTS) --filter '^EndToEnd\.EndToEnd/$*/'
+	$(STEP) --own-network $(SWIFT_TESTS) --filter '^EndToEnd\.EndToEnd/$*/'
 docs/commands: FORCE
 	$(STEP) --own-network Tests/System/Docs/run
 first-use/make-run: FORCE

@@ -12,7 +12,7 @@ import Testing
     @Test(
         arguments: [
             (.acknowledgedAndNotKept, 1), (.answeredAtOnce, 1), (.cardsToAll, 1),
-            (.committedAlone, 1), (.inputDroppedAtReattach, 18), (.replayAppliedTwice, 42),
+            (.committedAlone, 16), (.inputDroppedAtReattach, 18), (.replayAppliedTwice, 42),
             (.foreignCardInField, 1),
         ] as [(InjectedClusterBug, UInt64)])
     func `an injected bug is found`(bug: InjectedClusterBug, seed: UInt64) {

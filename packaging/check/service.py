@@ -269,9 +269,7 @@ def holder(machine, room):
 def scaled(machine):
     """Checks that the scaler controls servers through systemd, as in docs/provisioners.md."""
     machine.run("systemctl", "stop", "hokmd-server@s1", "hokmd-server@s2")
-    # After its restart, the node would wait ten seconds for servers that its view still lists.
-    wait("a view without servers", lambda: not interruptions.status(machine)["view"]["draining"]
-         and not interruptions.status(machine)["view"]["serving"])
+    # The view still lists one, so the node's next start takes ten seconds, and systemd queues its launches.
     machine.run("install", "-D", "-m", "644", "/usr/share/doc/hokmd/examples/50-hokmd-scaler.rules",
                 "/etc/polkit-1/rules.d/50-hokmd-scaler.rules")
     machine.configure(mode="all", dry_run="false")
@@ -369,8 +367,8 @@ def main():
         refused(machine)
         upgraded(machine)
     except Exception:
-        for unit in ("hokmd", "hokmd-server@s1", "hokmd-server@s2"):
-            print(f"--- {unit}\n{machine.run('journalctl', '--no-pager', '--lines=30', f'--unit={unit}', fails=True)}")
+        journal = machine.run("journalctl", "--no-pager", "--unit=hokmd*", fails=True).splitlines()
+        print(*[line for line in journal if not re.search(" link (up|down) ", line)][-90:], sep="\n")
         raise
     finally:
         machine.end()

@@ -53,9 +53,11 @@ package struct SystemdProvisioner: Provisioner {
                 throw .invalidOutput(
                     "\(units.systemctl[0]) list-units: a row without unit or active")
             }
-            // systemd lists units for a while after they have ended.
-            guard !["inactive", "failed"].contains(active), unit.hasPrefix(units.template),
-                unit.hasSuffix(Self.suffix)
+            // systemd lists units for a while after they have ended. A unit is also inactive while
+            // its start waits for another unit, such as the scaler's own.
+            let isQueued = ["start", "restart"].contains(row["job"]?.string)
+            guard isQueued || !["inactive", "failed"].contains(active),
+                unit.hasPrefix(units.template), unit.hasSuffix(Self.suffix)
             else { continue }
             let id = InstanceID(
                 String(unit.dropFirst(units.template.count).dropLast(Self.suffix.count)))

@@ -147,7 +147,10 @@ import Testing
             list-units) cat <<'END'
             [{"unit":"hokmd-server@auto-1.service","load":"loaded","active":"active","sub":"running"},
              {"unit":"hokmd-server@auto-2.service","load":"loaded","active":"activating"},
-             {"unit":"hokmd-server@auto-3.service","load":"loaded","active":"failed"}]
+             {"unit":"hokmd-server@auto-3.service","load":"loaded","active":"failed"},
+             {"unit":"hokmd-server@auto-4.service","load":"loaded","active":"inactive","job":"start"},
+             {"unit":"hokmd-server@auto-5.service","load":"loaded","active":"inactive","job":"stop"},
+             {"unit":"hokmd-server@auto-6.service","load":"loaded","active":"inactive","job":""}]
             END
             ;;
             esac
@@ -156,7 +159,7 @@ import Testing
             ProvisionerPlan.Units(
                 template: "hokmd-server@", systemctl: [systemctl], timeMax: .seconds(120)))
         #expect(try await provisioner.launch(auto1) == "hokmd-server@auto-1.service")
-        #expect(try await provisioner.list().map(\.id.name) == ["auto-1", "auto-2"])
+        #expect(try await provisioner.list().map(\.id.name) == ["auto-1", "auto-2", "auto-4"])
         try await provisioner.terminate(InstanceID("auto-1"))
         #expect(
             folder.text("systemctl.calls") == """

@@ -188,6 +188,19 @@ import Testing
         #expect(second.machine.report.instances.map(\.state) == [.ready, .ready, .ready, .ready])
     }
 
+    @Test func `a starting server that ended with the scaler is no failed launch`() throws {
+        var first = ScalerFixture(try testPolicy())
+        first.run(5)
+        var state = try shared(&first)
+        state.instances[1].enter(.launching, at: first.now, "")
+        var second = ScalerFixture(try testPolicy())
+        second.now = first.now
+        second.machine.restore(state)
+        second.run(7)
+        #expect(second.takeActions() == ["launch:auto-3", "launch:auto-4"])
+        #expect(second.machine.report.counters.launchesFailed == 0)
+    }
+
     @Test func `servers that are only in the restored state do not count as serving`() throws {
         let policy = try testPolicy("buffer: {of: players, free: 20, hold: 0s}")
         var first = ScalerFixture(policy)

@@ -12,7 +12,7 @@ struct InstanceLifecycle {
         case drainedExternally(reason: String)
         /// It served, and left without an order of the scaler.
         case left
-        /// It served, and is now unreachable.
+        /// It was a member, and is now unreachable.
         case died
         /// It has given all its rooms away, and may be ended.
         case drained
@@ -58,7 +58,10 @@ struct InstanceLifecycle {
             return .launchFailed(reason: "it went before it was ready")
         }
         if absences >= 2, member == nil {
-            return .launchFailed(reason: "it ended before it was ready")
+            // If gossip does not know a server that has joined, this node has restarted since. What
+            // ended both, such as a reboot, is no reason to delay the next launch.
+            return instance.hasJoined
+                ? .died : .launchFailed(reason: "it ended before it was ready")
         }
         guard now - instance.launchedAt >= readyWithin, member != nil || !mayLackMembers else {
             return nil

@@ -31,7 +31,7 @@ extension ClientMessage {
         throws(ClientMessageError) -> Self
     {
         guard let kind = head.kind else { throw ClientMessageError(code: .unknownType) }
-        let profile = kind.entersRoom ? try ClientProfile(scanner) : ClientProfile()
+        let profile = kind.entersRoom ? try ClientProfile(scanner, of: kind) : ClientProfile()
         let fields = try MessageFields(
             scanner, of: kind, level: profile.level,
             readsAuth: readsAuth && kind.entersRoom && kind != .resume)

@@ -3,9 +3,14 @@ internal import Game
 
 /// What a client sends about itself when it enters a room.
 public struct ClientProfile: Equatable, Sendable {
-    /// Every message and frame has room for a profile, so the user is stored elsewhere.
+    /// Every message and frame has room for a profile, so the large fields are stored elsewhere.
     private indirect enum Box: Equatable {
-        case user(SignedUser)
+        case fields(SignedUser?, spectatorName: String?)
+
+        init?(_ user: SignedUser?, _ name: String?) {
+            guard user != nil || name != nil else { return nil }
+            self = .fields(user, spectatorName: name)
+        }
     }
 
     private var box: Box?
@@ -15,11 +20,27 @@ public struct ClientProfile: Equatable, Sendable {
     public var key: UInt64?
     /// The number of the player's picture.
     public var picture: UInt8?
+    /// The tables that a `quick` asks for.
+    public var preferences = QuickPreferences()
 
     /// The user whose token the gateway has checked. No field of a client's message sets it.
     public var user: SignedUser? {
-        get { if case .user(let user) = box { user } else { nil } }
-        set { box = newValue.map { .user($0) } }
+        get { if case .fields(let user, _) = box { user } else { nil } }
+        set { box = Box(newValue, spectatorName) }
+    }
+
+    /// The name in a `watch`, under which the table sees the spectator.
+    public var spectatorName: String? {
+        get { if case .fields(_, let name) = box { name } else { nil } }
+        set { box = Box(user, newValue) }
+    }
+
+    /// The profile without the fields that only the request for a place needs. Nodes of release
+    /// 0.2.0 can't read those.
+    package var lasting: Self {
+        var profile = self
+        (profile.preferences, profile.spectatorName) = (QuickPreferences(), nil)
+        return profile
     }
 
     /// Creates a profile; by default that of a client of level 1.
@@ -31,18 +52,43 @@ public struct ClientProfile: Equatable, Sendable {
 
     /// Writes the profile in the binary form that nodes exchange.
     public func encode(into writer: inout WireWriter) {
-        writer.flags([level > 1, picture != nil, key != nil, box != nil])
+        writer.flags([
+            level > 1, picture != nil, key != nil, user != nil, spectatorName != nil,
+            preferences.acceptsRunning, preferences.isShort,
+        ])
         if let picture { writer.byte(picture) }
         if let key { writer.fixed(key) }
         user?.encode(into: &writer)
+        if let spectatorName { writer.text(spectatorName) }
     }
 
     /// Reads what ``encode(into:)`` wrote.
     public init(from reader: inout WireReader) throws(WireError) {
-        let flags = try reader.flags(count: 4)
+        let flags = try reader.flags(count: 7)
         level = flags[0] ? 2 : 1
         if flags[1] { picture = try reader.picture() }
         if flags[2] { key = try reader.fixed(UInt64.self) }
         if flags[3] { user = try SignedUser(from: &reader) }
+        if flags[4] { spectatorName = try reader.text(maxBytes: PlayerText.nameBytesMax) }
+        preferences = QuickPreferences(acceptsRunning: flags[5], isShort: flags[6])
     }
+}
+
+/// The fields `late` and `short` of a `quick`.
+public struct QuickPreferences: Equatable, Sendable {
+    /// Whether the player would wait for the next deal of a running match.
+    public var acceptsRunning: Bool
+    /// Whether the player takes only a match of at most ``shortTarget`` points.
+    public var isShort: Bool
+
+    /// The target of a short match.
+    public static let shortTarget = 3
+
+    /// The defaults ask for any table that waits for players.
+    public init(acceptsRunning: Bool = false, isShort: Bool = false) {
+        (self.acceptsRunning, self.isShort) = (acceptsRunning, isShort)
+    }
+
+    /// Whether a match to this score suits the player.
+    public func accepts(target: Int) -> Bool { !isShort || target <= Self.shortTarget }
 }

@@ -9,8 +9,8 @@ extension ClientProfile {
     private static let keyMax = (1 << 53) - 1
 
     /// Reads the profile from a message that enters a room. Without `level`, the other fields are
-    /// unknown fields of level 1, and so may have any value.
-    init(_ message: borrowing JSONScanner) throws(ClientMessageError) {
+    /// unknown fields of level 1, and so may have any value. So may those that release 0.2.0 ignored.
+    init(_ message: borrowing JSONScanner, of kind: ClientMessageKind) throws(ClientMessageError) {
         self.init()
         var scanner = copy message
         try scanner.enterMessage()
@@ -25,6 +25,12 @@ extension ClientProfile {
                     picture = UInt8(try second.int(in: Occupant.pictureRange))
                 } else if second.key(is: "key") {
                     key = UInt64(try second.int(in: 1...Self.keyMax))
+                } else if kind == .quick, second.key(is: "late") {
+                    preferences.acceptsRunning = (try? second.bool()) == true
+                } else if kind == .quick, second.key(is: "short") {
+                    preferences.isShort = (try? second.bool()) == true
+                } else if kind == .watch, second.key(is: "name") {
+                    spectatorName = (try? second.string()).flatMap(PlayerText.checkedName)
                 }
             } catch { throw .unreadable(second.key(), error) }
         }

@@ -63,6 +63,14 @@ public enum ServerMessage {
         }
     }
 
+    /// The time until bots take the free seats; `nil` if they no longer will.
+    package static func countdown(botsIn time: Int64?) -> [UInt8] {
+        message("countdown", re: nil) { writer in
+            writer.key("bots_ms")
+            if let time { writer.int(max(0, time)) } else { writer.null() }
+        }
+    }
+
     /// Tells the players that the room is paused.
     public static func waiting(reason: String) -> [UInt8] {
         message("waiting", re: nil) { writer in

@@ -28,7 +28,10 @@ extension EndToEnd {
                 #expect(try await ana.outcome(#""type":"quick","name":"ⁱᵈⁱᵒᵗ""#) == "name_refused")
                 let room = try await ana.ask(create).text("room")
                 let guest = try await Caller(node)
-                _ = try await guest.ask(#""type":"watch","room":"\#(room)","level":2"#)
+                _ = try await guest.ask(
+                    #""type":"watch","room":"\#(room)","level":2,"name":"Idiot""#)
+                let shown = try await ana.next("the spectator") { $0["type"] == "spectators" }
+                #expect(shown["count"] == 1 && shown["named"] == [])
                 #expect(try await guest.outcome(#""type":"sit","name":"Idiot""#) == "name_refused")
                 try write("fine\na*b\n", to: file)
                 #expect(try await node.wait("word filter refused").contains("words.txt:2"))

@@ -51,6 +51,8 @@ struct FrameDraw {
         if coin() {
             profile = ClientProfile(
                 level: 2, picture: UInt8(number(0...6)), key: coin() ? word() : nil)
+            profile.preferences = QuickPreferences(acceptsRunning: coin(), isShort: coin())
+            profile.spectatorName = coin() ? name() : nil
         }
         profile.user = user()
         return profile
@@ -114,6 +116,8 @@ struct FrameDraw {
             return .attach(session(), id: id(), room, attach(to: room), profile())
         case 1: return .input(session(), id: id(), room(), index: word(), input())
         case 2: return .detach(session(), room())
+        case 3 where coin():
+            return .seek(session(), id: id(), name: name(), preferences: profile().preferences)
         case 3: return .seek(session(), id: id(), name: name(), wasFull: coin(), user: user())
         case 4: return .abandon(session())
         default: return .echo(session(), coin() ? room() : nil, isBinary: coin(), bytes())

@@ -72,6 +72,65 @@ import Testing
             .queued(session(number), id: isFirst ? Int64(number) : nil, position: position))
     }
 
+    private mutating func seek(_ number: Int, late: Bool, short: Bool = false) -> RoomCode? {
+        record(100)
+        let effects = lobby.seek(
+            session(number), of: gateway, id: nil,
+            preferences: QuickPreferences(acceptsRunning: late, isShort: short), using: &generator)
+        return room(effects, for: number)
+    }
+
+    @discardableResult
+    private mutating func offer(_ number: UInt32, seats: Int, hand: Int = 1, target: Int = 7)
+        -> RoomCode
+    {
+        let table = OpenTable(
+            room: RoomCode(number: number)!, target: target, hand: hand, score: [0, 0],
+            seats: seats, players: [])
+        record(100)
+        _ = lobby.update(
+            table.room, freeSeats: hand == 0 ? seats : 0, table: table, by: server,
+            using: &generator)
+        return table.room
+    }
+
+    @Test mutating func `a waiting table comes before a running one, and that before a new one`() {
+        let rooms = [offer(3, seats: 1, hand: 0), offer(2, seats: 1), offer(1, seats: 2)]
+        #expect(lobby.listing.map(\.room) == rooms)
+        #expect((1...4).map { seek($0, late: true) } == rooms + [rooms[2]])
+        #expect(seek(5, late: true).map(rooms.contains) == false)
+    }
+
+    @Test
+    mutating func `a running table gets no player who did not ask for it, or whom it refused`() {
+        let running = offer(1, seats: 3)
+        #expect(seek(1, late: true) == running && seek(2, late: false) != running)
+        _ = abandon(2, capacity: 100)
+        #expect(seek(1, late: true) != running)
+    }
+
+    @Test mutating func `a short match takes any player, and its players take no long one`() {
+        let long = [offer(1, seats: 1, hand: 0), offer(2, seats: 3)]
+        let short = offer(3, seats: 2, target: 3)
+        #expect(seek(1, late: true, short: true) == short)
+        #expect(seek(2, late: true) == long[0] && seek(3, late: true) == short)
+        let new = seek(4, late: true, short: true)
+        #expect(new.map((long + [short]).contains) == false)
+        #expect(seek(5, late: false, short: true) == new && seek(6, late: false) != new)
+    }
+
+    @Test mutating func `the list is short, and has no table of a lost or replaced server`() {
+        for number in 1...30 { offer(UInt32(number), seats: 3) }
+        #expect(lobby.listing.map(\.room.number) == Array(1...12))
+        lobby.lost(server)
+        let kept = offer(31, seats: 3)
+        #expect(lobby.listing.map(\.room) == [kept])
+        lobby.install(view([NodeID(rawValue: 8)], number: 2))
+        lobby.install(view([server], number: 3))
+        record(100)
+        #expect(lobby.listing.isEmpty)
+    }
+
     @Test mutating func `each player receives a position and then a room, with four to a table`()
         throws
     {

@@ -179,7 +179,7 @@ final class Stage {
             case .send(let gateway, let frame): forward(frame, through: gateway)
             case .findBotMove(let request): botRequests.append(request)
             case .cancelBotMove(let room): stopped.append(room)
-            case .vacancy(_, let free): vacancies.append(free)
+            case .vacancy(_, let free, _): vacancies.append(free)
             case .arrived, .reported, .answer: break
             case .peer, .closeMisbehavingLink, .committed: Issue.record("there is no other server")
             }

@@ -86,7 +86,8 @@ async def tour(url: str) -> None:
             await host.expect("ok", "remove", seat=1)
             await unwanted.until("notice")
         await guest.enter("join", room=room, name="Guest", level=2, key=2)
-        await watcher.enter("watch", room=room, level=2, key=3)
+        await watcher.enter("watch", room=room, level=2, key=3, name="Late")
+        await watcher.expect("ok", "say", text="Good luck")
         await guest.expect("ok", "say", text="Salaam")
         await guest.expect("ok", "emote", emote="👏")
         await guest.expect("ok", "report", seat=0)
@@ -112,7 +113,7 @@ async def tour(url: str) -> None:
             await host.send("leave")
             await returned.until("host")
     async with CheckedPlayer(url) as stranger:
-        await stranger.expect("queued", "quick", name="Stranger")
+        await stranger.expect("queued", "quick", name="Stranger", level=2, late=True, short=True)
         await stranger.until("joined")
         await stranger.expect("ok", "bots")
         # The reply depends on the deal.

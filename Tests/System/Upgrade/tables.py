@@ -68,6 +68,16 @@ async def check_new_tables(new: Balancer, old: Balancer) -> None:
         await second.enter(1, "join", room=room, level=1)
 
 
+async def check_strangers(new: Balancer, old: Balancer, is_upgraded: bool) -> None:
+    """Players of both balancers get a table from the lobby. Beside a server of the release, none is short."""
+    first = await new.enter(2, "quick", late=True, short=True)
+    assert is_upgraded or first.entered["state"]["target"] == 7, first.entered
+    second = await old.enter(1, "quick", level=1)
+    assert second.entered["seat"] is not None, second.entered
+    for client in (first, second):
+        await client.expect("ok", "leave")
+
+
 async def check(new: Balancer, old: Balancer, replace: Callable[[int, bool], None]) -> None:
     """`replace` restarts the first or second server, as the release (True) or as today's program."""
     try:
@@ -83,6 +93,7 @@ async def check(new: Balancer, old: Balancer, replace: Callable[[int, bool], Non
                 for client in hosts + friends:
                     await client.expect("ok", "say", text="still here")
                 await check_new_tables(new, old)
+                await check_strangers(new, old, is_upgraded=not is_released and server == 1)
             await late_host.expect("no_replay" if is_released else "stale", "admit", ticket=0)
         for host in hosts:
             await old.enter("needs_level_2", "join", room=host.entered["room"], level=1)

@@ -70,6 +70,7 @@ struct PlayersRuntime {
                 try BrandFolder(path: $0, site: routes.site, log: log)
             }
             routes.unhealthyReason = { node.loops.hangReason }
+            routes.loads = { node.reports.loads(within: RoomServer.reportInterval * 3) }
             let listener = try await PlayerListener.start(
                 host: players.host, port: players.port, inherited: inheritance?.listeners,
                 group: group,

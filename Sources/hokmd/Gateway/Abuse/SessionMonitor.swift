@@ -57,7 +57,9 @@ struct SessionMonitor {
         case .join(_, let name, _):
             isInOthersRoom = true
             return screen(name: name, now: now) ?? begin(.byCode, of: user, now: now)
-        case .watch: return begin(.byCode, of: user, now: now)
+        case .watch:
+            isInOthersRoom = false
+            return begin(.byCode, of: user, now: now)
         case .resume: return begin(.resume, of: nil, now: now)
         case .input(.table(.sit(_, let name?, _))):
             isInOthersRoom = true

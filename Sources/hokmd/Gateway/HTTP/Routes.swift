@@ -1,4 +1,5 @@
 internal import Game
+public import Link
 import NIOHTTP1
 
 /// Maps the requests of the player port to responses.
@@ -12,6 +13,8 @@ public struct Routes: Sendable {
     public var notReadyReason: @Sendable () -> String?
     /// Returns why this process needs a restart, or `nil` if it works. It MUST NOT block either.
     public var unhealthyReason: @Sendable () -> String? = { nil }
+    /// Returns the recent load report of each server, for `/v1/lobby`. It MUST NOT block either.
+    public var loads: @Sendable () -> [NodeReport.Load] = { [] }
 
     public static let subprotocol = "hokm.v1"
     /// How many proxies in a row may each name a host. Parsing an international name is slow.
@@ -85,6 +88,9 @@ public struct Routes: Sendable {
                 return .refuse(response, .refusedUpgrade)
             }
             return upgrade(head, to: .echo(room), hosts: hosts)
+        case "/v1/lobby" where head.method == .GET || head.method == .HEAD:
+            return .respond(LobbyReport.response(from: loads()))
+        case "/v1/lobby": return .respond(Self.methodNotAllowed("GET, HEAD"))
         case "/healthz", "/readyz":
             return .respond(Self.methodNotAllowed("GET, HEAD, OPTIONS"))
         default: break

@@ -35,7 +35,8 @@ extension SessionMachine {
         state = .queued(
             LobbyRequest(
                 name: name, user: profile.user?.hasPreferences == true ? profile.user : nil,
-                reply: reply, position: position, wasFull: wasFull,
+                preferences: profile.preferences, reply: reply, position: position,
+                wasFull: wasFull,
                 attempt: ConnectAttempt(since: now)))
         rerouted(router, now: now, effects: &effects)
     }
@@ -74,7 +75,8 @@ extension SessionMachine {
             state = .attaching(attaching)
             guard let node else { return }
             let frame = GatewayFrame.attach(
-                id, id: attaching.reply.id, attaching.room, attaching.attach, profile)
+                id, id: attaching.reply.id, attaching.room, attaching.attach,
+                router.supportsUsers ? profile : profile.lasting)
             effects.append(.toServer(node, frame))
         case .queued(var queued):
             queued.reroute(id, router, isNewView: isNewView, now: now, effects: &effects)
@@ -141,7 +143,7 @@ extension SessionMachine {
         let route = router.route(to: rejoining.membership.room)
         let node = rejoining.attempt.follow(route, isNewView: isNewView, now: now)
         if let node {
-            var profile = rejoining.membership.level > 1 ? profile : ClientProfile()
+            var profile = rejoining.membership.level > 1 ? profile.lasting : ClientProfile()
             profile.user = router.supportsUsers ? self.profile.user : nil
             rejoining.membership.sendRejoin(
                 as: profile, to: node, reading: &reading, effects: &effects)

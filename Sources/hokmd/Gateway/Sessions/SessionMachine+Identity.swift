@@ -14,6 +14,7 @@ extension SessionMachine {
             let holder = try authenticator.admit(message.auth, unixSeconds: Int(wallClock / 1_000))
             message.profile.user = holder?.user
             signedName = holder?.name.flatMap(Self.playerName)
+            message.profile.spectatorName = message.profile.spectatorName.map { signedName ?? $0 }
             if let own = message.body.name {
                 message.body.name = signedName ?? (own.isEmpty ? neutralName : own)
             }

@@ -15,6 +15,12 @@ extension SessionMachine {
         case (.ping, _), (.visit, _), (.input, _), (_, .fresh): break
         default: return refuse(message.id, .alreadyJoined, effects: &effects)
         }
+        if case .watch = message.body, let name = message.profile.spectatorName,
+            screen(.input(.table(.sit(nil, name: name, picture: 0))), nil) != nil
+        {
+            // A name under which the spectator could not sit is not shown. Watching needs none.
+            message.profile.spectatorName = signedName == nil ? nil : neutralName
+        }
         var refusal = screen(message.body, message.profile.user)
         if refusal == .nameRefused, signedName != nil {
             // The user could not send another name.

@@ -4,13 +4,14 @@ internal import PlayerProtocol
 
 extension GatewayFrame: BatchedFrame {
     private enum Kind: UInt8 {
-        case attach, input, detach, seek, abandon, echo, withdraw, seekAsUser
+        case attach, input, detach, seek, abandon, echo, withdraw, seekAsUser, seekWithPreferences
 
         var flags: UInt8 {
             switch self {
             case .input: FrameHead.first
             case .detach, .abandon, .withdraw: 0
-            case .attach, .seek, .seekAsUser, .echo: FrameHead.first | FrameHead.second
+            case .attach, .seek, .seekAsUser, .seekWithPreferences, .echo:
+                FrameHead.first | FrameHead.second
             }
         }
     }
@@ -42,13 +43,16 @@ extension GatewayFrame: BatchedFrame {
             writer.byte(FrameHead(Kind.withdraw.rawValue).byte)
             writer.session(session)
             writer.room(room)
-        case .seek(let session, let id, let name, let wasFull, let user):
-            let kind = user == nil ? Kind.seek : .seekAsUser
+        case .seek(let session, let id, let name, let wasFull, let user, let preferences):
+            let guestKind = preferences == QuickPreferences() ? Kind.seek : .seekWithPreferences
+            let kind = user == nil ? guestKind : .seekAsUser
             writer.byte(FrameHead(kind.rawValue, id != nil, wasFull).byte)
             writer.session(session)
             writer.id(id)
             writer.text(name)
             user?.encode(into: &writer)
+            guard kind == .seekWithPreferences else { return }
+            writer.flags([preferences.acceptsRunning, preferences.isShort])
         case .abandon(let session):
             writer.byte(FrameHead(Kind.abandon.rawValue).byte)
             writer.session(session)
@@ -86,6 +90,13 @@ extension GatewayFrame: BatchedFrame {
             self = .seek(
                 session, id: try reader.id(if: head.hasFirst), name: try reader.name(),
                 wasFull: head.hasSecond, user: kind == .seek ? nil : try SignedUser(from: &reader))
+        case .seekWithPreferences:
+            let (id, name) = (try reader.id(if: head.hasFirst), try reader.name())
+            let flags = try reader.flags(count: 2)
+            guard flags[0] || flags[1] else { throw .badValue }
+            self = .seek(
+                session, id: id, name: name, wasFull: head.hasSecond,
+                preferences: QuickPreferences(acceptsRunning: flags[0], isShort: flags[1]))
         case .abandon:
             self = .abandon(session)
         case .echo:

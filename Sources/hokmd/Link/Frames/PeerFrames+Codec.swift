@@ -26,6 +26,7 @@ extension PeerFrame: BatchedFrame {
         case arrived = 9
         case replicated = 10
         case replicatedViews = 11
+        case openTable = 12
     }
 
     public func write(to writer: inout WireWriter) {
@@ -64,7 +65,11 @@ extension PeerFrame: BatchedFrame {
             writer.byte(Kind.replicatedViews.rawValue)
             writer.count(numbers.count)
             for number in numbers { writer.varint(number) }
-        case .vacancy(let room, let freeSeats):
+        case .vacancy(_, let freeSeats, let table?):
+            writer.byte(Kind.openTable.rawValue)
+            table.encode(into: &writer)
+            writer.count(freeSeats)
+        case .vacancy(let room, let freeSeats, nil):
             writer.head(.vacancy, room)
             writer.count(freeSeats)
         case .arrived(let session):
@@ -109,6 +114,9 @@ extension PeerFrame: BatchedFrame {
         case .vacancy:
             self = .vacancy(
                 try RoomCode(from: &reader), freeSeats: try reader.count(max: Seat.all.count))
+        case .openTable:
+            let table = try OpenTable(from: &reader)
+            self = .vacancy(table.room, freeSeats: try reader.count(max: Seat.all.count), table)
         case .arrived: self = .arrived(SessionID(try reader.fixed()))
         }
     }

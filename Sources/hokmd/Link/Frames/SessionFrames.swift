@@ -39,8 +39,10 @@ public enum GatewayFrame: Equatable, Sendable {
     ///
     /// - Parameters:
     ///   - wasFull: whether the server to which the lobby had sent the player had no free seat.
-    ///   - user: set if the player waits for the matchmaker.
-    case seek(SessionID, id: Int64?, name: String, wasFull: Bool = false, user: SignedUser? = nil)
+    ///   - user: set if the player waits for the matchmaker, which takes no `preferences`.
+    case seek(
+        SessionID, id: Int64?, name: String, wasFull: Bool = false, user: SignedUser? = nil,
+        preferences: QuickPreferences = QuickPreferences())
     /// The player no longer waits for a seat.
     case abandon(SessionID)
     /// A message that is returned unchanged by the owner of the room's code or, without a code, by
@@ -50,7 +52,7 @@ public enum GatewayFrame: Equatable, Sendable {
     public var session: SessionID {
         switch self {
         case .attach(let session, _, _, _, _), .input(let session, _, _, _, _),
-            .detach(let session, _), .withdraw(let session, _), .seek(let session, _, _, _, _),
+            .detach(let session, _), .withdraw(let session, _), .seek(let session, _, _, _, _, _),
             .abandon(let session),
             .echo(let session, _, _, _):
             session

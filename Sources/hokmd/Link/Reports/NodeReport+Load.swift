@@ -25,7 +25,11 @@ extension NodeReport {
         public var statuses: [NodeID: Status]
         /// Nil if the server was never given a role, which is the same as `active`.
         public var role: ServerRole?
+        /// The best open tables of the cluster; empty on servers that do not run the lobby.
+        public var tables: [OpenTable] = []
 
+        /// No release reads this byte as a role.
+        private static let noRole = UInt8.max
         /// The limit of statuses: more than the balancers and scalers that report to one server.
         static let statusesMax = 256
 
@@ -69,7 +73,9 @@ extension NodeReport {
             }
             writer.count(pausedRooms)
             for (_, status) in sorted { status.encodeSupplement(to: &writer) }
-            if let role { writer.byte(role.code) }
+            if role != nil || !tables.isEmpty { writer.byte(role?.code ?? Self.noRole) }
+            if !tables.isEmpty { writer.count(tables.count) }
+            for table in tables { table.encode(into: &writer) }
             return writer.bytes
         }
 
@@ -94,6 +100,10 @@ extension NodeReport {
             pausedRooms = try reader.count(max: 1 << 31)
             for node in nodes { try statuses[node]?.readSupplement(from: &reader) }
             if reader.remaining > 0 { role = ServerRole(code: try reader.byte()) }
+            guard reader.remaining > 0 else { return }
+            for _ in 0..<(try reader.count(max: OpenTable.listedMax)) {
+                tables.append(try OpenTable(from: &reader))
+            }
         }
     }
 }

@@ -58,6 +58,13 @@ public final class ReportStore: Sendable {
         return load
     }
 
+    /// The loads that are at most `ageMax` old, the newest first.
+    public func loads(within ageMax: Duration) -> [NodeReport.Load] {
+        let limit = ContinuousClock.now - ageMax
+        let recent = state.withLock { $0.loads.values.filter { $0.at >= limit } }
+        return recent.sorted { $0.at > $1.at }.map(\.load)
+    }
+
     /// The latest status of a node of any mode.
     public func status(of node: NodeID) -> NodeReport.Status? {
         state.withLock { $0.statuses[node]?.status }

@@ -2,15 +2,16 @@ public import Core
 public import Game
 public import Gossip
 public import Link
-internal import PlayerProtocol
+public import PlayerProtocol
 
 /// Assigns seats to players who ask for any table, as a state machine without I/O. It runs on the
 /// server that owns the key `lobby`.
 ///
-/// A player gets a seat at the public table that needs the fewest players, else at a new one on the
-/// server with the most free capacity. When all servers are full, players wait in a queue and are
-/// told their position. A player who finds his seat taken keeps his place in the queue. The queue
-/// is not replicated: gateways ask again for each player without an answer.
+/// A player gets a seat at the waiting public table that needs the fewest players, else at a running
+/// one if the player accepts that, else at a new one on the server with the most free capacity.
+/// When all servers are full, players wait in a queue and are told their position. A player who
+/// finds his seat taken keeps his place in the queue. The queue is not replicated: gateways ask
+/// again for each player without an answer.
 ///
 /// Only tables in the region of the player's gateway count, while that region has free seats.
 public struct Lobby {
@@ -19,6 +20,7 @@ public struct Lobby {
         /// The region of the gateway; empty if it has none.
         var region: String
         var session: SessionID
+        var preferences: QuickPreferences
         /// The `quick` that has not been answered yet.
         var id: Int64?
         /// Increases with each new player, and orders the queue.
@@ -42,12 +44,15 @@ public struct Lobby {
         var isOpen = false
         /// The server that runs the room, or will open it.
         var owner: NodeID?
+        /// For a room that is not open yet: whether its players asked for a short match.
+        var isShort = false
     }
 
     /// In the order of their tickets.
     private var waiting: [WaitingPlayer] = []
     private var lastTicket: UInt64 = 0
     private var vacancies: [RoomCode: Vacancy] = [:]
+    private var tables = OpenTables()
     /// The reserved seats.
     private var reservations: [SessionID: Reservation] = [:]
     private var placement = RoomPlacement()
@@ -59,12 +64,18 @@ public struct Lobby {
 
     public var queueLength: Int { waiting.count }
 
+    /// The tables that players can choose from.
+    var listing: [OpenTable] { tables.best(OpenTable.listedMax, where: isReachable) }
+
     /// Installs a newer view. Players are no longer sent to a room whose owner changes: the room
     /// may have been lost with its former owner, and would be opened a second time. The new owner
     /// reports its free seats.
     public mutating func install(_ view: View) {
         placement.install(view)
         for (room, vacancy) in vacancies where vacancy.owner != owner(of: room) { close(room) }
+        tables.removeAll { [placement] in
+            $0.owner != placement.owner(of: PlacementKey(code: $0.table.room.number))
+        }
     }
 
     /// Updates the load of a server. It does not include the players who are on their way there.
@@ -82,7 +93,8 @@ public struct Lobby {
     /// - Returns: the frames to send, in order.
     public mutating func seek(
         _ session: SessionID, of gateway: GatewayID, id: Int64?, wasFull: Bool = false,
-        region: String = "", using generator: inout some RandomNumberGenerator
+        region: String = "", preferences: QuickPreferences = QuickPreferences(),
+        using generator: inout some RandomNumberGenerator
     ) -> [LobbyEffect] {
         guard !waiting.contains(where: { $0.session == session && $0.gateway == gateway }) else {
             return []
@@ -96,7 +108,7 @@ public struct Lobby {
                 placement.markFull(owner)
             }
             var player = reservation.player
-            player.gateway = gateway
+            (player.gateway, player.preferences) = (gateway, preferences)
             player.id = id
             if id != nil { player.position = nil }
             let place = waiting.firstIndex { $0.ticket > player.ticket } ?? waiting.endIndex
@@ -108,7 +120,8 @@ public struct Lobby {
             lastTicket += 1
             waiting.append(
                 WaitingPlayer(
-                    gateway: gateway, region: region, session: session, id: id, ticket: lastTicket))
+                    gateway: gateway, region: region, session: session, preferences: preferences,
+                    id: id, ticket: lastTicket))
         }
         return assignSeats(using: &generator)
     }
@@ -143,16 +156,17 @@ public struct Lobby {
 
     /// Closes the lobby because another server has it now. The waiting players ask there.
     public mutating func close() -> [LobbyEffect] {
-        defer { (waiting, vacancies, reservations) = ([], [:], [:]) }
+        defer { (waiting, vacancies, reservations, tables) = ([], [:], [:], OpenTables()) }
         return waiting.map { LobbyEffect($0.gateway, .moved($0.session)) }
     }
 
     /// Handles a server's report that a public room has this many free seats; 0 if it needs no
     /// players.
     public mutating func update(
-        _ room: RoomCode, freeSeats: Int, by owner: NodeID,
+        _ room: RoomCode, freeSeats: Int, table: OpenTable? = nil, by owner: NodeID,
         using generator: inout some RandomNumberGenerator
     ) -> [LobbyEffect] {
+        tables[room] = table.map { OpenTables.Entry(table: $0, owner: owner) }
         var vacancy = vacancies[room] ?? Vacancy()
         vacancy.free = freeSeats
         vacancy.isOpen = true
@@ -165,6 +179,7 @@ public struct Lobby {
     public mutating func lost(_ server: NodeID) {
         placement.markFull(server)
         for room in vacancies.keys where owner(of: room) == server { close(room) }
+        tables.removeAll { $0.owner == server }
     }
 
     /// Assigns the free seats, and tells the other players their position if it has changed.
@@ -175,8 +190,11 @@ public struct Lobby {
         announcePositions(&effects)
         var seated = 0
         for player in waiting {
-            guard let room = nextRoom(in: player.region, using: &generator) else { break }
-            var vacancy = vacancies[room] ?? Vacancy(owner: owner(of: room))
+            guard let room = nextRoom(for: player, using: &generator) else { break }
+            var vacancy =
+                vacancies[room]
+                ?? Vacancy(owner: owner(of: room), isShort: player.preferences.isShort)
+            if tables[room]?.table.isRunning == true { (vacancy.free, vacancy.isOpen) = (0, true) }
             vacancy.reserved += 1
             vacancies[room] = vacancy
             reservations[player.session] = Reservation(room: room, player: player)
@@ -191,21 +209,50 @@ public struct Lobby {
         return effects
     }
 
-    /// The table that needs the fewest players, else a new one; nil if all servers are full.
+    /// Nil if all servers are full.
     private mutating func nextRoom(
-        in region: String, using generator: inout some RandomNumberGenerator
+        for player: WaitingPlayer, using generator: inout some RandomNumberGenerator
     ) -> RoomCode? {
         guard placement.hasSeats else { return nil }
-        var open = vacancies.filter { $0.value.free > $0.value.reserved }
-        if !region.isEmpty, placement.hasSeats(in: region) {
-            open = open.filter { $0.value.owner.flatMap(placement.region) == region }
-        }
-        if let best = fullest(of: open), !hasSeat(best) { open = open.filter { hasSeat($0.key) } }
-        guard let best = fullest(of: open) else {
+        let (region, preferences) = (player.region, player.preferences)
+        let required = !region.isEmpty && placement.hasSeats(in: region) ? region : nil
+        guard
+            let best = waitingRoom(for: preferences, in: required)
+                ?? runningRoom(for: preferences, in: required)
+        else {
             return placement.newRoom(in: region, using: &generator) { _, isFull in !isFull }
         }
         if let owner = owner(of: best) { placement.takeSeat(at: owner) }
         return best
+    }
+
+    private func waitingRoom(for preferences: QuickPreferences, in region: String?) -> RoomCode? {
+        let open = vacancies.filter { room, vacancy in
+            guard vacancy.free > vacancy.reserved,
+                region == nil || vacancy.owner.flatMap(placement.region) == region
+            else { return false }
+            // The first player to arrive opens a room, and so decides its target.
+            guard vacancy.isOpen else { return vacancy.isShort == preferences.isShort }
+            return preferences.accepts(target: tables[room]?.table.target ?? .max)
+        }
+        guard let best = fullest(of: open) else { return nil }
+        return hasSeat(best) ? best : fullest(of: open.filter { hasSeat($0.key) })
+    }
+
+    private func runningRoom(for preferences: QuickPreferences, in region: String?) -> RoomCode? {
+        guard preferences.acceptsRunning else { return nil }
+        return tables.best(1) { entry in
+            let table = entry.table
+            return table.isRunning && table.seats > vacancies[table.room]?.reserved ?? 0
+                && preferences.accepts(target: table.target)
+                && (region == nil || placement.region(of: entry.owner) == region)
+                && isReachable(entry)
+        }.first?.room
+    }
+
+    /// Whether the server that reported a table still runs it, and takes players.
+    private func isReachable(_ entry: OpenTables.Entry) -> Bool {
+        entry.owner == owner(of: entry.table.room) && !placement.isFull(entry.owner)
     }
 
     /// The lowest code wins a tie, so that equal inputs give equal results.
@@ -235,6 +282,7 @@ public struct Lobby {
 
     /// Sends no player to the room until its server reports free seats.
     private mutating func close(_ room: RoomCode) {
+        tables[room] = nil
         guard let vacancy = vacancies[room] else { return }
         store(
             Vacancy(free: 0, reserved: vacancy.reserved, isOpen: true, owner: owner(of: room)), room

@@ -14,7 +14,7 @@ struct LobbyService {
     private var matchmaker = Matchmaker()
     /// For the codes of new rooms, and the seats at the matchmaker's tables.
     private var generator: SplitMix64
-    private var isHere = false
+    private(set) var isHere = false
 
     static let key = PlacementKey(name: "lobby")
 
@@ -25,6 +25,7 @@ struct LobbyService {
 
     /// The number of players who wait because all servers are full.
     var queueLength: Int { lobby.queueLength + matchmaker.queueLength }
+    var listing: [OpenTable] { isHere ? lobby.listing : [] }
 
     /// Returns when `advance` must be called next, or `other` if that is earlier.
     func deadline(before other: Milliseconds?) -> Milliseconds? {
@@ -65,7 +66,8 @@ struct LobbyService {
         now: Milliseconds
     ) -> [LobbyEffect] {
         lobby.record(load, of: node)
-        guard case .seek(let session, let id, _, let wasFull, let user) = frame else {
+        guard case .seek(let session, let id, _, let wasFull, let user, let preferences) = frame
+        else {
             matchmaker.abandon(frame.session, of: gateway)
             return lobby.abandon(frame.session, of: gateway, using: &generator)
         }
@@ -75,7 +77,8 @@ struct LobbyService {
                 session, of: gateway, as: user, id: id, wasFull: wasFull, region: region, now: now)
         }
         return lobby.seek(
-            session, of: gateway, id: id, wasFull: wasFull, region: region, using: &generator)
+            session, of: gateway, id: id, wasFull: wasFull, region: region,
+            preferences: preferences, using: &generator)
     }
 
     /// Handles a `vacancy` or an `arrived`.
@@ -83,9 +86,9 @@ struct LobbyService {
         -> [LobbyEffect]
     {
         switch frame {
-        case .vacancy(let room, let free):
+        case .vacancy(let room, let free, let table):
             lobby.record(load, of: node)
-            return lobby.update(room, freeSeats: free, by: server, using: &generator)
+            return lobby.update(room, freeSeats: free, table: table, by: server, using: &generator)
         case .arrived(let session):
             lobby.arrived(session)
             matchmaker.arrived(session)

@@ -18,7 +18,7 @@ public enum RoomEffect: Equatable, Sendable {
     /// The turn is over for which this room's bot needed a move.
     case cancelBotMove(RoomCode)
     /// A public room that waits for players has this many free seats; 0 when it waits no longer.
-    case vacancy(RoomCode, freeSeats: Int)
+    case vacancy(RoomCode, freeSeats: Int, OpenTable?)
     /// The lobby need not keep a seat for this player any longer: he has one here, or gave it up.
     case arrived(SessionID)
     /// A player reported this name to the operator.

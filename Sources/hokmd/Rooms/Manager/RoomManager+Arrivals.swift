@@ -50,8 +50,15 @@ extension RoomManager {
             // The lobby may have chosen the code of a private room for a new one. Or the room was
             // open on another server, and opening it here would make a second one.
             guard options?.isPublic ?? isNew else { throw .roomFull }
-            guard options == nil else { break }
+            let preferences = arrival.profile.preferences
+            if let options {
+                guard hasSeat || preferences.accepts(target: options.target) else {
+                    throw .roomFull
+                }
+                break
+            }
             var quick = TableOptions()
+            if preferences.isShort { quick.target = QuickPreferences.shortTarget }
             (quick.isPublic, quick.hasStandIn) = (true, arrival.level > 1)
             quick.botsAfterSeconds = RoomSettings.quickBotsAfterSeconds
             open(code, quick)

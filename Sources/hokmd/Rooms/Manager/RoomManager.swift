@@ -248,8 +248,10 @@ public struct RoomManager {
     /// may not know them.
     public mutating func announceVacancies() {
         for code in rooms.sortedCodes {
-            guard let free = rooms[code]?.room.announcedVacancy, free > 0 else { continue }
-            turn.effects.append(.vacancy(code, freeSeats: free))
+            guard let running = rooms[code], let vacancy = running.room.announcedVacancy,
+                vacancy.hasSeats
+            else { continue }
+            turn.effects.append(vacancy.report(of: running.room.state))
         }
     }
 

@@ -17,8 +17,8 @@ struct Room {
     /// As of the end of the latest change.
     private(set) var occupancy: Occupancy
     private(set) var hasEnded = false
-    /// The free seats that were last reported to the lobby; nil before this server's first report.
-    private(set) var announcedVacancy: Int?
+    /// The seats that were last reported to the lobby; nil before this server's first report.
+    private(set) var announcedVacancy: SeatOffer?
 
     init(state: RoomState, bots: Bots, expiry: RoomExpiry, occupancy: Occupancy) {
         (self.state, self.bots, self.expiry, self.occupancy) = (state, bots, expiry, occupancy)
@@ -57,6 +57,8 @@ struct Room {
         case .create(let name, _): try Arrivals.join(arrival, name: name, seat: nil, in: &state)
         case .join(let name, let seat):
             try Arrivals.join(arrival, name: name, seat: seat, in: &state)
+        case .quick(let name, _) where WaitingLine.takes(arrival, in: state):
+            try WaitingLine.enter(arrival, name: name, in: &state)
         case .quick(let name, _):
             // Users can't choose a partner by the moment at which they ask.
             let free = arrival.profile.user == nil ? [] : state.position.freeSeats
@@ -160,11 +162,16 @@ struct Room {
         Matches.startIfFull(in: &state)
         if reportsResults || state.site != nil, !hasEnded { finishForSite(reportsResults) }
         WaitingLine.announce(in: &state)
+        Spectating.announce(in: &state)
         if canEnd() { hasEnded = true } else { expiry.update(state) }
         // A successor must not count the player again after a failover.
         if occupancy.update(state.table.position, now: state.now) { state.audience.markChanged() }
         let isOver = hasEnded || state.site?.closing != nil
         bots.plan(in: state, hasEnded: isOver, using: &generator, effects: &effects)
+        if state.position.isWaiting, bots.fillAt != nil || state.audience.bulletins.has(.countdown)
+        {
+            state.audience.announce(.countdown(botsAt: bots.fillAt), now: state.now)
+        }
         announceVacancy(isOver: isOver, effects: &effects)
     }
 
@@ -197,14 +204,10 @@ struct Room {
 
     private mutating func announceVacancy(isOver: Bool, effects: inout [RoomEffect]) {
         guard state.options.isPublic else { return }
-        // A player might wait forever at a deserted table. With house rules or bans, the room would
-        // refuse some of the lobby's players, and the lobby would send them again.
-        let isOpen =
-            state.position.isWaiting && !isOver && expiry.desertedSince == nil
-            && state.options.houseRules.isStandard && state.bans.removed.isEmpty
-        let free = isOpen ? state.position.freeSeats.count : 0
-        guard free != announcedVacancy else { return }
-        announcedVacancy = free
-        effects.append(.vacancy(state.code, freeSeats: free))
+        // A player might wait forever at a deserted table.
+        let offer = isOver || expiry.desertedSince != nil ? SeatOffer() : SeatOffer(in: state)
+        guard offer != announcedVacancy else { return }
+        announcedVacancy = offer
+        effects.append(offer.report(of: state))
     }
 }

@@ -80,14 +80,14 @@ struct LoadReporter {
         return load
     }
 
-    func load(of manager: borrowing RoomManager, on node: NodeID, queueLength: Int)
+    func load(of manager: borrowing RoomManager, on node: NodeID, lobby: borrowing LobbyService)
         -> NodeReport.Load
     {
         var load = load(players: manager.counters.players)
         load.rooms = manager.roomCount
         load.unreplicatedRooms = manager.unreplicatedCount
         load.pausedRooms = manager.pausedCount
-        load.queue = queueLength
+        (load.queue, load.tables) = (lobby.queueLength, lobby.listing)
         load.statuses = forwarded
         if let ownReport { load.statuses[node] = ownReport.status }
         return load

@@ -248,6 +248,8 @@ public struct RoomServer {
     ) {
         for frame in batch.frames {
             switch frame {
+            // The lobby has moved on. If it returned, it would list an outdated table.
+            case .vacancy where !lobby.isHere && batch.view <= manager.map.number: break
             case .vacancy, .arrived:
                 gateways.send(lobby.receive(frame, from: peer.id, load: seatLoad))
             default: manager.receive(frame, from: peer, view: batch.view, now: now)
@@ -352,7 +354,10 @@ public struct RoomServer {
             effects.append(.committed(after: time, endsPause: endsPause))
         case .findBotMove(let request): effects.append(.findBotMove(request))
         case .cancelBotMove(let room): effects.append(.cancelBotMove(room))
-        case .vacancy(let room, let free): sendToLobby(.vacancy(room, freeSeats: free))
+        case .vacancy(let room, let free, let table):
+            let owner = manager.map.owner(of: LobbyService.key)
+            let readsTable = owner.map(manager.desk.roster.mayKeep) == true
+            sendToLobby(.vacancy(room, freeSeats: free, readsTable ? table : nil))
         case .arrived(let session): sendToLobby(.arrived(session))
         case .reported(let room, let name): effects.append(.nameReported(name, in: room))
         case .answer(let ticket, let answer): effects.append(.answer(ticket: ticket, answer))
@@ -377,7 +382,7 @@ public struct RoomServer {
     // MARK: Load reports
 
     public var load: NodeReport.Load {
-        reporter.load(of: manager, on: instance.id, queueLength: lobby.queueLength)
+        reporter.load(of: manager, on: instance.id, lobby: lobby)
     }
 
     /// Sends this server's load to all gateways, servers and scalers that are linked to it.

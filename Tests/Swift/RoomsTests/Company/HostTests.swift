@@ -126,9 +126,9 @@ import Testing
         small.houseRules.players = 3
         for request in [TableRequest.options(small), .remove(east)] {
             let stage = TableStage(players: 2) { $0.isPublic = true }
-            #expect(stage.room.announcedVacancy == 2)
+            #expect(stage.room.announcedVacancy?.freeSeats == 2)
             stage.ask(stage[0], request)
-            #expect(stage.room.announcedVacancy == 0)
+            #expect(stage.room.announcedVacancy?.freeSeats == 0)
         }
     }
 

@@ -63,7 +63,7 @@ import Testing
             switch below(3) {
             case 0 where !gone.isEmpty: stage.resume(gone[below(gone.count)], level: level)
             case 1: stage.join(level: level)
-            default: stage.watch(level: level)
+            default: stage.watch(level: level, name: "W\(stage.clients.count)")
             }
             return
         }

@@ -36,6 +36,8 @@ final class TableClient {
         }
     }
 
+    func latest(_ type: String) -> JSONValue? { messages.last { $0["type"]?.string == type } }
+
     var names: [String] { seats.map { $0["bot"] == true ? "bot" : $0["name"]?.string ?? "-" } }
 
     /// Continues with the picture of an earlier connection.

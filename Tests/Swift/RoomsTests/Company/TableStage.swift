@@ -13,6 +13,8 @@ final class TableStage {
     private(set) var now: Milliseconds = 5_000
     private(set) var clients: [TableClient] = []
     private(set) var reports: [String] = []
+    /// What the lobby was told last.
+    private(set) var offer: OpenTable?
     /// How many more frames arrive before the owner dies.
     var framesLeft = Int.max
     let sealer = SeatTokens(key: [UInt8](repeating: 7, count: 32))
@@ -44,8 +46,8 @@ final class TableStage {
     }
 
     @discardableResult
-    func watch(level: Int = 2, key: UInt64? = nil) -> TableClient {
-        attach(connect(level, key), .watch)
+    func watch(level: Int = 2, key: UInt64? = nil, name: String? = nil) -> TableClient {
+        attach(connect(level, key) { $0.spectatorName = name }, .watch)
     }
 
     @discardableResult
@@ -146,17 +148,20 @@ final class TableStage {
         }
     }
 
-    private func connect(_ level: Int, _ key: UInt64?) -> TableClient {
+    func connect(
+        _ level: Int, _ key: UInt64?, _ configure: (inout ClientProfile) -> Void = { _ in }
+    ) -> TableClient {
         let number = UInt64(clients.count)
-        let profile = ClientProfile(
+        var profile = ClientProfile(
             level: 2, picture: UInt8(number % 7), key: key ?? 10_000 + number)
+        configure(&profile)
         clients.append(
             TableClient(session: SessionID(number), profile: level > 1 ? profile : ClientProfile()))
         return clients.last!
     }
 
     @discardableResult
-    private func attach(_ client: TableClient, _ attach: Attach) -> TableClient {
+    func attach(_ client: TableClient, _ attach: Attach) -> TableClient {
         let arrival = Arrival(
             gateway: gateway, session: client.session, id: 1, profile: client.profile)
         change {
@@ -167,13 +172,14 @@ final class TableStage {
         return client
     }
 
-    private func change(_ body: () -> Void) {
+    func change(_ body: () -> Void) {
         room.begin(at: now, tokens: TokenIssuer(sealer: sealer))
         body()
         var (effects, generator) = ([RoomEffect](), SplitMix64(seed: 0))
         room.finish(reportsResults: false, using: &generator, effects: &effects)
         room.state.audience.release(through: .max, into: &effects)
         for case .reported(_, let name) in effects { reports.append(name) }
+        for case .vacancy(_, _, let table) in effects { offer = table }
         for case .send(_, let frame) in effects where framesLeft > 0 {
             framesLeft -= 1
             deliver(frame)

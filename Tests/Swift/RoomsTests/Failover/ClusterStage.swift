@@ -283,7 +283,7 @@ final class ClusterStage {
             case .closeMisbehavingLink(let target):
                 disconnect(server.instance, target)
                 connect(server.instance, target)
-            case .vacancy(let room, let freeSeats): vacancies.append((room, freeSeats))
+            case .vacancy(let room, let freeSeats, _): vacancies.append((room, freeSeats))
             case .findBotMove, .cancelBotMove, .committed, .arrived, .reported, .answer: break
             }
         }

@@ -62,6 +62,7 @@ struct Friend {
         }
         guard hasLevelTwo else { return request }
         request["level"] = 2
+        if request["type"] == "watch" { request["name"] = .string("t\(table)w\(viewer)") }
         if hasKey { request["key"] = .int(Int64(table * 100 + viewer)) }
         request["picture"] = .int(Int64(viewer % 7))
         return request

@@ -8,6 +8,7 @@ struct LobbyRequest {
     var name: String
     /// Set if the request is for the matchmaker.
     var user: SignedUser?
+    var preferences: QuickPreferences
     var reply: SessionState.Reply
     /// The last queue position that the player received.
     var position: Int?
@@ -36,6 +37,8 @@ struct LobbyRequest {
         effects.append(
             .toServer(
                 node,
-                .seek(session, id: reply.id, name: name, wasFull: wasFull, user: user)))
+                .seek(
+                    session, id: reply.id, name: name, wasFull: wasFull, user: user,
+                    preferences: router.supportsUsers ? preferences : QuickPreferences())))
     }
 }

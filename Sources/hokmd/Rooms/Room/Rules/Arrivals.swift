@@ -84,8 +84,13 @@ enum Arrivals {
         room.audience.markChanged()
         if arrival.level > 1 {
             let inputs = InputLog(session: arrival.session)
-            room.spectators.add(.init(inputs: inputs, key: arrival.key), room.audience)
+            let appearance = arrival.profile.spectatorName.map {
+                ($0, arrival.profile.picture ?? 0)
+            }
+            room.spectators.add(
+                .init(inputs: inputs, key: arrival.key, appearance: appearance), room.audience)
         }
+        room.spectators.wasWatched = room.options.isLevel2
         welcome(arrival, to: nil, in: &room)
     }
 

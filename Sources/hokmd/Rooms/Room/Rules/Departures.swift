@@ -12,8 +12,12 @@ enum Departures {
         if let seat = connection.seat { room.setOnline(false, seat) }
     }
 
-    /// Frees the seat of a session whose socket closed before the player received a token.
+    /// Frees the seat or the place in line of a session whose socket closed before the answer.
     static func withdraw(_ session: SessionID, in room: inout RoomState) {
+        if room.spectators.remove(session) != nil {
+            room.audience.remove(session)
+            room.audience.markChanged()
+        }
         guard let seat = room.players.seat(of: session) else { return }
         room.audience.remove(session)
         // A signed user needs no token to return, and may have played on another device.

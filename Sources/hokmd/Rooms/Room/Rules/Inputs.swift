@@ -49,6 +49,10 @@ enum Inputs {
         switch (input, sender.seat) {
         case (.table(let request), _): try TableRequests.perform(request, from: sender, in: &room)
         case (.leave, nil): Departures.detach(sender.gateway, sender.session, in: &room)
+        case (.say(let text), nil):
+            try Spectating.say(text, isEmote: false, by: sender.session, in: &room)
+        case (.emote(let name), nil):
+            try Spectating.say(name, isEmote: true, by: sender.session, in: &room)
         case (_, nil): throw .notJoined
         case (.leave, let seat?):
             room.audience.remove(sender.session)

@@ -34,6 +34,35 @@ enum WaitingLine {
         if room.players.count == 0 { seatAll(in: &room) }
     }
 
+    /// Whether a player from the lobby gets a place in line instead of a seat.
+    static func takes(_ arrival: Arrival, in room: borrowing RoomState) -> Bool {
+        // The session is in line already if the answer was lost.
+        room.spectators[arrival.session] != nil
+            || (arrival.profile.preferences.acceptsRunning && room.position.isRunning
+                && room.players.seat(of: arrival.session) == nil
+                && room.seat(ofUser: arrival.key) == nil)
+    }
+
+    /// Lets a player from the lobby watch until the next deal. One who has played in this match is
+    /// refused, and so gets another table.
+    static func enter(_ arrival: Arrival, name: String, in room: inout RoomState) throws(ErrorCode)
+    {
+        let isNew = seatsSeen(by: arrival.key, in: room).isEmpty
+        let hasPlace = room.spectators[arrival.session] != nil || SeatOffer(in: room).lateSeats > 0
+        guard isNew, hasPlace, room.refusal(of: arrival.key) == nil,
+            room.audience.spectatorCount < RoomSettings.spectatorsMax
+        else { throw .roomFull }
+        try Arrivals.watch(arrival, in: &room)
+        // The line has room, since it is shorter than the open seats.
+        _ = room.spectators.enqueue(
+            arrival.session, .init(name: name, picture: arrival.profile.picture ?? 0), room.audience
+        )
+        let ahead = room.spectators.line(room.audience).prefix { $0.session != arrival.session }
+        room.audience.send(
+            ServerMessage.queued(re: nil, position: ahead.count + 1),
+            to: [arrival.connection(to: nil)])
+    }
+
     /// Handles a player's `admit`.
     static func admit(_ ticket: Int, by own: Seat, in room: inout RoomState) throws(ErrorCode) {
         guard own == room.position.hostSeat else { throw .notTheHost }
@@ -52,9 +81,12 @@ enum WaitingLine {
     static func seatAll(in room: inout RoomState) {
         let isDealFresh = room.isDealFresh
         room.isDealFresh = false
-        guard !room.spectators.all.isEmpty, !room.position.isOver else { return }
+        // Strangers seldom ask for a rematch, so their line does not wait for one.
+        guard !room.spectators.all.isEmpty, !room.position.isOver || room.options.isPublic else {
+            return
+        }
         for spectator in room.spectators.line(room.audience) {
-            guard room.position.isWaiting || isDealFresh || room.players.count == 0,
+            guard !room.position.isRunning || isDealFresh || room.players.count == 0,
                 let seat = seat(for: spectator, in: room), room.refusal(of: spectator.key) == nil
             else { continue }
             give(seat, fromLineTo: spectator, isAdmitted: false, in: &room)
@@ -70,7 +102,8 @@ enum WaitingLine {
                     ticket: spectator.ticket, name: $0.name, seat: seat(for: spectator, in: room))
             }
         }
-        room.audience.announce(Latecomers(waiting: waiting, seated: room.spectators.latecomers))
+        let latecomers = Latecomers(waiting: waiting, seated: room.spectators.latecomers)
+        room.audience.announce(.latecomers(latecomers), now: room.now)
     }
 
     /// During a match, a client may not take a second seat, since it has seen the cards of one. A
@@ -79,10 +112,13 @@ enum WaitingLine {
         if let own = room.seat(ofUser: key) { return room.position.openSeats.filter { $0 == own } }
         guard room.position.isRunning else { return room.position.openSeats }
         guard room.options.hasStandIn else { return [] }
-        let seen =
-            room.players.seats { $0.key == key }
-            + room.bans.formerSeats.filter { $0.key == key }.map(\.seat)
+        let seen = seatsSeen(by: key, in: room)
         return room.position.openSeats.filter { seat in seen.allSatisfy { $0 == seat } }
+    }
+
+    private static func seatsSeen(by key: UInt64, in room: borrowing RoomState) -> [Seat] {
+        room.players.seats { $0.key == key }
+            + room.bans.formerSeats.filter { $0.key == key }.map(\.seat)
     }
 
     /// The seat that a spectator in line would get now.

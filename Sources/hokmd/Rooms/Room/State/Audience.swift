@@ -26,8 +26,7 @@ struct Audience {
     private(set) var revision: UInt64
     /// Whether the state has changed since this revision in a way that successors need.
     private var hasChanged = false
-    /// The latest `latecomers` message, and the sessions that have it.
-    private var latecomers: (message: Latecomers?, informed: [SessionID]) = (nil, [])
+    private(set) var bulletins = Bulletins()
 
     init(revision: UInt64 = 0) { self.revision = revision }
 
@@ -43,7 +42,7 @@ struct Audience {
     func has(_ session: SessionID) -> Bool { connections.contains { $0.session == session } }
 
     mutating func add(_ connection: Connection) {
-        latecomers.informed.removeAll { $0 == connection.session }
+        bulletins.forget(connection.session)
         connections.append(connection)
     }
 
@@ -130,15 +129,10 @@ struct Audience {
         }
     }
 
-    /// Sends `latecomers` to the sessions of level 2 that lack its present content.
-    mutating func announce(_ present: Latecomers) {
-        if present != latecomers.message { latecomers = (present, []) }
-        let receivers = connections.filter {
-            $0.level > 1 && !latecomers.informed.contains($0.session)
-        }
-        guard !receivers.isEmpty else { return }
-        send(present.json(), to: receivers)
-        latecomers.informed = connections.map(\.session)
+    /// Sends a bulletin to the sessions of level 2 that lack its present content.
+    mutating func announce(_ content: Bulletins.Content, now: Milliseconds) {
+        let receivers = bulletins.update(content, for: connections)
+        if !receivers.isEmpty { send(content.json(at: now), to: receivers) }
     }
 
     /// Sends some sessions a last message and closes their sockets.

@@ -178,7 +178,9 @@ struct RoomState {
         if let former = players[seat] {
             if former.hasControls, let inputs = players.places[seat.index].inputs {
                 let spectator = Spectators.Spectator(
-                    inputs: inputs, key: former.key, formerPlayer: position.number(on: seat))
+                    inputs: inputs, key: former.key, formerPlayer: position.number(on: seat),
+                    appearance: position.seats[seat.index].map { ($0.name, $0.guest?.picture ?? 0) }
+                )
                 spectators.add(spectator, audience)
             }
             forgetPlayer(on: seat)

@@ -15,6 +15,14 @@ struct Spectators {
         var formerPlayer: PlayerNumber?
         /// Set while the spectator is in line.
         var request: SeatRequest?
+        var appearance: (name: String, picture: UInt8)?
+
+        /// How the table sees the spectator; nil without a name.
+        var entry: SpectatorList.Entry? {
+            (request.map { (name: $0.name, picture: $0.picture) } ?? appearance).map {
+                SpectatorList.Entry(ticket: ticket, name: $0.name, picture: $0.picture)
+            }
+        }
 
         var session: SessionID { inputs.session }
 
@@ -39,6 +47,8 @@ struct Spectators {
     private(set) var latecomers: [Latecomers.Seated] = []
     /// Whether the room ever had a line. Until then, clients get no `latecomers` message.
     private(set) var hadLine = false
+    /// Whether the room ever had a spectator. Until then, clients get no `spectators` message.
+    var wasWatched = false
 
     /// Enough for two more tables. Each has a name in the room's record.
     static let lineMax = 8
@@ -51,6 +61,12 @@ struct Spectators {
             all.remove(at: all.firstIndex { !audience.has($0.session) } ?? 0)
         }
         all.append(spectator)
+        wasWatched = true
+    }
+
+    mutating func show(_ session: SessionID, as appearance: (name: String, picture: UInt8)) {
+        guard let place = all.firstIndex(where: { $0.session == session }) else { return }
+        all[place].appearance = appearance
     }
 
     @discardableResult

@@ -1,0 +1,60 @@
+internal import Core
+public import Game
+
+/// A public table at which a newcomer can get a seat, at once or at the next deal.
+public struct OpenTable: Equatable, Sendable {
+    public struct Player: Equatable, Sendable {
+        /// Nil for a signed user, since the list of tables needs no token.
+        public let name: String?
+        public let picture: UInt8
+
+        public init(name: String?, picture: UInt8) { (self.name, self.picture) = (name, picture) }
+    }
+
+    public let room: RoomCode
+    public let target: Int
+    /// 0 before the match.
+    public let hand: Int
+    public let score: [UInt8]
+    /// The open seats for which no spectator waits yet.
+    public let seats: Int
+    public let players: [Player]
+
+    /// A page shows a handful, and each load report of the lobby's server carries them.
+    public static let listedMax = 12
+
+    public init(
+        room: RoomCode, target: Int, hand: Int, score: [UInt8], seats: Int, players: [Player]
+    ) {
+        (self.room, self.target, self.hand) = (room, target, hand)
+        (self.score, self.seats, self.players) = (score, seats, players)
+    }
+
+    public var isRunning: Bool { hand > 0 }
+
+    func encode(into writer: inout WireWriter) {
+        writer.room(room)
+        for number in [target, hand, seats] { writer.count(number) }
+        writer.bytes(score)
+        writer.count(players.count)
+        for player in players {
+            writer.text(player.name ?? "")
+            writer.byte(player.picture)
+        }
+    }
+
+    @_lifetime(reader: copy reader)
+    init(from reader: inout WireReader) throws(WireError) {
+        room = try reader.room()
+        target = try reader.count(max: TableOptions.targetRange.upperBound)
+        hand = try reader.count(max: Int(Int32.max))
+        seats = try reader.count(max: Seat.all.count)
+        score = try reader.bytes(max: Seat.all.count)
+        var players: [Player] = []
+        for _ in 0..<(try reader.count(max: Seat.all.count)) {
+            let name = try reader.name()
+            players.append(Player(name: name.isEmpty ? nil : name, picture: try reader.picture()))
+        }
+        self.players = players
+    }
+}

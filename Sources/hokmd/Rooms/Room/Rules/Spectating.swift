@@ -1,0 +1,43 @@
+internal import Game
+internal import Link
+internal import PlayerProtocol
+
+/// What the others see of a table's spectators: their names and their chat.
+enum Spectating {
+    /// Every session gets the whole list after each change.
+    private static let namedMax = 16
+
+    static func announce(in room: inout RoomState) {
+        guard room.spectators.wasWatched else { return }
+        let list = SpectatorList(
+            count: room.audience.spectatorCount, named: named(in: room).compactMap(\.entry),
+            allowsChat: allowsChat(room))
+        room.audience.announce(.spectators(list), now: room.now)
+    }
+
+    /// Handles a spectator's `say` or `emote`. The line is not part of the table's history.
+    static func say(
+        _ text: String, isEmote: Bool, by session: SessionID, in room: inout RoomState
+    ) throws(ErrorCode) {
+        guard allowsChat(room), let spectator = room.spectators[session],
+            let entry = spectator.entry
+        else { throw .notJoined }
+        guard !room.bans.removed.contains(spectator.key) else { throw .removed }
+        // A new owner must not send the line a second time.
+        room.audience.markChanged()
+        room.audience.send(
+            entry.said(text, isEmote: isEmote),
+            to: room.audience.connections.filter { $0.level > 1 })
+    }
+
+    /// Only at a table whose players chose who gets its code.
+    private static func allowsChat(_ room: borrowing RoomState) -> Bool {
+        !room.options.isPublic && room.isOpen
+    }
+
+    private static func named(in room: borrowing RoomState) -> ArraySlice<Spectators.Spectator> {
+        room.spectators.all.filter {
+            $0.entry != nil && room.audience.has($0.session) && !room.bans.removed.contains($0.key)
+        }.prefix(namedMax)
+    }
+}

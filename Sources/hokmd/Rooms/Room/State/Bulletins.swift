@@ -1,0 +1,51 @@
+internal import Game
+internal import Link
+internal import PlayerProtocol
+
+/// The messages that describe a room beside its table, and which sessions have them.
+///
+/// They are no events and have no history. A session gets the present content when it attaches and
+/// after each change, so a new owner simply sends them again.
+struct Bulletins {
+    enum Kind { case latecomers, spectators, countdown }
+
+    enum Content: Equatable {
+        case latecomers(Latecomers)
+        case spectators(SpectatorList)
+        case countdown(botsAt: Milliseconds?)
+
+        var kind: Kind {
+            switch self {
+            case .latecomers: .latecomers
+            case .spectators: .spectators
+            case .countdown: .countdown
+            }
+        }
+
+        func json(at now: Milliseconds) -> [UInt8] {
+            switch self {
+            case .latecomers(let latecomers): latecomers.json()
+            case .spectators(let list): list.json()
+            case .countdown(let time): ServerMessage.countdown(botsIn: time.map { $0 - now })
+            }
+        }
+    }
+
+    private var latest: [(content: Content, informed: [SessionID])] = []
+
+    func has(_ kind: Kind) -> Bool { latest.contains { $0.content.kind == kind } }
+
+    mutating func forget(_ session: SessionID) {
+        for index in latest.indices { latest[index].informed.removeAll { $0 == session } }
+    }
+
+    /// Returns the connections of level 2 that lack this content, and counts them as informed.
+    mutating func update(_ content: Content, for connections: [Connection]) -> [Connection] {
+        let informed = latest.first { $0.content == content }?.informed ?? []
+        let receivers = connections.filter { $0.level > 1 && !informed.contains($0.session) }
+        guard !receivers.isEmpty else { return [] }
+        latest.removeAll { $0.content.kind == content.kind }
+        latest.append((content, connections.map(\.session)))
+        return receivers
+    }
+}

@@ -1,0 +1,67 @@
+import Game
+import JSON
+import Link
+import PlayerProtocol
+import Testing
+
+@testable import Rooms
+
+@Suite struct SpectatingTests {
+    private func names(seenBy client: TableClient) -> [String]? {
+        client.latest("spectators")?["named"]?.array?.compactMap { $0["name"]?.string }
+    }
+
+    @Test func `the table sees who watches, also after a failover`() throws {
+        let stage = TableStage(players: 4)
+        #expect(names(seenBy: stage[0]) == nil)
+        let (named, unnamed) = (stage.watch(name: "Kian"), stage.watch())
+        let old = stage.watch(level: 1)
+        try stage.takeOver()
+        #expect(names(seenBy: stage[0]) == ["Kian"] && named.latest("spectators")?["count"] == 3)
+        stage.sit(unnamed)
+        stage.disconnect(named)
+        #expect(names(seenBy: stage[0]) == ["P5"] && names(seenBy: old) == nil)
+        stage.send(stage[1], .leave)
+        #expect(unnamed.seat != nil && names(seenBy: stage[0]) == [])
+    }
+
+    @Test func `a named spectator chats at a private table, and no line comes twice`() throws {
+        let stage = TableStage(players: 2)
+        let (old, kian) = (stage.join(level: 1), stage.watch(name: "Kian"))
+        #expect(stage.send(stage.watch(), .say("who am I")) == "not_joined")
+        #expect(stage.send(kian, .emote("clap")) == "ok")
+        stage.framesLeft = 1
+        stage.send(kian, .say("سلام"))
+        try stage.takeOver()
+        let lines = stage[0].messages.filter { $0["type"] == "spectator_said" }
+        #expect(lines.map { $0["text"]?.string } == [nil, "سلام"] && lines[0]["emote"] == "clap")
+        #expect(lines[1]["name"] == "Kian" && kian.reply["type"] == "ok")
+        #expect(old.latest("spectator_said") == nil)
+    }
+
+    @Test func `spectators of strangers do not chat`() {
+        let (open, matched) = (
+            TableStage(players: 2) { $0.isPublic = true }, TableStage(players: 2)
+        )
+        matched.room.state.site = SiteState(origin: .matchmaker(pool: "rated"))
+        for stage in [open, matched] {
+            #expect(stage.send(stage.watch(name: "Kian"), .say("play spades")) == "not_joined")
+            #expect(stage[0].latest("spectators")?["chat"] == false)
+        }
+    }
+
+    @Test func `a removed player watches without a name and without chat`() {
+        let stage = TableStage(players: 2)
+        stage.ask(stage[0], .remove(Seat.all[1]))
+        let returned = stage.watch(key: stage[1].profile.key, name: "Again")
+        #expect(stage.send(returned, .say("here")) == "removed" && names(seenBy: stage[0]) == [])
+    }
+
+    @Test func `a crowd is counted, and its first spectators are named`() throws {
+        let stage = TableStage(players: 1)
+        for _ in 0..<20 { stage.watch(name: String(repeating: "س", count: 24)) }
+        try stage.takeOver()
+        #expect(names(seenBy: stage[0])?.count == 16)
+        #expect(stage[0].latest("spectators")?["count"] == 20)
+    }
+}

@@ -6,7 +6,9 @@ import Testing
     private let repository = Repository()
 
     /// The page names a function as in "`Room.swift`, `commit`".
-    @Test(arguments: [("docs/architecture.md", 30), ("CONTRIBUTING.md", 10)])
+    @Test(arguments: [
+        ("docs/architecture.md", 20), ("Sources/README.md", 30), ("CONTRIBUTING.md", 10),
+    ])
     func `the files and functions that a page names exist`(page: String, count: Int) throws {
         let files = repository.sources(below: "Sources", "Tests", "Tools")
         let text = try #require(repository.text(page))

@@ -146,7 +146,7 @@ extension TableClient {
         let record = stage.room.record(at: stage.now)
         stage.room.state.spectators = Spectators(all: stage.room.state.spectators.all)
         let earlier = stage.room.record(at: stage.now)
-        #expect(record == earlier + [1, 0, 3])
+        #expect(record == earlier + [1, 0, 3, SpectatorRecord.mark, 0])
         try stage.takeOver()
         #expect(!friend.hasSeenCards && stage.admit(friend) == "ok" && friend.seat == north)
     }

@@ -39,9 +39,11 @@ export const isolate = (text) => `\u2068${text}\u2069`;
 export const leftToRight = (text) => `\u2066${text}\u2069`;
 
 /// Returns the text for `key`, with each `{name}` replaced by its value. Numbers use the digits of
-/// the language.
+/// the language. If `name` is the word "You", the text `key.me` has the verb in the second person. A
+/// player's name is isolated, so it never equals that word.
 export function t(key, values = {}, of = language) {
-  const sentence = LANGUAGES[of][key] ?? LANGUAGES.en[key] ?? key;
+  const own = values.name === LANGUAGES[of].you ? LANGUAGES[of][`${key}.me`] : undefined;
+  const sentence = own ?? LANGUAGES[of][key] ?? LANGUAGES.en[key] ?? key;
   return sentence.replace(/\{(\w+)\}/g, (whole, name) => {
     const value = values[name];
     if (value === undefined) return whole;

@@ -112,7 +112,7 @@ def manners(server, driver, draw):
     """What goes wrong at the door is said in words, and names are only ever text."""
     page = Page(driver, server.url, name="", language="en")
     page.press("[data-way=bots]")
-    expect("What shall the table call you" in page.text(".problem"), "a missing name is asked for")
+    expect("What should we call you" in page.text(".problem"), "a missing name is asked for")
     expect(page.focused() == "name", "and the field has the focus")
     page.keys("<b>x</b> &amp;")
     page.press("[data-way=join]")
@@ -123,7 +123,7 @@ def manners(server, driver, draw):
     page.keys("\b\b\bzzzz00")
     page.press("[data-action=sit]")
     page.until("m.refusal && m.screen === 'lobby'")
-    expect("no such table" in page.text(".problem"), f"an unknown room is said: {page.text('.problem')}")
+    expect("does not exist" in page.text(".problem"), f"an unknown room is said: {page.text('.problem')}")
     page.press(".sheet-card .row button:last-child")
     page.press("[data-way=friends]")
     page.until("s.phase === 'waiting'")

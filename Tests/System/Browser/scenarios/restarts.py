@@ -241,7 +241,8 @@ def seat_gone(server: Server, driver: Chrome, draw: Random) -> None:
         WebSocket.prototype.send = function (text) { send.call(this, text.replace('"token":"', '"token":"x')); };
         hokm.drop()""")
     page.until("m.screen === 'lobby' && m.refusal")
-    expect("no longer kept" in page.text(".problem") and room in page.text(".invited"), "a lost seat is not explained")
+    expect("no longer have a seat" in page.text(".problem") and room in page.text(".invited"),
+           "a lost seat is not explained")
 
     page.run("localStorage.setItem('hokm.gone', JSON.stringify({ room: arguments[0], at: Date.now() }))", room)
     driver.get(f"{server.url}/?room={room}")

@@ -1,4 +1,4 @@
-// The options of a table and its house rules: their summary, their explanation, and the host's form.
+// The options of a table and its house rules: their summary and the host's form.
 
 import { h, setText } from "../dom.js";
 import { digits, errorText, t } from "../i18n.js";
@@ -18,10 +18,6 @@ export function optionsSummary(state) {
   const turn = n === undefined ? [] : [t(n ? "terms.turn" : "terms.no.limit", { n })];
   return [t("terms.target", { n: state.target }), ...turn, ...houseRules(state).map((key) => t(key))].join(t("separator"));
 }
-
-export const rulesView = (state) => h("div", { class: "settings" },
-  houseRules(state).map((key) => h("p", { class: "house-rule" }, h("b", { text: `${t(key)}: ` }), t(`${key}.about`))),
-  h("ol", { class: "rules" }, [1, 2, 3, 4, 5, 6].map((n) => h("li", { text: t(`rules.${n}`) }))));
 
 export function optionsView(app, state) {
   const draft = { ...state.options, players: state.seats.length };

@@ -1,6 +1,6 @@
 import JSON
 
-/// The rules that a table plays by: the standard ones, or house rules (docs/playing.md).
+/// The rules that a table plays by: the standard ones, or house rules (docs/house-rules.md).
 struct RefereeRules: Equatable {
     static let playerCounts = 2...4
     /// The cards from which the hakem names the trump.

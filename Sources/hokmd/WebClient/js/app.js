@@ -11,6 +11,7 @@ import { errorText, t } from "./i18n.js";
 import { linkTo } from "./links.js";
 import { Moves } from "./moves.js";
 import { Pacer } from "./pacer.js";
+import { Refusals } from "./refusals.js";
 import { base } from "./site.js";
 import { sound } from "./sound.js";
 import { ENDINGS, canPlay, changesBy, earlyCard, isInMatch, panelIn, remembered } from "./state.js";
@@ -30,6 +31,7 @@ export class App {
   #connection = null;
   #way = null;
   #pacer;
+  #refusals;
   #render;
   #toastTimer = null;
   #wasLost = false;
@@ -53,6 +55,10 @@ export class App {
     this.#pacer = new Pacer({
       show: (item) => this.#show(item), speed: () => this.model.settings.speed,
     });
+    this.#refusals = new Refusals(this, {
+      pacer: this.#pacer, history: this.#history, connect: (way) => this.#connect(way), disconnect: () => this.#disconnect(),
+      joinInvited: (room) => this.#joinInvited(room),
+    });
     for (const type of ["online", "offline"]) addEventListener(type, () => this.set({ online: type === "online" }));
   }
 
@@ -67,7 +73,7 @@ export class App {
     if (joins) return this.#joinInvited(code);
     if (gone?.room !== code) return this.set({ invitation: code, kept: storage.seatOfBrowser() });
     // An operator may have brought the table back since.
-    this.#askFor(code, storage.forgetGone);
+    this.#refusals.askFor(code, storage.forgetGone);
     this.set({ screen: "gone", state: stateOf(gone) });
   }
 
@@ -264,38 +270,13 @@ export class App {
     }
   }
 
-  // Replaces the table by the screen "lost" while its room may return, or by "gone".
-  #showLoss(screen) {
-    this.#pacer.finish();
-    this.toast(null);
-    this.set({ screen, panel: null, busy: false, invitation: null });
-  }
-
-  #gone(room) {
-    this.#showLoss("gone");
-    this.#disconnect();
-    storage.keepGone({ ...this.model.state, room });
-    this.#history.setAddress(`${base}?room=${room}`);
-    this.set({ status: { kind: "idle" }, pending: null });
-  }
-
-  // Finds out whether a table exists, by watching it for a moment. If so, the lobby invites to it.
-  #askFor(room, then) {
-    const onFound = () => {
-      this.home();
-      this.set({ invitation: room });
-      then();
-    };
-    this.#connect({ first: { type: "watch", room }, isReturning: true, onFound });
-  }
-
   #receive(frame, asked) {
     const now = this.now();
     if (frame.type === "notice" && frame.code === "room_lost") {
-      this.#showLoss("lost");
+      this.#refusals.showLoss("lost");
     } else if (frame.type === "notice" && ENDINGS.includes(frame.code)) {
       this.#pacer.push(frame, now);
-      this.#showLoss("ended");
+      this.#refusals.showLoss("ended");
       this.#disconnect();
       storage.forgetSeat(this.token);
     } else if (frame.type === "notice" && frame.code === "removed") {
@@ -314,39 +295,12 @@ export class App {
       this.keep();
     } else if (frame.type === "error") {
       const way = this.#way;
-      const refuse = () => this.#way === way && this.#refused(frame);
+      const refuse = () => this.#way === way && this.#refusals.handle(frame, way);
       if (frame.code === "auth_expired") this.account.renew(() => this.#connection?.retry(), refuse);
       else if (!asked) refuse();
     } else if (frame.type !== "ok") {
       this.#pacer.push(frame, now);
     }
-  }
-
-  // Handles an error that is not the reply to one of `send`'s messages. If it answers the request
-  // for a seat, the player got none.
-  #refused(frame) {
-    if (frame.re === undefined || frame.re === null || this.model.status.kind === "open") {
-      this.toast(errorText(frame), "bad");
-      return;
-    }
-    const { first, onFound } = this.#way;
-    // An ordered match may have no watchers.
-    if (frame.code === "not_allowed" && onFound) return onFound();
-    if (frame.code === "room_full" && first?.type === "join") return this.watch(first.room, { wantsSeat: true });
-    this.#pacer.finish();
-    // The room is null for a code that the player has typed.
-    const room = this.model.state.room ?? this.model.invitation;
-    if (frame.code === "no_such_room" && room) return this.#gone(room);
-    if (frame.code === "bad_token") {
-      // The seat or the whole table is gone.
-      storage.forgetSeat(this.token);
-      // A user gets the seat without its token. From the table, that would take it from the user's other device unasked.
-      if (this.model.user && ["lobby", "taken"].includes(this.model.screen)) return this.#joinInvited(room);
-      this.#askFor(room, () => this.set({ refusal: errorText(frame) }));
-      return this.keep();
-    }
-    this.home();
-    this.set(frame.code === "not_allowed" ? { refusal: t("error.not_invited") } : { invitation: room, refusal: errorText(frame) });
   }
 
   #show({ event, frame, version, at }) {

@@ -1,9 +1,27 @@
 // The tab's address and history. A running match and an open panel each add an entry, so that Back
 // stays within the page. An entry is removed when its match or panel ends in another way.
+// The current entry also carries the items that the browser's storage refused.
 
 import { isFramed } from "./site.js";
 
 const currentDepth = () => history.state?.depth ?? 0;
+
+/** @type {Record<string, unknown> | undefined} */
+let carriedItems = history.state?.items;
+let onCarriedChange = () => {};
+
+export const itemsInHistory = () => ({ ...carriedItems });
+
+/**
+ * Stores `items` in the current entry, which survives a reload and is no part of the address.
+ * @param {Record<string, unknown>} items
+ */
+export function keepInHistory(items) {
+  // Browsers limit how often a page may change its history.
+  if (JSON.stringify(items) === JSON.stringify(carriedItems ?? {})) return;
+  carriedItems = items;
+  onCarriedChange();
+}
 
 export class TabHistory {
   #address = null;
@@ -12,6 +30,7 @@ export class TabHistory {
 
   /// `onBack` is called when the player goes back over one of the added entries.
   constructor(onBack) {
+    onCarriedChange = () => this.#settle();
     addEventListener("popstate", () => {
       // A new fragment causes this event too.
       const isByPlayer = !this.#isGoingBack && !location.hash;
@@ -35,8 +54,9 @@ export class TabHistory {
 
   #settle() {
     if (this.#isGoingBack) return;
-    if (this.#address !== null) history.replaceState(history.state, "", this.#address);
-    for (let depth = currentDepth() + 1; depth <= this.#depth; depth++) history.pushState({ depth }, "");
+    const entry = carriedItems ? { ...history.state, items: carriedItems } : history.state;
+    if (this.#address !== null || carriedItems) history.replaceState(entry, "", this.#address);
+    for (let depth = currentDepth() + 1; depth <= this.#depth; depth++) history.pushState({ ...entry, depth }, "");
     if (currentDepth() > this.#depth) {
       this.#isGoingBack = true;
       history.go(this.#depth - currentDepth());

@@ -1,7 +1,8 @@
 // Stores the page's data in the browser. The seat's token is stored per tab, so that several tabs
 // can sit at one table. A copy remains after the browser is closed, and the lobby offers to resume
-// that seat. If the browser refuses storage, nothing is kept.
+// that seat. If the storage is blocked or full, the tab's history keeps the data instead.
 
+import { itemsInHistory, keepInHistory } from "./history.js";
 import { preferred } from "./i18n.js";
 import { base } from "./site.js";
 import { summary } from "./state.js";
@@ -14,6 +15,7 @@ const KEY = "hokm.key";
 const VISIT = "hokm.visit";
 const TOKEN = "hokm.token";
 const SEAT_LASTS = 12 * 3600 * 1000;
+const SPARE_TIME_STEP = 600 * 1000;
 
 let owner = "";
 
@@ -24,15 +26,23 @@ export function selectUser(user) { owner = user ? `:${user.id}` : ""; }
 const place = base === "/" ? "" : base;
 const itemOf = (key) => ([SEAT, GONE, KEY].includes(key) ? key + place + owner : key === TOKEN ? key + place : key);
 
+const spareNameOf = (store, key) => `${store === tab ? "tab" : "browser"} ${itemOf(key)}`;
+
 function read(store, key) {
-  try { return JSON.parse(store().getItem(itemOf(key))); } catch { return null; }
+  // A full storage may still have an older value.
+  const spare = itemsInHistory()[spareNameOf(store, key)];
+  try { return spare ?? JSON.parse(store().getItem(itemOf(key))); } catch { return null; }
 }
 
-function write(store, key, value) {
+/** If the storage refuses `value`, the history gets `spare`, which must change rarely. */
+function write(store, key, value, spare = value) {
+  const items = itemsInHistory();
+  let refused = null;
   try {
     if (value === null) store().removeItem(itemOf(key));
     else store().setItem(itemOf(key), JSON.stringify(value));
-  } catch { /* Private mode or full: the game goes on without a memory. */ }
+  } catch { refused = spare; }
+  keepInHistory({ ...items, [spareNameOf(store, key)]: refused ?? undefined });
 }
 
 const tab = () => sessionStorage;
@@ -63,8 +73,9 @@ export function keepGone(state, now = Date.now()) {
 export const forgetGone = () => write(browser, GONE, null);
 
 export function keepSeat(seat, now = Date.now()) {
-  write(tab, SEAT, seat);
-  if (seat.token) write(browser, SEAT, { ...seat, kept: summary(seat.kept), at: now });
+  const brief = { ...seat, kept: summary(seat.kept) };
+  write(tab, SEAT, seat, brief);
+  if (seat.token) write(browser, SEAT, { ...brief, at: now }, { ...brief, at: now - now % SPARE_TIME_STEP });
 }
 
 export function forgetSeat(token) {
@@ -76,7 +87,12 @@ export function forgetSeat(token) {
 /// use.
 export const forgetTab = () => write(tab, SEAT, null);
 
-export const savedToken = () => read(tab, TOKEN);
+/** A later visit cannot clear an earlier entry of the history, so Back must not sign that entry's user in. */
+export function savedToken() {
+  const isSpare = Boolean(itemsInHistory()[spareNameOf(tab, TOKEN)]);
+  return isSpare && performance.getEntriesByType("navigation")[0]?.type !== "reload" ? null : read(tab, TOKEN);
+}
+
 export const keepToken = (token) => write(tab, TOKEN, token);
 
 export const savedName = () => read(browser, NAME) ?? "";
@@ -96,7 +112,8 @@ export function personKey() {
 }
 
 export const savedVisit = () => read(browser, VISIT);
-export const keepVisit = (visit) => write(browser, VISIT, visit);
+/** A visit has no spare, because each tab would count as a new visitor. */
+export const keepVisit = (visit) => write(browser, VISIT, visit, null);
 
 const DEFAULTS = {
   theme: "auto", deck: "two", sound: true, vibration: true, remind: false, speed: "calm", taps: 1, picture: null,

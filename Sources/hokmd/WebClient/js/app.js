@@ -156,11 +156,13 @@ export class App {
       ...way, client: this.#client, auth: () => this.account.token, url: `${location.origin}${base}v1/play`, healthURL: `${base}healthz`,
       onFrame: (frame, asked) => this.#way === way && this.#receive(frame, asked),
       onStatus: (status) => this.#way === way && this.#status(status),
+      onSilence: (isSilent) => this.#way === way && this.set({ isSilent }),
     });
   }
 
   #disconnect() {
     this.#way = null;
+    this.model = { ...this.model, isSilent: false };
     this.#connection?.close();
     this.#connection = null;
     this.#pacer.clear();

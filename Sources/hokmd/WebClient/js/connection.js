@@ -3,6 +3,7 @@
 // state to `onStatus`.
 
 import { OVERLOADED, backoff } from "./backoff.js";
+import { SilenceWatch } from "./silence.js";
 
 // All times are in milliseconds. A connection attempt may take as long as the wait for an answer.
 // Both are so much shorter than the shortest turn that the player can reconnect and still play.
@@ -41,6 +42,7 @@ export class Connection {
   #pinger = null;
   #doubt = null;
   #deadline = null;
+  #watch;
   #over = false;
   #joined = false;
   // A watcher who gets a seat receives its cards only with a complete state.
@@ -49,7 +51,9 @@ export class Connection {
   /// `first` is the message that requests a seat: create, join, quick or watch. To resume a seat
   /// instead, pass null with a `token` and the last `version` seen, or 0 for none. The fields of `client`
   /// are added to both. With a `token` or `isReturning`, the request is repeated while its room is out of reach.
-  constructor({ url, healthURL, first = null, token = null, version = 0, isReturning = false, client = {}, auth, onFrame, onStatus }) {
+  constructor({ url, healthURL, first = null, token = null, version = 0, isReturning = false, client = {}, auth, onFrame, onStatus, onSilence }) {
+    // The watch outlasts a socket, so that a silence which ends in a close is reported in time too.
+    this.#watch = onSilence && new SilenceWatch(() => this.#joined && this.#ping(), onSilence);
     this.#isReturning = isReturning || token !== null;
     this.#first = first;
     this.#client = client;
@@ -89,6 +93,7 @@ export class Connection {
   close() {
     this.#over = true;
     this.#silence();
+    this.#watch?.reset();
     this.#socket?.close(1000);
     globalThis.removeEventListener?.("online", this.onWake);
     globalThis.document?.removeEventListener("visibilitychange", this.onWake);
@@ -126,8 +131,10 @@ export class Connection {
     this.#greeting = this.#nextId++;
     this.#write({ ...message, ...this.#client, id: this.#greeting });
     this.#heard();
-    this.#pinger = setInterval(() => this.#ping(), PING_EVERY);
+    this.#pinger = setInterval(() => this.#isWatched || this.#ping(), PING_EVERY);
   }
+
+  get #isWatched() { return this.#watch && this.#joined && globalThis.document?.visibilityState !== "hidden"; }
 
   #received(data) {
     let frame;
@@ -149,6 +156,7 @@ export class Connection {
     const asked = this.#waiting.get(frame.re);
     this.#waiting.delete(frame.re);
     this.#heard();
+    if (this.#joined && !this.#over) this.#watch?.received();
     asked?.resolve(frame);
     if (frame.type !== "pong") this.onFrame(frame, Boolean(asked));
     if (frame.type === "joined") this.#catchUp(frame.state);
@@ -156,6 +164,7 @@ export class Connection {
 
   #take(frame) {
     this.#joined = true;
+    this.#watch?.reset();
     this.#needsState = false;
     this.#isReturning = true;
     this.#attempt = 0;
@@ -196,6 +205,7 @@ export class Connection {
     this.#unsent.unshift(...kept);
     if (code === TAKEN) {
       this.#over = true;
+      this.#watch?.reset();
       for (const question of this.#unsent.splice(0)) question.resolve(UNANSWERED);
       this.onStatus({ kind: "taken" });
       return;
@@ -257,6 +267,7 @@ export class Connection {
     if (globalThis.document?.visibilityState === "hidden" || this.#over) return;
     if (this.#timer !== null || this.#socket.readyState === WebSocket.CONNECTING) this.#open();
     else this.#ping();
+    if (this.#joined) this.#watch?.restart();
   }
 
   #silence() {

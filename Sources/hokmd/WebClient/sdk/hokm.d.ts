@@ -164,6 +164,11 @@ export interface ConnectionOptions {
   client?: object;
   onFrame: (frame: Frame, isReply: boolean) => void;
   onStatus: (status: Status) => void;
+  /**
+   * Called with true after 1.8 s without a frame at a table, and with false once frames arrive steadily again.
+   * With this option, a page that is not hidden sends a `ping` after each second of silence.
+   */
+  onSilence?: (isSilent: boolean) => void;
 }
 
 /** The connection and its resume without a state, for a client that shows events at its own pace. */

@@ -6,7 +6,7 @@ import { readCode, roomInAddress } from "./links.js";
 import { isFramed, site } from "./site.js";
 import { keepToken, savedToken } from "./storage.js";
 
-/** @typedef {{token?: unknown, room?: unknown, language?: unknown}} SignIn */
+/** @typedef {{token?: unknown, room?: unknown, language?: unknown, seat?: ?string}} SignIn */
 /** @typedef {{id: string, name: string}} User */
 
 // How long the parent has to replace an expired token, in milliseconds.
@@ -36,8 +36,9 @@ function userOf(token) {
  */
 function takeFragment(url) {
   const fields = new URLSearchParams(new URL(url).hash.slice(1));
-  if (!fields.has("auth")) return null;
+  if (!fields.has("auth") && !fields.has("seat")) return null;
   history.replaceState(history.state, "", location.pathname + location.search);
+  if (!fields.has("auth")) return { seat: fields.get("seat") };
   return { token: fields.get("auth"), room: fields.get("room"), language: fields.get("language") };
 }
 
@@ -72,9 +73,12 @@ export class Account {
     });
     addEventListener("hashchange", ({ newURL }) => {
       const fields = takeFragment(newURL);
-      if (fields) this.#signIn(fields);
+      if (typeof fields?.seat === "string") this.#app.seatLink.follow(fields.seat);
+      else if (fields) this.#signIn(fields);
     });
-    this.#signIn(takeFragment(location.href) ?? { token: !isFramed && isReload() ? savedToken() : null }, true);
+    const fields = takeFragment(location.href);
+    this.#signIn(fields ?? { token: !isFramed && isReload() ? savedToken() : null }, true);
+    if (typeof fields?.seat === "string") this.#app.seatLink.follow(fields.seat);
     this.post("ready");
   }
 

@@ -12,6 +12,7 @@ import { linkTo } from "./links.js";
 import { Moves } from "./moves.js";
 import { Pacer } from "./pacer.js";
 import { Refusals } from "./refusals.js";
+import { SeatLink } from "./seatlink.js";
 import { base } from "./site.js";
 import { sound } from "./sound.js";
 import { ENDINGS, canPlay, changesBy, earlyCard, isInMatch, panelIn, remembered } from "./state.js";
@@ -41,6 +42,7 @@ export class App {
   moves = new Moves(this);
   company = new Company(this);
   account = new Account(this);
+  seatLink = new SeatLink(this);
 
   constructor({ render, announce, now = Date.now }) {
     this.#render = render;

@@ -70,6 +70,7 @@ export class Refusals {
   handle(frame, { first, onFound }) {
     const app = this.#app;
     if (frame.re === undefined || frame.re === null || app.model.status.kind === "open") return app.toast(errorText(frame), "bad");
+    if (app.seatLink.explain(frame)) return;
     // An ordered match may have no watchers.
     if (frame.code === "not_allowed" && onFound) return onFound();
     if (frame.code === "room_full" && first?.type === "join") return app.watch(first.room, { wantsSeat: true });
@@ -82,7 +83,8 @@ export class Refusals {
       forgetSeat(app.token);
       // A user gets the seat without its token. From the table, that would take it from the user's other device unasked.
       if (app.model.user && ["lobby", "taken"].includes(app.model.screen)) return this.#parts.joinInvited(room);
-      this.askFor(room, () => app.set({ refusal: errorText(frame) }));
+      const refusal = app.model.screen === "taken" ? t("device.moved") : errorText(frame);
+      this.askFor(room, () => app.set({ refusal }));
       return app.keep();
     }
     app.home();

@@ -1,5 +1,5 @@
 // The replay of a finished match: one trick at a time, with the cards of all players open. The model's
-// `subject` is `{ replay, step }`.
+// `subject` is `{ replay, step }`, and has the `file` if the match is a saved one.
 
 import { nameOf, pointsText, teamName, winnerText } from "../announce.js";
 import { h } from "../dom.js";
@@ -11,9 +11,13 @@ import { sortHand } from "../rules.js";
 import { asPlayed, ordinalOf, seatAt, sideOf, teamsOf } from "../state.js";
 import { button } from "./controls.js";
 import { face, nameTag } from "./person.js";
+import { saveReplayControl } from "./saved.js";
 
 const tableOf = (state, { seats }) => ({ ...asPlayed(state), seats });
-const verdictOf = ({ isFair }) => t(isFair ? "verified" : "verify.failed");
+// A file can be made up as a whole, so its check shows less than that of a match that the page saw.
+const verdictOf = ({ isFair }, file) => t(file ? (isFair ? "file.fair" : "file.unfair") : isFair ? "verified" : "verify.failed");
+/** Returns the state of the match that is replayed. A file may be another player's, so all players have their names. */
+const replayedState = (state, file) => (file ? { level: 2, seat: null, hands: file.replays } : state);
 
 function caption(table, { steps, result, hakem }, step) {
   if (step === 0) return t("replay.lead", { name: nameOf(table, hakem) });
@@ -24,28 +28,34 @@ function caption(table, { steps, result, hakem }, step) {
 /// Requests the record of a hand and shows its deal.
 export async function openReplay(app, hand) {
   const { panel } = app.model;
+  if (app.model.state.hands.length === 0) return app.toast(t("file.empty"));
   const record = await app.send({ type: "replay", hand });
   const { state } = app.model;
   if (app.model.panel !== panel || state.phase !== "over") return;
   if (record.type === "error") return app.toast(errorText(record), "bad");
-  const replay = replayOf(record, state.hands.find((seen) => seen.hand === hand));
-  app.open("replay", { replay, step: 0 });
-  app.announce(`${t("hand.number", { n: ordinalOf(state, hand) })}. ${verdictOf(replay)}`);
+  showDeal(app, state, replayOf(record, state.hands.find((seen) => seen.hand === hand)));
+}
+
+function showDeal(app, state, replay, file) {
+  app.open("replay", { file, replay, step: 0 });
+  app.announce(`${t("hand.number", { n: ordinalOf(state, replay.hand) })}. ${verdictOf(replay, file)}`);
 }
 
 function changeHand(app, by) {
-  const { state, subject } = app.model;
+  const { subject } = app.model;
+  const state = replayedState(app.model.state, subject.file);
   const next = state.hands[ordinalOf(state, subject.replay.hand) - 1 + by];
-  if (next) openReplay(app, next.hand);
+  if (next && subject.file) showDeal(app, state, next, subject.file);
+  else if (next) openReplay(app, next.hand);
 }
 
 function changeTrick(app, by) {
-  const { replay } = app.model.subject;
+  const { file, replay } = app.model.subject;
   const step = app.model.subject.step + by;
   if (step === replay.steps.length) changeHand(app, 1);
   if (!replay.steps[step]) return;
-  app.open("replay", { replay, step });
-  const table = tableOf(app.model.state, replay);
+  app.open("replay", { file, replay, step });
+  const table = tableOf(replayedState(app.model.state, file), replay);
   const plays = replay.steps[step].trick.map(({ seat, card }) => t("say.played", { name: nameOf(table, seat), card: cardName(card) }));
   app.announce([...plays, caption(table, replay, step)].join(". "));
 }
@@ -83,7 +93,8 @@ function playerRow(table, { steps, trump, hakem }, step, seat) {
       cards.map(picture)));
 }
 
-export function replayView(app, state, { replay, step }) {
+export function replayView(app, live, { file, replay, step }) {
+  const state = replayedState(live, file);
   const { trump, steps, isFair } = replay;
   const hand = ordinalOf(state, replay.hand), hands = state.hands.length;
   const table = tableOf(state, replay);
@@ -93,7 +104,8 @@ export function replayView(app, state, { replay, step }) {
     stepper("hand", [h("b", { text: t("replay.hand", { n: hand, all: hands }) }), h("small", {}, `${t("trump")}: ${t(`suit.${trump}`)}`, suitSign(trump))],
       (by) => changeHand(app, by), hand === 1, hand === hands),
     h("ul", { class: "replay-players" }, table.seats.map((_, offset) => playerRow(table, replay, step, seatAt(table, offset)))),
-    h("p", { class: `verdict ${verdict}` }, icon(verdict), " ", verdictOf(replay)),
+    h("div", { class: "replay-foot" },
+      h("p", { class: `verdict ${verdict}` }, icon(verdict), " ", verdictOf(replay, file)), !file && saveReplayControl(app)),
     stepper("trick", [h("b", { text: t(step ? "replay.trick" : "replay.deal", { n: step, all: tricks }) }), h("small", { text: caption(table, replay, step) })],
       (by) => changeTrick(app, by), step === 0, step === tricks && hand === hands));
 }

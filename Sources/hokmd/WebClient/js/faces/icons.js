@@ -9,6 +9,7 @@ const ICONS = {
   settings: "M4 7h9M17 7h3M4 17h3M11 17h9M15 4.500v5M9 14.500v5",
   leave: "M14 4H5v16h9M10 12h11M17 8l4 4l-4 4",
   share: "M12 3v12M7.500 7.500L12 3l4.500 4.500M5 12v8h14v-8",
+  device: "M7 3h10v18H7ZM11 17.500h2",
   last: "M9 4h10v13H9ZM5 8v13h10",
   close: "M6 6l12 12M18 6L6 18",
   crown: "M3 18L2 7l5.500 4.500L12 4l4.500 7.500L22 7l-1 11Z",

@@ -5,6 +5,7 @@ import { icon } from "../faces/icons.js";
 import { isolate, leftToRight, t } from "../i18n.js";
 import { asPlayed, isBetweenMatches, isHost, isInMatch } from "../state.js";
 import { button, item } from "./controls.js";
+import { deviceView } from "./device.js";
 import { linkView } from "./invite.js";
 import { optionsSummary, optionsView, rulesView } from "./options.js";
 import { personView } from "./person.js";
@@ -60,6 +61,7 @@ export class Dialogs {
     }
     const key = [name, subject, model.settings, name === "sheet" && state.hands, name === "last" && state.lastTrick,
       name === "person" && [state.seats, isHost(state), isBetweenMatches(state)], state.room, state.options, name === "menu" && state.phase === "waiting"];
+    if (name === "device") key.push(this.app.token);
     keyed(this.body, key, () => this.#build(name, model));
     // The keyboard must be able to scroll a long text.
     setAttribute(this.body, "tabindex", ["rules", "sheet", "last"].includes(name) && 0);
@@ -94,6 +96,7 @@ export class Dialogs {
       case "name": return nameView(app, subject);
       case "person": return personView(app, state, subject);
       case "replay": return replayView(app, state, subject);
+      case "device": return deviceView(app);
       case "link": return linkView(state.room);
       case "leave": return this.#confirm(name, t(state.ordered ? "leave.ordered" : "leave.sure"), "stay", () => app.leave());
       case "remove": return this.#confirm(name, t("remove.sure", { name: isolate(state.seats[subject].name) }), "cancel", () => {
@@ -110,6 +113,7 @@ export class Dialogs {
     return h("div", { class: "items" },
       h("p", { class: "faint", text: `${leftToRight(state.room)} – ${optionsSummary(state)}` }),
       !state.ordered && item("share", "share", () => app.company.share()),
+      !state.spectator && opening("device"),
       state.phase !== "waiting" && [opening("sheet"), opening("last")],
       opening("rules", "help"), opening("settings"),
       item("leave", "leave", () => (isInMatch(app.model) ? app.open("leave") : app.leave())));

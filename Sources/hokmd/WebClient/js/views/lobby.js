@@ -10,6 +10,7 @@ import { roomInInput } from "../links.js";
 import { isFramed, site } from "../site.js";
 import { tool } from "./controls.js";
 import { nameField, nameLabel } from "./profile.js";
+import { openReplayControl } from "./saved.js";
 
 // Whether a request for a seat is under way. While the server does not answer, the player may
 // choose something else.
@@ -46,7 +47,7 @@ export class Lobby {
           }, icon("globe"), this.#other() === "fa" ? "فارسی" : "English")),
         medallion(), hero(), wordmark(),
         h("p", { class: "tagline", text: t("tagline") })),
-      h("div", { class: "lobby-main" }, this.#main(app.model)));
+      h("div", { class: "lobby-main" }, this.#main(app.model), openReplayControl(app)));
   }
 
   #main({ user }) {

@@ -55,14 +55,16 @@ export class Root {
     keyed(this.toast, model.toast ?? "", () => model.toast
       ? h("p", { class: `toast-text ${model.toast.kind}`, text: model.toast.text }) : null);
     setAttribute(this.element, "data-status", model.status.kind);
+    this.element.toggleAttribute("data-silent", Boolean(model.isSilent));
   }
 
-  #trouble({ screen, busy, status, state, online }) {
+  #trouble({ screen, busy, status, state, online, isSilent }) {
     if (screen === "lobby" && !online) return t("no.network");
     if (screen !== "table" && screen !== "queue") {
       return busy && status.kind === "reconnecting" ? t(state.room ? "returning" : "connecting") : null;
     }
     if (status.kind === "reconnecting") return t(status.cause);
+    if (isSilent) return t("silent");
     return state.paused !== null && screen === "table" ? t("paused") : null;
   }
 

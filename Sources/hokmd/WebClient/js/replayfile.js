@@ -2,7 +2,7 @@
 // `hokmd verify` reads too. A reader skips unknown fields and events, so only other changes need a new version.
 
 import { replayOf } from "./replay.js";
-import { NO_TRUMP, SUITS, isCard } from "./rules.js";
+import { NO_TRUMP, SUITS, handSize, isCard, winning } from "./rules.js";
 
 const REPLAY_TYPE = "hokm_replay", REPLAY_VERSION = 1;
 // The longest match has 73 hands of under 200 events. The size allows for indentation and UTF-16.
@@ -56,6 +56,13 @@ function recordShape(players) {
 }
 
 /**
+ * Whether each trick takes one card from each player and goes to the strongest. A damaged event looks like an unknown one.
+ * @param {{trump: string, steps: {held: string[][], trick: object[], winner: ?number}[]}} replay
+ */
+const hasWholeTricks = ({ steps, trump }) => steps.every(({ held, trick, winner }, step) =>
+  winner === winning(trick, trump) && held.every((cards) => cards.length === handSize(held.length) - step));
+
+/**
  * @param {object[]} records each with `seen`: the commitment and the cards that the page received during the hand
  */
 export const replayFileText = (records) =>
@@ -81,7 +88,9 @@ export async function readReplayFile(file) {
     /** @type {{hand: number, seen: ?object}[]} */
     const records = listShape(recordShape(players), 1, REPLAY_HANDS_MOST)(parts);
     if (records.some(({ hand }, i) => i > 0 && hand <= records[i - 1].hand)) return "damaged";
-    return { replays: records.map((record) => replayOf(record, record.seen)) };
+    const replays = records.map((record) => replayOf(record, record.seen));
+    // An unfair deal is shown with its verdict.
+    return replays.every((replay) => !replay.isFair || hasWholeTricks(replay)) ? { replays } : "damaged";
   } catch {
     return "damaged";
   }

@@ -74,6 +74,7 @@ export class Dialogs {
       this.#speakIn(this.element);
     }
     if (this.name !== name) (first ?? this.close).focus({ preventScroll: true });
+    if (this.name !== name) this.body.scrollTop = 0;
     this.name = name;
   }
 

@@ -32,8 +32,9 @@ class Failure(Exception):
     pass
 
 
-def start_browser():
+def start_browser(preferences=None):
     options = webdriver.ChromeOptions()
+    options.add_experimental_option("prefs", preferences or {})
     options.binary_location = shutil.which("chromium")
     for flag in (
         "--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",

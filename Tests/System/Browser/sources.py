@@ -10,7 +10,7 @@ CLIENT = ROOT / "Sources" / "hokmd" / "WebClient"
 
 
 def source_file(path: str) -> bytes | None:
-    file = (CLIENT / (path.lstrip("/") or "index.html")).resolve()
+    file = (CLIENT / (path.removeprefix("/hokm").lstrip("/") or "index.html")).resolve()
     if not file.is_relative_to(CLIENT) or not file.is_file():
         return None
     body = file.read_bytes()

@@ -4,7 +4,7 @@ const TIMERS = ["setTimeout", "clearTimeout", "setInterval", "clearInterval"];
 
 /// Sockets that go nowhere, and a clock that goes only when it is told to. `next()` gives the socket
 /// that was made since the last one, or undefined; `pass(ms)` lets time go by.
-const withSockets = async (body) => {
+const withSockets = async (body, options = {}) => {
   const real = Object.fromEntries(["WebSocket", "fetch", ...TIMERS].map((name) => [name, globalThis[name]]));
   const { now } = Date;
   const made = [];
@@ -57,7 +57,7 @@ const withSockets = async (body) => {
   Date.now = () => time;
   const frames = [], statuses = [];
   const connection = new Connection({
-    token: "t", version: 7, url: "ws://nowhere", healthURL: "/healthz",
+    token: "t", version: 7, url: "ws://nowhere", healthURL: "/healthz", ...options,
     onFrame: (frame) => frames.push(frame), onStatus: (status) => statuses.push(status),
   });
   try {
@@ -241,3 +241,79 @@ test("a watcher who got a seat but not yet its cards resumes with the complete s
   pass(5_000);
   equal(next().join().sent[0].version, 0);
 }));
+
+/// A seated connection with `onSilence`. `answer(ms)` lets the server answer pings after that time, or never.
+const withWatch = (body) => {
+  const reports = [];
+  return withSockets((tools) => {
+    const socket = tools.next().join();
+    let roundTrip = null, pings = 0;
+    socket.send = () => {
+      pings++;
+      if (roundTrip !== null) setTimeout(() => socket.hear({ type: "pong" }), roundTrip);
+    };
+    return body({ ...tools, socket, reports, pings: () => pings, answer: (time) => { roundTrip = time; } });
+  }, { onSilence: (isSilent) => reports.push(isSilent) });
+};
+
+test("silence is reported after 1.8 s, and the socket is replaced before a bot stands in", () =>
+  withWatch(({ socket, reports, pings, next, pass }) => {
+    pass(1799);
+    equal(reports, []);
+    pass(1);
+    equal([reports, pings(), socket.readyState], [[true], 1, 1]);
+    pass(5200 + RETRY);
+    next().join();
+    equal(reports, [true, false]);
+  }));
+
+test("a silence that ends in a close is reported as early", () =>
+  withWatch(({ socket, reports, pass }) => {
+    pass(1500);
+    socket.close();
+    pass(300);
+    equal(reports, [true]);
+  }));
+
+for (const [roundTrip, expected] of [[0, []], [600, []], [790, []], [900, [true]], [5000, [true]]]) {
+  test(`a round trip of ${roundTrip} ms keeps its socket and does not flicker`, () =>
+    withWatch(({ socket, reports, pings, answer, pass }) => {
+      answer(roundTrip);
+      pass(60 * (1000 + roundTrip));
+      equal([reports, pings(), socket.readyState], [expected, 60, 1]);
+      answer(50);
+      pass(2000);
+      equal(reports.at(-1) ?? false, false);
+    }));
+}
+
+test("a busy table and a closed connection cost no ping", () =>
+  withWatch(({ connection, socket, reports, pings, pass }) => {
+    for (let version = 8; version < 60; version++) {
+      pass(900);
+      socket.hear({ type: "events", version, events: [] });
+    }
+    connection.close();
+    pass(60_000);
+    equal([pings(), reports], [0, []]);
+  }));
+
+test("a hidden page pings every 20 s, and finds a dead socket when it is shown", () =>
+  withWatch(({ connection, reports, pings, answer, pass }) => {
+    answer(0);
+    Object.defineProperty(document, "visibilityState", { value: "hidden", configurable: true });
+    pass(65_000);
+    delete document.visibilityState;
+    equal([pings(), reports], [3, []]);
+    answer(null);
+    connection.onWake();
+    pass(1800);
+    equal(reports, [true]);
+  }));
+
+test("without onSilence, the first ping comes after 20 s", () =>
+  withSockets(({ next, pass }) => {
+    const socket = next().join();
+    pass(19_999);
+    equal(socket.sent.length, 1);
+  }));

@@ -161,7 +161,7 @@ export class Connection {
     this.#attempt = 0;
     this.#cause = "reconnecting";
     // A connection without a token returns as a watcher, also after it has lost a seat.
-    this.#first = { type: "watch", room: frame.room };
+    this.#first = { type: "watch", room: frame.room, name: this.#first?.name, picture: this.#first?.picture };
     if (frame.token) this.#token = frame.token;
     if (!frame.resumed) this.#version = frame.version;
     this.onStatus({ kind: "open" });

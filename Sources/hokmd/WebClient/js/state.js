@@ -27,6 +27,7 @@ export const initial = Object.freeze({
   phase: null, seats: [null, null, null, null], target: 7, ...newMatch(4),
   chat: [], said: [null, null, null, null], muted: [], paused: null, notice: null, queued: null,
   latecomers: { waiting: [], seated: [] }, ordered: null, ending: null,
+  spectators: { count: 0, named: [], chat: false }, botsAt: null, seatRequest: null,
 });
 
 /** Returns what the page needs if the table is gone: its last score, and the terms for a new one. */
@@ -34,7 +35,7 @@ export const summary = ({ phase, seats, score, target, options, ordered }) => ({
 
 /// Returns the parts of the state that the server may not send again after a reload.
 export const remembered = ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted, ...rest }) =>
-  ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted, ...summary(rest) });
+  ({ hands, chat, lastTrick, hand, matchNumber, began, match, muted, seatRequest: rest.seatRequest, ...summary(rest) });
 
 /// Applies a frame from the server, or the page's own `disconnected`. Frames without news of the table
 /// leave the state unchanged.
@@ -48,10 +49,17 @@ export function reduce(state, frame, now) {
     }
     case "seat": {
       const cards = frame.seat === null ? [] : state.cards;
-      return { ...state, seat: frame.seat, spectator: frame.seat === null, queued: null, cards };
+      return { ...state, seat: frame.seat, spectator: frame.seat === null, queued: null, seatRequest: null, cards };
     }
     case "queued": return { ...state, queued: frame.position };
     case "latecomers": return { ...state, latecomers: { waiting: frame.waiting, seated: frame.seated } };
+    case "countdown": return { ...state, botsAt: clock(frame.bots_ms, now).endsAt };
+    case "spectators": return { ...state, spectators: { count: frame.count, named: frame.named, chat: frame.chat } };
+    case "spectator_said": {
+      const { name, text, emote } = frame;
+      if (state.muted.includes(name)) return state;
+      return { ...state, chat: [...state.chat, { seat: null, name, text, emote, at: now }].slice(-CHAT_KEPT) };
+    }
     case "disconnected": return { ...state, turn: stopped(state.turn, now) };
     case "waiting": return { ...state, paused: String(frame.reason ?? ""), turn: stopped(state.turn, now) };
     case "running": return { ...state, paused: null, turn: continued(state.turn, state.turn?.left, now) };
@@ -77,6 +85,9 @@ function joined(state, frame, now) {
   const level = frame.level ?? 1;
   const here = {
     room: frame.room, seat, spectator: seat === null, queued: null, paused: null, level, ordered: frame.ordered ?? null,
+    // A watcher's `sit` is answered on the same connection, whose list stays valid.
+    spectators: state.spectator && seat !== null ? state.spectators : initial.spectators,
+    botsAt: null, seatRequest: seat === null ? state.seatRequest : null,
     ...(level < 2 && { host: null, options: {} }),
   };
   // The seat was resumed without a gap: the missed events follow.
@@ -179,7 +190,7 @@ const EVENTS = {
   },
 
   hakem: (state, { seat, draw }, now) => ({
-    ...state, phase: "choosing_hakem", hakem: seat, draw: draw ?? [], trump: null, turn: null,
+    ...state, phase: "choosing_hakem", botsAt: null, hakem: seat, draw: draw ?? [], trump: null, turn: null,
     trick: [], cards: [], counts: state.seats.map(() => 0), began: state.hand === 0 ? now : state.began,
   }),
 

@@ -38,8 +38,8 @@ export interface TableOptions {
 export type SeatRequest =
   | { type: "create"; name?: string; picture?: number; options?: TableOptions }
   | { type: "join"; room: string; name?: string; picture?: number; seat?: number }
-  | { type: "quick"; name?: string; picture?: number }
-  | { type: "watch"; room: string };
+  | { type: "quick"; name?: string; picture?: number; late?: boolean; short?: boolean }
+  | { type: "watch"; room: string; name?: string; picture?: number };
 
 export interface Player {
   name: string;
@@ -96,7 +96,12 @@ export interface State {
   /** The result, in the phase `over`. */
   readonly match: { winner: number } | null;
   readonly ending: Ending | null;
-  readonly chat: readonly { seat: number; name: string; text?: string; emote?: string }[];
+  /** `count` includes the watchers without a name. With `chat`, those with a name may send `say` and `emote`. */
+  readonly spectators: { count: number; named: readonly { ticket: number; name: string; picture: number }[]; chat: boolean };
+  /** When bots take the free seats, on the clock of `Date.now()`, or null. */
+  readonly botsAt: number | null;
+  /** A watcher's line has no seat. */
+  readonly chat: readonly { seat: number | null; name: string; text?: string; emote?: string }[];
   /** The position in the line for a seat. */
   readonly queued: number | null;
   /** Why the room is paused, or null. */

@@ -4,11 +4,17 @@ import { t } from "./i18n.js";
 import { share } from "./links.js";
 import { hasStandIn, isHosted, openSeats } from "./state.js";
 
+// How long a newcomer waits at a paused table before the next search, in milliseconds. By then the lobby no
+// longer offers that table.
+const PAUSED_TABLE_WAIT = 3000;
+
+/** @typedef {{late: boolean, short: boolean}} Search The fields of `quick`. */
+
 export class Company {
   #app;
   #isReturning = false;
-  /** @type {?{room: string, seat?: number}} The latest request for a seat as a watcher. */
-  #asked = null;
+  #isQueuedByLobby = false;
+  #searchTimer = null;
 
   constructor(app) { this.#app = app; }
 
@@ -16,7 +22,9 @@ export class Company {
 
   /// Shares the link to this table, or shows it if the browser cannot share.
   async share({ onlyCopy = false } = {}) {
-    const how = await share(this.#state.room, t("title"), onlyCopy);
+    const { room, seat, seats } = this.#state;
+    const name = seats[seat]?.name ?? this.#app.model.name;
+    const how = await share(room, t("title"), name && t("invite.text", { name, title: t("title") }), onlyCopy);
     if (how === "copied") this.#app.toast(t("copied"), "good");
     this.#app.open(how === "none" ? "link" : null);
   }
@@ -41,13 +49,66 @@ export class Company {
   setOptions(options) { return this.#app.send({ type: "options", options }); }
 
   /// Takes a seat. Without `seat`, a watcher takes any seat or joins the line.
-  sit(seat) {
+  async sit(seat) {
     const app = this.#app;
     if (!this.#state.spectator) return app.ask({ type: "sit", seat });
     if (!app.model.name) return app.open("name", seat);
-    app.set({ wantsSeat: true });
-    this.#asked = { room: this.#state.room, seat };
-    return app.ask({ type: "sit", seat, ...app.person() });
+    this.#keepRequest({ ...this.#state.seatRequest, seat });
+    const isAccepted = await app.ask({ type: "sit", seat, ...app.person() });
+    if (!isAccepted && app.model.status.kind === "open" && !this.#state.queued) this.#keepRequest(null);
+  }
+
+  /**
+   * Stores a watcher's request for a seat, which is repeated after a lost connection or a reload.
+   * @param {?{seat?: number, search?: Search}} seatRequest
+   */
+  #keepRequest(seatRequest) {
+    this.#app.set({ state: { ...this.#state, seatRequest }, wantsSeat: false });
+    this.#app.keep();
+  }
+
+  /**
+   * Returns the request to watch a table, with the player's name if there is one.
+   * @param {string} room
+   */
+  watching(room) { return { type: "watch", room, ...(this.#app.model.name && this.#app.person()) }; }
+
+  /**
+   * Gives a watcher a name. The table takes it only with a new connection.
+   * @param {string} name
+   */
+  introduce(name) {
+    this.#app.setName(name);
+    this.#app.resume({ room: this.#state.room, seat: null, kept: this.#state });
+  }
+
+  /**
+   * Handles the reply to `quick`. At a running table, the player is in line already.
+   * @param {Search} search
+   */
+  found(search) {
+    this.#isQueuedByLobby = this.#state.spectator;
+    if (this.#isQueuedByLobby) this.#keepRequest({ search });
+  }
+
+  /**
+   * Leaves the line of a public table for another table.
+   * @param {boolean} late whether that one may be running too
+   */
+  searchAgain(late) {
+    const search = { ...this.#state.seatRequest?.search, late };
+    this.#app.home();
+    this.#app.quick(this.#app.model.name, search);
+  }
+
+  /** A paused table has no next deal, so a player whom the lobby has sent there searches again. */
+  update({ screen, state }) {
+    if (screen === "table" && state.deserted && state.seatRequest?.search) {
+      this.#searchTimer ??= setTimeout(() => this.searchAgain(true), PAUSED_TABLE_WAIT);
+    } else {
+      clearTimeout(this.#searchTimer);
+      this.#searchTimer = null;
+    }
   }
 
   /**
@@ -85,9 +146,9 @@ export class Company {
     if (state.level < 2) return;
     // The news of a stand-in may still be among the missed events.
     if (!state.spectator && isResume && !document.hidden) this.#app.send({ type: "back" });
-    if (!state.spectator || !this.#app.model.wantsSeat) return;
-    const open = openSeats(state);
-    if (open.length === 0 || this.#asked?.room === state.room) this.sit(open.find((seat) => seat === this.#asked?.seat));
+    const asks = state.spectator && !this.#isQueuedByLobby && (state.seatRequest || this.#app.model.wantsSeat);
+    this.#isQueuedByLobby = false;
+    if (asks) this.sit(openSeats(state).find((seat) => seat === state.seatRequest?.seat));
   }
 
   /// Hides or shows a player's messages, on this page only. The name stays valid when seats change.

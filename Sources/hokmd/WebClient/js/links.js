@@ -33,15 +33,15 @@ export const roomInInput = (text) =>
 
 /// Shares the link through the system's share dialog or copies it to the clipboard. Resolves to
 /// "shared", "copied", "cancelled" or "none". Browsers offer neither way over plain HTTP.
-export async function share(room, title, onlyCopy) {
+export async function share(room, title, text, onlyCopy) {
   const url = linkTo(room);
   if (!onlyCopy && navigator.share && matchMedia("(pointer: coarse)").matches) {
     try {
-      await navigator.share({ title, url });
+      await navigator.share({ title, text, url });
       return "shared";
     } catch (error) {
       if (error.name === "AbortError") return "cancelled";
     }
   }
-  try { await navigator.clipboard.writeText(url); return "copied"; } catch { return "none"; }
+  try { await navigator.clipboard.writeText(text && !onlyCopy ? `${text}\n${url}` : url); return "copied"; } catch { return "none"; }
 }

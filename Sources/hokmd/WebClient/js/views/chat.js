@@ -1,14 +1,28 @@
 // The chat at the table, with ready-made phrases and free text.
 
 import { EMOTES, emoteText } from "../announce.js";
-import { h, keyed, setAttribute } from "../dom.js";
+import { h, keyed, setAttribute, setText } from "../dom.js";
 import { icon } from "../faces/icons.js";
 import { leftToRight, playerName, t } from "../i18n.js";
 import { roomInText } from "../links.js";
+import { watcherName } from "../news.js";
+import { AudienceList, isOwnWatcher } from "./audience.js";
 import { Bubble } from "./bubble.js";
 import { tool } from "./controls.js";
+import { nameField } from "./profile.js";
 
 const TEXT_MOST = 200;
+
+/**
+ * Returns what the foot of the chat offers. The table drops a watcher's name that it refuses.
+ * @param {import("../news.js").CompanyModel} model
+ * @returns {"say" | "name" | "closed"}
+ */
+function chatAccess({ state: { spectator, spectators }, name, user }) {
+  if (!spectator) return "say";
+  if (!spectators.chat) return "closed";
+  return user || spectators.named.some((one) => one.name === name) ? "say" : "name";
+}
 
 export class Chat {
   constructor(app) {
@@ -31,27 +45,46 @@ export class Chat {
         h("button", { class: "emote-button", type: "button", text: emoteText(emote), data: { emote }, onclick: () => app.ask({ type: "emote", emote }) }))),
       h("div", { class: "say-row" }, this.field,
         h("button", { class: "round send", type: "submit", "aria-label": t("send"), title: t("send") }, icon("send"))));
+    this.audience = new AudienceList(app);
+    this.name = nameField({ id: "chat-name", class: "chat-field", required: true, pattern: ".*\\S.*", placeholder: t("your.name") });
+    this.nameAbout = h("label", { for: "chat-name" });
+    this.feet = {
+      say: this.say,
+      name: h("form", { class: "say", onsubmit: (event) => this.#introduce(event) }, this.nameAbout,
+        h("div", { class: "say-row" }, this.name, h("button", { class: "round send", type: "submit", "aria-label": t("save") }, icon("check")))),
+      closed: h("p", { class: "faint chat-closed", text: t("chat.closed") }),
+    };
     this.element = h("aside", { class: "chat", "aria-label": t("chat") },
-      h("header", { class: "chat-head" }, h("h2", { text: t("chat") }), this.prompt, this.close),
-      this.lines, this.say);
+      h("div", {}, h("header", { class: "chat-head" }, h("h2", { text: t("chat") }), this.prompt, this.close), this.audience.element),
+      this.lines, Object.values(this.feet));
   }
 
-  update({ state, panel, unread }) {
+  update(model) {
+    const { state, panel, unread } = model;
     this.unread.toggleAttribute("hidden", unread === 0);
     const opened = panel === "chat";
     if (opened && !this.opened) queueMicrotask(() => this.#first().focus({ preventScroll: true }));
     setAttribute(this.element, "data-open", opened ? "" : null);
     if (opened && !this.opened) this.showNewest();
     this.opened = opened;
-    this.say.toggleAttribute("hidden", state.spectator);
-    if (state.chat === this.chat && state.muted === this.muted) return;
+    this.audience.update(model);
+    const access = chatAccess(model);
+    for (const [name, foot] of Object.entries(this.feet)) foot.toggleAttribute("hidden", name !== access);
+    setText(this.nameAbout, t(model.name && !model.busy ? "chat.name.other" : "chat.name"));
+    if (state.chat === this.chat && state.muted === this.muted && access === this.access) return;
+    this.access = access;
+    if (this.isIntroducing && access !== "closed") {
+      this.isIntroducing = false;
+      this.#first().focus({ preventScroll: true });
+    }
     this.chat = state.chat;
     this.muted = state.muted;
     const lines = state.chat.filter(({ own, name }) => own || !state.muted.includes(name));
-    this.preview.show(opened ? null : lines.at(-1));
-    const changed = keyed(this.lines, lines, () => lines.length > 0
+    const last = opened ? null : lines.at(-1);
+    this.preview.show(last?.seat === null ? { ...last, name: watcherName(last.name) } : last);
+    const changed = keyed(this.lines, [lines, access], () => lines.length > 0
       ? lines.map((line) => this.#line(line, state))
-      : h("li", { class: "faint chat-empty", text: t("chat.empty") }));
+      : h("li", { class: "faint chat-empty", text: t(access === "say" ? "chat.empty" : "chat.none") }));
     if (changed) this.showNewest();
   }
 
@@ -59,12 +92,20 @@ export class Chat {
 
   // On a phone, focusing the text field would open the keyboard, which covers the messages and the
   // phrases.
-  #first() { return matchMedia("(pointer: coarse)").matches ? this.close : this.field; }
+  #first() { return (!matchMedia("(pointer: coarse)").matches && this.feet[this.access].querySelector("input")) || this.close; }
 
-  #line({ own: mine, name, bot, text, emote }, state) {
+  #introduce(event) {
+    event.preventDefault();
+    this.isIntroducing = true;
+    this.app.company.introduce(this.name.value.trim());
+  }
+
+  #line({ own, seat, name, bot, text, emote }, state) {
     const room = text && roomInText(text);
-    return h("li", { class: `line ${mine ? "mine" : ""}` },
-      h("span", { class: "line-name", dir: "auto", text: mine ? t("you") : playerName({ name, bot }) }),
+    const isWatcher = seat === null;
+    const mine = isWatcher ? isOwnWatcher(this.app.model, name) : own;
+    return h("li", { class: `line ${mine ? "mine" : isWatcher ? "watching" : ""}` },
+      h("span", { class: "line-name", dir: !isWatcher && "auto", text: isWatcher ? watcherName(name) : mine ? t("you") : playerName({ name, bot }) }),
       h("span", { class: `line-text ${emote ? "emote-text" : ""}`, dir: "auto", text: emote ? emoteText(emote) : text }),
       room && room !== state.room && !mine && (state.spectator || state.phase === "over")
         ? h("button", { class: "button small", type: "button", text: t("chat.join", { code: leftToRight(room) }), onclick: () => this.app.company.move(room) })

@@ -1,12 +1,14 @@
-// The line at the top of the table about people who came during the match, and the host's buttons for
+// The line at the top of the table about watchers and people who came during the match, and the host's buttons for
 // those who wait. During the first trick after a new deal, the line explains that instead.
 
 import { h, keyed } from "../dom.js";
 import { isolate, t } from "../i18n.js";
 import { admitsLatecomers, isHost, ordinalOf } from "../state.js";
+import { audienceLine, audienceText } from "./audience.js";
 
 /** @typedef {{ticket: number, name: string, seat: number | null}} Waiting */
 /** @typedef {{name: string, hand: number, admitted: boolean}} Seated */
+/** @typedef {{isDealtAnew: boolean, level: number, hands: {hand: number}[], latecomers: {waiting: Waiting[], seated: Seated[]}}} LateState */
 
 // More requests would push the table off a phone's screen. The others follow when these are seated.
 const REQUESTS_SHOWN = 2;
@@ -18,16 +20,20 @@ export class LatecomerLine {
     this.element = h("div", { class: "latecomers", role: "status" });
   }
 
-  /** @param {{state: {isDealtAnew: boolean, level: number, hands: {hand: number}[], latecomers: {waiting: Waiting[], seated: Seated[]}}}} model */
-  update({ state }) {
+  /** @param {{state: LateState} & import("../news.js").CompanyModel} model */
+  update(model) {
+    /** @type {LateState} */
+    const state = model.state;
     const { seated, waiting } = state.latecomers;
     const requests = isHost(state) && admitsLatecomers(state)
       ? waiting.filter(({ seat }) => seat !== null).slice(0, REQUESTS_SHOWN) : [];
     const people = seated.map(({ name, hand, admitted }) =>
       t(admitted ? "late.admitted" : "late.seated", { name: isolate(name), n: ordinalOf(state, hand) }));
-    keyed(this.element, [people, requests, state.isDealtAnew], () => [
+    const audience = audienceText(model);
+    keyed(this.element, [people, requests, state.isDealtAnew, audience], () => [
       state.isDealtAnew ? h("p", { class: "anew", text: t("dealt.anew") })
-        : people.length > 0 && h("p", { text: t("late.line", { people: people.join(t("comma")) }) }),
+        : (audience || people.length > 0) && h("div", {}, audienceLine(audience),
+          people.length > 0 && h("p", { text: t("late.line", { people: people.join(t("comma")) }) })),
       ...requests.map(({ name, ticket }) => {
         const title = t("late.admit.about", { name: isolate(name) });
         return h("button", {

@@ -1,15 +1,17 @@
 // The lobby: the player's name, and the ways to a table.
 
+import { peekAtTable } from "../directory.js";
 import { h, keyed, setText } from "../dom.js";
 import { picture } from "../faces/deck.js";
 import { icon } from "../faces/icons.js";
 import { medallion } from "../faces/medallion.js";
 import { PICTURES, portrait } from "../faces/portraits.js";
-import { leftToRight, t } from "../i18n.js";
+import { isolate, leftToRight, t } from "../i18n.js";
 import { roomInInput } from "../links.js";
 import { isFramed, site } from "../site.js";
 import { tool } from "./controls.js";
 import { nameField, nameLabel } from "./profile.js";
+import { OpenTables } from "./tables.js";
 
 // Whether a request for a seat is under way. While the server does not answer, the player may
 // choose something else.
@@ -24,7 +26,7 @@ const wordmark = () => (site.en?.title ? h("h1", { class: "wordmark branded", di
 
 const way = (name, look, symbol, onclick, values) =>
   h("button", { class: `way ${look}`, type: "button", onclick, data: { way: name } }, symbol && icon(symbol),
-    h("span", {}, t(name, values), look.includes("large") && h("small", { text: t(`${name}.about`, values) })));
+    h("span", {}, t(name, values), /large|explained/.test(look) && h("small", { text: t(`${name}.about`, values) })));
 
 export class Lobby {
   constructor(app) {
@@ -37,6 +39,8 @@ export class Lobby {
     });
     this.body = h("div", { class: "lobby-body" });
     this.problem = h("p", { class: "problem", role: "alert" });
+    this.tables = new OpenTables(() => this.#leaveInvitation("tables"), (room) => this.#with((name) => app.join(room, name))());
+    this.mayPlay = !site.requiresToken || Boolean(app.model.user);
     this.element = h("main", { class: "lobby" },
       h("header", { class: "brand" },
         h("div", { class: "lobby-top" },
@@ -45,13 +49,13 @@ export class Lobby {
             class: "button small", type: "button", lang: this.#other(), onclick: () => app.change("language", this.#other()),
           }, icon("globe"), this.#other() === "fa" ? "فارسی" : "English")),
         medallion(), hero(), wordmark(),
-        h("p", { class: "tagline", text: t("tagline") })),
+        h("p", { class: "tagline", text: t("tagline") }), this.mayPlay && this.tables.count),
       h("div", { class: "lobby-main" }, this.#main(app.model)));
   }
 
   #main({ user }) {
     // In a frame, the token is about to arrive.
-    if (site.requiresToken && !user) {
+    if (!this.mayPlay) {
       return h("section", { class: `sheet-card invited ${isFramed ? "late" : ""}` },
         h("h2", { text: t("sign.in") }), h("p", { text: t("error.auth_required") }));
     }
@@ -75,7 +79,7 @@ export class Lobby {
     if (model.refusal !== this.refusal) setText(this.problem, model.refusal ?? "");
     this.refusal = model.refusal;
     const key = [this.mode, model.invitation, model.kept?.room ?? null];
-    keyed(this.body, key, () => this.#body(model));
+    keyed(this.body, key, () => this.mayPlay && this.#body(model));
   }
 
   #show(mode) {
@@ -83,6 +87,18 @@ export class Lobby {
     setText(this.problem, "");
     this.update(this.app.model);
     this.body.querySelector("input, button")?.focus();
+  }
+
+  #leaveInvitation(mode) {
+    this.app.set({ invitation: null });
+    this.#show(mode);
+  }
+
+  // A watcher needs no name. With an empty field, the table only counts the watcher.
+  #watch(room) {
+    const name = this.name.value.trim();
+    if (!this.app.model.user && name !== this.app.model.name) this.app.setName(name);
+    this.app.watch(room);
   }
 
   // Returns the name. If there is none, focuses the field and returns null.
@@ -103,6 +119,7 @@ export class Lobby {
 
   #body(model) {
     if (model.invitation) return this.#invited(model);
+    if (this.mode === "tables") return h("section", {}, h("div", { class: "tables-head" }, h("h2", { text: t("tables") }), this.#actions()), this.tables.list);
     return this.mode === "join" ? this.#join() : this.#ways(model);
   }
 
@@ -112,21 +129,19 @@ export class Lobby {
 
   #ways({ kept }) {
     const { app } = this;
-    const quick = this.#with((name) => app.quick(name));
+    const [quick, short] = [false, true].map((isShort) => this.#with((name) => app.quick(name, { late: true, short: isShort })));
     return h("div", { class: "ways" },
-      kept ? this.#back(kept) : way("quick", "large gold", "bolt", quick),
+      kept ? this.#back(kept)
+        : h("div", { class: "quick-ways" }, way("quick", "large gold", "bolt", quick), way("quick.short", "outlined explained", null, short)),
       way("friends", "large teal", "people", this.#with((name) => app.create(name, {}))),
       way("join", "outlined", "door", () => this.#show("join")),
       way("bots", "outlined", "robot", this.#with((name) => app.create(name, { turn_seconds: 0 }, { bots: true }))),
-      kept && h("div", { class: "row" }, way("quick", "plain", null, quick)));
+      kept && h("div", { class: "row" }, way("quick", "plain", null, quick), way("quick.short", "plain", null, short)));
   }
 
   #actions(...buttons) {
     return h("div", { class: "row" }, ...buttons,
-      h("button", { class: "button", type: "button", text: t("back"), onclick: () => {
-        this.app.set({ invitation: null });
-        this.#show("ways");
-      } }));
+      h("button", { class: "button", type: "button", text: t("back"), onclick: () => this.#leaveInvitation("ways") }));
   }
 
   #join() {
@@ -148,7 +163,19 @@ export class Lobby {
       h("label", { class: "code-label", for: "code", text: t("code") }), code,
       this.#actions(
         h("button", { class: "button primary", type: "submit", text: t("sit"), data: { action: "sit" } }),
-        h("button", { class: "button", type: "button", text: t("watch"), data: { action: "watch" }, onclick: read((room) => this.app.watch(room)) })));
+        h("button", { class: "button", type: "button", text: t("watch"), data: { action: "watch" }, onclick: read((room) => this.#watch(room)) })));
+  }
+
+  #inviter(room) {
+    const code = leftToRight(room);
+    const title = h("h2", { text: t("invited", { code }) });
+    const people = h("p", { class: "faint" });
+    if (!isOnTheWay(this.app.model)) peekAtTable(room, this.app.account.token, ({ seats, host }) => {
+      const names = seats.filter((player) => player && !player.bot).map(({ name }) => isolate(name));
+      if (seats[host]) setText(title, t("invited.by", { name: isolate(seats[host].name) }));
+      if (names.length > 0) setText(people, t("invited.people", { code, people: names.join(t("comma")) }));
+    });
+    return h("div", { class: "inviter", "aria-live": "polite" }, title, people);
   }
 
   // A player who already has a seat at this table resumes it. Joining again would take a second
@@ -156,9 +183,9 @@ export class Lobby {
   #invited({ invitation: room, kept }) {
     if (kept?.room === room) return h("section", { class: "sheet-card invited" }, this.#back(kept), this.#actions());
     return h("section", { class: "sheet-card invited" },
-      h("h2", { text: t("invited", { code: leftToRight(room) }) }),
+      this.#inviter(room),
       this.#actions(
         h("button", { class: "button primary", type: "button", text: t("sit"), data: { action: "sit" }, onclick: this.#with((name) => this.app.join(room, name)) }),
-        h("button", { class: "button", type: "button", text: t("watch"), data: { action: "watch" }, onclick: () => this.app.watch(room) })));
+        h("button", { class: "button", type: "button", text: t("watch"), data: { action: "watch" }, onclick: () => this.#watch(room) })));
   }
 }

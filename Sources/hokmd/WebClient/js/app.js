@@ -112,8 +112,8 @@ export class App {
 
   // MARK: Getting a seat
 
-  quick(name) { this.#enter({ type: "quick", ...this.person(name) }); }
-  watch(room, { wantsSeat = false } = {}) { this.#enter({ type: "watch", room }, () => this.set({ wantsSeat })); }
+  quick(name, search) { this.#enter({ type: "quick", ...this.person(name), ...search }, () => this.company.found(search)); }
+  watch(room, { wantsSeat = false } = {}) { this.#enter(this.company.watching(room), () => this.set({ wantsSeat })); }
   join(room, name) { this.#enter({ type: "join", room, ...this.person(name) }); }
 
   #joinInvited(room) {
@@ -129,7 +129,7 @@ export class App {
 
   /// Returns to a stored seat, or without a token to watching its table.
   resume(seat) {
-    this.#connect({ token: seat.token, first: { type: "watch", room: seat.room }, isReturning: true });
+    this.#connect({ token: seat.token, first: this.company.watching(seat.room), isReturning: true });
     this.set({ state: stateOf(seat), busy: true, refusal: null, kept: null });
   }
 

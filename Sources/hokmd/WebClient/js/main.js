@@ -8,6 +8,7 @@ import { h } from "./dom.js";
 import { installDeck } from "./faces/deck.js";
 import { setLanguage } from "./i18n.js";
 import { listen } from "./keys.js";
+import { TableNews } from "./news.js";
 import { unlockSound } from "./sound.js";
 import { isInMatch } from "./state.js";
 import { Root } from "./views/root.js";
@@ -19,6 +20,7 @@ let language = null;
 
 const app = new App({ announce: announcer(region), render });
 const call = new TurnCall(app.announce);
+const tableNews = new TableNews(app);
 const screenLock = new ScreenLock();
 
 function render(model) {
@@ -34,6 +36,8 @@ function render(model) {
   document.documentElement.dataset.deck = settings.deck;
   root.update(model);
   call.update(model);
+  tableNews.update(model);
+  app.company.update(model);
   app.account.update(model);
   screenLock.update(isInMatch(model));
 }

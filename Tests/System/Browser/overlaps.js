@@ -22,7 +22,7 @@ for (const seat of seats) {
 const shown = parts.filter(isShown);
 shown.forEach((one, i) => {
   for (const other of shown.slice(i + 1)) {
-    const together = (one.seat !== null && one.seat === other.seat) || one.element.contains(other.element);
+    const together = (one.seat !== null && one.seat === other.seat) || one.element.contains(other.element) || other.element.contains(one.element);
     if (!together && meet(one, other)) findings.push(`${one.name} and ${other.name} overlap`);
   }
 });

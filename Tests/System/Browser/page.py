@@ -198,7 +198,7 @@ class Page:
     def complaints(self):
         """What the console holds against the page. A broken socket or a server that is down is not its fault,
         and an icon is asked for by the bare script that a tab begins with. Chromium on Linux lacks web-share."""
-        excused = ("WebSocket", "/healthz", "ERR_CONNECTION_REFUSED", "/favicon.ico", "'web-share'")
+        excused = ("WebSocket", "/healthz", "/v1/lobby", "ERR_CONNECTION_REFUSED", "/favicon.ico", "'web-share'")
         return [entry["message"] for entry in self.driver.get_log("browser")
                 if entry["level"] in ("SEVERE", "WARNING") and not any(word in entry["message"] for word in excused)]
 

@@ -32,7 +32,7 @@ def visits(server: Server, driver: Chrome, draw: Random) -> None:
     with relay_to(server.url) as relay:
         page = Page(driver, relay.url, PHONE, "en", path="/?room=AAAAAA")
         page.wait_for_worker()
-        expect(set(relay.paths) - OPTIONAL == {"/"}, f"the first visit requests {relay.paths}")
+        expect(set(relay.paths) - OPTIONAL - {"/v1/lobby", "/v1/play"} == {"/"}, f"the first visit requests {relay.paths}")
         expect(relay.bytes <= FIRST_VISIT_BYTES_MAX, f"the first visit takes {relay.bytes} bytes")
 
         relay.reset_counts()

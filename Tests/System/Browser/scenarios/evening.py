@@ -157,7 +157,6 @@ def take_bots_seat(late: Friend, host: Friend) -> Friend:
     seat = late.see("s.seats.findIndex((player) => player.bot)")
     expect(late.see("s.spectator && s.cards.length === 0"), "a late friend does not start as a watcher")
     count = late.see(f"s.counts[{seat}]")
-    late.press("[data-action=take]")
     host.to_front().until("s.latecomers.waiting.length === 1")
     host.press("[data-action='late.admit']")
     late.to_front()

@@ -91,7 +91,6 @@ def latecomer(server: Server, driver: Chrome, draw: Random) -> None:
     host.play_while("s.trump === null")
     host.until("s.trump !== null && s.turn?.seat === s.seat")
     late = Friend(server, driver, draw, "سارا", "fa", PHONE, room).sit()
-    late.press("[data-action=take]")
     late.until("s.queued === 1")
     late.run("hokm.drop()")
     late.until("m.toast !== null && s.queued === 1")

@@ -51,7 +51,7 @@ export class Chat {
     this.feet = {
       say: this.say,
       name: h("form", { class: "say", onsubmit: (event) => this.#introduce(event) }, this.nameAbout,
-        h("div", { class: "say-row" }, this.name, h("button", { class: "round send", type: "submit", "aria-label": t("save") }, icon("check")))),
+        h("div", { class: "say-row" }, this.name, h("button", { class: "round send", type: "submit", "aria-label": t("save") }, icon("send")))),
       closed: h("p", { class: "faint chat-closed", text: t("chat.closed") }),
     };
     this.element = h("aside", { class: "chat", "aria-label": t("chat") },

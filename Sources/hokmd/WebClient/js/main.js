@@ -6,6 +6,7 @@ import { ScreenLock } from "./awake.js";
 import { TurnCall } from "./call.js";
 import { h } from "./dom.js";
 import { installDeck } from "./faces/deck.js";
+import { installPersianZero } from "./faces/zero.js";
 import { setLanguage } from "./i18n.js";
 import { listen } from "./keys.js";
 import { unlockSound } from "./sound.js";
@@ -39,6 +40,7 @@ function render(model) {
 }
 
 installDeck(document.body);
+installPersianZero();
 document.body.append(region);
 render(app.model);
 listen(app);

@@ -13,7 +13,7 @@ const plain = seats.filter((seat) => !seat.classList.contains("is-hakem"));
 for (const seat of plain) seat.classList.add("is-hakem");
 
 const parts = [".bar", ".bar button", ".score-side", ".trump-badge", ".last-tool", ".prompt", ".hand", ".cloth .played", ".slot", ".center-card",
-  ".own-line > .button", ".watcher", ".hint", ".hint p", ".stage-head > :not(.bubble)", ".chair > *", ".pairing", ".desk", ".desk button", ".winners", ".match-title", ".finals", ".story"]
+  ".own-line > .button", ".watcher", ".hint", ".hint p", ".stage-head > :not(.bubble, .messages)", ".chair > *", ".pairing", ".desk", ".desk button", ".winners", ".match-title", ".finals", ".story"]
   .flatMap((css) => [...document.querySelectorAll(css)].map((element) => part(css, element)));
 for (const seat of seats) {
   const place = /seat-(\w+)/.exec(seat.className)[1];

@@ -9,7 +9,8 @@ const BUBBLE_LASTS = 5000;
 export class Bubble {
   constructor({ withName = false } = {}) {
     this.withName = withName;
-    this.element = h("p", { class: "bubble", dir: !withName && "auto", "aria-hidden": "true" });
+    this.text = h("span", { dir: !withName && "auto" });
+    this.element = h("p", { class: "bubble", "aria-hidden": "true" }, this.text);
   }
 
   show(line) {
@@ -19,7 +20,7 @@ export class Bubble {
     clearTimeout(this.timer);
     if (!classList.toggle("open", Boolean(line) && Date.now() - line.at < BUBBLE_LASTS)) return;
     const text = line.emote ? emoteText(line.emote) : line.text;
-    setText(this.element, this.withName ? `${isolate(line.name)}: ${isolate(text)}` : text);
+    setText(this.text, this.withName ? `${isolate(line.name)}: ${isolate(text)}` : text);
     classList.toggle("emote", Boolean(line.emote));
     this.timer = setTimeout(() => classList.remove("open"), BUBBLE_LASTS);
   }

@@ -11,6 +11,8 @@ import { TableView } from "./table.js";
 import { WaitingRoom } from "./waiting.js";
 
 const PHASE_VIEWS = { waiting: WaitingRoom, over: MatchEnd };
+// A toast with more letters does not fit beside the trick on a phone in landscape.
+const SHORT_TOAST = 70;
 
 // A screen is built anew when this key changes.
 function keyOf({ screen, state, user }) {
@@ -24,9 +26,10 @@ export class Root {
     this.app = app;
     this.banner = h("div", { class: "banner", role: "status", hidden: true });
     this.toast = h("div", { class: "toast", role: "status" });
+    this.messages = h("div", { class: "messages" }, this.banner, this.toast);
     this.place = h("div", { class: "screen" });
     this.dialogs = new Dialogs(app, region);
-    this.element = h("div", { class: "root" }, this.place, this.banner, this.toast, this.dialogs.element);
+    this.element = h("div", { class: "root" }, this.place, this.dialogs.element);
     // The screens of a table share the chat, so that a message in the making survives the end of a match.
     this.chat = new Chat(app);
     this.screen = null;
@@ -41,6 +44,7 @@ export class Root {
       this.key = keyOf(model);
       this.screen = this.#make(model);
       this.place.replaceChildren(this.screen.element);
+      (this.place.querySelector(".felt, .stage-head") ?? this.element).append(this.messages);
     }
     this.screen.update(model);
     if (isNew) {
@@ -53,7 +57,7 @@ export class Root {
     setText(this.banner, trouble ?? "");
     this.banner.toggleAttribute("hidden", !trouble);
     keyed(this.toast, model.toast ?? "", () => model.toast
-      ? h("p", { class: `toast-text ${model.toast.kind}`, text: model.toast.text }) : null);
+      ? h("p", { class: `toast-text ${model.toast.kind} ${model.toast.text.length > SHORT_TOAST ? "long" : ""}`, text: model.toast.text }) : null);
     setAttribute(this.element, "data-status", model.status.kind);
   }
 

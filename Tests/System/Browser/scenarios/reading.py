@@ -13,6 +13,8 @@ from server import Server
 from situations import LONG_NAMES, NAMES, PERSIAN_NAMES, Frame, situations
 from staged import TRICK, StagedPage, turn
 
+# Without ALL_VIEWS=1, only the smallest screen gets every situation in both languages. That halves the time.
+ALL_VIEWS = bool(os.environ.get("ALL_VIEWS"))
 PEOPLE = {"en": NAMES, "fa": PERSIAN_NAMES}
 CHAT = {"en": "Why did you trump my ace? I was winning that trick anyway. ",
         "fa": "چرا آس من را بریدی؟ این دست که مال خودمان بود. "}
@@ -29,7 +31,8 @@ BATCH = 7
 # One script shows and measures a situation, so that no timer can remove a message in between.
 CHECK = READABLE + """return arguments[0].flatMap(([name, frames, expected]) => {
       for (const frame of frames) wire.onmessage({ data: JSON.stringify(frame) });
-      const missing = expected.filter((css) => !document.querySelector(css)?.checkVisibility({ visibilityProperty: true }));
+      const missing = expected.filter((css) =>
+        !document.querySelector(css)?.checkVisibility({ visibilityProperty: true }));
       if (hokm.model.state.matchNumber !== frames[0].state.match) missing.push("the situation");
       return [...missing.map((what) => `${what} is not shown`), ...readable()].map((finding) => `${name}: ${finding}`);
     })"""
@@ -53,8 +56,8 @@ def talking(frames: list[Frame], text: str) -> list[Frame]:
 
 
 def share(views: list[View], language: str) -> list[View]:
-    """Returns the first view and every second of the others, to save time. With ALL_VIEWS=1 it returns all."""
-    return views if os.environ.get("ALL_VIEWS") else [views[0], *views[1 + (language == "fa")::2]]
+    """Returns the first view and every second of the others, so that the languages share them."""
+    return views if ALL_VIEWS else [views[0], *views[1 + (language == "fa")::2]]
 
 
 def check_situations(page: StagedPage, language: str, views: list[View]) -> list[str]:
@@ -65,9 +68,14 @@ def check_situations(page: StagedPage, language: str, views: list[View]) -> list
              for name, frames in staged.items()]
     cases += [(f"paused {name}", [*talking(staged[name], "W"), toast, {"type": "waiting"}], [".banner"])
               for name in ("full-hand", "end")]
-    cases.append(("announcement", [*talking(staged["full-hand"], ""), {**toast, "text": CHAT[language] * 3}], [".emote"]))
-    return [f"{view} {finding}" for view in each_view(page, share(views, language))
-            for start in range(0, len(cases), BATCH) for finding in page.run(CHECK, cases[start:start + BATCH])]
+    announcement = {**toast, "text": CHAT[language] * 3}
+    cases.append(("announcement", [*talking(staged["full-hand"], ""), announcement], [".emote"]))
+    findings = []
+    for index, view in enumerate(each_view(page, share(views, language))):
+        chosen = cases if ALL_VIEWS or index == 0 else cases[index % 2::2]
+        for start in range(0, len(chosen), BATCH):
+            findings += [f"{view} {finding}" for finding in page.run(CHECK, chosen[start:start + BATCH])]
+    return findings
 
 
 def uncovered(server: Server, driver: Chrome, draw: Random) -> None:
@@ -125,7 +133,7 @@ def large_dialogs(server: Server, driver: Chrome, draw: Random) -> None:
         page = StagedPage(server, driver, PHONE, language)
         for view in each_view(page, share(PANEL_VIEWS, language)):
             for name, situation, buttons in PANELS:
-                page.show(talking(staged[situation], CHAT[language]))
+                page.show(talking(staged[situation], CHAT[language]) if name == "chat" else staged[situation][:1])
                 page.run("for (const css of arguments[0]) document.querySelector(css).click()", buttons)
                 page.until(f"m.panel === '{name}'")
                 findings += [f"{view} {name}: {finding}" for finding in unreadable(page)]
@@ -169,7 +177,8 @@ def persian_zero(server: Server, driver: Chrome, draw: Random) -> None:
     """A zero is a ring in the scores and in all other text, and stays a digit for screen readers."""
     page = StagedPage(server, driver, (390, 844, True), "fa")
     page.run("return document.fonts.ready.then(() => true)")
-    for name, css, changes in (("table", ".side-points", {}), ("end", ".final-points", {"phase": "over", "turn": None})):
+    over = {"phase": "over", "turn": None}
+    for name, css, changes in (("table", ".side-points", {}), ("end", ".final-points", over)):
         page.stage(score=[0, 10], trump="D", **changes)
         page.shot(f"zero-{name}-fa")
         expect(page.text(css) == "۰", f"the score is {page.text(css)}")

@@ -37,6 +37,11 @@ public struct MatchLog: Sendable {
         moves = []
     }
 
+    /// Ends the match without the hand in progress.
+    mutating func recordConcession(leadingTo position: Position) {
+        (moves, ending) = ([], [position])
+    }
+
     /// The events of a hand, with those that were private.
     ///
     /// - Returns: `nil` before the end of the match, or if it has no such hand or the hand is void.

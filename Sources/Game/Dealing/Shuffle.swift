@@ -39,6 +39,20 @@ public enum Shuffle {
         }
         return draw
     }
+
+    /// Continues the draw for the hakem among the other three seats. The second ace finds the
+    /// hakem's partner.
+    package static func partnerDraw(from seed: Seed) -> (
+        cards: [PlayedCard], hakem: Seat, partner: Seat
+    ) {
+        var draw = hakemDraw(from: seed)
+        let hakem = draw[draw.count - 1].seat
+        for (turn, card) in deck(from: seed).dropFirst(draw.count).enumerated() {
+            draw.append(PlayedCard(seat: hakem.advanced(by: 1 + turn % 3), card: card))
+            if card.rank == Card.aceRank { break }
+        }
+        return (draw, hakem, draw[draw.count - 1].seat)
+    }
 }
 
 /// The random byte stream of a seed, generated in blocks.

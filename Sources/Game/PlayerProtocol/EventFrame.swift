@@ -152,14 +152,18 @@ extension JSONWriter {
         type("hand")
         outcome(winner: result.winner, points: result.points, result.kot)
         counts("score", result.score)
+        reveal(result.seed, room: result.room, hand: result.hand)
+    }
+
+    mutating func reveal(_ seed: Seed, room: RoomCode, hand: Int) {
         key("reveal")
         beginObject()
         key("seed")
-        hex(result.seed.bytes)
+        hex(seed.bytes)
         key("room")
-        string(result.room.description)
+        string(room.description)
         key("hand")
-        int(result.hand)
+        int(hand)
         endObject()
     }
 }

@@ -93,7 +93,7 @@ extension JSONWriter {
         if let value { int(value) } else { null() }
     }
 
-    private mutating func seats(_ name: StaticString, _ seats: [Seat]) {
+    mutating func seats(_ name: StaticString, _ seats: [Seat]) {
         key(name)
         beginArray()
         for seat in seats { int(seat.index) }

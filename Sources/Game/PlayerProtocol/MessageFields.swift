@@ -11,6 +11,8 @@ enum ClientMessageKind: String, CaseIterable {
     case noTrump = "no_trump"
     case redeal, discard, draw
     case sit, arrange, remove, options, start, again, back, replay, report, admit
+    case concede, claim, strength
+    case drawPartners = "draw_partners"
 
     /// Whether the message carries a `ClientProfile`.
     var entersRoom: Bool {
@@ -18,7 +20,7 @@ enum ClientMessageKind: String, CaseIterable {
         case .create, .join, .quick, .resume, .watch: true
         case .play, .ping, .trump, .bots, .say, .emote, .leave, .visit, .noTrump, .redeal, .discard,
             .draw, .sit, .arrange, .remove, .options, .start, .again, .back, .replay, .report,
-            .admit:
+            .admit, .concede, .claim, .strength, .drawPartners:
             false
         }
     }
@@ -38,7 +40,7 @@ struct MessageFields {
     private(set) var auth: String?
     private var seat, hand, ply, ticket, days: Int?
     private var version: Int64?
-    private var keep, isReady: Bool?
+    private var keep, isReady, agrees: Bool?
     private var picture: UInt8 = 0
     private var seats: [Int]?
     private var options: TableOptions?
@@ -106,10 +108,14 @@ struct MessageFields {
             if scanner.key(is: "ready") { isReady = try scanner.bool() }
         case .replay:
             guard scanner.key(is: "hand") else { return }
-            hand = min(try scanner.int(in: Self.handRange), TableRequest.firstTicket - 1)
+            hand = min(try scanner.int(in: Self.handRange), TableCall.firstHand - 1)
         case .admit:
             if scanner.key(is: "ticket") { ticket = try scanner.int(in: Latecomers.ticketRange) }
-        case .ping, .bots, .leave, .start, .back: break
+        case .concede:
+            if scanner.key(is: "agree") { agrees = try scanner.bool() }
+        case .strength:
+            if scanner.key(is: "bots") { text = try scanner.string() }
+        case .ping, .bots, .leave, .start, .back, .claim, .drawPartners: break
         }
     }
 
@@ -168,6 +174,10 @@ struct MessageFields {
         case .replay: table(.replay(hand: try required(hand, "hand")))
         case .report: table(.report(try required(namedSeat, "seat")))
         case .admit: table(.admit(ticket: try required(ticket, "ticket")))
+        case .concede: table(TableCall.concede(agrees ?? true).request)
+        case .claim: table(TableCall.claim.request)
+        case .strength: table(TableCall.strength(try strength()).request)
+        case .drawPartners: table(TableCall.drawPartners.request)
         }
     }
 
@@ -230,6 +240,14 @@ struct MessageFields {
         guard let known = NoTrumpCall.allCases.first(where: { $0.name == call }) else {
             let names = NoTrumpCall.allCases.map(\.name).joined(separator: ", ")
             throw .wrong("call", "must be one of \(names)")
+        }
+        return known
+    }
+
+    private func strength() throws(ClientMessageError) -> BotStrength {
+        guard let known = BotStrength(rawValue: try required(text, "bots")) else {
+            let names = BotStrength.allCases.map(\.rawValue).joined(separator: ", ")
+            throw .wrong("bots", "must be one of \(names)")
         }
         return known
     }

@@ -96,6 +96,25 @@ public struct Table: Sendable {
         return true
     }
 
+    /// Ends the running match of level 2 early. The winner's score becomes the target, since a
+    /// client finds the winner of a `state` by the score.
+    ///
+    /// The released formats have no entry for this, so the history begins anew.
+    package mutating func concede(to winner: Team) {
+        guard let hand = position.hand else { preconditionFailure("no match is running") }
+        position.lastPlays = hand.plays
+        position.score[winner] = identity.options.target
+        position.enter(.over(winner: winner))
+        log.recordConcession(leadingTo: position)
+        history = TableHistory(base: position, version: version + 1)
+        deadline = nil
+    }
+
+    /// Whether the match is over although its last hand has no result.
+    package var isConceded: Bool {
+        position.isOver && position.company != nil && log.hands.count < position.handNumber
+    }
+
     private mutating func startClock(at now: Milliseconds) {
         guard position.isRunning, !position.isPaused, let limit = identity.turnMilliseconds else {
             deadline = nil

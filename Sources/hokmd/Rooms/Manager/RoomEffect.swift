@@ -34,6 +34,8 @@ public struct BotMoveRequest: Equatable, Sendable {
     public var strength: BotStrength
     /// For the bot's random choices.
     public var seed: UInt64
+    /// Whether players chose the strength, so that the `SearchBudget` applies.
+    var isBudgeted = false
 
     /// A room has one turn at a time, so its mark identifies the request.
     public static func == (left: BotMoveRequest, right: BotMoveRequest) -> Bool {

@@ -16,7 +16,8 @@ struct Bots {
     /// When bots take the free seats; nil if they do not.
     private(set) var fillAt: Milliseconds?
     private var planned: PlannedMove?
-    private let strength: BotStrength
+    /// The operator's choice.
+    let strength: BotStrength
     private let thinking: ClosedRange<Milliseconds>
 
     init(_ settings: RoomSettings, fillAt: Milliseconds?) {
@@ -82,14 +83,16 @@ struct Bots {
             .findBotMove(
                 BotMoveRequest(
                     room: room.code, mark: turn.mark, view: room.table.view(for: .seat(turn.seat)),
-                    strength: strength, seed: generator.next())))
+                    strength: strength, seed: generator.next(),
+                    isBudgeted: !self.strength.isSlow && room.site?.placed == nil)))
     }
 
     private func strength(on seat: Seat, in room: borrowing RoomState) -> BotStrength {
         if case .bot(let ordered) = room.site?.placed?.order.seats[seat.index] {
             ordered
         } else {
-            strength
+            // A host must not weaken the stand-in of an opponent.
+            room.players[seat] == nil ? room.notes?.strength ?? strength : strength
         }
     }
 

@@ -70,6 +70,7 @@ struct Room {
         case .rejoin(let rejoin): try Arrivals.rejoin(arrival, rejoin, in: &state)
         case .watch: try Arrivals.watch(arrival, in: &state)
         }
+        TableCalls.announce(to: arrival.session, usual: bots.strength, in: &state)
     }
 
     /// Takes the result of a `findBotMove` effect.
@@ -156,8 +157,10 @@ struct Room {
             Matches.startRematchIfAllAreReady(in: &state)
             WaitingLine.seatAll(in: &state)
             Hosts.update(in: &state)
+            Claims.offer(in: &state)
         }
         Matches.startIfFull(in: &state)
+        if state.notes?.isOutdated == true { TableCalls.announce(usual: bots.strength, in: &state) }
         if reportsResults || state.site != nil, !hasEnded { finishForSite(reportsResults) }
         WaitingLine.announce(in: &state)
         if canEnd() { hasEnded = true } else { expiry.update(state) }

@@ -30,6 +30,7 @@ import Testing
         }
         for (one, other) in zip(steady.clients, moving.clients) where one.isIn {
             #expect(one.events("cards") == other.events("cards"), "SEED=\(seed)")
+            #expect(one.notes == other.notes, "SEED=\(seed)")
         }
     }
 
@@ -71,6 +72,14 @@ import Testing
         let host = present.first { $0.seat == stage.position.hostSeat } ?? client
         let (seat, frames) = (Seat.all[below(4)], below(8))
         if losesFrames { stage.framesLeft = frames }
+        if below(12) == 0 {
+            let call = TableCall.all.filter { $0 != .strength(.strong) }.randomElement(
+                using: &generator)!
+            // A client that misses a concession must connect again.
+            if call == .concede(true) { stage.framesLeft = .max }
+            stage.ask(stage.position.isRunning ? client : host, call.request)
+            return
+        }
         switch below(stage.position.isRunning ? 50 : 18) {
         case 0: stage.disconnect(client)
         case 1: stage.send(client, below(2) == 0 ? .leave : .bots)

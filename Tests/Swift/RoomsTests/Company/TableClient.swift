@@ -92,7 +92,7 @@ final class TableClient {
             seats = Array((seats + [.null, .null]).prefix(event["options"]!["players"]!.int!))
         case "cards": cards = Set(event["cards"]!.array!.compactMap(\.string))
         case "played": cards.remove(event["card"]!.string!)
-        case "hand": cards = []
+        case "hand", "match": cards = []
         default: break
         }
     }

@@ -37,7 +37,9 @@ enum Level2Record {
 
         let left = room.bans.leftInThisHand
         let hasLeft = left.indices.contains { left[$0] != nil }
-        guard room.spectators.hadLine || hasLeft || room.site != nil else { return }
+        guard room.spectators.hadLine || hasLeft || room.site != nil || room.notes != nil else {
+            return
+        }
         writer.flags([room.spectators.hadLine] + left.indices.map { left[$0] != nil })
         for index in left.indices { if let key = left[index] { writer.fixed(key) } }
         writer.count(room.spectators.latecomers.count)

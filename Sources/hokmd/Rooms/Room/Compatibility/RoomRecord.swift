@@ -8,7 +8,7 @@ internal import Link
 // Format 1: the format's number; the snapshot; four seats (the generation of the tokens, the
 // session, its latest input and which earlier ones were refused); the remaining and elapsed times;
 // a byte with a bit for each player who `awaitsBots`, one for `wasBarelyPlayed` and three for
-// `Restoration`; `Level2Record`; `SiteRecord`.
+// `Restoration`; `Level2Record`; `SiteRecord`; `TableNotes`.
 // A table of level 1 has no `Level2Record`, and no record ends with a byte without a bit. Readers
 // skip the bits that they do not know, and what a newer version adds at the end.
 extension Room {
@@ -44,6 +44,7 @@ extension Room {
         if bits != 0 || state.options.isLevel2 || state.site != nil { writer.byte(bits) }
         if state.options.isLevel2 { Level2Record.encode(state, into: &writer, now: now) }
         if let site = state.site { SiteRecord.encode(site, of: state, into: &writer, now: now) }
+        state.notes?.encode(into: &writer)
         return writer.bytes
     }
 
@@ -89,8 +90,14 @@ extension Room {
         if table.identity.options.isLevel2 {
             state = try Level2Record.decode(from: &reader, extending: state)
         }
-        if reader.remaining > 0, try reader.byte() == SiteRecord.mark {
-            try SiteRecord.decode(from: &reader, into: &state, revision: revision)
+        parts: while reader.remaining > 0 {
+            switch try reader.byte() {
+            case SiteRecord.mark:
+                try SiteRecord.decode(from: &reader, into: &state, revision: revision)
+            case TableNotes.mark where state.options.isLevel2:
+                state.notes = try TableNotes(from: &reader)
+            default: break parts
+            }
         }
         let occupancy = Occupancy(now: now) { seat in
             [desertedSince, state.players[seat]?.offlineSince].compactMap { $0 }.min()

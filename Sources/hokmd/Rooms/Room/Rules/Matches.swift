@@ -1,4 +1,5 @@
 internal import Game
+internal import PlayerProtocol
 
 /// When and how a match starts.
 enum Matches {
@@ -28,16 +29,26 @@ enum Matches {
     }
 
     /// Fills the table and deals. No match may be running.
-    static func start(in room: inout RoomState) {
+    static func start(drawsPartners: Bool = false, in room: inout RoomState) {
         reopen(in: &room)
         WaitingLine.seatAll(in: &room)
         room.players.beginMatch()
         room.spectators.beginMatch()
         room.bans.beginMatch()
         room.seatBots()
+        if drawsPartners { drawPartners(in: &room) }
         room.apply(.start)
         // The line got its seats before this deal.
         room.isDealFresh = false
+    }
+
+    /// The match finds its hakem with the same seed, so the player with the first ace stays seated.
+    private static func drawPartners(in room: inout RoomState) {
+        let draw = Shuffle.partnerDraw(from: room.table.identity.secret.subkey(0))
+        room.audience.markChanged()
+        let receivers = room.audience.connections.filter { $0.level > 1 }
+        room.audience.send(ServerMessage.partners(draw: draw.cards), to: receivers)
+        room.move(SeatOrder(swapping: draw.partner, draw.hakem.partner, among: Seat.all))
     }
 
     /// After a match, makes the table wait for the next one.

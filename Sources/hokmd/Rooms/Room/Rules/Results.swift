@@ -10,7 +10,7 @@ enum Results {
     static func update(isWanted: Bool, in room: inout RoomState) {
         guard room.site?.closing == nil else { return }
         if case .over(let winner) = room.position.phase {
-            record(.completed, winner: winner, in: &room)
+            record(room.table.isConceded ? .conceded : .completed, winner: winner, in: &room)
         } else if isWanted, room.position.isRunning, room.site?.sheet == nil {
             let places = room.options.seats.map { MatchSheet.Place(person: room.person(on: $0)) }
             let sheet = MatchSheet(match: room.position.company?.match ?? 1, places: places)
@@ -50,7 +50,7 @@ enum Results {
             case .noShow: ("no_show", "the match does not take place, because players did not come")
             case .cancelled: ("cancelled", "the match was cancelled")
             case .abandoned: ("abandoned", "the match has ended, because its players are gone")
-            case .completed, .lost: (nil, "this room has ended")
+            case .completed, .conceded, .lost: (nil, "this room has ended")
             }
         room.audience.dismiss(ServerMessage.notice(text, code: code)) { _ in true }
     }
@@ -69,9 +69,16 @@ enum Results {
             sheet.places[seat.index].isAbsent =
                 place.person != nil && (place.replacedBy != nil || isAbsent(seat, in: room))
         }
+        var score = room.position.score
+        if reason == .conceded, let winner {
+            // The table shows the target, but a result has the points that were played.
+            score[winner] = room.table.log.hands.reduce(0) {
+                $0 + ($1.winner == winner ? $1.points : 0)
+            }
+        }
         let ending = MatchEnding(
             reason: reason, winner: winner,
-            score: room.table.identity.variant.teams.map { room.position.score[$0] },
+            score: room.table.identity.variant.teams.map { score[$0] },
             time: reason == .lost ? room.site?.placed?.time ?? 0 : room.wallClock)
         room.site?.countdown = nil
         add(.ended(sheet, ending), in: &room)

@@ -12,6 +12,10 @@ enum TableRequests {
             guard let own = sender.seat else { throw .notJoined }
             return try WaitingLine.admit(ticket, by: own, in: &room)
         }
+        if let call = TableCall(request) {
+            guard let own = sender.seat else { throw .notJoined }
+            return try TableCalls.perform(call, by: own, in: &room)
+        }
         switch (request, sender.seat) {
         case (.replay, _): break  // It only has a reply.
         case (.silent, let own): if let own { Absences.beginStandIn(for: own, in: &room) }
@@ -57,7 +61,9 @@ enum TableRequests {
     static func reply(
         to request: TableRequest, id: Int64?, of session: SessionID, in room: borrowing RoomState
     ) -> [UInt8]? {
-        if case .replay(let hand) = request, request.admittedTicket == nil {
+        if case .replay(let hand) = request, request.admittedTicket == nil,
+            TableCall(request) == nil
+        {
             return ServerMessage.replay(re: id, hand: hand, of: room.table.log)
                 ?? ServerMessage.error(re: id, .noReplay)
         }
@@ -69,7 +75,7 @@ enum TableRequests {
             .map { ServerMessage.queued(re: id, position: $0 + 1) }
     }
 
-    private static func requireHostBetweenMatches(_ seat: Seat, in room: borrowing RoomState)
+    static func requireHostBetweenMatches(_ seat: Seat, in room: borrowing RoomState)
         throws(ErrorCode)
     {
         guard seat == room.position.hostSeat else { throw .notTheHost }

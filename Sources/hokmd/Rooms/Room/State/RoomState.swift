@@ -24,6 +24,8 @@ struct RoomState {
     var needsCheckpoint = false
     var restoration = Restoration()
     var site: SiteState?
+    /// Nil until the room has something to note.
+    var notes: TableNotes?
     /// The time of the present change, and the keys for its tokens.
     private(set) var now: Milliseconds
     private(set) var tokens: TokenIssuer?
@@ -120,10 +122,13 @@ struct RoomState {
         if position.handNumber > hand {
             bans.beginHand()
             isDealFresh = true
+            notes?.endOffers()
             (needsCheckpoint, restoration.isDealtAnew) = (true, false)
         } else if action.isLasting(endsMatch: !position.isRunning) {
             needsCheckpoint = true
             if !position.isRunning { restoration.isDealtAnew = false }
+            notes?.isOutdated = true
+            for case .match(let winner, _) in events { countMatch(wonBy: winner) }
         }
         if case .change(let change) = action { announceSeats(isRematch: change == .rematch) }
         audience.broadcast(events, version: table.version, startsIn: startsIn)
@@ -134,6 +139,34 @@ struct RoomState {
         do {
             try attempt(action, by: seat)
         } catch { preconditionFailure("the table refused an action of its room: \(error)") }
+    }
+
+    /// Ends the running match, which must not be paused.
+    mutating func concede(to winner: Team) {
+        table.concede(to: winner)
+        (needsCheckpoint, restoration.isDealtAnew) = (true, false)
+        countMatch(wonBy: winner)
+        let message = ServerMessage.conceded(to: winner, at: table)
+        audience.send(message, version: table.version, to: audience.connections)
+    }
+
+    mutating func changeNotes(_ change: (inout TableNotes, Position) -> Void) {
+        var changed = notes ?? TableNotes()
+        change(&changed, position)
+        changed.isOutdated = true
+        notes = changed
+        audience.markChanged()
+    }
+
+    private mutating func countMatch(wonBy winner: Team) {
+        guard options.hasRematch else { return }
+        let variant = table.identity.variant
+        changeNotes { notes, position in
+            notes.endOffers()
+            notes.update(in: position) { seat, entry in
+                if variant.team(of: seat) == winner { entry.won += 1 } else { entry.lost += 1 }
+            }
+        }
     }
 
     /// Does nothing if the seat has no player, or the table shows this already.

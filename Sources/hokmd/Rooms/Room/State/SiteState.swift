@@ -130,7 +130,7 @@ struct MatchEnding: Equatable {
     enum Reason: String, CaseIterable {
         case completed, forfeit
         case noShow = "no_show"
-        case abandoned, cancelled, lost
+        case abandoned, cancelled, lost, conceded
     }
 
     let reason: Reason

@@ -1,0 +1,40 @@
+internal import Game
+
+/// When players may give up a match.
+enum Concessions {
+    /// Only a vote ends the match. An open offer does not when the partner's connection fails.
+    static func vote(_ agrees: Bool, by own: Seat, in room: inout RoomState) {
+        let variant = room.table.identity.variant
+        room.setAbsence(.present, own)
+        room.changeNotes { notes, position in
+            notes.update(in: position) { seat, entry in
+                let isOwnTeam = variant.team(of: seat) == variant.team(of: own)
+                if agrees ? seat == own : isOwnTeam { entry.concedes = agrees }
+            }
+        }
+        if agrees, let winner = winner(against: variant.team(of: own), in: room) {
+            room.concede(to: winner)
+        }
+    }
+
+    /// The best of the other teams, if every present player who would lose has agreed. So one of
+    /// three players can't decide the match between the other two.
+    private static func winner(against loser: Team, in room: RoomState) -> Team? {
+        let (variant, position) = (room.table.identity.variant, room.position)
+        let agreed = variant.seats.filter {
+            room.notes?.entry(on: $0, in: position)?.concedes == true
+        }
+        func rank(_ seat: Seat) -> (Int, Int, Int) {
+            (
+                agreed.contains(seat) ? 0 : 1, position.score[variant.team(of: seat)],
+                position.isPlayedByBot(seat) ? 0 : 1
+            )
+        }
+        let rivals = variant.seats.filter { variant.team(of: $0) != loser }
+        let winner = rivals.max { rank($0) < rank($1) }.map(variant.team)
+        let isAgreed = variant.seats.allSatisfy {
+            variant.team(of: $0) == winner || agreed.contains($0) || position.isPlayedByBot($0)
+        }
+        return isAgreed ? winner : nil
+    }
+}

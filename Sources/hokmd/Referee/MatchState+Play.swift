@@ -191,6 +191,14 @@ extension MatchState {
     }
 
     mutating func applyMatch(_ event: JSONValue, _ findings: inout [Finding]) {
+        if event["conceded"] == true, case .move = due, let winner = event["winner"]?.int,
+            score.indices.contains(winner)
+        {
+            (score[winner], due) = (target, .match)
+            if !isHex(event["reveal"]?["seed"]?.string, bytes: 16...64) {
+                findings.append(Finding(.reveal, "no seed in \(event)"))
+            }
+        }
         if due != .match { reportUnexpected(event, &findings) }
         let winner = score.firstIndex { $0 >= target }
         if winner == nil || event["winner"]?.int != winner || event.perTeam("score", rules) != score

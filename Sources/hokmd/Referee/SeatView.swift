@@ -108,6 +108,9 @@ struct SeatView {
         case "discarded" where isOwn: held.expect(.discard)
         case "drew" where isOwn: held.expect(.draw(keeps: event["kept"] == true))
         case "hand": (held, turn, dealt) = (HeldCards(), nil, nil)
+        case "match":
+            (held, turn, dealt, trick) = (HeldCards(), nil, nil, [])
+            place.apply(event)
         case "options":
             rules = RefereeRules(options: event["options"])
             place.apply(event)

@@ -32,6 +32,19 @@ import Testing
             ["type": "seated", "seat": seat, "name": .string("p\(new)"), "bot": false])
     }
 
+    @Test(arguments: [true, false])
+    func `only a conceded match may end within a hand`(isConceded: Bool) throws {
+        let found = try broken { script in
+            try script.play(moves: 6)
+            script.send([
+                "type": "match", "winner": 1, "score": [0, 1], "conceded": .bool(isConceded),
+                "reveal": ["seed": .string(String(repeating: "0", count: 64))],
+            ])
+            script.send(Self.rematch)
+        }
+        #expect(found == (isConceded ? [] : [.eventOrder, .matchResult]))
+    }
+
     @Test func `an evening by the rules has no fault`() throws {
         let found = try broken(oldClient: 3) { script in
             script.give(1, seat: 2)

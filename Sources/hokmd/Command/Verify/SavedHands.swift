@@ -61,7 +61,7 @@ enum SavedHands {
                         ?? CommittedDeal(state: state, match: match)
                 case "hakem": hakem = event["seat"]?.int.flatMap { Seat($0) }
                 case "deal": committed = try CommittedDeal(event, hakem: hakem, match: match)
-                case "hand":
+                case "match" where event["conceded"] == true, "hand":
                     if let committed { verdicts.append(try committed.check(against: event)) }
                     committed = nil
                 default: try committed?.record(event)

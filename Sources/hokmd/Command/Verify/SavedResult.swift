@@ -68,6 +68,7 @@ struct SavedResult: CustomStringConvertible {
             switch reason {
             // The last hand takes a team to the target, which no other has reached.
             case "completed": leaders.filter { leaders == [$0] && $0 == last?.winner }.map(\.index)
+            case "conceded": variant.teams.map(\.index)
             case "forfeit": variant.teams.map(\.index) + [nil]
             case "no_show": hands.isEmpty ? variant.teams.map(\.index) + [nil] : []
             case "abandoned", "cancelled", "lost": [nil]

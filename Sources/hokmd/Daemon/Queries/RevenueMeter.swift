@@ -78,7 +78,7 @@ struct RevenueMeter: Sendable {
         let amount = (value?.double ?? value?.string.flatMap(Double.init))
             .flatMap { abs($0) <= Self.amountMax ? $0 : nil }
         if result["winner"]?.int != nil { totals.amount = amount ?? 0 }
-        if result["reason"] == "completed" {
+        if result["reason"] == "completed" || result["reason"] == "conceded" {
             (totals.completed, totals.completedWithoutAmount) = (1, amount == nil ? 1 : 0)
         }
         return totals

@@ -68,6 +68,14 @@ import Testing
         #expect(error?.description.contains(fault) == true, "\(String(describing: error))")
     }
 
+    @Test func `a conceded match needs a winner, who may be behind`() throws {
+        var conceded = try result()
+        (conceded["reason"], conceded["winner"]) = ("conceded", 0)
+        #expect(try verify("\(conceded)").count == 1)
+        conceded["winner"] = JSONValue.null
+        #expect(throws: SavedResult.Fault.self) { try verify("\(conceded)") }
+    }
+
     @Test func `two valid results of one match are found`() throws {
         let first = try result()
         var second = first

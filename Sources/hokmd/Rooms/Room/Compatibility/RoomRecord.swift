@@ -8,7 +8,7 @@ internal import Link
 // Format 1: the format's number; the snapshot; four seats (the generation of the tokens, the
 // session, its latest input and which earlier ones were refused); the remaining and elapsed times;
 // a byte with a bit for each player who `awaitsBots`, one for `wasBarelyPlayed` and three for
-// `Restoration`; `Level2Record`; `SiteRecord`; `SpectatorRecord`.
+// `Restoration`; `Level2Record`; `SiteRecord`; `SpectatorRecord`; `TableNotes`.
 // A table of level 1 has no `Level2Record`, and no record ends with a byte without a bit. Readers
 // skip the bits that they do not know, and what a newer version adds at the end.
 extension Room {
@@ -45,6 +45,7 @@ extension Room {
         if state.options.isLevel2 { Level2Record.encode(state, into: &writer, now: now) }
         if let site = state.site { SiteRecord.encode(site, of: state, into: &writer, now: now) }
         if state.spectators.wasWatched { SpectatorRecord.encode(state.spectators, into: &writer) }
+        state.notes?.encode(into: &writer)
         return writer.bytes
     }
 
@@ -96,6 +97,8 @@ extension Room {
                 try SiteRecord.decode(from: &reader, into: &state, revision: revision)
             case SpectatorRecord.mark where state.options.isLevel2:
                 try SpectatorRecord.decode(from: &reader, into: &state.spectators)
+            case TableNotes.mark where state.options.isLevel2:
+                state.notes = try TableNotes(from: &reader)
             default: break parts
             }
         }

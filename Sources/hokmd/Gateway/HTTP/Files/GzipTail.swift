@@ -17,7 +17,9 @@ struct GzipTail: Sendable {
     init?(_ bytes: [UInt8]) {
         var size = compressBound(UInt(bytes.count))
         var stream = [UInt8](repeating: 0, count: Int(size))
-        guard compress(&stream, &size, bytes, UInt(bytes.count)) == Z_OK else { return nil }
+        guard compress2(&stream, &size, bytes, UInt(bytes.count), Z_BEST_COMPRESSION) == Z_OK else {
+            return nil
+        }
         // A zlib stream has two bytes before its blocks and four after them (RFC 1950).
         blocks = Array(stream[2..<Int(size) - 4])
         checksum = crc32(0, bytes, UInt32(bytes.count))

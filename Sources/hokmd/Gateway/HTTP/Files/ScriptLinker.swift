@@ -46,9 +46,7 @@ package struct ScriptLinker {
         }
         var names: [Substring] = []
         var body = ""
-        for bytes in source.split(separator: UInt8(ascii: "\n")) {
-            let line = String(decoding: bytes.drop { $0 == UInt8(ascii: " ") }, as: UTF8.self)
-            if line.hasPrefix("//") { continue }
+        for line in CodeLines.lines(of: source) {
             if line.hasPrefix("import ") {
                 body += try binding(for: line, in: path)
             } else if line.hasPrefix("export ") {

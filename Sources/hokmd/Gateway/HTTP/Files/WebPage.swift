@@ -20,8 +20,9 @@ struct WebPage {
                 guard let bytes = sources[path] else {
                     throw WebSourceError(path: path, reason: "no such file")
                 }
-                tail += "<style>\(String(decoding: bytes, as: UTF8.self))</style>\n"
-                styles.append(ContentHash(bytes).policySource)
+                let style = CodeLines.lines(of: bytes).joined(separator: "\n")
+                tail += "<style>\(style)</style>\n"
+                styles.append(ContentHash(style).policySource)
             } else if let path = Self.path(in: line, after: #"<script type="module" src=""#) {
                 let script = try ScriptLinker.link(path, sources: sources)
                 tail += "<script type=\"module\">\(script)</script>\n"

@@ -21,7 +21,7 @@ function story(app, state) {
   return h("button", { class: "story", type: "button", title: t("sheet"), onclick: () => app.open("sheet") },
     handBars(state),
     h("span", { class: "story-words" },
-      h("span", { text: counted("hands", ordinalOf(state, state.hand)) + (kots ? t("comma") + counted("kots", kots) : "") }),
+      h("span", { text: counted("hands", state.notes.conceded ? hands.length : ordinalOf(state, state.hand)) + (kots ? t("comma") + counted("kots", kots) : "") }),
       began && match.at && h("span", { text: counted("minutes", Math.max(1, Math.round((match.at - began) / MINUTE))) })));
 }
 
@@ -33,7 +33,7 @@ function outcome(app, state, title) {
   return [
     h("div", { class: `winners ${sideOf(state, winner)}` },
       seatsOf(state, winner).map((seat) => state.seats[seat] && face(state, seat)), icon("crown")),
-    h("div", {}, title, winners && losers ? h("p", { class: "match-names", text: t("match.beat", { winners, losers }) }) : null),
+    h("div", {}, title, winners && losers ? h("p", { class: "match-names", text: t(state.notes.conceded ? "match.conceded" : "match.beat", { winners, losers }) }) : null),
     h("p", { class: "finals" }, teams.flatMap((team, i) => [
       i > 0 && h("small", { text: t("score.to") }),
       h("span", { class: `final-points ${sideOf(state, team)}`, text: digits(state.score[team]) })])),
@@ -59,6 +59,6 @@ export class MatchEnd {
     const state = asPlayed(model.state);
     setText(this.title, winnerText(state, "match", state.match.winner));
     this.title.classList.toggle("long", this.title.textContent.length > SHORT_TITLE);
-    keyed(this.outcome, [state.match, state.hands.length], () => outcome(this.app, state, this.title));
+    keyed(this.outcome, [state.match, state.hands.length, state.notes.conceded], () => outcome(this.app, state, this.title));
   }
 }

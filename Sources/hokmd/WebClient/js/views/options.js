@@ -5,9 +5,27 @@ import { digits, errorText, t } from "../i18n.js";
 import { choice } from "./choice.js";
 import { button } from "./controls.js";
 
-const TARGETS = [1, 3, 5, 7, 10, 15];
+export const TARGETS = [1, 3, 5, 7, 10, 15];
 const TURN_SECONDS = [15, 30, 60, 0];
 const SWITCHES = ["no_trump", "redeal"];
+const STRENGTHS = ["easy", "normal", "strong"];
+
+/**
+ * Sends a request that release 0.2.0 does not have, and shows its error.
+ * @param {import("../app.js").App} app
+ * @param {import("../../sdk/hokm.js").Message} message
+ */
+export async function askTable(app, message) {
+  const { type, code } = await app.send(message);
+  if (type === "error") app.toast(errorText({ code: ["unknown_type", "no_replay"].includes(code) ? "not_supported" : code }), "bad");
+}
+
+/**
+ * @param {string} chosen
+ * @param {(strength: string) => void} take
+ */
+export const strengthChoice = (chosen, take) => h("div", { data: { option: "bots" } },
+  choice(t("option.bots"), STRENGTHS.map((name) => [name, t(`strength.${name}`)]), chosen, take));
 
 // Returns the text keys of the house rules that are in force.
 const houseRules = ({ seats, options }) =>
@@ -16,7 +34,8 @@ const houseRules = ({ seats, options }) =>
 export function optionsSummary(state) {
   const n = state.options.turn_seconds;
   const turn = n === undefined ? [] : [t(n ? "terms.turn" : "terms.no.limit", { n })];
-  return [t("terms.target", { n: state.target }), ...turn, ...houseRules(state).map((key) => t(key))].join(t("separator"));
+  const bots = state.notes.bots === "normal" ? [] : [t(`terms.${state.notes.bots}`)];
+  return [t("terms.target", { n: state.target }), ...turn, ...bots, ...houseRules(state).map((key) => t(key))].join(t("separator"));
 }
 
 export const rulesView = (state) => h("div", { class: "settings" },
@@ -25,6 +44,7 @@ export const rulesView = (state) => h("div", { class: "settings" },
 
 export function optionsView(app, state) {
   const draft = { ...state.options, players: state.seats.length };
+  let { bots } = state.notes;
   const aboutPlayers = h("p", { class: "faint small-print", "aria-live": "polite", text: t(`house.${draft.players}.about`) });
   const problem = h("p", { class: "problem", role: "alert" });
   const oneOf = (name, values, label) => h("div", { data: { option: name } },
@@ -42,11 +62,13 @@ export function optionsView(app, state) {
   const onsubmit = async (event) => {
     event.preventDefault();
     const reply = await app.company.setOptions(draft);
+    if (reply.type === "ok" && bots !== state.notes.bots) await askTable(app, { type: "strength", bots });
     if (reply.type === "ok") app.open(null);
     else setText(problem, reply.code === "room_full" ? t("options.too.many") : errorText(reply));
   };
   return h("form", { class: "settings", onsubmit },
     oneOf("target", TARGETS, digits), oneOf("turn_seconds", TURN_SECONDS, (n) => t(n ? "seconds" : "none", { n })),
+    strengthChoice(bots, (value) => { bots = value; }),
     h("h3", { text: t("house") }), oneOf("players", [4, 3, 2], digits), SWITCHES.map(toggle),
     problem, button("save", null, { look: "button primary", type: "submit" }));
 }

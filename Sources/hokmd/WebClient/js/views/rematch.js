@@ -6,6 +6,7 @@ import { icon } from "../faces/icons.js";
 import { leftToRight, t } from "../i18n.js";
 import { roomInText } from "../links.js";
 import { hasPartners, isHost, isOtherPerson, seatsOf, sideOf, teamsOf } from "../state.js";
+import { tallyText } from "../tally.js";
 import { button } from "./controls.js";
 import { face, nameTag, personButton } from "./person.js";
 import { openReplay } from "./replay.js";
@@ -37,12 +38,13 @@ export class Rematch {
   constructor(app) {
     this.app = app;
     this.about = h("p", { class: "rematch-about" });
+    this.tally = h("p", { class: "match-tally" });
     this.players = h("ul", { class: "readiness" });
     this.watcher = new WatcherBar(app);
     this.again = button("rematch", () => this.#again(), { look: "button gold" });
     this.actions = h("div", { class: "end-actions" });
     const parts = app.model.state.ordered ? h("h2", { text: t("ordered.over") })
-      : [h("div", {}, h("h2", { text: t("rematch.title") }), this.about), this.players, this.watcher.element, this.again];
+      : [h("div", {}, h("h2", { text: t("rematch.title") }), this.about, this.tally), this.players, this.watcher.element, this.again];
     this.element = h("div", { class: "desk" }, parts, this.actions);
   }
 
@@ -53,14 +55,15 @@ export class Rematch {
     this.#countDown(model.status.kind === "open" ? state : { ...state, startsAt: null });
     keyed(this.players, [state.seats, state.ready, state.seat], () =>
       teamsOf(state).flatMap((team) => seatsOf(state, team)).map((seat) => readiness(app, state, seat)));
+    setText(this.tally, tallyText(state));
     const next = nextTable(state);
     const isReady = state.ready.includes(state.seat);
     this.again.toggleAttribute("hidden", state.spectator && !next);
     setAttribute(this.again, "aria-pressed", state.level >= 2 && String(isReady));
     setText(this.again, next ? t("chat.join", { code: leftToRight(next) }) : t(isReady ? "rematch.ready" : "rematch"));
-    keyed(this.actions, [isHost(state), state.level], () => [
+    keyed(this.actions, [isHost(state), state.level, state.hands.length], () => [
       isHost(state) && button("partners", () => app.company.reopen(), { symbol: "swap", text: t(hasPartners(state) ? "partners" : "seats") }),
-      state.level >= 2 && button("replay", () => openReplay(app, app.model.state.hands[0]?.hand ?? 1), { symbol: "eye" }),
+      state.level >= 2 && state.hands.length > 0 && button("replay", () => openReplay(app, app.model.state.hands[0]?.hand ?? 1), { symbol: "eye" }),
       button("home", () => app.leave(), { symbol: "leave", text: t("leave.short") }),
     ]);
   }

@@ -3,11 +3,12 @@
 import { nameOf } from "../announce.js";
 import { h, keyed, setText } from "../dom.js";
 import { counted, t } from "../i18n.js";
-import { isHost, isHosted } from "../state.js";
+import { hasPartners, isHost, isHosted } from "../state.js";
+import { tallyText } from "../tally.js";
 import { Board } from "./board.js";
 import { button, tool } from "./controls.js";
 import { inviteView } from "./invite.js";
-import { optionsSummary } from "./options.js";
+import { askTable, optionsSummary } from "./options.js";
 import { remindSwitch } from "./switches.js";
 import { WatcherBar } from "./watcher.js";
 
@@ -27,6 +28,7 @@ export class WaitingRoom {
     this.parts = [board, watcher, chat];
     this.title = h("h1", { tabindex: -1 });
     this.count = h("p");
+    this.tally = h("p", { class: "match-tally" });
     this.terms = h("div", { class: "terms-line" });
     this.start = h("div", { class: "desk-part" });
     this.note = h("p", { class: "desk-note start-note" });
@@ -34,7 +36,7 @@ export class WaitingRoom {
       h("header", { class: "stage-head" }, tool(app, "menu"), h("div", {}, this.title, this.count), chat.tool, chat.preview.element),
       h("main", { class: "desk-part" }, board.element,
         h("div", { class: "desk" }, ordered ? h("p", { class: "desk-status", text: t("ordered.about") }) : inviteView(app, room),
-          h("div", { class: "terms" }, this.terms, remindSwitch(app)), watcher.element, this.start, this.note)),
+          h("div", { class: "terms" }, this.tally, this.terms, remindSwitch(app)), watcher.element, this.start, this.note)),
       chat.element);
   }
 
@@ -50,13 +52,16 @@ export class WaitingRoom {
     setText(this.count, state.ordered ? (missing ? counted("ordered.missing", missing) : "")
       : counted("players", persons) + (free ? t("comma") + counted("seats.free", free) : ""));
     setText(this.note, noteOf(model, free));
+    setText(this.tally, tallyText(state));
     const summary = optionsSummary(state);
     const panel = isHost(state) ? "options" : "rules";
     keyed(this.terms, [summary, panel], () =>
       [h("p", { text: summary }), button(panel, () => app.open(panel), { look: "way plain", text: t(`terms.${panel}`) })]);
     const mayStart = !state.ordered && (isHosted(state) ? isHost(state) : !state.spectator);
-    keyed(this.start, [mayStart || name], () => (mayStart
-      ? button("start", () => app.company.start(), { look: "button gold" })
+    const mayDraw = isHosted(state) && hasPartners(state) && persons > 1;
+    keyed(this.start, [mayStart || name, mayDraw], () => (mayStart
+      ? h("div", { class: "start-ways" }, button("start", () => app.company.start(), { look: "button gold" }),
+        mayDraw && button("aces", () => askTable(app, { type: "draw_partners" }), { title: t("aces.about") }))
       : name && h("p", { class: "desk-status", text: t("start.by", { name }) })));
   }
 }

@@ -1,0 +1,46 @@
+// "Practise": a match against bots that starts with one tap, and the dialog for its length and strength.
+
+import { h } from "../dom.js";
+import { icon } from "../faces/icons.js";
+import { digits, t } from "../i18n.js";
+import { choice } from "./choice.js";
+import { TARGETS, askTable, strengthChoice } from "./options.js";
+
+/**
+ * @param {import("../app.js").App} app
+ * @param {string} name
+ */
+export function startPractice(app, name) {
+  const { target, bots } = app.model.settings.practice ?? {};
+  app.create(name, { turn_seconds: 0, target });
+  app.onJoined = () => {
+    if (bots) askTable(app, { type: "strength", bots });
+    app.company.start();
+  };
+}
+
+/**
+ * @param {HTMLElement} start The button that starts with the latest choices.
+ * @param {() => void} choose
+ */
+export const practiceWay = (start, choose) => h("div", { class: "practice-way" }, start,
+  h("button", { class: "way outlined", type: "button", data: { action: "practice" }, "aria-label": t("practice"), title: t("practice"), onclick: choose },
+    icon("settings")));
+
+/**
+ * @param {import("../app.js").App} app
+ * @param {string} name
+ */
+export function practiceView(app, name) {
+  const draft = { target: 7, bots: "normal", ...app.model.settings.practice };
+  const onsubmit = (/** @type {Event} */ event) => {
+    event.preventDefault();
+    app.change("practice", draft);
+    startPractice(app, name);
+  };
+  return h("form", { class: "settings", onsubmit },
+    h("div", { data: { option: "target" } },
+      choice(t("option.target"), TARGETS.map((n) => [n, digits(n)]), draft.target, (/** @type {number} */ n) => { draft.target = n; })),
+    strengthChoice(draft.bots, (bots) => { draft.bots = bots; }),
+    h("button", { class: "button primary", type: "submit", text: t("start"), data: { action: "start" }, "data-first": true }));
+}

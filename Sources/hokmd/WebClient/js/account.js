@@ -115,7 +115,7 @@ export class Account {
     const key = `${room} ${matchNumber}`;
     if (!(ending || (match && state.phase === "over")) || key === this.#ended) return;
     this.#ended = key;
-    this.post("ended", { room, match: ordered, reason: ending ?? "completed", seat, winner: match?.winner ?? null, score });
+    this.post("ended", { room, match: ordered, reason: ending ?? (state.notes.conceded ? "conceded" : "completed"), seat, winner: match?.winner ?? null, score });
   }
 
   /** @param {SignIn} fields */

@@ -31,6 +31,11 @@ export const pointsText = ({ points, kot }) => t(kot === "none" ? `points.${poin
 const scoreText = (state, numbers) => teamsOf(state).map((team) => digits(numbers[team])).join(` ${t("score.to")} `);
 
 const SENTENCES = {
+  claimed: (state, { seat }) => t(seat === state.seat ? "claimed.own" : "claimed", { name: nameOf(state, seat) }),
+  partners: (state, { draw }) => {
+    const [hakem, partner] = draw.filter(({ card }) => card[0] === "A").map(({ seat }) => nameOf(state, seat));
+    return t("aces.drawn", { hakem, partner });
+  },
   seated: (state, { seat }) => t("say.seated", { name: nameOf(state, seat) }),
   left: (state, { seat }, before) => before.seats[seat]?.bot === false && t("say.left", { name: nameOf(before, seat) }),
   presence: (state, { seat, online }, before) => {

@@ -4,7 +4,7 @@
 
 const PAUSES = {
   played: 220, trick: 1340, hand: 1800, deal: 350, trump: 900, match: 0, hakem: 700,
-  no_trump: 900, redeal: 1800, discarded: 150, drew: 220,
+  no_trump: 900, redeal: 1800, discarded: 150, drew: 220, claimed: 2200, partners: 2200,
 };
 const KOT_EXTRA = 800;
 const PER_DRAWN_CARD = 120, DRAW_LASTS = 4200;
@@ -16,13 +16,15 @@ const BEHIND = 14;
 /// because the next event removes them from the table.
 const LATE = 2000;
 const RESULTS = new Set(["trick", "hand"]);
+/** Frames that explain the events after them, so they get a pause at any speed. */
+const PREFACES = new Set(["claimed", "partners"]);
 
 /// The time between two cards while the first hakem is being drawn, in milliseconds.
 export const drawStep = (cards) => Math.min(PER_DRAWN_CARD, DRAW_LASTS / Math.max(1, cards));
 
 /// The pause after `event`, in milliseconds.
 export function pauseAfter(event, speed) {
-  const drawn = event.type === "hakem" ? (event.draw?.length ?? 0) * drawStep(event.draw?.length ?? 0) : 0;
+  const drawn = event.draw ? event.draw.length * drawStep(event.draw.length) : 0;
   const kot = event.type === "hand" && event.kot !== "none" ? KOT_EXTRA : 0;
   return ((PAUSES[event.type] ?? 0) + drawn + kot) * (SPEEDS[speed] ?? 1);
 }
@@ -44,6 +46,8 @@ export class Pacer {
     if (frame.type === "events") {
       for (const event of frame.events) this.#queue.push({ event, at });
       this.#queue.push({ version: frame.version });
+    } else if (PREFACES.has(frame.type)) {
+      this.#queue.push({ event: frame, at });
     } else {
       // A complete state replaces everything that was waiting.
       if (frame.type === "joined" && !frame.resumed) this.clear();
@@ -84,6 +88,7 @@ export class Pacer {
   }
 
   #pause({ event, at }) {
+    if (PREFACES.has(event.type) && !this.hidden()) return pauseAfter(event, "calm");
     if (Date.now() - at > LATE && !RESULTS.has(event.type)) return 0;
     if (this.hidden() || this.#queue.length > BEHIND) return 0;
     return pauseAfter(event, this.speed());

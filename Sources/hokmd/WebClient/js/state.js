@@ -19,10 +19,12 @@ function newMatch(players) {
     turn: null, trick: [], tricks: none, commitment: null, draw: [], lastTrick: null, hands: [],
     stock: 0, offer: null, burned: null, redealt: false, returned: null, dealt: null,
     began: null, match: null, ready: [], startsAt: null, deserted: false, isDealtAnew: false,
+    claimable: null, claimed: null, isDrawingPartners: false,
   };
 }
 
 export const initial = Object.freeze({
+  notes: { bots: "normal", tally: [], conceding: [], conceded: false },
   room: null, seat: null, spectator: false, version: 0, level: 1, host: null, options: {}, matchNumber: 1,
   phase: null, seats: [null, null, null, null], target: 7, ...newMatch(4),
   chat: [], said: [null, null, null, null], muted: [], paused: null, notice: null, queued: null,
@@ -55,6 +57,8 @@ export function reduce(state, frame, now) {
     case "disconnected": return { ...state, turn: stopped(state.turn, now) };
     case "waiting": return { ...state, paused: String(frame.reason ?? ""), turn: stopped(state.turn, now) };
     case "running": return { ...state, paused: null, turn: continued(state.turn, state.turn?.left, now) };
+    case "table": return { ...state, notes: frame };
+    case "claimable": return { ...state, claimable: frame };
     case "notice":
       if (ENDINGS.includes(frame.code)) return { ...state, ending: frame.code, turn: null };
       if (frame.code === "dealt_anew") return { ...state, isDealtAnew: true };
@@ -91,7 +95,7 @@ function joined(state, frame, now) {
     phase: table.phase, seats: table.seats, target: table.target, score: table.score,
     hand: table.hand, hakem: table.hakem, trump: table.trump ?? table.no_trump ?? null, cards: table.cards ?? [],
     counts: table.counts, trick: table.trick ?? [], tricks: table.tricks,
-    commitment: table.commitment ?? null,
+    commitment: table.commitment ?? null, notes: (state.room === frame.room ? state : initial).notes,
     stock: table.stock ?? 0, offer: table.offer ?? null, redealt: Boolean(table.redealt),
     host: table.host ?? null, options: table.options ?? {}, deserted: Boolean(table.paused),
     ready: table.ready ?? [], startsAt: clock(table.starts_ms, now).endsAt,
@@ -178,8 +182,12 @@ const EVENTS = {
     return { ...state, seats: replaced(state.seats, seat, gone) };
   },
 
+  // These two come as frames, and the pacer shows them like events.
+  partners: (state, { draw }) => ({ ...state, phase: "choosing_hakem", draw, isDrawingPartners: true }),
+  claimed: (state, claimed) => ({ ...state, claimed, turn: null }),
+
   hakem: (state, { seat, draw }, now) => ({
-    ...state, phase: "choosing_hakem", hakem: seat, draw: draw ?? [], trump: null, turn: null,
+    ...state, phase: "choosing_hakem", hakem: seat, draw: state.isDrawingPartners ? [] : draw ?? [], isDrawingPartners: false, trump: null, turn: null,
     trick: [], cards: [], counts: state.seats.map(() => 0), began: state.hand === 0 ? now : state.began,
   }),
 
@@ -210,7 +218,7 @@ const EVENTS = {
   offer: (state, { card }) => ({ ...state, offer: card }),
 
   played: (state, { seat, card }) => ({
-    ...state, turn: null,
+    ...state, turn: null, claimed: null,
     trick: [...state.trick, { seat, card }],
     cards: seat === state.seat ? state.cards.filter((held) => held !== card) : state.cards,
     counts: withCount(state, seat, -1),
@@ -228,8 +236,8 @@ const EVENTS = {
     }],
   }),
 
-  match: (state, { winner, score }, now) => ({
-    ...state, phase: "over", score, turn: null, match: resultOf(state, winner, now),
+  match: (state, { winner, score, conceded = false }, now) => ({
+    ...state, phase: "over", score, turn: null, match: resultOf(state, winner, now), notes: { ...state.notes, conceded },
   }),
 
   said: (state, { seat, text }, now) => speak(state, { seat, text: String(text), at: now }),
@@ -263,6 +271,7 @@ export const teamsOf = (state) => [...new Set(seatsInOrder(state).map((seat) => 
 export const seatsOf = (state, team) => seatsInOrder(state).filter((seat) => teamOf(state, seat) === team);
 export const isMine = (state, seat) => state.seat !== null && teamOf(state, seat) === myTeam(state);
 export const isMyTurn = (state) => state.turn !== null && state.turn.seat === state.seat;
+export const canClaim = (state) => isMyTurn(state) && state.claimable?.hand === state.turn.hand && state.claimable?.ply === state.turn.ply;
 
 /** Returns the number by which players count a hand. The server's numbers skip a hand that was dealt anew. */
 export const ordinalOf = ({ level, hands }, hand) => (level < 2 ? hand : hands.filter((row) => row.hand < hand).length + 1);
@@ -310,6 +319,7 @@ const PERSON_PANELS = ["person", "remove"];
 /// match has been replaced.
 export function panelIn(state, { panel, subject, state: before }) {
   if (panel === "replay") return state.phase === "over" && state.matchNumber === before.matchNumber ? panel : null;
+  if (panel === "concede") return isBetweenMatches(state) || state.spectator ? null : panel;
   const isSame = isOtherPerson(state, subject) && state.seats[subject].name === before.seats[subject]?.name;
   return PERSON_PANELS.includes(panel) && !isSame ? null : panel;
 }
@@ -321,6 +331,7 @@ export function changesBy(event, state, model) {
   if (event.type === "hand") changes.result = "hand";
   if (event.type === "match") changes.result = "match";
   if (["hakem", "deal", "rematch"].includes(event.type)) changes.result = null;
+  if (event.type === "match") changes.pending = null;
   if (state.chat !== model.state.chat && event.seat !== state.seat && model.panel !== "chat") changes.unread = model.unread + 1;
   return changes;
 }

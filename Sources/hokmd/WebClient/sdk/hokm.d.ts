@@ -96,6 +96,12 @@ export interface State {
   /** The result, in the phase `over`. */
   readonly match: { winner: number } | null;
   readonly ending: Ending | null;
+  /** The latest `table` message. `tally` is by seat, and `conceding` has the seats that offer to give up. */
+  readonly notes: {
+    bots: string; tally: readonly ({ won: number; lost: number } | null)[]; conceding: readonly number[]; conceded: boolean;
+  };
+  /** The latest own turn in which `claim` was possible. */
+  readonly claimable: { hand: number; ply: number } | null;
   readonly chat: readonly { seat: number; name: string; text?: string; emote?: string }[];
   /** The position in the line for a seat. */
   readonly queued: number | null;

@@ -7,6 +7,7 @@ import { picture, suitSign } from "../faces/deck.js";
 import { rankName, t } from "../i18n.js";
 import { NO_TRUMP, SUITS, isWeak, rankOf, sortHand, suitOf } from "../rules.js";
 import { isDrawing, isMyTurn, sideOf } from "../state.js";
+import { claimedView } from "./ending.js";
 import { StockView } from "./stock.js";
 
 export class Center {
@@ -29,6 +30,7 @@ export class Center {
 
   #what({ state, result }) {
     if (result === "hand") return "hand";
+    if (state.claimed) return "claimed";
     if (state.returned) return "redeal";
     if (isMyTurn(state) && state.turn.action === "trump") return "trump";
     if (state.phase === "choosing_trump") return "naming";
@@ -42,6 +44,7 @@ export class Center {
       case "trump": return this.#trump(model);
       case "naming": return state.hakem !== state.seat && aboutHakem("trump.waiting");
       case "redeal": return h("section", { class: "center-card" }, h("div", { class: "returned" }, state.returned.map(picture)), aboutHakem("say.redeal"));
+      case "claimed": return claimedView(state);
       case "stock": return this.stock.element;
       case "hand": return this.#hand(state);
       default: return null;

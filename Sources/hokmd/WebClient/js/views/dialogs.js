@@ -5,9 +5,11 @@ import { icon } from "../faces/icons.js";
 import { isolate, leftToRight, t } from "../i18n.js";
 import { asPlayed, isBetweenMatches, isHost, isInMatch } from "../state.js";
 import { button, item } from "./controls.js";
+import { concedeView } from "./ending.js";
 import { linkView } from "./invite.js";
 import { optionsSummary, optionsView, rulesView } from "./options.js";
 import { personView } from "./person.js";
+import { practiceView } from "./practice.js";
 import { nameView, pictureView } from "./profile.js";
 import { replayKey, replayView } from "./replay.js";
 import { settingsView } from "./settings.js";
@@ -60,6 +62,7 @@ export class Dialogs {
     }
     const key = [name, subject, model.settings, name === "sheet" && state.hands, name === "last" && state.lastTrick,
       name === "person" && [state.seats, isHost(state), isBetweenMatches(state)], state.room, state.options, name === "menu" && state.phase === "waiting"];
+    key.push(name === "concede" && state.notes.conceding, name === "menu" && isInMatch(model));
     keyed(this.body, key, () => this.#build(name, model));
     // The keyboard must be able to scroll a long text.
     setAttribute(this.body, "tabindex", ["rules", "sheet", "last"].includes(name) && 0);
@@ -90,6 +93,8 @@ export class Dialogs {
       case "last": return lastTrick(asPlayed(state));
       case "rules": return rulesView(state);
       case "options": return optionsView(app, state);
+      case "practice": return practiceView(app, subject);
+      case "concede": return concedeView(app, state);
       case "picture": return pictureView(app, subject);
       case "name": return nameView(app, subject);
       case "person": return personView(app, state, subject);
@@ -112,6 +117,7 @@ export class Dialogs {
       !state.ordered && item("share", "share", () => app.company.share()),
       state.phase !== "waiting" && [opening("sheet"), opening("last")],
       opening("rules", "help"), opening("settings"),
+      state.level >= 2 && isInMatch(app.model) && opening("concede", "flag"),
       item("leave", "leave", () => (isInMatch(app.model) ? app.open("leave") : app.leave())));
   }
 

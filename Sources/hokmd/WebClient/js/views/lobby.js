@@ -9,6 +9,7 @@ import { leftToRight, t } from "../i18n.js";
 import { roomInInput } from "../links.js";
 import { isFramed, site } from "../site.js";
 import { tool } from "./controls.js";
+import { practiceWay, startPractice } from "./practice.js";
 import { nameField, nameLabel } from "./profile.js";
 
 // Whether a request for a seat is under way. While the server does not answer, the player may
@@ -117,7 +118,7 @@ export class Lobby {
       kept ? this.#back(kept) : way("quick", "large gold", "bolt", quick),
       way("friends", "large teal", "people", this.#with((name) => app.create(name, {}))),
       way("join", "outlined", "door", () => this.#show("join")),
-      way("bots", "outlined", "robot", this.#with((name) => app.create(name, { turn_seconds: 0 }, { bots: true }))),
+      practiceWay(way("bots", "outlined", "robot", this.#with((name) => startPractice(app, name))), this.#with((name) => app.open("practice", name))),
       kept && h("div", { class: "row" }, way("quick", "plain", null, quick)));
   }
 

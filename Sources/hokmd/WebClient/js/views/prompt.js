@@ -23,7 +23,7 @@ function words({ state, status, early }) {
   if (status.kind !== "open") return { hint: t("reconnecting.short"), isLate: true };
   if (state.spectator) return { hint: t(state.deserted ? "deserted" : "spectator") };
   if (hasStandIn(state)) return { call: t("stand.in"), hint: t("stand.in.about") };
-  if (state.phase === "choosing_hakem" && state.draw.length > 0) return { hint: t("draw.about") };
+  if (state.phase === "choosing_hakem" && state.draw.length > 0) return { hint: t(state.isDrawingPartners ? "aces.about" : "draw.about") };
   if (early) return { hint: t("early", { card: cardName(early) }) };
   if (!state.turn) return {};
   if (isMyTurn(state)) return ownTurn(state);

@@ -7,6 +7,7 @@ import { t } from "../i18n.js";
 import { hasStandIn, isMyTurn, placeOf } from "../state.js";
 import { Center } from "./center.js";
 import { button, tool } from "./controls.js";
+import { EndingButton } from "./ending.js";
 import { Flights } from "./flights.js";
 import { Hand } from "./hand.js";
 import { HintView } from "./hint.js";
@@ -52,6 +53,9 @@ export class TableView {
         h("div", { class: "own-line" }, own.element, this.hint.element, this.back, this.last),
         h("div", { class: "tray" }, hand.element, watcher.element)),
       chat.element);
+    const ending = new EndingButton(app);
+    this.parts.push(ending);
+    this.back.after(ending.element);
   }
 
   update(model) {

@@ -121,7 +121,7 @@ export class TrickView {
     state.draw.forEach(({ seat, card }, i) => {
       const element = this.#card(seat, card, state);
       element.style.animationDelay = `${i * step * this.pace}ms`;
-      if (i === state.draw.length - 1) element.classList.add("winning");
+      if (card[0] === "A") element.classList.add("winning");
       this.element.append(element);
     });
   }

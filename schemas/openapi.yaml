@@ -864,7 +864,7 @@ components:
         room: {type: string}
         ref: {$ref: "#/components/schemas/Ref"}
         pool: {$ref: "#/components/schemas/Pool"}
-        reason: {enum: [completed, forfeit, no_show, abandoned, cancelled, lost]}
+        reason: {enum: [completed, conceded, forfeit, no_show, abandoned, cancelled, lost]}
         winner: {type: [integer, "null"], description: A team.}
         score: {type: array, items: {type: integer}, description: "For each team; all 0 for `lost`."}
         ended_at: {type: [string, "null"], format: date-time, description: "Null for `lost`."}

@@ -9,7 +9,7 @@ from support.player import Message, Player
 
 CLIENT, SERVER = "client-message.schema.json", "server-message.schema.json"
 # They need a failover, a certain deal, or a player's absence for ten seconds.
-NOT_IN_TOUR = {"WaitingMessage", "RunningMessage", "RedealEvent", "PausedEvent"}
+NOT_IN_TOUR = {"WaitingMessage", "RunningMessage", "RedealEvent", "PausedEvent", "ClaimableMessage", "ClaimedMessage"}
 seen: dict[str, set[str]] = {CLIENT: set(), SERVER: set()}
 
 
@@ -111,6 +111,12 @@ async def tour(url: str) -> None:
             await returned.enter("resume", token=guest.token, version=0, level=2)
             await host.send("leave")
             await returned.until("host")
+    async with CheckedPlayer(url) as loser:
+        await loser.enter("create", name="Loser", level=2, options={"hosted": True})
+        await loser.expect("not_started", "claim")
+        await loser.expect("ok", "strength", bots="easy")
+        await loser.expect("ok", "draw_partners")
+        await loser.expect("ok", "concede", agree=True)
     async with CheckedPlayer(url) as stranger:
         await stranger.expect("queued", "quick", name="Stranger")
         await stranger.until("joined")

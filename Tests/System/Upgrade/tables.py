@@ -58,6 +58,16 @@ async def match_with_latecomers(new: Balancer) -> tuple[Player, Player]:
     return host, friend
 
 
+async def conceded_match(new: Balancer, old: Balancer) -> Player:
+    """The winner of a match whose record has a concession, a tally and the bots' strength."""
+    host = await new.enter(2, "create", options=FRIENDS)
+    winner = await old.enter(2, "join", room=host.entered["room"], seat=1)
+    await host.expect("ok", "strength", bots="easy")
+    await host.expect("ok", "start")
+    await host.expect("ok", "concede")
+    return winner
+
+
 async def check_new_tables(new: Balancer, old: Balancer) -> None:
     """Players of both balancers meet at tables with house rules, which a client of level 1 can't enter."""
     for first, second in [(new, old), (old, new)] * (TABLES // 2):
@@ -77,6 +87,7 @@ async def check(new: Balancer, old: Balancer, replace: Callable[[int, bool], Non
         friends = [await running_match(balancer) for balancer in (new, old) * (TABLES // 2)]
         late_host, late_friend = await match_with_latecomers(new)
         friends.append(late_friend)
+        winner = await conceded_match(new, old)
         for is_released in (True, False):
             for server in (0, 1):
                 await asyncio.to_thread(replace, server, is_released)
@@ -84,6 +95,10 @@ async def check(new: Balancer, old: Balancer, replace: Callable[[int, bool], Non
                     await client.expect("ok", "say", text="still here")
                 await check_new_tables(new, old)
             await late_host.expect("no_replay" if is_released else "stale", "admit", ticket=0)
+            await late_host.expect("no_replay" if is_released else "ok", "concede", agree=False)
+            await winner.expect("ok", "back")
+            state = (await new.enter(2, "watch", room=winner.entered["room"])).entered["state"]
+            assert (state["phase"], state["score"]) == ("over", [0, 7]), state
         for host in hosts:
             await old.enter("needs_level_2", "join", room=host.entered["room"], level=1)
         for friend in friends:

@@ -12,6 +12,11 @@ import Testing
         return try ScriptLinker.link("/js/main.js", sources: sources.mapValues { Array($0.utf8) })
     }
 
+    @Test func `comments with types are left out, and the code beside them stays`() throws {
+        let script = try link("/** One. */\n/**\n * Two.\n */\n/** @type {A} */ (a).b();")
+        #expect(script.contains("=> {\n/** @type {A} */ (a).b();\nreturn"))
+    }
+
     @Test func `each module runs once and after its imports`() throws {
         let script = try link(
             "import * as view from \"./views/b.js\";\nimport { a } from \"./a.js\";")

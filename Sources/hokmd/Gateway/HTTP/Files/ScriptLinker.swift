@@ -46,8 +46,13 @@ package struct ScriptLinker {
         }
         var names: [Substring] = []
         var body = ""
+        var isInDocumentation = false
         for bytes in source.split(separator: UInt8(ascii: "\n")) {
             let line = String(decoding: bytes.drop { $0 == UInt8(ascii: " ") }, as: UTF8.self)
+            if isInDocumentation || Self.beginsDocumentation(line) {
+                isInDocumentation = !line.hasSuffix("*/")
+                continue
+            }
             if line.hasPrefix("//") { continue }
             if line.hasPrefix("import ") {
                 body += try binding(for: line, in: path)
@@ -63,6 +68,15 @@ package struct ScriptLinker {
         script += "$modules[\"\(path)\"] = (() => {\n\(body)return { \(list) };\n})();\n"
         exports[path] = names
         return names
+    }
+
+    /// Whether the line starts a JSDoc comment, and has no code after it as a type cast does.
+    private static func beginsDocumentation(_ line: String) -> Bool {
+        let bytes = line.utf8.dropLast()
+        return line.hasPrefix("/**")
+            && !zip(bytes, bytes.dropFirst()).contains {
+                $0 == UInt8(ascii: "*") && $1 == UInt8(ascii: "/")
+            }
     }
 
     /// Adds the module that `line` imports, and returns the declaration that replaces the line.

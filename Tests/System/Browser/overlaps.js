@@ -13,7 +13,7 @@ const plain = seats.filter((seat) => !seat.classList.contains("is-hakem"));
 for (const seat of plain) seat.classList.add("is-hakem");
 
 const parts = [".bar", ".bar button", ".score-side", ".trump-badge", ".last-tool", ".prompt", ".hand", ".cloth .played", ".slot", ".center-card",
-  ".own-line > .button", ".watcher", ".hint", ".hint p", ".stage-head > :not(.bubble)", ".chair > *", ".pairing", ".desk", ".desk button", ".winners", ".match-title", ".finals", ".story"]
+  ".own-line > .button", ".watcher", ".hint", ".hint p", ".stage-head > :not(.bubble, .messages)", ".chair > *", ".pairing", ".desk", ".desk button", ".winners", ".match-title", ".finals", ".story"]
   .flatMap((css) => [...document.querySelectorAll(css)].map((element) => part(css, element)));
 for (const seat of seats) {
   const place = /seat-(\w+)/.exec(seat.className)[1];
@@ -22,7 +22,7 @@ for (const seat of seats) {
 const shown = parts.filter(isShown);
 shown.forEach((one, i) => {
   for (const other of shown.slice(i + 1)) {
-    const together = (one.seat !== null && one.seat === other.seat) || one.element.contains(other.element);
+    const together = (one.seat !== null && one.seat === other.seat) || one.element.contains(other.element) || other.element.contains(one.element);
     if (!together && meet(one, other)) findings.push(`${one.name} and ${other.name} overlap`);
   }
 });

@@ -38,8 +38,8 @@ export interface TableOptions {
 export type SeatRequest =
   | { type: "create"; name?: string; picture?: number; options?: TableOptions }
   | { type: "join"; room: string; name?: string; picture?: number; seat?: number }
-  | { type: "quick"; name?: string; picture?: number }
-  | { type: "watch"; room: string };
+  | { type: "quick"; name?: string; picture?: number; late?: boolean; short?: boolean }
+  | { type: "watch"; room: string; name?: string; picture?: number };
 
 export interface Player {
   name: string;
@@ -102,7 +102,12 @@ export interface State {
   };
   /** The latest own turn in which `claim` was possible. */
   readonly claimable: { hand: number; ply: number } | null;
-  readonly chat: readonly { seat: number; name: string; text?: string; emote?: string }[];
+  /** `count` includes the watchers without a name. With `chat`, those with a name may send `say` and `emote`. */
+  readonly spectators: { count: number; named: readonly { ticket: number; name: string; picture: number }[]; chat: boolean };
+  /** When bots take the free seats, on the clock of `Date.now()`, or null. */
+  readonly botsAt: number | null;
+  /** A watcher's line has no seat. */
+  readonly chat: readonly { seat: number | null; name: string; text?: string; emote?: string }[];
   /** The position in the line for a seat. */
   readonly queued: number | null;
   /** Why the room is paused, or null. */
@@ -170,6 +175,11 @@ export interface ConnectionOptions {
   client?: object;
   onFrame: (frame: Frame, isReply: boolean) => void;
   onStatus: (status: Status) => void;
+  /**
+   * Called with true after 1.8 s without a frame at a table, and with false once frames arrive steadily again.
+   * With this option, a page that is not hidden sends a `ping` after each second of silence.
+   */
+  onSilence?: (isSilent: boolean) => void;
 }
 
 /** The connection and its resume without a state, for a client that shows events at its own pace. */

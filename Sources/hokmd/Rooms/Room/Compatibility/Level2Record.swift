@@ -37,9 +37,8 @@ enum Level2Record {
 
         let left = room.bans.leftInThisHand
         let hasLeft = left.indices.contains { left[$0] != nil }
-        guard room.spectators.hadLine || hasLeft || room.site != nil || room.notes != nil else {
-            return
-        }
+        let hasLaterPart = room.site != nil || room.notes != nil || room.spectators.wasWatched
+        guard room.spectators.hadLine || hasLeft || hasLaterPart else { return }
         writer.flags([room.spectators.hadLine] + left.indices.map { left[$0] != nil })
         for index in left.indices { if let key = left[index] { writer.fixed(key) } }
         writer.count(room.spectators.latecomers.count)

@@ -5,9 +5,11 @@ import { icon } from "../faces/icons.js";
 import { isolate, leftToRight, t } from "../i18n.js";
 import { asPlayed, isBetweenMatches, isHost, isInMatch } from "../state.js";
 import { button, item } from "./controls.js";
+import { guideView } from "./guide.js";
+import { deviceView } from "./device.js";
 import { concedeView } from "./ending.js";
 import { linkView } from "./invite.js";
-import { optionsSummary, optionsView, rulesView } from "./options.js";
+import { optionsSummary, optionsView } from "./options.js";
 import { personView } from "./person.js";
 import { practiceView } from "./practice.js";
 import { nameView, pictureView } from "./profile.js";
@@ -62,6 +64,7 @@ export class Dialogs {
     }
     const key = [name, subject, model.settings, name === "sheet" && state.hands, name === "last" && state.lastTrick,
       name === "person" && [state.seats, isHost(state), isBetweenMatches(state)], state.room, state.options, name === "menu" && state.phase === "waiting"];
+    if (name === "device") key.push(this.app.token);
     key.push(name === "concede" && state.notes.conceding, name === "menu" && isInMatch(model));
     keyed(this.body, key, () => this.#build(name, model));
     // The keyboard must be able to scroll a long text.
@@ -75,6 +78,7 @@ export class Dialogs {
       this.#speakIn(this.element);
     }
     if (this.name !== name) (first ?? this.close).focus({ preventScroll: true });
+    if (this.name !== name) this.body.scrollTop = 0;
     this.name = name;
   }
 
@@ -91,7 +95,7 @@ export class Dialogs {
       case "settings": return settingsView(app, settings);
       case "sheet": return sheetView(asPlayed(state));
       case "last": return lastTrick(asPlayed(state));
-      case "rules": return rulesView(state);
+      case "rules": return guideView(state);
       case "options": return optionsView(app, state);
       case "practice": return practiceView(app, subject);
       case "concede": return concedeView(app, state);
@@ -99,6 +103,7 @@ export class Dialogs {
       case "name": return nameView(app, subject);
       case "person": return personView(app, state, subject);
       case "replay": return replayView(app, state, subject);
+      case "device": return deviceView(app);
       case "link": return linkView(state.room);
       case "leave": return this.#confirm(name, t(state.ordered ? "leave.ordered" : "leave.sure"), "stay", () => app.leave());
       case "remove": return this.#confirm(name, t("remove.sure", { name: isolate(state.seats[subject].name) }), "cancel", () => {
@@ -115,6 +120,7 @@ export class Dialogs {
     return h("div", { class: "items" },
       h("p", { class: "faint", text: `${leftToRight(state.room)} – ${optionsSummary(state)}` }),
       !state.ordered && item("share", "share", () => app.company.share()),
+      !state.spectator && opening("device"),
       state.phase !== "waiting" && [opening("sheet"), opening("last")],
       opening("rules", "help"), opening("settings"),
       state.level >= 2 && isInMatch(app.model) && opening("concede", "flag"),

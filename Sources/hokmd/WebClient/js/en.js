@@ -233,5 +233,5 @@ export const en = {
   "tally": "Matches won: {wins}", "tally.person": "{name} {won} of {of}",
   "option.bots": "Strength of the bots", "strength.easy": "Easy", "strength.normal": "Normal", "strength.strong": "Strong",
   "terms.easy": "easy bots", "terms.strong": "strong bots", "practice": "Practice options",
-  "aces": "Draw partners", "aces.about": "First ace: hakem. Second ace: partner.", "aces.drawn": "Hakem: {hakem}. Partner: {partner}.",
+  "aces": "Draw partners", "aces.about": "The two aces are partners", "aces.drawn": "Hakem: {hakem}. Partner: {partner}.",
 };

@@ -230,7 +230,7 @@ export const fa = {
   "concede.yes": "تسلیم", "concede.no": "ادامه‌ی بازی", "match.conceded": "با تسلیم شدن {losers}",
   "concede.needs.4": "یارتان هم باید قبول کند.", "concede.needs.3": "بازنده‌ی دیگر هم باید قبول کند.",
   "concede.asked": "{name} می‌خواهد تسلیم شود. شما هم تسلیم می‌شوید؟", "concede.waiting": "پیشنهاد تسلیم دادید. تا نفر دیگر قبول نکند، بازی ادامه دارد.",
-  "claim": "بقیه مال من", "claim.about": "برگ‌هایتان سر است. می‌توانید بقیه‌ی دست‌ها را یک‌جا ببرید.",
+  "claim": "بقیه مال من", "claim.about": "ورق‌هایتان سر است. می‌توانید بقیه‌ی دست‌ها را یک‌جا ببرید.",
   "claimed": "بقیه مال {name} است", "claimed.own": "بقیه مال شماست",
   "tally": "بردها: {wins}", "tally.person": "{name} {won} از {of}",
   "option.bots": "سطح ربات‌ها", "strength.easy": "آسان", "strength.normal": "معمولی", "strength.strong": "قوی",

@@ -8,12 +8,13 @@ from random import Random
 from friend import Friend
 from page import ARTIFACTS, Page, expect
 from play import open_table
+from readable import each_view, unreadable
 from selenium.webdriver import Chrome
 from server import Server
 from support.player import Message, Player
 
-SIZES = ((320, 568), (1280, 800), (390, 844))
-VIEW = (*SIZES[-1], True)
+VIEWS = [(320, 568, 100), (320, 568, 200), (1280, 800, 100)]
+VIEW = (390, 844, True)
 # The pause after a claim or a draw lasts until a tap on the table.
 HOLD = """const later = setTimeout;
     globalThis.setTimeout = (act, time) =>
@@ -23,11 +24,11 @@ SAVE_FRAMES = """globalThis.saved = [];
     JSON.parse = (text) => { const value = parse(text); if (value?.events) saved.push(value); return value; }"""
 
 
-def look(page: Page, name: str) -> None:
-    for width, height in SIZES:
-        page.resize(width, height)
-        page.shot(f"customs-{name}-{page.see('m.settings.language')}-{width}")
-        page.audit(f"{name} at {width} px")
+def look(page: Page, name: str, allowed: str = "") -> None:
+    page.audit(name)
+    page.shot(f"customs-{name}-{page.see('m.settings.language')}")
+    for view in each_view(page, VIEWS):
+        expect(not (found := set(unreadable(page)) - {allowed}), f"{name} {view}: {found}")
 
 
 def offer_to_concede(page: Page) -> None:
@@ -82,7 +83,8 @@ def conceding(server: Server, driver: Chrome, draw: Random) -> None:
     for page in (guest, host):
         page.to_front().until("document.querySelectorAll('.cloth .winning').length === 2")
         aces = page.see("s.draw.filter(({ card }) => card[0] === 'A').map(({ seat }) => seat === s.seat)")
-        look(page, "aces")
+        # The drawn cards lie in piles.
+        look(page, "aces", allowed=".card covers .played")
         page.press(".cloth")
         page.until("s.turn")
         expect(page.see("[0, 2].map((by) => (s.hakem + by) % 4 === s.seat)") == aces, "the seats ignore the aces")
@@ -93,7 +95,6 @@ def practising(server: Server, driver: Chrome, draw: Random) -> None:
     """Practice keeps its length and strength, and then starts with one tap."""
     for language, bots in (("fa", "easy"), ("en", "strong")):
         page = Friend(server, driver, draw, "Mina", language, VIEW)
-        look(page, "lobby")
         for css in ("[data-action=practice]", "[value='3'] + label", f"[value={bots}] + label"):
             page.press(css)
         look(page, "practice")

@@ -35,7 +35,8 @@ export class TableView {
     const prompt = new Prompt(chat.prompt);
     this.center = new Center(app);
     this.hint = new HintView(app);
-    this.parts = [this.hint, scoreboard, recap, sound, own, ...others, prompt, trick, this.center, hand, watcher, latecomers, chat, flights];
+    this.ending = new EndingButton(app);
+    this.parts = [this.hint, this.ending, scoreboard, recap, sound, own, ...others, prompt, trick, this.center, hand, watcher, latecomers, chat, flights];
     own.plate.append(prompt.element);
 
     this.back = button("im.back", () => app.company.back(), { look: "button gold" });
@@ -50,12 +51,9 @@ export class TableView {
         h("div", { class: "cloth", onclick: () => app.skip() },
           h("div", { class: "ornament" }, medallion()),
           others.map((seat) => seat.element), trick.slot, trick.element, this.center.element, flights.element),
-        h("div", { class: "own-line" }, own.element, this.hint.element, this.back, this.last),
+        h("div", { class: "own-line" }, own.element, this.hint.element, this.back, this.ending.element, this.last),
         h("div", { class: "tray" }, hand.element, watcher.element)),
       chat.element);
-    const ending = new EndingButton(app);
-    this.parts.push(ending);
-    this.back.after(ending.element);
   }
 
   update(model) {
@@ -67,6 +65,9 @@ export class TableView {
     const { classList } = this.element;
     classList.toggle("centered", !this.center.element.hidden);
     classList.toggle("my-turn", isMyTurn(state));
+    classList.toggle("can-end", !this.ending.element.hidden);
+    // The own line has no room for both.
+    if (!this.ending.element.hidden) this.hint.element.hidden = true;
     classList.toggle("hinted", !this.hint.element.hidden);
     classList.toggle("absent", hasStandIn(state));
     classList.toggle("spectating", state.spectator);

@@ -7,9 +7,11 @@ import { asPlayed, isBetweenMatches, isHost, isInMatch } from "../state.js";
 import { button, item } from "./controls.js";
 import { guideView } from "./guide.js";
 import { deviceView } from "./device.js";
+import { concedeView } from "./ending.js";
 import { linkView } from "./invite.js";
 import { optionsSummary, optionsView } from "./options.js";
 import { personView } from "./person.js";
+import { practiceView } from "./practice.js";
 import { nameView, pictureView } from "./profile.js";
 import { replayKey, replayView } from "./replay.js";
 import { settingsView } from "./settings.js";
@@ -63,6 +65,7 @@ export class Dialogs {
     const key = [name, subject, model.settings, name === "sheet" && state.hands, name === "last" && state.lastTrick,
       name === "person" && [state.seats, isHost(state), isBetweenMatches(state)], state.room, state.options, name === "menu" && state.phase === "waiting"];
     if (name === "device") key.push(this.app.token);
+    key.push(name === "concede" && state.notes.conceding, name === "menu" && isInMatch(model));
     keyed(this.body, key, () => this.#build(name, model));
     // The keyboard must be able to scroll a long text.
     setAttribute(this.body, "tabindex", ["rules", "sheet", "last"].includes(name) && 0);
@@ -94,6 +97,8 @@ export class Dialogs {
       case "last": return lastTrick(asPlayed(state));
       case "rules": return guideView(state);
       case "options": return optionsView(app, state);
+      case "practice": return practiceView(app, subject);
+      case "concede": return concedeView(app, state);
       case "picture": return pictureView(app, subject);
       case "name": return nameView(app, subject);
       case "person": return personView(app, state, subject);
@@ -118,6 +123,7 @@ export class Dialogs {
       !state.spectator && opening("device"),
       state.phase !== "waiting" && [opening("sheet"), opening("last")],
       opening("rules", "help"), opening("settings"),
+      state.level >= 2 && isInMatch(app.model) && opening("concede", "flag"),
       item("leave", "leave", () => (isInMatch(app.model) ? app.open("leave") : app.leave())));
   }
 

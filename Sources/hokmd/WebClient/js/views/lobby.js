@@ -10,6 +10,7 @@ import { isolate, leftToRight, t } from "../i18n.js";
 import { roomInInput } from "../links.js";
 import { isFramed, site } from "../site.js";
 import { tool } from "./controls.js";
+import { practiceWay, startPractice } from "./practice.js";
 import { nameField, nameLabel } from "./profile.js";
 import { openReplayControl } from "./saved.js";
 import { OpenTables } from "./tables.js";
@@ -136,7 +137,7 @@ export class Lobby {
         : h("div", { class: "quick-ways" }, way("quick", "large gold", "bolt", quick), way("quick.short", "outlined explained", null, short)),
       way("friends", "large teal", "people", this.#with((name) => app.create(name, {}))),
       way("join", "outlined", "door", () => this.#show("join")),
-      way("bots", "outlined", "robot", this.#with((name) => app.create(name, { turn_seconds: 0 }, { bots: true }))),
+      practiceWay(way("bots", "outlined", "robot", this.#with((name) => startPractice(app, name))), this.#with((name) => app.open("practice", name))),
       kept && h("div", { class: "row" }, way("quick", "plain", null, quick), way("quick.short", "plain", null, short)));
   }
 

@@ -15,7 +15,7 @@ public struct Bot: Sendable {
     /// - Parameters:
     ///   - view: the table as the bot's seat sees it.
     ///   - generator: the only source of randomness, so that a seed repeats the move.
-    ///   - isCancelled: a strong bot calls it a few hundred times during a move. When it returns
+    ///   - isCancelled: a strong bot calls it many times during a move. When it returns
     ///     `true`, the bot stops and returns the best move so far, which is legal.
     /// - Returns: a legal move, or `nil` if it is not the turn of the view's seat.
     public func choose(
@@ -39,7 +39,7 @@ public struct Bot: Sendable {
             }
         case (.play, _):
             return Situation(view, of: seat).flatMap {
-                play($0, after: view.plays, using: &generator, isCancelled: isCancelled)
+                play($0, in: view, using: &generator, isCancelled: isCancelled)
             }
         }
     }
@@ -54,14 +54,16 @@ public struct Bot: Sendable {
             case .easy: situation.legalPlays.random(using: &generator)
             case .normal: situation.usualCard
             case .strong:
-                HouseSearch(situation: situation, counts: view.counts).card(
-                    using: &generator, isCancelled: isCancelled)
+                HouseSearch(
+                    situation: situation, counts: view.counts, stakes: view.stakes(of: seat)
+                )
+                .card(using: &generator, isCancelled: isCancelled)
             }
         return card.map((view.house.noTrump ?? .saras).equivalent)
     }
 
     private func play(
-        _ situation: Situation, after plays: Plays,
+        _ situation: Situation, in view: TableView,
         using generator: inout some RandomNumberGenerator,
         isCancelled: () -> Bool
     ) -> Action? {
@@ -71,11 +73,19 @@ public struct Bot: Sendable {
         case .easy: return legal.random(using: &generator).map { .play($0) }
         case .normal: return .play(RuleOfThumb.card(in: situation))
         case .strong:
-            let search = MonteCarlo()
-            return .play(
-                search.card(
-                    in: situation, after: plays, using: &generator, isCancelled: isCancelled))
+            let search = MonteCarlo(
+                situation: situation, plays: view.plays, stakes: view.stakes(of: situation.turn))
+            return .play(search.card(using: &generator, isCancelled: isCancelled))
         }
+    }
+}
+
+extension TableView {
+    fileprivate func stakes(of seat: Seat) -> Stakes {
+        let variant = Variant(house.rules)
+        return Stakes(
+            for: variant.team(of: seat), hakem: hakem ?? seat, score: score, target: target,
+            variant: variant)
     }
 }
 
@@ -85,7 +95,8 @@ public enum BotStrength: String, CaseIterable, Sendable {
     case easy
     /// The rules of thumb of an experienced player.
     case normal
-    /// Plays out each card in random deals that fit the cards seen so far.
+    /// Plays out its cards in deals that fit the play so far, and chooses the one with the best
+    /// chance to win the match.
     case strong
 }
 

@@ -2,8 +2,8 @@
 /// trumps, and leave a trick to the partner who is winning it. It uses only its own cards and the
 /// played ones.
 ///
-/// It is deterministic and does not allocate, since the strong bot calls it for every card of its
-/// playouts.
+/// It is deterministic and does not allocate, since the strong bot calls it thousands of times in
+/// a move.
 enum RuleOfThumb {
     /// The card that the seat on turn plays. It must hold at least one.
     static func card(in situation: Situation) -> Card {
@@ -145,7 +145,7 @@ enum TrumpChoice {
     }
 
     /// Each card adds `lengthWeight`; the ten, jack, queen, king and ace add one to five more.
-    private static func weight(of cards: CardSet) -> Int {
+    static func weight(of cards: CardSet) -> Int {
         cards.reduce(0) { $0 + lengthWeight + max(0, $1.rank - 7) }
     }
 

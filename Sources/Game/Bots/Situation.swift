@@ -7,9 +7,12 @@ struct Situation: Sendable {
     var held = InlineArray<4, CardSet>(repeating: CardSet())
     /// All cards that were played in this hand, including the current trick.
     private(set) var playedCards = CardSet()
-    private(set) var voids = Voids()
-    /// The cards among them that the hakem played.
-    private(set) var playedByHakem = CardSet()
+    /// The suits that a seat cannot have, because it did not follow them.
+    private(set) var voids = SeatSuits()
+    /// The suits that a seat has led.
+    private(set) var leads = SeatSuits()
+    /// The suits that a seat has played when it could not follow.
+    private(set) var discards = SeatSuits()
     let trump: Suit
     let hakem: Seat
     private(set) var turn: Seat
@@ -48,15 +51,18 @@ struct Situation: Sendable {
     mutating func play(_ card: Card) {
         held[turn.index].remove(card)
         playedCards.insert(card)
-        if turn == hakem { playedByHakem.insert(card) }
         if let led {
-            if card.suit != led { voids.insert(led, of: turn) }
+            if card.suit != led {
+                voids.insert(led, of: turn)
+                discards.insert(card.suit, of: turn)
+            }
             if card.beats(winningCard, trump: trump) {
                 winningCard = card
                 winningSeat = turn
             }
         } else {
             led = card.suit
+            leads.insert(card.suit, of: turn)
             winningCard = card
             winningSeat = turn
         }
@@ -71,34 +77,29 @@ struct Situation: Sendable {
         cardsInTrick = 0
     }
 
-    /// Plays the hand to its end with `RuleOfThumb`.
-    ///
-    /// - Returns: the value for the team: 100 for a win, a little more for a *kot*, negative for a
-    ///   loss.
-    mutating func finish(for team: Team) -> Int {
-        while true {
-            if cardsInTrick == 0 {
-                if tricks[team] >= Self.tricksToWin { return tricks[team.other] == 0 ? 110 : 100 }
-                if tricks[team.other] >= Self.tricksToWin { return tricks[team] == 0 ? -110 : -100 }
-            }
-            play(RuleOfThumb.card(in: self))
-        }
-    }
+    var isOver: Bool { tricks.even >= Self.tricksToWin || tricks.odd >= Self.tricksToWin }
+    /// The team that has won the hand. Meaningless until `isOver`.
+    var winner: Team { winningSeat.team }
 
     private static let tricksToWin = Variant.standard.tricksToWin
 }
 
-/// The suits that a seat is known not to have, because it did not follow them. One bit for each
-/// seat and suit.
-struct Voids: Hashable, Sendable {
-    private(set) var bits: UInt16 = 0
+/// A set of suits for each seat, in four bits for each suit.
+struct SeatSuits: Hashable, Sendable {
+    private var bits = 0
 
     func contains(_ suit: Suit, of seat: Seat) -> Bool {
-        bits >> (UInt16(seat.rawValue) * 4 + UInt16(suit.rawValue)) & 1 == 1
+        bits &>> (Int(suit.rawValue) * 4 + seat.index) & 1 == 1
     }
 
     mutating func insert(_ suit: Suit, of seat: Seat) {
-        bits |= 1 << (UInt16(seat.rawValue) * 4 + UInt16(suit.rawValue))
+        bits |= 1 &<< (Int(suit.rawValue) * 4 + seat.index)
+    }
+
+    /// One bit for each of the three seats after `seat`, set if that seat's set has the suit.
+    func seats(with suit: Suit, after seat: Seat) -> Int {
+        let seats = bits &>> (Int(suit.rawValue) * 4) & 15
+        return (seats | seats &<< 4) &>> (seat.index + 1) & 7
     }
 }
 

@@ -1,26 +1,27 @@
 /// The strong bot's search in a `HouseSituation`: it plays each legal card in the same random deals,
-/// and chooses the one that wins most often.
+/// and chooses the one with the best total by `Stakes`.
 struct HouseSearch {
     let situation: HouseSituation
     /// The number of cards that each seat holds.
     let counts: InlineArray<4, Int>
+    let stakes: Stakes
 
     /// Few enough that 17 cards take milliseconds.
     private static let worlds = 80
 
     func card(using generator: inout some RandomNumberGenerator, isCancelled: () -> Bool) -> Card? {
         guard var best = situation.usualCard else { return nil }
-        let team = situation.variant.team(of: situation.turn)
-        var wins = InlineArray<52, Int>(repeating: 0)
+        var sums = InlineArray<52, Double>(repeating: 0)
         for _ in 0..<Self.worlds where situation.legalPlays.count > 1 && !isCancelled() {
             let world = world(using: &generator)
             for card in situation.legalPlays {
                 var playout = world
                 playout.play(card)
-                if playout.finish() == team { wins[card.index] += 1 }
+                guard let winner = playout.finish() else { continue }
+                sums[card.index] += stakes.value(winner: winner, tricks: playout.tricks)
             }
         }
-        for card in situation.legalPlays where wins[card.index] > wins[best.index] { best = card }
+        for card in situation.legalPlays where sums[card.index] > sums[best.index] { best = card }
         return best
     }
 

@@ -9,10 +9,10 @@ struct HouseSituation {
     var held = InlineArray<4, CardSet>(repeating: CardSet())
     /// The cards that may still be played, as far as the viewer knows.
     private var live: CardSet
-    private(set) var voids = Voids()
+    private(set) var voids = SeatSuits()
     private(set) var turn: Seat
     private var trick = Trick()
-    private var tricks: TeamCounts
+    private(set) var tricks: TeamCounts
 
     init(_ view: TableView, of seat: Seat) {
         let order = view.house.noTrump ?? .saras

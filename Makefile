@@ -119,6 +119,16 @@ bench-site: bench release
 bench-tokens: bench-dependencies release
 	Tools/bench/cluster/tokens $(PROGRAM) $(FLAGS)
 
+# The strong bot against that of 0.2.0 and a double-dummy solver. One part: make bench-bots FLAGS='release 500 7'
+.PHONY: bench-bots train-bots
+bench-bots:
+	@packaging/install-build-dependencies bots
+	Tools/bench/strong/run judge $(FLAGS)
+
+# Trains the strong bot's model anew, and rewrites PlayWeights.swift.
+train-bots: dependencies
+	Tools/bench/strong/run train
+
 # Fails if a message costs more instructions or allocations than before. FLAGS=--update accepts them.
 budgets: bench-dependencies release
 	Tools/bench/cluster/budgets $(PROGRAM) $(FLAGS)

@@ -10,6 +10,8 @@ struct Duel {
     let first: Player
     let second: Player
     let variant: Variant
+    /// Called before each move, with whether the first kind makes it.
+    var observe: (Table, Action, _ isFirst: Bool) -> Void = { _, _, _ in }
 
     /// The result of a number of duplicate deals.
     struct Outcome {
@@ -52,10 +54,14 @@ struct Duel {
         var table = table(using: &generator)
         while let turn = table.turn {
             let view = table.view(for: .seat(turn.seat))
-            let player = variant.team(of: turn.seat) == firstTeam ? first : second
-            guard let action = player(view, &generator),
-                let events = try? table.apply(action, by: turn.seat, at: 0)
-            else { preconditionFailure("a bot made no legal move") }
+            let isFirst = variant.team(of: turn.seat) == firstTeam
+            guard let action = (isFirst ? first : second)(view, &generator) else {
+                preconditionFailure("a bot made no move")
+            }
+            observe(table, action, isFirst)
+            guard let events = try? table.apply(action, by: turn.seat, at: 0) else {
+                preconditionFailure("a bot made an illegal move")
+            }
             for case .hand(let result) in events { return (result.winner, result.points) }
         }
         preconditionFailure("a match ends with a hand")

@@ -72,6 +72,8 @@ CONFORMANCE := conformance/autobahn conformance/tls conformance/proxies conforma
 
 browser-tests: test-dependencies debug
 	@$(MAKE) $(AT_ONCE) $(BROWSER)
+# On a slow machine, all scenarios together come near the usual limit of a step.
+browser/client: export STEP_SECONDS_MAX ?= 1800
 browser/client: site-packages FORCE
 	$(STEP) Tests/System/Browser/run
 browser/dashboard: FORCE

@@ -37,6 +37,8 @@ def situations(names: tuple[str, ...] = NAMES) -> dict[str, list[Frame]]:
     over = {"phase": "over", "turn": None, "hand": 9, "hands": HANDS}
     late = {"type": "latecomers", "waiting": [{"name": names[2], "seat": 3, "ticket": 1}],
             "seated": [{"name": names[0], "seat": 1, "hand": 4, "admitted": True}]}
+    audience = {"type": "spectators", "count": 4, "chat": True,
+                "named": [{"ticket": ticket, "name": name, "picture": 0} for ticket, name in enumerate(names)]}
     return {
         "waiting": table(**WAITING, seats=[*people[:3], None]),
         "waiting-guest": table(**WAITING, seats=[people[0], away, people[2]], host=2, options=HOUSE),
@@ -58,4 +60,7 @@ def situations(names: tuple[str, ...] = NAMES) -> dict[str, list[Frame]]:
         "anew-trump": [*table(**NAMING, hand=6), DEALT_ANEW],
         "anew-trick": [*table(cards=CARDS + ["2S", "2C", "2H"], trick=TRICK, tricks=[0, 0], turn=0, hand=6), DEALT_ANEW],
         "latecomers": table(trick=TRICK, turn=0, late=late),
+        "watched": [*table(trick=TRICK, turn=0, late=late), audience],
+        "next-deal": [*table(seat=None, seats=[people[0], *bots], cards=[], trick=TRICK, turn=0, late=late, host=None,
+                             options={**OPTIONS, "hosted": False, "public": True}), {"type": "queued", "position": 1}],
     }

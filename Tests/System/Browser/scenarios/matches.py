@@ -104,7 +104,7 @@ def by_keys(server, driver, draw):
     """A hand without a pointer, from the lobby on; what happens is spoken."""
     page = Page(driver, server.url, DESKTOP, "en", name="")
     stops = []
-    for _ in range(9):
+    for _ in range(10):
         page.keys(Keys.TAB)
         stops.append(page.focused())
         if stops[-1] == "name":

@@ -11,7 +11,7 @@ export class BotCountdown {
   update(model) {
     const { state, status } = model;
     clearTimeout(this.#timer);
-    this.element.hidden = state.botsAt === null || state.phase !== "waiting" || status.kind !== "open";
+    this.element.toggleAttribute("hidden", state.botsAt === null || state.phase !== "waiting" || status.kind !== "open");
     if (this.element.hidden) return;
     const left = (state.botsAt ?? 0) - Date.now();
     setText(this.element, t("bots.in", { n: Math.max(1, Math.ceil(left / 1000)) }));

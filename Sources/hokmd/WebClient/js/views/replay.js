@@ -104,8 +104,8 @@ export function replayView(app, live, { file, replay, step }) {
     stepper("hand", [h("b", { text: t("replay.hand", { n: hand, all: hands }) }), h("small", {}, `${t("trump")}: ${t(`suit.${trump}`)}`, suitSign(trump))],
       (by) => changeHand(app, by), hand === 1, hand === hands),
     h("ul", { class: "replay-players" }, table.seats.map((_, offset) => playerRow(table, replay, step, seatAt(table, offset)))),
-    h("div", { class: "replay-foot" },
-      h("p", { class: `verdict ${verdict}` }, icon(verdict), " ", verdictOf(replay, file)), !file && saveReplayControl(app)),
     stepper("trick", [h("b", { text: t(step ? "replay.trick" : "replay.deal", { n: step, all: tricks }) }), h("small", { text: caption(table, replay, step) })],
-      (by) => changeTrick(app, by), step === 0, step === tricks && hand === hands));
+      (by) => changeTrick(app, by), step === 0, step === tricks && hand === hands),
+    h("div", { class: "replay-foot" },
+      h("p", { class: `verdict ${verdict}` }, icon(verdict), " ", verdictOf(replay, file)), !file && saveReplayControl(app)));
 }

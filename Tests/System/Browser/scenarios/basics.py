@@ -32,8 +32,13 @@ def files(server, driver, draw):
 def linked(server, driver, draw):
     """The page contains each module and style sheet, and no module has text that linking would change."""
     page = server.get("/")[2].decode()
+
+    def rules(text):
+        return " ".join(re.sub(r"/\*.*?\*/", "", text, flags=re.S).split())
+
+    sheets = [rules(sheet) for sheet in re.findall("<style>(.*?)</style>", page, re.S)]
     for path in (CLIENT / "css").iterdir():
-        expect(path.read_text() in page, f"index.html does not name {path.name}")
+        expect(rules(path.read_text()) in sheets, f"index.html does not name {path.name}")
     for path in (CLIENT / "js").rglob("*.js"):
         expect(f'$modules["/{path.relative_to(CLIENT)}"] =' in page, f"no module imports {path.name}")
         for line in path.read_text().splitlines():

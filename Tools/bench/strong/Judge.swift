@@ -36,6 +36,7 @@ final class Judge {
     private let seed: UInt64
     /// The CPU time of each move in milliseconds.
     private var times: [Player: [Double]] = [:]
+    private var slowestRepeated: [Player: Double] = [:]
 
     private init(deals: Int, seed: UInt64) {
         self.deals = deals
@@ -71,7 +72,8 @@ final class Judge {
             print(
                 "  ms a move of \(player.rawValue): mean \(short(all.reduce(0, +) / Double(all.count))),",
                 "p99.9 \(short(sorted[all.count * 999 / 1000])),",
-                "slowest \(short(sorted[all.count - 1]));",
+                "slowest \(short(sorted[all.count - 1])),",
+                "slowest when repeated \(short(slowestRepeated[player] ?? 0));",
                 "\(all.count { $0 > 10 }) of \(all.count) above 10")
         }
         fflush(nil)
@@ -123,15 +125,32 @@ final class Judge {
 
     private func timed(_ player: Player) -> Duel.Player {
         { view, generator in
-            let start = clock()
-            defer { self.times[player, default: []].append(Double(clock() - start) / 1000) }
-            return switch player {
+            let before = generator
+            var (move, time) = Self.move(of: player, view, &generator)
+            self.times[player, default: []].append(time)
+            // Other processes also raise CPU time, so a record counts with the best of three runs.
+            let record = self.slowestRepeated[player] ?? 0
+            for _ in 0..<2 where time > record {
+                var again = before
+                time = min(time, Self.move(of: player, view, &again).milliseconds)
+            }
+            self.slowestRepeated[player] = max(record, time)
+            return move
+        }
+    }
+
+    private static func move(
+        of player: Player, _ view: TableView, _ generator: inout SplitMix64
+    ) -> (Action?, milliseconds: Double) {
+        let start = clock()
+        let move =
+            switch player {
             case .strong: Bot(.strong).choose(view, using: &generator)
             case .normal: Bot(.normal).choose(view, using: &generator)
             case .sampling: DoubleDummy.choose(view, &generator)
-            case .released: Self.releasedMove(view, seed: generator.next())
+            case .released: releasedMove(view, seed: generator.next())
             }
-        }
+        return (move, Double(clock() - start) / 1000)
     }
 
     private static func releasedMove(_ view: TableView, seed: UInt64) -> Action? {

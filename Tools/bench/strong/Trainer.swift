@@ -1,5 +1,5 @@
-import Core
-import Glibc
+internal import Core
+internal import Glibc
 
 /// Trains `PlayModel` by self-play, and prints `PlayWeights.swift`. It is compiled as a part of the
 /// module `Game`.

@@ -22,6 +22,8 @@ public struct ClientProfile: Equatable, Sendable {
     public var picture: UInt8?
     /// The tables that a `quick` asks for.
     public var preferences = QuickPreferences()
+    /// Whether the client asked for the frames that `extras` adds to level 2.
+    public var hasExtras = false
 
     /// The user whose token the gateway has checked. No field of a client's message sets it.
     public var user: SignedUser? {
@@ -40,6 +42,7 @@ public struct ClientProfile: Equatable, Sendable {
     package var lasting: Self {
         var profile = self
         (profile.preferences, profile.spectatorName) = (QuickPreferences(), nil)
+        profile.hasExtras = false
         return profile
     }
 
@@ -54,7 +57,7 @@ public struct ClientProfile: Equatable, Sendable {
     public func encode(into writer: inout WireWriter) {
         writer.flags([
             level > 1, picture != nil, key != nil, user != nil, spectatorName != nil,
-            preferences.acceptsRunning, preferences.isShort,
+            preferences.acceptsRunning, preferences.isShort, hasExtras,
         ])
         if let picture { writer.byte(picture) }
         if let key { writer.fixed(key) }
@@ -64,13 +67,14 @@ public struct ClientProfile: Equatable, Sendable {
 
     /// Reads what ``encode(into:)`` wrote.
     public init(from reader: inout WireReader) throws(WireError) {
-        let flags = try reader.flags(count: 7)
+        let flags = try reader.flags(count: 8)
         level = flags[0] ? 2 : 1
         if flags[1] { picture = try reader.picture() }
         if flags[2] { key = try reader.fixed(UInt64.self) }
         if flags[3] { user = try SignedUser(from: &reader) }
         if flags[4] { spectatorName = try reader.text(maxBytes: PlayerText.nameBytesMax) }
         preferences = QuickPreferences(acceptsRunning: flags[5], isShort: flags[6])
+        hasExtras = flags[7]
     }
 }
 

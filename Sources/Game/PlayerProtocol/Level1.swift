@@ -25,6 +25,8 @@ extension ClientProfile {
                     picture = UInt8(try second.int(in: Occupant.pictureRange))
                 } else if second.key(is: "key") {
                     key = UInt64(try second.int(in: 1...Self.keyMax))
+                } else if second.key(is: "extras") {
+                    hasExtras = (try? second.bool()) == true
                 } else if kind == .quick, second.key(is: "late") {
                     preferences.acceptsRunning = (try? second.bool()) == true
                 } else if kind == .quick, second.key(is: "short") {

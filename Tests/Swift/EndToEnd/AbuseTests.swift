@@ -3,7 +3,8 @@ import Testing
 
 extension EndToEnd {
     @Suite struct AbuseTests {
-        private let create = #""type":"create","name":"Ana","level":2,"options":{"hosted":true}"#
+        private let create =
+            #""type":"create","name":"Ana","level":2,"extras":true,"options":{"hosted":true}"#
 
         private func withNode(_ flags: [String], _ body: (ClusterNode) async throws -> Void)
             async throws

@@ -52,6 +52,7 @@ struct FrameDraw {
             profile = ClientProfile(
                 level: 2, picture: UInt8(number(0...6)), key: coin() ? word() : nil)
             profile.preferences = QuickPreferences(acceptsRunning: coin(), isShort: coin())
+            profile.hasExtras = coin()
             profile.spectatorName = coin() ? name() : nil
         }
         profile.user = user()

@@ -79,7 +79,7 @@ async def tour(url: str) -> None:
     async with HousePlayer(url) as host, HousePlayer(url) as guest, CheckedPlayer(url) as watcher:
         await host.expect("ok", "visit", visitor="a" * 16, days=None)
         await host.expect("pong", "ping")
-        await host.enter("create", name="Host", level=2, key=1, picture=3, options=options)
+        await host.enter("create", name="Host", level=2, extras=True, key=1, picture=3, options=options)
         room = host.entered["room"]
         async with CheckedPlayer(url) as unwanted:
             await unwanted.enter("join", room=room, name="Unwanted", seat=1, level=2)
@@ -113,13 +113,13 @@ async def tour(url: str) -> None:
             await host.send("leave")
             await returned.until("host")
     async with CheckedPlayer(url) as loser:
-        await loser.enter("create", name="Loser", level=2, options={"hosted": True})
+        await loser.enter("create", name="Loser", level=2, extras=True, options={"hosted": True})
         await loser.expect("not_started", "claim")
         await loser.expect("ok", "strength", bots="easy")
         await loser.expect("ok", "draw_partners")
         await loser.expect("ok", "concede", agree=True)
     async with CheckedPlayer(url) as stranger:
-        await stranger.expect("queued", "quick", name="Stranger", level=2, late=True, short=True)
+        await stranger.expect("queued", "quick", name="Stranger", level=2, extras=True, late=True, short=True)
         await stranger.until("joined")
         await stranger.expect("ok", "bots")
         # The reply depends on the deal.

@@ -27,7 +27,7 @@ class Balancer:
     async def enter(self, outcome: int | str, kind: str, **fields: Any) -> Player:
         """Asks for a place at level 2. `outcome` is the level that must be granted, or the error."""
         client = await self.connect()
-        reply = await client.ask(kind, **{"name": "Ana", "level": 2, **fields})
+        reply = await client.ask(kind, **{"name": "Ana", "level": 2, "extras": True, **fields})
         while reply["type"] == "queued":
             reply = await client.receive()
         assert reply.get("code", reply.get("level", 1)) == outcome, (kind, fields, reply)

@@ -145,6 +145,8 @@ extension SessionMachine {
         if let node {
             var profile = rejoining.membership.level > 1 ? profile.lasting : ClientProfile()
             profile.user = router.supportsUsers ? self.profile.user : nil
+            // A server of release 0.2.0 may have had the room meanwhile, and does not store this.
+            profile.hasExtras = router.supportsUsers && profile.level > 1 && self.profile.hasExtras
             rejoining.membership.sendRejoin(
                 as: profile, to: node, reading: &reading, effects: &effects)
         }

@@ -67,7 +67,7 @@ export class App {
   /// Starts for a user or a guest: at this tab's table, at the table `code` or with its invitation, or in the lobby.
   start({ user, code, joins }) {
     storage.selectUser(user);
-    this.#client = { level: 2, key: storage.personKey() };
+    this.#client = { level: 2, extras: true, key: storage.personKey() };
     this.model = { ...this.model, user, name: user?.name ?? storage.savedName(), refusal: null };
     const seat = storage.seatOfTab();
     const gone = storage.goneTable();

@@ -48,7 +48,7 @@ export class Client {
     // A caller may read `status` instead.
     this.joined.catch(() => {});
     this.#connection = new Connection({
-      url, first: request, token, auth, client: { level: 2, key },
+      url, first: request, token, auth, client: { level: 2, extras: true, key },
       onFrame: (frame, isReply) => {
         this.#receive(frame, isReply);
         onFrame?.(frame);

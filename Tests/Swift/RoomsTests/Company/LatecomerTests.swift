@@ -143,6 +143,7 @@ extension TableClient {
         let stage = match()
         let friend = stage.watch()
         stage.sit(friend, on: west)
+        stage.room.state.subscribers = Subscribers()
         let record = stage.room.record(at: stage.now)
         stage.room.state.spectators = Spectators(all: stage.room.state.spectators.all)
         let earlier = stage.room.record(at: stage.now)

@@ -39,6 +39,22 @@ import Testing
         #expect(old.latest("spectator_said") == nil)
     }
 
+    @Test func `a client without extras gets only the frames of release 0_2`() throws {
+        let stage = TableStage(players: 1) { ($0.botsAfterSeconds, $0.target) = (60, 3) }
+        let old = stage.attach(
+            stage.connect(2, nil) { $0.hasExtras = false }, .join(name: "Old", nil))
+        stage.send(stage.watch(name: "Kian"), .say("hello"))
+        stage.ask(stage[0], TableCall.drawPartners.request)
+        try stage.takeOver()
+        stage.playMatch()
+        let types = [stage[0], old].map { Set($0.messages.compactMap { $0["type"]?.string }) }
+        #expect(
+            types[0].isSuperset(of: [
+                "countdown", "spectators", "spectator_said", "partners", "table",
+            ]))
+        #expect(types[1].isSubset(of: ["joined", "events", "ok", "seat"]))
+    }
+
     @Test func `spectators of strangers do not chat`() {
         let (open, matched) = (
             TableStage(players: 2) { $0.isPublic = true }, TableStage(players: 2)

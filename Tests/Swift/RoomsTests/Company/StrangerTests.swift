@@ -81,7 +81,7 @@ import Testing
         #expect(stage.offer?.players.map(\.name) == ["P0", nil])
     }
 
-    @Test func `each client of level 2 gets the time until the bots come`() throws {
+    @Test func `each client with extras gets the time until the bots come`() throws {
         let stage = table()
         #expect(stage[0].latest("countdown")?["bots_ms"] == 10_000)
         stage.wait(4_000)

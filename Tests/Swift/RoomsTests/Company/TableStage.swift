@@ -154,6 +154,7 @@ final class TableStage {
         let number = UInt64(clients.count)
         var profile = ClientProfile(
             level: 2, picture: UInt8(number % 7), key: key ?? 10_000 + number)
+        profile.hasExtras = true
         configure(&profile)
         clients.append(
             TableClient(session: SessionID(number), profile: level > 1 ? profile : ClientProfile()))
@@ -162,8 +163,9 @@ final class TableStage {
 
     @discardableResult
     func attach(_ client: TableClient, _ attach: Attach) -> TableClient {
-        let arrival = Arrival(
-            gateway: gateway, session: client.session, id: 1, profile: client.profile)
+        // After a balancer's handover, a rejoin has no more than the lasting profile.
+        let profile = if case .rejoin = attach { client.profile.lasting } else { client.profile }
+        let arrival = Arrival(gateway: gateway, session: client.session, id: 1, profile: profile)
         change {
             do {
                 try room.handle(attach, of: arrival)

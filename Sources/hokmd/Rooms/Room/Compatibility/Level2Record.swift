@@ -37,7 +37,9 @@ enum Level2Record {
 
         let left = room.bans.leftInThisHand
         let hasLeft = left.indices.contains { left[$0] != nil }
-        let hasLaterPart = room.site != nil || room.notes != nil || room.spectators.wasWatched
+        let hasLaterPart =
+            room.site != nil || room.notes != nil || room.spectators.wasWatched
+            || !room.subscribers.sessions.isEmpty
         guard room.spectators.hadLine || hasLeft || hasLaterPart else { return }
         writer.flags([room.spectators.hadLine] + left.indices.map { left[$0] != nil })
         for index in left.indices { if let key = left[index] { writer.fixed(key) } }

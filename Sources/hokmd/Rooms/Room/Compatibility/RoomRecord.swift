@@ -8,7 +8,7 @@ internal import Link
 // Format 1: the format's number; the snapshot; four seats (the generation of the tokens, the
 // session, its latest input and which earlier ones were refused); the remaining and elapsed times;
 // a byte with a bit for each player who `awaitsBots`, one for `wasBarelyPlayed` and three for
-// `Restoration`; `Level2Record`; `SiteRecord`; `SpectatorRecord`; `TableNotes`.
+// `Restoration`; `Level2Record`; `SiteRecord`; `SpectatorRecord`; `TableNotes`; `Subscribers`.
 // A table of level 1 has no `Level2Record`, and no record ends with a byte without a bit. Readers
 // skip the bits that they do not know, and what a newer version adds at the end.
 extension Room {
@@ -46,6 +46,7 @@ extension Room {
         if let site = state.site { SiteRecord.encode(site, of: state, into: &writer, now: now) }
         if state.spectators.wasWatched { SpectatorRecord.encode(state.spectators, into: &writer) }
         state.notes?.encode(into: &writer)
+        state.subscribers.encode(into: &writer)
         return writer.bytes
     }
 
@@ -99,6 +100,8 @@ extension Room {
                 try SpectatorRecord.decode(from: &reader, into: &state.spectators)
             case TableNotes.mark where state.options.isLevel2:
                 state.notes = try TableNotes(from: &reader)
+            case Subscribers.mark where state.options.isLevel2:
+                state.subscribers = try Subscribers(from: &reader)
             default: break parts
             }
         }

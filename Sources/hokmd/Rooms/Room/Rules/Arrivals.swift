@@ -231,12 +231,17 @@ enum Arrivals {
         _ arrival: Arrival, to seat: Seat?, version: UInt64, answer: [UInt8]?,
         in room: inout RoomState
     ) {
+        if arrival.level > 1, arrival.profile.hasExtras {
+            Subscribers.add(arrival.session, in: &room)
+        }
         let attached = Attached(
             room: room.code, seat: seat, roomInstance: room.instance, version: version,
             level: arrival.level)
         room.audience.put(
             .attached(arrival.session, attached, message: answer), to: arrival.gateway)
-        room.audience.add(arrival.connection(to: seat))
+        var connection = arrival.connection(to: seat)
+        connection.hasExtras = room.subscribers.sessions.contains(arrival.session)
+        room.audience.add(connection)
     }
 
     /// Sends the events that a session missed, with one frame for each version.

@@ -5,10 +5,11 @@ internal import PlayerProtocol
 enum Claims {
     /// Sends `claimable` to the player on lead if a claim holds.
     static func offer(in room: inout RoomState) {
-        guard let turn = room.table.turn, turn.mark.ply % room.position.seatCount == 0,
+        guard !room.subscribers.sessions.isEmpty, let turn = room.table.turn,
+            turn.mark.ply % room.position.seatCount == 0,
             room.players[turn.seat]?.hasControls == true, room.position.hand?.claim.isEmpty == false
         else { return }
-        let receivers = room.audience.connections.filter { $0.seat == turn.seat }
+        let receivers = room.audience.connections.filter { $0.seat == turn.seat && $0.hasExtras }
         room.audience.send(ServerMessage.claimable(at: turn.mark), to: receivers)
     }
 
@@ -21,7 +22,7 @@ enum Claims {
         room.setAbsence(.present, own)
         // The cards must stay secret until the moves are committed.
         room.audience.markChanged()
-        let receivers = room.audience.connections.filter { $0.level > 1 }
+        let receivers = room.audience.connections.filter(\.hasExtras)
         room.audience.send(ServerMessage.claimed(CardSet(cards), by: own), to: receivers)
         var leads = cards[...]
         while let hand = room.position.hand, hand.number == claimed.number,

@@ -46,7 +46,7 @@ enum Matches {
     private static func drawPartners(in room: inout RoomState) {
         let draw = Shuffle.partnerDraw(from: room.table.identity.secret.subkey(0))
         room.audience.markChanged()
-        let receivers = room.audience.connections.filter { $0.level > 1 }
+        let receivers = room.audience.connections.filter(\.hasExtras)
         room.audience.send(ServerMessage.partners(draw: draw.cards), to: receivers)
         room.move(SeatOrder(swapping: draw.partner, draw.hakem.partner, among: Seat.all))
     }

@@ -27,7 +27,7 @@ enum Spectating {
         room.audience.markChanged()
         room.audience.send(
             entry.said(text, isEmote: isEmote),
-            to: room.audience.connections.filter { $0.level > 1 })
+            to: room.audience.connections.filter(\.hasExtras))
     }
 
     /// Only at a table whose players chose who gets its code.

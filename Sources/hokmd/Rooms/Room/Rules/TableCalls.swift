@@ -41,7 +41,7 @@ enum TableCalls {
             bots: notes.strength ?? usual, tally: entries.map { $0.map { ($0.won, $0.lost) } },
             conceding: seats.filter { entries[$0.index]?.concedes == true }, isConceded: isConceded)
         let receivers = room.audience.connections.filter {
-            $0.level > 1 && (session == nil || $0.session == session)
+            $0.hasExtras && (session == nil || $0.session == session)
         }
         room.audience.send(message, to: receivers)
     }

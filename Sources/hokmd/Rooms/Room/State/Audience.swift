@@ -8,6 +8,8 @@ struct Connection: Equatable {
     let session: SessionID
     /// Nil for a spectator.
     var seat: Seat?
+    /// Whether the session is one of the room's `Subscribers`.
+    var hasExtras = false
     /// The level of the protocol that both the client and the room have.
     let level: Int
 }
@@ -129,7 +131,7 @@ struct Audience {
         }
     }
 
-    /// Sends a bulletin to the sessions of level 2 that lack its present content.
+    /// Sends a bulletin to the sessions that lack its present content.
     mutating func announce(_ content: Bulletins.Content, now: Milliseconds) {
         let receivers = bulletins.update(content, for: connections)
         if !receivers.isEmpty { send(content.json(at: now), to: receivers) }

@@ -14,6 +14,7 @@ struct RoomState {
     private(set) var table: Table
     var players = Players()
     var spectators = Spectators()
+    var subscribers = Subscribers()
     var bans = SeatBans()
     var audience = Audience()
     /// When the rematch starts at the latest; nil while no player is ready.

@@ -13,9 +13,9 @@ import Testing
         copies: NodeLocation.Copies
     ) {
         var run = RegionRun(
-            Regions(roundTrip: roundTrip, copies: copies), seed: 1, tables: 2, hasLocalPlayers: true
+            Regions(roundTrip: roundTrip, copies: copies), seed: 1, tables: 4, hasLocalPlayers: true
         )
-        let played = run.play(for: .seconds(20), loss: 0.01)
+        let played = run.play(for: .seconds(40), loss: 0.01)
         #expect(run.world.violation == nil && run.world.disagreement == nil)
         #expect(played.suspicions == 0 && played.views == 0)
         let least = copies == .other ? roundTrip : .microseconds(1)

@@ -39,7 +39,7 @@ package struct RegionRun {
         world.keptStatuses = [.suspect, .failed]
         world.makeActors = { [NodeActor(on: $0, clients: clients)] }
         regions.apply(to: &world)
-        world.attach(clients)
+        if !hasLocalPlayers { world.attach(clients) }
         let count = 3 * regions.count
         for index in 0..<count {
             let hasPlayers = !hasLocalPlayers || regions.region(of: index) == 0
@@ -47,6 +47,8 @@ package struct RegionRun {
         }
         for index in 0..<count { world.start(index) }
         world.run(for: .seconds(20))
+        // A room that is asked for before the first view gets a code of any region.
+        if hasLocalPlayers { world.attach(clients) }
     }
 
     /// Lets the players play while the network loses a share of all packets.

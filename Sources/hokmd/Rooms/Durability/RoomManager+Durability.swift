@@ -272,7 +272,12 @@ extension RoomManager {
         }
         var (record, revision, kind) = (stored.record, stored.revision, stored.kind)
         if let copy, (copy.epoch, copy.revision) > (stored.epoch, stored.revision) {
-            (record, revision, kind) = (copy.record, copy.revision, self.kind(of: copy))
+            // Once a holder has stopped, its epoch commits nothing more. The copy then has all that
+            // players have seen, and some changes that they have not.
+            let isFinal =
+                kind == .final && copy.epoch == stored.epoch && copy.pair.contains(stored.writer)
+            (record, revision) = (copy.record, copy.revision)
+            if !isFinal { kind = self.kind(of: copy) }
         }
         guard
             var room = try? Room(

@@ -67,7 +67,7 @@ export const en = {
   "rules.6": "The hakem stays hakem after winning a hand. Otherwise the player to the right takes over.",
   "rules.1.three": "Three people play, without partners. The two of clubs is left out, and the ace is high.",
   "rules.2.three": "The player who is dealt the first ace is the hakem. The hakem gets five cards and chooses the trump suit (hokm). Then the rest is dealt, until everyone has 17 cards.",
-  "rules.5.three": "You win the hand and one point once nobody can catch up with your tricks. If two players tie for the most, the third wins. Taking the first seven tricks is a kot: two points for the hakem, three for anyone else.",
+  "rules.5.three": "You win the hand and one point once no opponent can catch up with your tricks. If two players tie for the most, the third wins. Taking the first seven tricks is a kot: two points for the hakem, three for anyone else.",
   "rules.1.two": "Two people play against each other. There are 52 cards, and the ace is high.",
   "rules.2.two": "The player who is dealt the first ace is the hakem. The hakem gets five cards, chooses the trump suit (hokm) and discards three. The other player gets five and discards two.",
   "rules.stock": "Take turns drawing until you both have 13 cards. Either keep the top card and discard the next, or discard it and keep the next.",

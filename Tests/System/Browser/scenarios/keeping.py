@@ -9,6 +9,7 @@ from play import MINE, open_table
 from relay import relay_to
 from scenarios.embedding import HOST
 from scenarios.links import decoded
+from scenarios.meeting import wording
 from scenarios.troubles import at_table
 from selenium.webdriver import Chrome
 from server import Server, page_url
@@ -26,11 +27,6 @@ FILL = """for (const store of [localStorage, sessionStorage]) {
 RECORD_SENT = """{ const { send } = WebSocket.prototype;
     globalThis.sent = [];
     WebSocket.prototype.send = function (text) { sent.push(JSON.parse(text)); send.call(this, text); } }"""
-
-
-def wording(page: Page, key: str) -> str:
-    return page.run("""const { language } = hokm.model.settings;
-        return import(`./js/${language}.js`).then((texts) => texts[language][arguments[0]])""", key)
 
 
 def reload(page: Page) -> None:

@@ -11,7 +11,8 @@ from friend import Friend, finish_match
 from page import Page, expect
 from play import open_table
 from relay import CLOSE, relay_to
-from scenarios.keeping import VIEWS, wording
+from scenarios.keeping import VIEWS
+from scenarios.meeting import wording
 from scenarios.learning import open_replay
 from selenium.webdriver import Chrome
 from selenium.webdriver.common.keys import Keys

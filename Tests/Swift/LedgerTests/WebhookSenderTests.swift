@@ -76,6 +76,11 @@ import hokmd_bench
         (.endlessBody, "the response is larger than 1048576 bytes"),
         (
             .endless(
+                start: "HTTP/1.1 200 OK\r\n\r\n", rest: String(repeating: "x", count: 1 << 16)),
+            "the response is larger than 1048576 bytes"
+        ),
+        (
+            .endless(
                 start: "HTTP/1.1 200 OK\r\n", rest: String(repeating: "A: b\r\n", count: 1_000)),
             "the response is not valid HTTP"
         ),
@@ -102,6 +107,15 @@ import hokmd_bench
         let sender = try sender(timeMax: .milliseconds(300))
         #expect(await sender.post("a") == .failure("no complete response in time"))
         try await until("no connection") { site.openCount == 0 }
+    }
+
+    @Test func `an answer that breaks off is a failure`() async throws {
+        site.behave { _ in .endlessBody }
+        let sender = try sender()
+        async let outcome = sender.post("a")
+        try await until("the request") { site.posts.count == 1 }
+        try await site.goDown()
+        #expect(await outcome != .accepted)
     }
 
     @Test func `a site that was down gets requests again`() async throws {

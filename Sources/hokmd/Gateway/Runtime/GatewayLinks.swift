@@ -97,7 +97,7 @@ public final class GatewayLinks: ServerPort {
         }
         hub.keepLinks(to: update.snapshot, except: own)
         guard let sessions, let view = update.snapshot.view else { return }
-        sessions.setSupportsUsers(
+        sessions.setServersAreCurrent(
             update.snapshot.members.allSatisfy {
                 $0.metadata.supportsKeepers || view.server($0.id) == nil
             })

@@ -169,7 +169,9 @@ extension PlayerSessions {
         performEffects()
     }
 
-    func setSupportsUsers(_ isSupported: Bool) { gateway.sessions.setSupportsUsers(isSupported) }
+    func setServersAreCurrent(_ areCurrent: Bool) {
+        gateway.sessions.setServersAreCurrent(areCurrent)
+    }
 
     /// Uses the seat tokens of the cluster's new keys.
     public func use(_ keyring: Keyring) {

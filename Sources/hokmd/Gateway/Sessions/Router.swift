@@ -29,8 +29,8 @@ public struct Router {
     /// matches use this to check servers that get no players yet.
     public var pinnedServers: [NodeID] = []
     /// False while the view has a server of release 0.2.0, which closes its link on a frame with a
-    /// signed user.
-    var supportsUsers = true
+    /// signed user, extras or the preferences of a quick match.
+    var serversAreCurrent = true
     private var pinnedRoomCount = 0
     private var placement = RoomPlacement()
     private(set) var reachable: Set<NodeID> = []

@@ -47,9 +47,9 @@ extension SessionMachine {
         _ router: Router, isNewView: Bool = false, now: Instant, effects: inout [SessionEffect]
     ) {
         switch state {
-        case .attaching(let attaching) where !router.supportsUsers && profile.user != nil:
+        case .attaching(let attaching) where !router.serversAreCurrent && profile.user != nil:
             giveUp(attaching, with: .notSupported, now: now, effects: &effects)
-        case .queued(let queued) where !router.supportsUsers && profile.user != nil:
+        case .queued(let queued) where !router.serversAreCurrent && profile.user != nil:
             giveUp(queued, with: .notSupported, now: now, effects: &effects)
         case .attaching(var attaching):
             let route = router.route(to: attaching.room)
@@ -76,7 +76,7 @@ extension SessionMachine {
             guard let node else { return }
             let frame = GatewayFrame.attach(
                 id, id: attaching.reply.id, attaching.room, attaching.attach,
-                router.supportsUsers ? profile : profile.lasting)
+                router.serversAreCurrent ? profile : profile.lasting)
             effects.append(.toServer(node, frame))
         case .queued(var queued):
             queued.reroute(id, router, isNewView: isNewView, now: now, effects: &effects)
@@ -144,9 +144,10 @@ extension SessionMachine {
         let node = rejoining.attempt.follow(route, isNewView: isNewView, now: now)
         if let node {
             var profile = rejoining.membership.level > 1 ? profile.lasting : ClientProfile()
-            profile.user = router.supportsUsers ? self.profile.user : nil
+            profile.user = router.serversAreCurrent ? self.profile.user : nil
             // A server of release 0.2.0 may have had the room meanwhile, and does not store this.
-            profile.hasExtras = router.supportsUsers && profile.level > 1 && self.profile.hasExtras
+            profile.hasExtras =
+                router.serversAreCurrent && profile.level > 1 && self.profile.hasExtras
             rejoining.membership.sendRejoin(
                 as: profile, to: node, reading: &reading, effects: &effects)
         }

@@ -66,9 +66,9 @@ public struct SessionTable {
     /// Sets the region in which new rooms are placed.
     public mutating func setRegion(_ region: String) { router.region = region }
 
-    /// Sets whether all servers of the view accept signed users.
-    public mutating func setSupportsUsers(_ isSupported: Bool) {
-        router.supportsUsers = isSupported
+    /// Sets whether all servers of the view are newer than release 0.2.0.
+    public mutating func setServersAreCurrent(_ areCurrent: Bool) {
+        router.serversAreCurrent = areCurrent
     }
 
     /// The number of player sessions and echo sessions.

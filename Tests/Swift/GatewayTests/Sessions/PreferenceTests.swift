@@ -11,7 +11,7 @@ import Testing
     @Test(arguments: [true, false])
     func `only an upgraded lobby gets the preferences`(isUpgraded: Bool) throws {
         var bench = TableBench()
-        bench.table.setSupportsUsers(isUpgraded)
+        bench.table.setServersAreCurrent(isUpgraded)
         let lobby = try #require(bench.table.router.routeToLobby.node)
         let sent = QuickPreferences(acceptsRunning: isUpgraded, isShort: isUpgraded)
         #expect(
@@ -25,7 +25,7 @@ import Testing
         isUpgraded: Bool, name: String, sent: String?
     ) {
         var bench = TableBench()
-        bench.table.setSupportsUsers(isUpgraded)
+        bench.table.setServersAreCurrent(isUpgraded)
         var profile = ClientProfile(level: 2, key: 5)
         profile.spectatorName = sent
         let watch = #"{"type":"watch","room":"\#(bench.room)","name":\#(name),"level":2,"key":5}"#

@@ -130,15 +130,15 @@ import Testing
     }
 
     @Test mutating func `no frame has a user while the view has a server of an earlier release`() {
-        bench.table.setSupportsUsers(false)
+        bench.table.setServersAreCurrent(false)
         for type in ["create", "join", "quick", "watch"] {
             #expect(ask(type, rated) == [.error(1, .notSupported)])
         }
-        bench.table.setSupportsUsers(true)
+        bench.table.setServersAreCurrent(true)
         _ = ask("join", token)
         _ = bench.server(anna, .attached(bench.id, bench.attached(5), message: nil))
         #expect(bench.up(anna) == [rejoin(.seat(Seat.all[1]), as: SignedUser(id: "u1"))])
-        bench.table.setSupportsUsers(false)
+        bench.table.setServersAreCurrent(false)
         #expect(bench.up(anna) == [rejoin(.seat(Seat.all[1]), as: nil)])
     }
 

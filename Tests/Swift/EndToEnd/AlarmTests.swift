@@ -89,8 +89,10 @@ extension EndToEnd {
                 add(scaler)
                 let server = try await ClusterNode.start("s1", join: scaler)
                 add(server)
+                // The scaler may raise the alarm before it counts s1, and updates the text then.
                 try await server.wait(until: "the scaler's alarm") {
-                    try await alarms(server)["scaler_at_maximum"] != nil
+                    try await alarms(server)["scaler_at_maximum"]?["text"]?.string?
+                        .contains("beside 2 other servers") == true
                 }
                 let alarm = try #require(try await alarms(server)["scaler_at_maximum"])
                 let text = alarm["text"]?.string ?? "-"

@@ -65,6 +65,8 @@ final class PlayerTLS: Sendable {
         state.withLock { state in
             let id = ObjectIdentifier(eventLoop)
             if let loop = state.loops[id] { return loop }
+            var limits = limits
+            limits.yieldsToPlayers = true
             let loop = NIOLoopBound(
                 TLSLoop(
                     eventLoop: eventLoop, limits: limits, usesOwnRecords: usesOwnRecords,

@@ -3,7 +3,7 @@ internal import Glibc
 package import NIOCore
 internal import Platform
 
-/// What a descriptor is ready for. The values are those of epoll(7).
+/// What a descriptor is ready for. The values are those of epoll(7) and poll(2).
 package struct Readiness: OptionSet, Sendable {
     package let rawValue: UInt32
 
@@ -34,6 +34,7 @@ package final class Poller {
         let token: UInt64
         /// `nil` if the owner is served in every turn.
         var tag: FairShare.Tag?
+        var interest: Readiness
     }
 
     private let epoll = hokmd_epoll_create()
@@ -41,10 +42,14 @@ package final class Poller {
         capacity: Int(HOKMD_EPOLL_EVENTS_MAX))
     /// Indexed by descriptor.
     private var entries: [Entry?] = []
+    /// The descriptors that are served in every turn.
+    private var urgent: Set<CInt> = []
     private var serial: UInt32 = 0
     /// The events of this turn whose owners take turns.
     private var waiting: [(tag: FairShare.Tag, event: hokmd_epoll_event)] = []
     private var shares = FairShare()
+    /// False serves all sockets in their order, for a loop whose peers are trusted.
+    package var isFair = true
     /// Whether the last turn used up its time.
     private var isCrowded = false
 
@@ -71,13 +76,18 @@ package final class Poller {
         }
         while entries.count <= descriptor { entries.append(nil) }
         entries[Int(descriptor)] = Entry(
-            owner: owner, token: token, tag: takesTurns ? shares.par : nil)
+            owner: owner, token: token, tag: takesTurns ? shares.par : nil, interest: interest)
+        if !takesTurns { urgent.insert(descriptor) }
     }
 
-    package func serveInEveryTurn(_ descriptor: CInt) { entries[Int(descriptor)]?.tag = nil }
+    package func serveInEveryTurn(_ descriptor: CInt) {
+        entries[Int(descriptor)]?.tag = nil
+        urgent.insert(descriptor)
+    }
 
     func change(_ descriptor: CInt, to interest: Readiness) {
         guard let entry = entries[Int(descriptor)] else { return }
+        entries[Int(descriptor)]?.interest = interest
         hokmd_epoll_change(epoll, descriptor, interest.rawValue, entry.token)
     }
 
@@ -86,6 +96,7 @@ package final class Poller {
     package func remove(_ descriptor: CInt) {
         guard entries.indices.contains(Int(descriptor)) else { return }
         hokmd_epoll_remove(epoll, descriptor)
+        urgent.remove(descriptor)
         // The owner may be released only when the table is no longer being changed.
         withExtendedLifetime(entries[Int(descriptor)]) { entries[Int(descriptor)] = nil }
     }
@@ -95,13 +106,30 @@ package final class Poller {
         let count = hokmd_epoll_wait(epoll, events, waits ? -1 : 0)
         for event in UnsafeBufferPointer(start: events, count: max(0, Int(count))) {
             guard let entry = entry(for: event) else { continue }
-            if count > 1, let tag = entry.tag {
+            if count > 1, isFair, let tag = entry.tag {
                 waiting.append((tag, event))
             } else {
                 entry.owner.handle(Readiness(rawValue: event.events))
             }
         }
+        if count == HOKMD_EPOLL_EVENTS_MAX { serveUrgent() }
         isCrowded = !waiting.isEmpty && serveWaiting()
+    }
+
+    /// epoll reports ready descriptors in rotation. Behind thousands of clients, a link or a timer
+    /// would wait for many turns, so these are asked directly.
+    private func serveUrgent() {
+        let asked = urgent.compactMap { entries[Int($0)] }
+        var requests = asked.map {
+            pollfd(
+                fd: CInt(truncatingIfNeeded: $0.token), events: Int16($0.interest.rawValue),
+                revents: 0)
+        }
+        guard Glibc.poll(&requests, nfds_t(asked.count), 0) > 0 else { return }
+        for (old, request) in zip(asked, requests) where request.revents != 0 {
+            let event = hokmd_epoll_event(events: UInt32(request.revents), token: old.token)
+            entry(for: event)?.owner.handle(Readiness(rawValue: event.events))
+        }
     }
 
     /// - Returns: whether the time of the turn was used up.

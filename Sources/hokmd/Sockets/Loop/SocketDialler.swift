@@ -10,9 +10,12 @@ package final class SocketDialler: DescriptorOwner {
     private var completion: Completion?
     private var timer: Scheduled<Void>?
 
-    /// - Parameter completion: called once, and never from within a call of the caller.
+    /// - Parameters:
+    ///   - source: the local address, with port 0; nil leaves it to the kernel.
+    ///   - completion: called once, and never from within a call of the caller.
     package init(
-        _ address: SocketAddress, on loop: SocketLoop, timeout: TimeAmount,
+        _ address: SocketAddress, from source: SocketAddress? = nil, on loop: SocketLoop,
+        timeout: TimeAmount,
         completion: @escaping Completion
     ) {
         self.loop = loop
@@ -20,7 +23,7 @@ package final class SocketDialler: DescriptorOwner {
         let type = SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue
         descriptor = socket(CInt(address.protocol.rawValue), CInt(type), 0)
         do throws(IOError) {
-            guard descriptor >= 0,
+            guard descriptor >= 0, source.map(bind) ?? true,
                 address.withSockAddr({ connect(descriptor, $0, socklen_t($1)) }) == 0
                     || errno == EINPROGRESS
             else { throw IOError(errnoCode: errno, reason: "connect") }
@@ -28,6 +31,15 @@ package final class SocketDialler: DescriptorOwner {
             try loop.poller.add(descriptor, for: .writable, owner: self)
             timer = loop.assumeIsolated().scheduleTask(in: timeout) { self.fail(ETIMEDOUT) }
         } catch { fail(error.errnoCode) }
+    }
+
+    private func bind(to source: SocketAddress) -> Bool {
+        // `connect` then chooses the port, so that each target can use all ports.
+        var isOn: CInt = 1
+        setsockopt(
+            descriptor, CInt(IPPROTO_IP), IP_BIND_ADDRESS_NO_PORT, &isOn,
+            socklen_t(MemoryLayout<CInt>.size))
+        return source.withSockAddr { Glibc.bind(descriptor, $0, socklen_t($1)) } == 0
     }
 
     package func handle(_ readiness: Readiness) {

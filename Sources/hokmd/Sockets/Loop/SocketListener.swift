@@ -18,6 +18,10 @@ package final class SocketListener: DescriptorOwner {
     private static let burstMax = 16
     /// Without free descriptors or memory, the socket stays readable and the loop would spin.
     private static let retryInterval = TimeAmount.milliseconds(100)
+    /// Further connections stay in the kernel's queue. Accepted, they would evict handshakes that
+    /// are half done.
+    private static let waitingHandshakesMax = 64
+    private static let handshakePause = TimeAmount.milliseconds(4)
 
     /// Takes a socket that is bound or listens already. It is closed if this throws.
     ///
@@ -53,6 +57,9 @@ package final class SocketListener: DescriptorOwner {
     package func handle(_ readiness: Readiness) {
         for _ in 0..<Self.burstMax {
             guard !isPaused, let accept else { return }
+            guard loop.waitingHandshakes < Self.waitingHandshakesMax else {
+                return rest(for: Self.handshakePause)
+            }
             var accepted: CInt = -1
             let peer = SocketAddress { address, _ in
                 accepted = hokmd_accept(descriptor, address)
@@ -68,8 +75,12 @@ package final class SocketListener: DescriptorOwner {
     private func acceptFailed(_ code: CInt) {
         guard [EMFILE, ENFILE, ENOBUFS, ENOMEM].contains(code) else { return }
         failures?.failed(code, now: loop.now)
+        rest(for: Self.retryInterval)
+    }
+
+    private func rest(for time: TimeAmount) {
         loop.poller.change(descriptor, to: [])
-        loop.assumeIsolated().scheduleTask(in: Self.retryInterval) { self.updateInterest() }
+        loop.assumeIsolated().scheduleTask(in: time) { self.updateInterest() }
     }
 
     /// Leaves new connections in the kernel's queue until `resume`.

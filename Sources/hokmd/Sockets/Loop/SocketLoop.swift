@@ -24,6 +24,9 @@ public final class SocketLoop: EventLoop, @unchecked Sendable {
     let meter = TrafficMeter()
     private let tasks = LoopTasks()
     private let timers = LoopTimers()
+    private let probe = DelayProbe()
+    /// The TLS handshakes that wait for their `HandshakeBudget`.
+    package internal(set) var waitingHandshakes = 0
     private let thread = Atomic<pthread_t>(0)
     private var unflushed: [any Flushable] = []
     /// Not empty once the loop is to end.
@@ -34,6 +37,7 @@ public final class SocketLoop: EventLoop, @unchecked Sendable {
         do {
             try poller.add(tasks.descriptor, for: .readable, owner: tasks)
             try poller.add(timers.descriptor, for: .readable, owner: timers)
+            try poller.add(probe.descriptor, for: .readable, owner: probe, takesTurns: true)
         } catch { preconditionFailure("cannot create an event loop: \(error)") }
         var handle = pthread_t()
         let status = pthread_create(
@@ -54,6 +58,7 @@ public final class SocketLoop: EventLoop, @unchecked Sendable {
             if timers.isDue { timers.run() }
             if !tasks.isEmpty { tasks.run() }
             flush()
+            probe.countTurn()
         }
         repeat {
             poller.closeAll()
@@ -63,6 +68,19 @@ public final class SocketLoop: EventLoop, @unchecked Sendable {
         // A later thread may get the same ID.
         thread.store(0, ordering: .relaxed)
         for callback in whenEnded { callback() }
+    }
+
+    /// How long a message has lately waited for this loop.
+    package var delay: Duration { .nanoseconds(probe.estimate.nanoseconds) }
+
+    /// The same, without the memory of recent peaks.
+    var presentDelay: Duration { .nanoseconds(probe.estimate.mean) }
+
+    /// Like `scheduleTask`, for a caller on the loop that needs neither a future nor cancellation.
+    package func run(after delay: TimeAmount, _ task: @escaping () -> Void) {
+        // The timer runs on this thread.
+        nonisolated(unsafe) let task = task
+        timers.add(LoopTimers.Timer { if $0 == nil { task() } }, at: now + delay)
     }
 
     /// Runs a task on the loop and waits for it. Returns at once if the loop has ended.

@@ -113,6 +113,13 @@ extension StreamSocket {
         }
     }
 
+    /// Ends the connection with ETIMEDOUT if the peer's machine acknowledges no sent bytes for this
+    /// long (TCP_USER_TIMEOUT in tcp(7)).
+    package func limitUnacknowledgedTime(to time: TimeAmount?) {
+        guard !isClosed else { return }
+        setTCPOption(TCP_USER_TIMEOUT, Int((time?.nanoseconds ?? 0) / 1_000_000), of: descriptor)
+    }
+
     /// Sends bytes as they are.
     func transmit(_ bytes: UnsafeRawBufferPointer) {
         guard !bytes.isEmpty, !isClosed else { return }

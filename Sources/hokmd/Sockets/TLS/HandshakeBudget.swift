@@ -12,6 +12,8 @@ public struct HandshakeBudget: Sendable {
     public var workMax = Duration.milliseconds(2)
     public var window = Duration.milliseconds(4)
 
+    /// Lengthens the window while the loop is delayed.
+    private var extra = Duration.zero
     private var start: Instant?
     private var worked = Duration.zero
 
@@ -19,10 +21,16 @@ public struct HandshakeBudget: Sendable {
 
     /// Returns whether a step of a handshake may run now.
     public mutating func mayWork(now: Instant) -> Bool {
-        if let start, now < start.advanced(by: window) { return worked < workMax }
+        if let start, now < start.advanced(by: window + extra) { return worked < workMax }
         start = now
         worked = .zero
         return true
+    }
+
+    /// Gives handshakes a smaller share of a loop with this delay, down to a tenth. So they can't
+    /// overload it: refused clients return with new handshakes, and that would never end.
+    mutating func yield(to delay: Duration) {
+        extra = delay <= workMax ? .zero : min(window * 4, (delay - workMax) * 4)
     }
 
     public mutating func spend(_ duration: Duration) {
@@ -30,5 +38,5 @@ public struct HandshakeBudget: Sendable {
     }
 
     /// When waiting handshakes may continue.
-    public var opensAt: Instant { (start ?? .origin).advanced(by: window) }
+    public var opensAt: Instant { (start ?? .origin).advanced(by: window + extra) }
 }

@@ -17,6 +17,7 @@ public final class TLSLoop {
     /// `nil` if OpenSSL keeps the connections after their handshakes.
     let cipher: RecordCipher?
 
+    private let socketLoop: SocketLoop?
     private let logger: Logger
     /// Called for each failed handshake, whatever the reason.
     private let failed: @Sendable () -> Void
@@ -38,6 +39,7 @@ public final class TLSLoop {
         failed: @escaping @Sendable () -> Void = {}
     ) {
         self.eventLoop = eventLoop
+        socketLoop = eventLoop as? SocketLoop
         self.limits = limits
         cipher = usesOwnRecords ? RecordCipher() : nil
         self.logger = logger
@@ -132,10 +134,12 @@ extension TLSLoop {
     /// Runs a step of a handshake if the budget allows it. Otherwise the loop calls the handler's
     /// `resumeHandshake` later.
     func step(_ number: UInt64, _ body: () -> Void) {
+        if limits.yieldsToPlayers, let socketLoop { budget.yield(to: socketLoop.presentDelay) }
         let start = now
         guard waiting.isEmpty, budget.mayWork(now: start) else {
             counters.deferred += 1
             waiting.append(number)
+            socketLoop?.waitingHandshakes += 1
             return wake(at: budget.opensAt)
         }
         body()
@@ -170,6 +174,7 @@ extension TLSLoop {
             let start = now
             guard budget.mayWork(now: start) else { return }
             waiting.removeFirst()
+            socketLoop?.waitingHandshakes -= 1
             handshakes[number]?.resumeHandshake()
             budget.spend(start.duration(to: now))
         }
@@ -201,6 +206,8 @@ public struct TLSLimits: Sendable {
     /// The number of handshakes at one time on one event loop; each takes up to 50 KiB. Above the
     /// limit, the oldest is dropped, because an honest client finishes within a few round trips.
     public var handshakesMax = 1024
+    /// Whether handshakes get less time on a delayed event loop.
+    public var yieldsToPlayers = false
     /// The size of the peer's part of a handshake in bytes. A ClientHello has less than 2 KiB.
     public var handshakeBytesMax = 32 << 10
     /// How many bytes may be queued until the handshake ends.

@@ -37,11 +37,11 @@ import Testing
         func closed(_ error: (any Error)?) { close(peer) }
     }
 
-    private static let busyCount = 30
-
     /// Returns the numbers of the busy sockets in the order of their reads, with `nil` for each read
     /// of the other socket. It ends when each busy one was read four times.
-    private func reads(other: @escaping @Sendable (SocketLoop) throws -> Client) async throws
+    private func reads(
+        busyCount: Int = 30, other: @escaping @Sendable (SocketLoop) throws -> Client
+    ) async throws
         -> [Int?]
     {
         let loop = SocketLoop()
@@ -49,9 +49,9 @@ import Testing
         return try await loop.submit {
             let done = loop.makePromise(of: [Int?].self)
             var order: [Int?] = []
-            var counts = [Int](repeating: 0, count: Self.busyCount)
+            var counts = [Int](repeating: 0, count: busyCount)
             try other(loop).onRead = { order.append(nil) }
-            for number in 0..<Self.busyCount {
+            for number in 0..<busyCount {
                 try Client(on: loop, microseconds: 1_000).onRead = {
                     order.append(number)
                     counts[number] += 1
@@ -67,7 +67,7 @@ import Testing
         // The loop needs one read of each socket to find the busy ones.
         let waits = order.split(separator: nil).map(\.count).sorted()
         #expect(waits[waits.count / 2] <= 2, "\(waits)")
-        #expect(order.count { $0 != nil } <= 7 * Self.busyCount, "busy sockets get equal shares")
+        #expect(order.count { $0 != nil } <= 7 * 30, "busy sockets get equal shares")
     }
 
     @Test func `a link is read in every turn, however much time it takes`() async throws {
@@ -77,6 +77,38 @@ import Testing
             return link
         }
         #expect(order.split(separator: nil).allSatisfy { $0.count <= 2 })
+    }
+
+    @Test func `a link is read in every turn when more sockets are ready than epoll reports`()
+        async throws
+    {
+        let order = try await reads(busyCount: 300) { loop in
+            let link = try Client(on: loop, microseconds: 0)
+            loop.poller.serveInEveryTurn(link.socket.descriptor)
+            return link
+        }
+        #expect(order.split(separator: nil).allSatisfy { $0.count <= 2 })
+    }
+
+    @Test func `a lasting delay counts and fades, and a single stall hardly counts`() {
+        var estimate = DelayEstimate()
+        estimate.record(nanoseconds: 3_000_000_000)
+        #expect(.nanoseconds(estimate.nanoseconds) < OverloadLimit().delayMax)
+        for _ in 0..<50 { estimate.record(nanoseconds: 20_000_000) }
+        for _ in 0..<50 { estimate.record(nanoseconds: 0) }
+        #expect(.nanoseconds(estimate.nanoseconds) > OverloadLimit().delayMax)
+        for _ in 0..<300 { estimate.record(nanoseconds: 0) }
+        #expect(estimate.isNegligible)
+    }
+
+    @Test(arguments: [(1, 4), (3, 8), (50, 20)])
+    func `handshakes get less of a delayed loop`(delay: Int, window: Int) {
+        var budget = HandshakeBudget()
+        budget.yield(to: .milliseconds(delay))
+        _ = budget.mayWork(now: .origin)
+        budget.spend(budget.workMax)
+        let opens = (1...99).first { budget.mayWork(now: .origin.advanced(by: .milliseconds($0))) }
+        #expect(opens == window)
     }
 
     @Test func `new sockets do not precede an old one forever`() {

@@ -1,8 +1,8 @@
 /// A mistake of the server: a message to one of the viewers that breaks the protocol or the rules
 /// of the game.
-public struct Fault: Equatable, Sendable, CustomStringConvertible {
+public struct Fault: Codable, Equatable, Sendable, CustomStringConvertible {
     /// The requirement that was broken.
-    public enum Requirement: String, Sendable, CaseIterable {
+    public enum Requirement: String, Codable, Sendable, CaseIterable {
         /// A frame is not a JSON object, or a field is missing or has the wrong type.
         case malformed
         /// The version did not increase from one frame of a viewer to the next.

@@ -27,9 +27,10 @@ extension MatchReferee {
         }
         if version > viewers[index].viewVersion {
             viewers[index].viewVersion = version
+            let dealt = viewers[index].view.dealt
             let findings = viewers[index].view.apply(frame: events)
             report(findings, index)
-            checkDealtCards(by: index)
+            if viewers[index].view.dealt != dealt { checkDealtCards(by: index) }
             viewers[index].allowRequestsIfHost()
         }
         let frame = PublicFrame(version: version, events: events)
@@ -46,8 +47,14 @@ extension MatchReferee {
     /// Compares a frame with what the other viewers got. If this viewer is the first to get this
     /// version, the events are checked against the rules.
     private mutating func compare(_ frame: PublicFrame, by index: Int) {
+        // A copy of the log must not be alive in `extend`, which would then copy all entries.
+        if isNew(frame, for: index) { extend(frame, by: index) }
+    }
+
+    /// Compares a frame with the log, and returns whether it is newer than all frames there.
+    private mutating func isNew(_ frame: PublicFrame, for index: Int) -> Bool {
         guard let log = histories[viewers[index].history].log, frame.version > log.floor else {
-            return
+            return false
         }
         var next = viewers[index].next
         var missed: [Int] = []
@@ -59,16 +66,18 @@ extension MatchReferee {
             report(.missedFrame, "versions \(missed)", index, version: frame.version)
         }
         viewers[index].next = next
-        guard frame.version <= log.version else { return extend(frame, by: index) }
+        guard frame.version <= log.version else { return true }
         guard next < log.entries.count, log.entries[next].version == frame.version else {
             let text = "no other viewer got \(frame.events)"
-            return report(.extraFrame, text, index, version: frame.version)
+            report(.extraFrame, text, index, version: frame.version)
+            return false
         }
         if log.entries[next].digest != frame.digest {
             let text = "the other viewers got other events than \(frame.events)"
             report(.differingEvents, text, index, version: frame.version)
         }
         viewers[index].next = next + 1
+        return false
     }
 
     /// Applies a frame that no viewer has got before, and adds it to the log.
@@ -131,16 +140,13 @@ extension MatchReferee {
 
     /// Checks that an event has cards only in the fields that the protocol defines for them.
     private mutating func checkLeak(_ event: JSONValue, by index: Int) {
-        for member in event.members ?? [] {
+        for member in event.members ?? [] where member.value.holdsCard {
             switch (event["type"]?.string, member.key) {
             case ("played", "card"), ("hakem", "draw"), ("cards", "cards"), ("hand", "reveal"),
                 ("redeal", "cards"), ("burned", "card"), ("offer", "card"),
                 ("said", "text"), ("emoted", "emote"), ("seated", "name"), (_, "type"):
                 break
-            default:
-                if member.value.holdsCard {
-                    report(.leak, "\(member.key) in \(event)", index)
-                }
+            default: report(.leak, "\(member.key) in \(event)", index)
             }
         }
     }

@@ -145,6 +145,11 @@ extension MatchReferee {
         return viewers[viewer].view.choose(using: &generator)
     }
 
+    /// Whether `choose` returns a move.
+    public func canMove(_ viewer: Int) -> Bool {
+        viewers[viewer].isConnected && viewers[viewer].isJoined && viewers[viewer].view.canMove
+    }
+
     /// The viewer's seat; nil for a spectator, and before `joined`.
     public func seat(of viewer: Int) -> Int? { viewers[viewer].view.seat }
 

@@ -3,22 +3,24 @@
 /// This is not the `Card` of `Game`. The referee shares no code with the server whose rules it
 /// checks, so that no mistake is in both.
 public struct RefereeCard: Hashable, Sendable, CustomStringConvertible {
-    static let ranks = Array("23456789TJQKA")
+    static let ranks = Array("23456789TJQKA".utf8)
 
     /// 2...14; the ace is 14.
     let rank: Int
     let suit: RefereeSuit
 
     init?(_ text: String) {
-        let letters = Array(text)
-        guard letters.count == 2, let index = Self.ranks.firstIndex(of: letters[0]),
-            let suit = RefereeSuit(rawValue: letters[1])
+        guard text.utf8.count == 2, let first = text.utf8.first, let last = text.utf8.last,
+            let index = Self.ranks.firstIndex(of: first),
+            let suit = RefereeSuit(rawValue: Character(Unicode.Scalar(last)))
         else { return nil }
         rank = index + 2
         self.suit = suit
     }
 
-    public var description: String { "\(Self.ranks[rank - 2])\(suit.rawValue)" }
+    public var description: String {
+        String(Unicode.Scalar(Self.ranks[rank - 2])) + String(suit.rawValue)
+    }
 
     var isAce: Bool { rank == 14 }
 }

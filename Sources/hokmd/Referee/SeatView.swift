@@ -205,6 +205,10 @@ extension SeatView {
     /// What the viewer must do; nil if it is not this viewer's turn.
     private var ownAction: TurnAction? { turn?.seat == seat ? turn?.action : nil }
 
+    var canMove: Bool {
+        ownAction == .trump || ownAction == .draw || ownAction != nil && !cards.isEmpty
+    }
+
     private var mayRedeal: Bool { !isRedealt && rules.mayRedeal(cards) }
 
     /// A random legal move; nil if it is not this viewer's turn. A new deal is rarely allowed, so

@@ -11,7 +11,7 @@ import Testing
         let endpoint = Endpoint(
             address: try SocketAddress(ipAddress: "127.0.0.1", port: 1), authority: "127.0.0.1:1")
         return LoadRun(
-            shape, at: endpoint, options: options, duration: .seconds(10), title: "a run")
+            shape, at: [endpoint], options: options, duration: .seconds(10), title: "a run")
     }
 
     @Test func `a ramp grows evenly from its first to its last number of players`() throws {

@@ -97,7 +97,7 @@ enum Layers {
         // nodes.
         Row(
             "Load", "Sources/hokmd/Load",
-            ["Core", "HTTPClient", "JSON", "Platform", "Referee", "SVG"],
+            ["Core", "HTTPClient", "JSON", "Platform", "Referee", "SVG", "Sockets"],
             isShell: true),
         Row(
             "hokmd", "Sources/hokmd",

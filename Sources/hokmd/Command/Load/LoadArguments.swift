@@ -49,8 +49,8 @@ struct ThinkArgument: ExpressibleByArgument, Equatable {
 struct PlayersArgument: ExpressibleByArgument, Equatable {
     let range: ClosedRange<Int>
 
-    /// One machine does not have enough ports for more.
-    static let playersMax = 100_000
+    /// They need about 10 GB of memory.
+    static let playersMax = 1_000_000
 
     init?(argument: String) {
         let parts = argument.split(separator: "-", omittingEmptySubsequences: false)

@@ -21,8 +21,8 @@ struct LoadCommand: ParsableCommand {
             test.
 
             SSL_CERT_FILE names other authorities for wss. One --think time stands for half to \
-            one and a half times of it. --json has a sample for each second. Progress goes to \
-            standard error.
+            one and a half times of it. --json has a sample for each second, with the \
+            latencies of the slowest process. Progress goes to standard error.
             """,
         subcommands: [
             LoadRampCommand.self, LoadBurstCommand.self, LoadTriggersCommand.self,
@@ -35,7 +35,7 @@ struct LoadRampCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "ramp", abstract: "Adds players gradually.")
 
-    @Option(help: "The first and the last number of players, as in 10-1000; at most 100000.")
+    @Option(help: "The first and the last number of players, as in 10-1000; at most 1000000.")
     var players: PlayersArgument
 
     @Option(help: "The time over which players are added.")
@@ -44,21 +44,16 @@ struct LoadRampCommand: AsyncParsableCommand {
     @Option(help: "How long all players continue after the ramp.")
     var plateau = TimeArgument(.zero)
 
-    @OptionGroup var target: TargetOptions
-    @OptionGroup var play: PlayOptions
-    @OptionGroup var report: ReportOptions
+    @OptionGroup var crowd: CrowdOptions
 
     func run() async throws {
         let range = players.range
-        let title =
-            "ramp: \(range.lowerBound) to \(range.upperBound) players within "
-            + "\(duration.duration.text) against \(target.url.text)"
-        var run = LoadRun(
-            .ramp(range), at: try await target.endpoint(),
-            options: play.options(think: target.think),
-            duration: duration.amount, title: title)
-        run.plateau = plateau.amount
-        try await run.carryOut(players: range.upperBound, report)
+        try await crowd.run(
+            .ramp(range), players: range.upperBound, duration: duration.amount,
+            plateau: plateau.amount,
+            title:
+                "ramp: \(range.lowerBound) to \(range.upperBound) players within \(duration.duration.text)"
+        )
     }
 }
 
@@ -73,9 +68,7 @@ struct LoadBurstCommand: AsyncParsableCommand {
     @Option(help: "How long the test runs.")
     var duration = TimeArgument(.seconds(60))
 
-    @OptionGroup var target: TargetOptions
-    @OptionGroup var play: PlayOptions
-    @OptionGroup var report: ReportOptions
+    @OptionGroup var crowd: CrowdOptions
 
     func validate() throws {
         guard (1...PlayersArgument.playersMax).contains(size) else {
@@ -84,21 +77,18 @@ struct LoadBurstCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let title =
-            "burst: \(size) players at once for \(duration.duration.text) against "
-            + target.url.text
-        let run = LoadRun(
-            .burst(size), at: try await target.endpoint(),
-            options: play.options(think: target.think),
-            duration: duration.amount, title: title)
-        try await run.carryOut(players: size, report)
+        try await crowd.run(
+            .burst(size), players: size, duration: duration.amount,
+            title: "burst: \(size) players at once for \(duration.duration.text)")
     }
 }
 
 extension TargetOptions {
     /// Resolves the address and checks that a hokmd server answers there. Throws a `Failure` if
     /// none does.
-    func endpoint() async throws -> Endpoint {
+    func endpoint(_ url: LoadTarget, checkedFrom sources: [SocketAddress?] = [nil]) async throws
+        -> Endpoint
+    {
         let address = url.address
         let resolved = try? await NIOThreadPool.singleton.runIfActive {
             try SocketAddress.makeAddressResolvingHost(address.host, port: address.port)
@@ -110,29 +100,14 @@ extension TargetOptions {
             url.isSecure ? try LoadTLS.secure(host: address.host, insecure: insecure) : nil
         let endpoint = Endpoint(
             address: resolved, authority: address.text, basePath: url.basePath, secure: secure)
-        let loop = NIOSingletons.posixEventLoopGroup.next()
-        if case .refused(let reason) = try await endpoint.probe(within: .seconds(10), on: loop) {
-            throw Failure(.unavailable, "no hokmd player port at \(url.text): \(reason)")
+        for source in sources {
+            guard
+                case .refused(let reason) = try await endpoint.probe(
+                    from: source, within: .seconds(10))
+            else { continue }
+            let origin = source?.ipAddress.map { " from \($0)" } ?? ""
+            throw Failure(.unavailable, "no hokmd player port at \(url.text)\(origin): \(reason)")
         }
         return endpoint
-    }
-}
-
-extension LoadRun {
-    /// Descriptors that the test needs besides its players' sockets.
-    private static let ownDescriptors = 256
-
-    fileprivate func carryOut(players: Int, _ options: ReportOptions) async throws {
-        let needed = players + Self.ownDescriptors
-        let descriptors = DescriptorLimit.raise(to: needed)
-        guard descriptors >= needed else {
-            throw Failure(
-                .failed, "\(players) players need \(needed) descriptors; \(descriptors) are allowed"
-            )
-        }
-        let (stop, progress) = (await StopRequest.watch(), LoadProgress())
-        let report = try await run(isStopped: { stop.isMade }) { progress.show($0) }
-        progress.end()
-        try options.conclude(report)
     }
 }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Glibc
 import JSON
 import Load
 import NIOCore
@@ -44,8 +45,11 @@ extension HouseRule: ExpressibleByArgument {}
 
 /// Options for the server that a load test connects to.
 struct TargetOptions: ParsableArguments {
-    @Option(help: "Where players connect: ws:// or wss://; with a base-path, up to /v1/play.")
-    var url = LoadTarget(HostPort(host: "127.0.0.1", port: 8080))
+    @Option(
+        name: .customLong("url"),
+        help:
+            "Where players connect: ws:// or wss://; with a base-path, up to /v1/play. Repeatable.")
+    var urls = [LoadTarget(HostPort(host: "127.0.0.1", port: 8080))]
 
     @Flag(help: "With wss: accept any certificate.")
     var insecure = false
@@ -54,7 +58,7 @@ struct TargetOptions: ParsableArguments {
     var think = ThinkArgument(DurationRange(.seconds(1), .seconds(1)))
 
     func validate() throws {
-        guard url.isSecure || !insecure else {
+        guard urls.contains(where: \.isSecure) || !insecure else {
             throw ValidationError("--insecure needs a wss:// URL")
         }
     }
@@ -100,6 +104,8 @@ struct ReportOptions: ParsableArguments {
                 ? report.json(bounds).description
                 : LoadScreen(report: report, bounds: bounds).lines(.standardOutput)
                     .joined(separator: "\n"))
+        // The reason of a failure must not land inside the report, if both go to one file.
+        fflush(nil)
         if let plot {
             let chart = LoadPlot(title: report.title, samples: report.statistics.samples)
             do throws(SettingsError) {

@@ -51,7 +51,7 @@ struct LoadScreen {
         for (name, latency) in [
             ("dialling to WebSocket", latencies.connect), ("asking to seat", latencies.join),
             ("move to event", latencies.event),
-        ] {
+        ] + (latencies.resume.count > 0 ? [("loss to resume", latencies.resume)] : []) {
             table.rows.append(
                 [.init(name), .init("\(latency.count)")]
                     + [50, 90, 99, 99.9, 100].map {

@@ -23,9 +23,7 @@ enum LoadTLS {
             context = try .client(verifies: !insecure)
         } catch { throw Failure(.failed, error.description) }
         let loops = Loops()
-        return { channel in
-            [try TLSHandler(context, loop: loops.loop(of: channel.eventLoop), serverName: host)]
-        }
+        return { try TLSHandler(context, loop: loops.loop(of: $0), serverName: host) }
     }
 
     /// The TLS state that the connections of one event loop share.
@@ -41,6 +39,8 @@ enum LoadTLS {
                 let loop = NIOLoopBound(
                     TLSLoop(eventLoop: eventLoop, limits: LoadTLS.limits, logger: silent),
                     eventLoop: eventLoop)
+                // A client's handshake costs more than a server's, and should not set the pace.
+                loop.value.budget.window = .microseconds(2_500)
                 loops[id] = loop
                 return loop
             }.value

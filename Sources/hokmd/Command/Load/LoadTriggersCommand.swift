@@ -95,7 +95,8 @@ struct LoadTriggersCommand: AsyncParsableCommand {
         _ = DescriptorLimit.raise(to: most * 2 + 256)
         guard own else {
             return try await drive(
-                policy, at: try await target.endpoint(), try options.client(), nil)
+                policy, at: try await target.endpoint(target.urls[target.urls.count - 1]),
+                try options.client(), nil)
         }
         let cluster: TriggerCluster
         do {

@@ -22,7 +22,7 @@ package struct ClientStatistics: Sendable {
     /// Ended rooms that the caller expected; they are no problems.
     package private(set) var allowedEndedRooms: [Int: [String]] = [:]
     /// Hands that a restored room dealt anew. Their moves are void, and do not count as lost.
-    package private(set) var newDeals = 0
+    package internal(set) var newDeals = 0
     package private(set) var newDealNotices = 0
     /// Matches that were played to their end.
     package internal(set) var matches = 0
@@ -118,4 +118,6 @@ package struct ClientSample: Equatable, Sendable {
     package var refusals: Int
     /// Since the start of the run.
     package var problems: Int
+    /// The longest time from a move to its event in this second.
+    package var max = TimeAmount.zero
 }

@@ -1,10 +1,10 @@
 package import NIOCore
+package import Sockets
 
 /// The address where players connect to a cluster.
 package struct Endpoint: Sendable, Equatable {
-    /// Creates the TLS handlers, which come first in the pipeline of a connection. Called on its
-    /// event loop.
-    package typealias Secure = @Sendable (any Channel) throws -> [any ChannelHandler]
+    /// Creates the TLS handler of a connection. Called on its event loop.
+    package typealias Secure = @Sendable (SocketLoop) throws -> TLSHandler
 
     let address: SocketAddress
     /// The value of the `Host` header (RFC 9112, section 3.2).
@@ -38,16 +38,20 @@ extension Endpoint {
 
     /// Opens one connection and closes it again, to check the address before thousands of players
     /// use it.
-    package func probe(within time: TimeAmount, on loop: any EventLoop) async throws -> Answer {
+    package func probe(from source: SocketAddress?, within time: TimeAmount) async throws -> Answer
+    {
+        let loop = PlayerSocket.sharedLoop
         let promise = loop.makePromise(of: Answer.self)
         return try await loop.flatSubmit {
-            let socket = PlayerSocket.connect(to: self, within: time, on: loop) { incoming in
+            let socket = PlayerSocket.connect(to: self, from: source, within: time, on: loop) {
+                incoming in
                 switch incoming {
                 case .open, .message, .closed: promise.succeed(.opened)
-                case .refused(let reason): promise.succeed(.refused(reason))
+                case .refused(let reason, _): promise.succeed(.refused(reason))
                 }
             }
             let bound = NIOLoopBound(socket, eventLoop: loop)
+            loop.scheduleTask(in: time) { promise.succeed(.refused("no answer in time")) }
             promise.futureResult.whenComplete { _ in bound.value.drop() }
             return promise.futureResult
         }.get()

@@ -1,11 +1,11 @@
 internal import JSON
 internal import NIOCore
-internal import NIOPosix
+internal import Sockets
 
 /// Clients that ask for any free seat with `quick`, and wait in the queue if there is none. A
 /// client that gets a seat keeps it and does not play. The methods may be called from any thread.
 package final class QuickJoinClients: Sendable {
-    private let loop = NIOSingletons.posixEventLoopGroup.next()
+    private let loop = PlayerSocket.sharedLoop
     private let state: NIOLoopBound<State>
 
     /// Used only on the event loop.

@@ -1,7 +1,7 @@
 internal import JSON
 package import NIOCore
-internal import NIOPosix
 internal import Referee
+internal import Sockets
 
 /// Simulated players who play whole matches against a cluster, and check what they receive.
 ///
@@ -22,6 +22,12 @@ package final class SimulatedClients: Sendable {
         package var seed: UInt64 = 1
         /// How long connecting may take.
         package var connectTimeMax = TimeAmount.seconds(1)
+        /// The local addresses that tables connect from; empty leaves them to the kernel.
+        package var sources: [SocketAddress] = []
+        /// Where players go after a connection has failed.
+        package var fallbacks: [Endpoint] = []
+        /// The tables that this process plays, if several processes share a run.
+        package var share = TableShare()
 
         package init() {}
     }
@@ -31,15 +37,16 @@ package final class SimulatedClients: Sendable {
     /// How long a player may wait for a seat at the end of a run.
     private static let lastSeatsMax = TimeAmount.seconds(10)
 
-    private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-    private let loop: any EventLoop
+    /// So many tables reconnect at a time for the last check. All at once would overload a cluster.
+    private static let rejoiningTablesMax = 128
+
+    private let loop = SocketLoop()
     private let pool: NIOLoopBound<TablePool>
 
     /// - Parameter onSample: called once a second on the clients' event loop.
     package init(
         _ options: Options, onSample: (@Sendable (ClientSample) -> Void)? = nil
     ) async throws {
-        loop = group.next()
         pool = try await loop.submit { [loop] in
             let pool = NIOLoopBound(TablePool(options, loop: loop), eventLoop: loop)
             loop.scheduleRepeatedTask(initialDelay: .seconds(1), delay: .seconds(1)) { _ in
@@ -150,7 +157,7 @@ package final class SimulatedClients: Sendable {
             defer { for table in pool.tables { table.conclude() } }
             return pool.currentStatistics()
         }.get()
-        try await group.shutdownGracefully()
+        try await loop.shutdownGracefully()
         return statistics
     }
 
@@ -161,9 +168,7 @@ package final class SimulatedClients: Sendable {
     package func finish(within time: TimeAmount = .seconds(30)) async throws -> ClientStatistics {
         try await loop.submit { [pool] in pool.value.isOver = true }.get()
         try await waitUntilIdle("the last replies", within: time)
-        try await loop.submit { [pool] in
-            for table in pool.value.tables { table.rejoinAll() }
-        }.get()
+        try await rejoinAll(within: time)
         try await waitUntilIdle("the last states", within: time)
         do {
             try await until("the last frames", within: Self.lastFramesMax) {
@@ -177,14 +182,31 @@ package final class SimulatedClients: Sendable {
             for table in pool.tables { table.conclude() }
             return pool.currentStatistics()
         }.get()
-        try await group.shutdownGracefully()
+        try await loop.shutdownGracefully()
         return statistics
     }
 
-    private func waitUntilIdle(_ what: String, within time: TimeAmount) async throws {
+    private func rejoinAll(within time: TimeAmount) async throws {
+        let count = try await loop.submit { [pool] in pool.value.tables.count }.get()
+        for start in stride(from: 0, to: count, by: Self.rejoiningTablesMax) {
+            try await waitUntilIdle(
+                "the last states", from: max(0, start - Self.rejoiningTablesMax), within: time)
+            try await loop.submit { [pool] in
+                for table in pool.value.tables.dropFirst(start).prefix(Self.rejoiningTablesMax) {
+                    table.rejoinAll()
+                }
+            }.get()
+        }
+    }
+
+    private func waitUntilIdle(_ what: String, from first: Int = 0, within time: TimeAmount)
+        async throws
+    {
         do {
             try await until(what, within: time) {
-                try await loop.submit { [pool] in pool.value.tables.allSatisfy(\.isIdle) }.get()
+                try await loop.submit { [pool] in
+                    pool.value.tables.dropFirst(first).allSatisfy(\.isIdle)
+                }.get()
             }
         } catch is ConditionNotMet {
             let busy = try await loop.submit { [pool] in

@@ -25,7 +25,9 @@ final class SimulatedPlayer: CustomStringConvertible {
     /// Whether a move is scheduled.
     private var isThinking = false
     /// Whether the current connection has a seat.
-    private(set) var isJoined = false
+    private(set) var isJoined = false {
+        didSet { if isJoined != oldValue { table.pool.seated += isJoined ? 1 : -1 } }
+    }
     /// Whether any connection had a seat.
     private var hasJoined = false
     /// Whether the server has acknowledged a move.
@@ -43,6 +45,9 @@ final class SimulatedPlayer: CustomStringConvertible {
     private var receivedChat: Set<String> = []
     /// The latest turn whose move was acknowledged.
     private var acknowledgedTurn = Turn(hand: 0, ply: -1)
+
+    /// The shortest wait after `overloaded`, as in the web client.
+    private static let overloadPause = TimeAmount.seconds(5)
 
     struct Turn: Comparable {
         let hand: Int
@@ -74,7 +79,8 @@ final class SimulatedPlayer: CustomStringConvertible {
     }
 
     func connect() {
-        let endpoints = table.pool.endpoints
+        let (fallbacks, sources) = (table.pool.options.fallbacks, table.pool.options.sources)
+        let endpoints = failures % 2 == 1 && !fallbacks.isEmpty ? fallbacks : table.pool.endpoints
         guard !endpoints.isEmpty, !table.isEnded else { return retry() }
         // Players of one table use different balancers, and each try uses another one.
         let endpoint = endpoints[(table.index + viewer + tries) % endpoints.count]
@@ -85,8 +91,10 @@ final class SimulatedPlayer: CustomStringConvertible {
         unanswered = []
         began = .now()
         let present = connection
+        let source = sources.isEmpty ? nil : sources[table.index / endpoints.count % sources.count]
         socket = PlayerSocket.connect(
-            to: endpoint, within: table.pool.options.connectTimeMax, on: table.pool.loop
+            to: endpoint, from: source, within: table.pool.options.connectTimeMax,
+            on: table.pool.loop, queue: table.pool.handshakes
         ) { [weak self] incoming in
             guard let self, self.connection == present else { return }
             self.handle(incoming)
@@ -162,11 +170,11 @@ final class SimulatedPlayer: CustomStringConvertible {
             // latencies.
             if !table.pool.isOver { table.pool.statistics.latencies.connect.record(.now() - began) }
             joinOrResume()
-        case .message(let message): handle(message)
+        case .message(let bytes): handle(table.pool.messages.parse(bytes, at: table.index))
         case .closed(let code): closed(code)
-        case .refused(let reason):
+        case .refused(let reason, let retryAfter):
             table.pool.statistics.refusals[reason, default: 0] += 1
-            closed(nil)
+            closed(nil, retryAfter: retryAfter)
         }
     }
 
@@ -193,6 +201,7 @@ final class SimulatedPlayer: CustomStringConvertible {
             (isJoined, hasJoined, failures) = (true, true, 0)
             if let lostAt {
                 table.pool.statistics.resumeTimes.append(.now() - lostAt)
+                table.pool.statistics.latencies.resume.record(.now() - lostAt)
                 self.lostAt = nil
             }
             // Without a state the missed events follow, and the referee checks that none is
@@ -210,7 +219,7 @@ final class SimulatedPlayer: CustomStringConvertible {
         case "notice", "running", "pong": break
         default: table.reportUnexpected("\(message)")
         }
-        table.scheduleMoves()
+        table.scheduleMove(of: self)
     }
 
     private func acknowledged(_ message: JSONValue) {
@@ -251,12 +260,16 @@ final class SimulatedPlayer: CustomStringConvertible {
         case "bad_token" where !table.referee.isOver: table.ended(code)
         case "unavailable" where !isJoined, "overloaded" where !isJoined:
             table.pool.statistics.refusals[code, default: 0] += 1
-            retry()
+            if code == "overloaded" {
+                connect(after: table.spread(Self.overloadPause))
+            } else {
+                retry()
+            }
         default: table.reportUnexpected("\(message)")
         }
     }
 
-    private func closed(_ code: Int?) {
+    private func closed(_ code: Int?, retryAfter: TimeAmount? = nil) {
         let wasJoined = isJoined
         socket = nil
         isJoined = false
@@ -264,7 +277,9 @@ final class SimulatedPlayer: CustomStringConvertible {
         unanswered = []
         table.referee.disconnected(viewer)
         guard !table.isEnded else { return }
-        if let endpoint, wasJoined, table.pool.endpoints.contains(endpoint) {
+        if let endpoint, wasJoined,
+            (table.pool.endpoints + table.pool.options.fallbacks).contains(endpoint)
+        {
             if code == 1013 {
                 table.ended("close 1013")
             } else if !table.referee.isOver {
@@ -275,7 +290,7 @@ final class SimulatedPlayer: CustomStringConvertible {
         }
         if wasJoined { lostAt = .now() }
         // 20 ms after the first failure, then twice as long each time, up to 1.28 s.
-        connect(after: .milliseconds(20 << Int64(min(failures, 6))))
+        connect(after: retryAfter.map(table.spread) ?? .milliseconds(20 << Int64(min(failures, 6))))
         failures += 1
     }
 

@@ -17,15 +17,17 @@ final class SimulatedTable: CustomStringConvertible {
     private(set) var lastAnswered = NIODeadline.uptimeNanoseconds(0)
     /// The latest version in an `ok`. A player who resumes must not get an older state.
     private(set) var acknowledgedVersion = 0
-    /// When each move was sent, to measure the time until its event.
-    private var movesSent: [SeatMove: NIODeadline] = [:]
+    /// When the latest moves were sent, to measure the time until their events. A player can't be
+    /// further behind than two tricks, since the table then waits for that player.
+    private var movesSent: [(move: SeatMove, at: NIODeadline)] = []
+    private static let movesSentMax = 12
     private var generator: SplitMix64
     private var isConcluded = false
     private var acknowledgedMoves = 0
     /// nil if the first player creates the room.
     private var order: (table: OrderedTable, done: EventLoopPromise<OrderedTable>)?
 
-    private struct SeatMove: Hashable {
+    private struct SeatMove: Equatable {
         let seat: Int?
         /// The card that is played, or the type of another move's event.
         let what: String
@@ -85,6 +87,7 @@ final class SimulatedTable: CustomStringConvertible {
         guard !isConcluded else { return }
         isConcluded = true
         if !isEnded { referee.finish() }
+        pool.seated -= seated
         for player in players {
             player.leave()
             player.drop()
@@ -172,12 +175,15 @@ final class SimulatedTable: CustomStringConvertible {
         case .trump, .play: break
         case .noTrump, .redeal, .discard, .draw: pool.statistics.houseMoves += 1
         }
-        movesSent[SeatMove(seat: referee.seat(of: player.viewer), what: what)] = time
+        if movesSent.count == Self.movesSentMax { movesSent.removeFirst() }
+        movesSent.append((SeatMove(seat: referee.seat(of: player.viewer), what: what), time))
         order?.table.lastMove = time
     }
 
     func received(_ message: JSONValue, by viewer: Int) {
+        let known = referee.faults.count
         referee.received(message, by: viewer)
+        pool.faultCount += referee.faults.count - known
         order?.table.record(message, of: viewer)
     }
 
@@ -190,9 +196,9 @@ final class SimulatedTable: CustomStringConvertible {
             case "trump", "no_trump", "redeal", "discarded", "drew": event["type"]?.string
             default: nil
             }
-        guard let what,
-            let sent = movesSent[SeatMove(seat: event["seat"]?.int, what: what)]
-        else { return }
+        guard let what else { return }
+        let move = SeatMove(seat: event["seat"]?.int, what: what)
+        guard let sent = movesSent.last(where: { $0.move == move })?.at else { return }
         pool.record(.now() - sent)
     }
 
@@ -238,9 +244,13 @@ final class SimulatedTable: CustomStringConvertible {
         for player in players { player.makeMove() }
     }
 
-    /// Schedules a move for each player who can make one. Called after each message, since the turn
-    /// may have changed. After the match, starts the next one.
     func scheduleMoves() {
+        for player in players { scheduleMove(of: player) }
+    }
+
+    /// Schedules a move if the player can make one. Called after each of its messages, since the
+    /// turn may have changed. After the match, starts the next one.
+    func scheduleMove(of player: SimulatedPlayer) {
         guard !pool.isOver else { return }
         guard !referee.isOver else {
             // The players do not get the last frame at the same time.
@@ -248,14 +258,11 @@ final class SimulatedTable: CustomStringConvertible {
             return
         }
         if !pool.options.houseRules.isEmpty { startIfFull() }
-        for player in players where player.isFree && !pool.isHeld {
-            guard referee.choose(for: player.viewer, using: &generator) != nil else { continue }
-            let bounds = pool.options.think
-            let time = Int64.random(
-                in: bounds.lowerBound.nanoseconds...bounds.upperBound.nanoseconds,
-                using: &generator)
-            player.scheduleMove(in: .nanoseconds(time))
-        }
+        guard player.isFree, !pool.isHeld, referee.canMove(player.viewer) else { return }
+        let bounds = pool.options.think
+        let time = Int64.random(
+            in: bounds.lowerBound.nanoseconds...bounds.upperBound.nanoseconds, using: &generator)
+        player.scheduleMove(in: .nanoseconds(time))
     }
 
     /// A table with house rules has a host, who must start the match.
@@ -272,6 +279,11 @@ final class SimulatedTable: CustomStringConvertible {
     func choose(for player: SimulatedPlayer) -> Move? {
         guard !pool.isOver, !isEnded else { return nil }
         return referee.choose(for: player.viewer, using: &generator)
+    }
+
+    /// A random time from this one to its double, so that refused players do not return together.
+    func spread(_ time: TimeAmount) -> TimeAmount {
+        time + .nanoseconds(.random(in: 0...time.nanoseconds, using: &generator))
     }
 
     func draw(oneOf count: Int) -> Bool { Int.random(in: 0..<count, using: &generator) == 0 }

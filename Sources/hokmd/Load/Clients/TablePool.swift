@@ -1,16 +1,23 @@
 internal import Core
 internal import NIOCore
 internal import Referee
+internal import Sockets
 
 /// The tables of the simulated clients, with their settings and statistics. Used only on the
 /// clients' event loop.
 final class TablePool {
     let options: SimulatedClients.Options
-    let loop: any EventLoop
+    let loop: SocketLoop
     var endpoints: [Endpoint] = []
     var tables: [SimulatedTable] = []
     var statistics = ClientStatistics()
     var generator: SplitMix64
+    /// Players who have a connection and a seat now.
+    var seated = 0
+    /// The faults that the referees have found in messages.
+    var faultCount = 0
+    var messages = MessageCache()
+    let handshakes = HandshakeQueue()
     private let start = NIODeadline.now()
     /// The times from a move to its event since the last sample.
     private var recent = Latency()
@@ -21,15 +28,16 @@ final class TablePool {
     /// Whether players move only when they are told to.
     var isHeld = false
 
-    init(_ options: SimulatedClients.Options, loop: any EventLoop) {
+    init(_ options: SimulatedClients.Options, loop: SocketLoop) {
         self.options = options
         self.loop = loop
-        generator = SplitMix64(seed: options.seed)
+        loop.poller.isFair = false
+        generator = SplitMix64(seed: options.seed &+ UInt64(options.share.number))
     }
 
     func open(_ count: Int) {
-        for index in tables.count..<max(tables.count, count) {
-            let table = SimulatedTable(index, pool: self)
+        for place in tables.count..<max(tables.count, options.share.tables(of: count)) {
+            let table = SimulatedTable(options.share.index(at: place), pool: self)
             tables.append(table)
             statistics.tables += 1
             table.begin()
@@ -84,10 +92,11 @@ final class TablePool {
     func takeSample(_ onSample: ((ClientSample) -> Void)?) {
         let sample = ClientSample(
             time: .now() - start, players: tables.count * options.players,
-            seated: tables.reduce(0) { $0 + $1.seated }, moves: statistics.moves - movesBefore,
+            seated: seated, moves: statistics.moves - movesBefore,
             median: recent.percentile(50), p99: recent.percentile(99),
             refusals: statistics.refusals.values.reduce(0, +),
-            problems: statistics.problemCount + tables.reduce(0) { $0 + $1.referee.faults.count })
+            problems: statistics.problemCount - statistics.faults.count + faultCount,
+            max: recent.max)
         (recent, movesBefore) = (Latency(), statistics.moves)
         if statistics.samples.count < ClientStatistics.samplesMax {
             statistics.samples.append(sample)
@@ -96,6 +105,20 @@ final class TablePool {
     }
 
     func schedule(in time: TimeAmount, _ task: @escaping () -> Void) {
-        _ = loop.assumeIsolated().scheduleTask(in: time, task)
+        loop.run(after: time, task)
     }
+}
+
+/// The part of a run's tables that one of several processes plays: every `count`th table.
+package struct TableShare: Equatable, Sendable {
+    let number: Int
+    let count: Int
+
+    package init(number: Int = 0, of count: Int = 1) { (self.number, self.count) = (number, count) }
+
+    /// How many of the first `all` tables belong to this share.
+    package func tables(of all: Int) -> Int { (all + count - 1 - number) / count }
+
+    /// The number that one of this share's tables has in the whole run.
+    func index(at place: Int) -> Int { place * count + number }
 }

@@ -13,6 +13,7 @@ package final class ChildProcess: Sendable {
         var lines: [String] = []
         var rest: [UInt8] = []
         var ending: ProcessEnding?
+        var isOutputComplete = false
     }
 
     /// All children whose exit was not noticed yet.
@@ -24,6 +25,13 @@ package final class ChildProcess: Sendable {
 
     /// The lines that it has written to standard error so far.
     package var lines: [String] { contents.withLock { $0.lines } }
+
+    /// Removes and returns these lines; nil once there are none and the process can write no more.
+    package func takeLines() -> [String]? {
+        contents.withLock {
+            $0.isOutputComplete && $0.lines.isEmpty ? nil : exchange(&$0.lines, with: [])
+        }
+    }
 
     /// How the process ended; nil while it runs.
     package var ending: ProcessEnding? { contents.withLock { updateEnding(&$0) } }
@@ -87,6 +95,7 @@ package final class ChildProcess: Sendable {
     /// Leaves no zombie, even if no caller reads `ending`. The kernel closes the pipe shortly before
     /// the exit status is ready.
     private func reap(on loop: any EventLoop) {
+        contents.withLock { $0.isOutputComplete = true }
         guard ending == nil else { return }
         loop.scheduleTask(in: .milliseconds(10)) { self.reap(on: loop) }
     }

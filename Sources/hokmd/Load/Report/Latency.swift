@@ -27,16 +27,34 @@ package struct Latency: Sendable {
 
     /// The longest time, to three digits.
     package var max: TimeAmount { percentile(100) }
+
+    mutating func add(_ other: Latency) { histogram.add(other.histogram) }
+}
+
+/// Encoded as counts by microseconds. The histogram's own encoding lists all its empty buckets.
+extension Latency: Codable {
+    package init(from decoder: any Decoder) throws {
+        for (value, count) in try [UInt64: UInt32](from: decoder) {
+            histogram.record(value, count: count)
+        }
+    }
+
+    package func encode(to encoder: any Encoder) throws {
+        let counts = histogram.recordedValues().map { ($0.value, $0.count) }
+        try Dictionary(counts, uniquingKeysWith: +).encode(to: encoder)
+    }
 }
 
 /// How long simulated players waited.
-package struct Latencies: Sendable {
+package struct Latencies: Codable, Sendable {
     /// From the start of a connection to the open WebSocket, including TCP, TLS and HTTP.
     package internal(set) var connect = Latency()
     /// From the request for a seat to the `joined`.
     package internal(set) var join = Latency()
     /// From sending a move to its event at each player of the table.
     package internal(set) var event = Latency()
+    /// From the loss of a connection to the `joined` on the next one.
+    package internal(set) var resume = Latency()
 
     package init() {}
 }

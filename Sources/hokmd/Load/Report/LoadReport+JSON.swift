@@ -17,6 +17,7 @@ extension LoadReport {
                 "connect": Self.json(statistics.latencies.connect),
                 "join": Self.json(statistics.latencies.join),
                 "event": Self.json(statistics.latencies.event),
+                "resume": Self.json(statistics.latencies.resume),
             ],
             "lost_moves": Self.number(statistics.lostMoveCount),
             "ended_rooms": Self.number(statistics.endedRooms.count),
@@ -61,6 +62,7 @@ extension LoadReport {
             "seated": number(sample.seated), "moves": number(sample.moves),
             "p50_ms": milliseconds(sample.median), "p99_ms": milliseconds(sample.p99),
             "refusals": number(sample.refusals), "wrongs": number(sample.problems),
+            "max_ms": milliseconds(sample.max),
         ]
     }
 

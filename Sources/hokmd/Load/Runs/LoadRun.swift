@@ -12,7 +12,7 @@ package struct LoadRun: Sendable {
     }
 
     package var shape: Shape
-    package var endpoint: Endpoint
+    package var endpoints: [Endpoint]
     /// `tables` is ignored, since `shape` determines the number of players.
     package var options: SimulatedClients.Options
     package var duration: TimeAmount
@@ -24,11 +24,11 @@ package struct LoadRun: Sendable {
     private static let step = TimeAmount.milliseconds(100)
 
     package init(
-        _ shape: Shape, at endpoint: Endpoint, options: SimulatedClients.Options,
+        _ shape: Shape, at endpoints: [Endpoint], options: SimulatedClients.Options,
         duration: TimeAmount, title: String
     ) {
         self.shape = shape
-        self.endpoint = endpoint
+        self.endpoints = endpoints
         self.options = options
         self.duration = duration
         self.title = title
@@ -59,7 +59,7 @@ package struct LoadRun: Sendable {
     ) async throws -> LoadReport {
         let (start, processor) = (NIODeadline.now(), SystemClock.processTime)
         let clients = try await SimulatedClients(options, onSample: onSample)
-        try await clients.setEndpoints([endpoint])
+        try await clients.setEndpoints(endpoints)
         var players = 0
         while !isStopped() {
             let time = NIODeadline.now() - start
@@ -72,7 +72,7 @@ package struct LoadRun: Sendable {
         var report = LoadReport(
             title: title, statistics: statistics, players: statistics.tables * options.players,
             time: .now() - start, processorTime: TimeAmount(SystemClock.processTime - processor))
-        report.players = tables(for: players) * options.players
+        report.players = options.share.tables(of: tables(for: players)) * options.players
         report.runErrors = runError.map { [$0] } ?? []
         return report
     }

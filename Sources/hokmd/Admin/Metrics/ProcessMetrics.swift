@@ -7,7 +7,6 @@ package struct ProcessMetrics: Equatable, Sendable {
     /// User and system time.
     package var cpuSeconds: Double
     package var residentBytes: Int
-    package var openDescriptors: Int
     package var descriptorsMax: Int
     package var threads: Int
 
@@ -21,7 +20,6 @@ package struct ProcessMetrics: Equatable, Sendable {
         return ProcessMetrics(
             cpuSeconds: seconds(usage.ru_utime) + seconds(usage.ru_stime),
             residentBytes: (number("VmRSS:", in: status) ?? 0) << 10,
-            openDescriptors: entriesCount("/proc/self/fd"),
             descriptorsMax: Int(clamping: limit.rlim_cur),
             threads: number("Threads:", in: status) ?? 0)
     }
@@ -35,7 +33,7 @@ package struct ProcessMetrics: Equatable, Sendable {
                 "process_resident_memory_bytes", .gauge, "Resident memory size.",
                 Double(residentBytes)),
             MetricFamily(
-                "process_open_fds", .gauge, "Open file descriptors.", Double(openDescriptors)),
+                "process_open_fds", .gauge, "Open file descriptors.", Double(Self.openDescriptors)),
             MetricFamily(
                 "process_max_fds", .gauge, "The limit of open file descriptors.",
                 Double(descriptorsMax)),
@@ -56,8 +54,9 @@ package struct ProcessMetrics: Equatable, Sendable {
         return nil
     }
 
-    private static func entriesCount(_ folder: String) -> Int {
+    /// Listing 20,000 descriptors takes 15 ms, so only a request for the metric does it.
+    private static var openDescriptors: Int {
         // Excludes the descriptor that reads the folder.
-        max(0, ((try? Folder.names(in: folder))?.count ?? 0) - 1)
+        max(0, ((try? Folder.names(in: "/proc/self/fd"))?.count ?? 0) - 1)
     }
 }

@@ -5,6 +5,8 @@ extension Table {
     ///   reached it.
     public func commits(after version: UInt64) -> [PastCommit]? {
         guard version >= history.baseVersion, version <= history.version else { return nil }
+        // After a failover most players have missed nothing, and a replay shuffles the cards again.
+        guard version < history.version else { return [] }
         var commits: [PastCommit] = []
         let replayed = history.replay(identity) { commit in
             if commit.version > version { commits.append(commit) }

@@ -141,7 +141,9 @@ ci-debug:
 # Fixed seeds and counts, so that the result depends neither on the commit's name nor on the machine's speed.
 ci-optimised:
 	@BINARY=$(abspath $(PROGRAM)) $(MAKE) $(AT_ONCE) --jobs=6 engines/brief package/bookworm simulation/clusters \
-		simulation/gossip $(UPGRADES) end-to-end/Partitions cost/budgets end-to-end/Failover
+		simulation/gossip $(UPGRADES) end-to-end/Partitions cost/budgets crowd/overload end-to-end/Failover
+crowd/overload: FORCE
+	$(STEP) --own-network Tests/System/Crowd/run $(PROGRAM)
 simulation/gossip: FORCE
 	$(STEP) --idle Tests/System/Simulation/gossip $(SIMULATOR) 0
 simulation/clusters: FORCE

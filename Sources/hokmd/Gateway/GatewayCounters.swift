@@ -9,6 +9,7 @@ public final class GatewayCounters: Sendable {
         case messages
         case refusedConnectionLimit
         case refusedAddressLimit
+        case refusedOverload
         case refusedOrigin
         case refusedUpgrade
         case badRequests
@@ -64,7 +65,7 @@ public final class GatewayCounters: Sendable {
                 .badRequests, .badProxyHeaders, .headTimeouts, .headsTooLarge, .protocolErrors,
                 .messagesTooBig, .binaryRefused, .invalidText, .slowReaders, .silent, .rateLimited,
                 .tooManyMessages, .idle, .heldTooLong, .refusedRoomLimit, .refusedTryLimit,
-                .namesRefused, .chatRefused:
+                .namesRefused, .chatRefused, .refusedOverload:
                 .refusal
             case .namesReported, .resumesOk, .resumesBadToken, .resumesUnavailable, .visitors,
                 .visitorsNew, .visitorsBackIn1Day, .visitorsBackIn7Days, .errorsSent,

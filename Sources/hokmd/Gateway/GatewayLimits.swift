@@ -1,3 +1,5 @@
+public import Link
+
 /// The limits of the player port.
 public struct GatewayLimits: Sendable {
     /// The time for a request's head to arrive, from the start of the connection or the previous
@@ -36,6 +38,7 @@ public struct GatewayLimits: Sendable {
     public var holdTimeMax = Duration.seconds(30)
     /// The number of open connections. Each takes a file descriptor and a few KiB.
     public var connectionsMax = 20_000
+    public var overload = OverloadLimit()
     /// The number of open connections from one IPv4 address or one IPv6 /64. The value allows for a
     /// household or a café but not for an attack. Behind a proxy that is not in `proxies`, all
     /// clients share the proxy's address. An IPv6 /48 gets a multiple of each limit per address.

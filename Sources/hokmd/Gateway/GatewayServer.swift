@@ -22,6 +22,8 @@ public struct GatewayServer {
     public var sessions: SessionTable
     /// The number of the installed view, which each batch to a server carries; 0 before the first.
     public private(set) var viewNumber: UInt64 = 0
+    /// Keeps its memory from one batch to the next.
+    private var batch = FrameBatch<RoomFrame>(view: 0, frames: [])
 
     public init(sessions: SessionTable) { self.sessions = sessions }
 
@@ -57,7 +59,7 @@ public struct GatewayServer {
         do throws(WireError) {
             switch type {
             case .rooms:
-                let batch = try FrameBatch<RoomFrame>(decoding: payload)
+                try batch.decode(payload)
                 sessions.receive(batch.frames, from: node, now: now, using: &generator)
                 return batch.view > viewNumber ? .fetchView(batch.view) : nil
             case .load:

@@ -54,6 +54,8 @@ public struct RoomPlacement: Sendable {
     /// Whether the server is full. Without a load report it counts as empty.
     public func isFull(_ node: NodeID) -> Bool { loads[node]?.isFull ?? false }
 
+    public func isOverloaded(_ node: NodeID) -> Bool { loads[node]?.isOverloaded ?? false }
+
     /// Whether any server has a free seat.
     public var hasSeats: Bool { serving.contains { !isFull($0) } }
 

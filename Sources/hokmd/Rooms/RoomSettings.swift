@@ -1,11 +1,12 @@
 public import Game
-internal import Link
+public import Link
 
 /// How a server runs its rooms.
 public struct RoomSettings: Sendable {
     /// The most present players in all rooms. Above it, `create` and `join` return `overloaded`.
     /// While this many seats are held, each new player ends an abandoned room.
     public var capacity = 5_000
+    public var overload = OverloadLimit()
     /// How many servers hold each room, including its owner: 2 or 3. All servers of a cluster must
     /// agree.
     public var replicas = 2

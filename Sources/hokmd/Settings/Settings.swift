@@ -197,6 +197,11 @@ struct Settings: Sendable {
             "The maximum number of players on this server who are connected or have just lost their connection. Further players get no seat on it. While this many seats are held, each new player ends the longest-deserted room."
         ),
         Setting(
+            "overload-delay", \.rooms.overload.delayMax, in: .zero...(.milliseconds(40)),
+            inherited: .always,
+            "New tables are refused while messages wait longer than this for an event loop with 500 players or more. 0 turns that off."
+        ),
+        Setting(
             "replicas", \.rooms.replicas, in: 2...3, inherited: .always,
             """
             How many servers hold each room, including its owner. With 3, acknowledged moves \

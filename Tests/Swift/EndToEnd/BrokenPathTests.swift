@@ -1,3 +1,4 @@
+import Core
 import Load
 import NIOCore
 import Testing
@@ -62,6 +63,22 @@ extension EndToEnd {
                 #expect(balancer.view?.servers == 2)
                 try await network.connect(second, to: first)
                 try await storm.fleet.waitForStableView()
+            }
+        }
+
+        @Test func `a broken path is also found between servers that seldom ping each other`()
+            async throws
+        {
+            try await withPlayers(servers: 4) { storm, network in
+                let ring = storm.fleet.servers.sorted {
+                    NodeID(name: $0.name) < NodeID(name: $1.name)
+                }
+                try await network.cut(ring[2], to: ring[0])
+                // Their silence alone would end the links after 30 s.
+                try await until("a view without one of the two", within: .seconds(20)) {
+                    storm.fleet.balancers[0].view?.servers == 3
+                }
+                try await expectProgress(storm)
             }
         }
 

@@ -45,6 +45,40 @@ import Testing
         return machine
     }
 
+    @Test func `a quiet side pings every 15 seconds, until it is watched again`() {
+        var machine = up()
+        _ = receive(&machine, .ping, [1], at: 0)
+        #expect(machine.setQuiet(true, now: at(0)) == .largePing)
+        #expect(machine.pingEarly(now: at(9_000)) == .nothing)
+        #expect(machine.pingLarge(now: at(9_000)) == .nothing)
+        #expect(machine.deadline == at(15_000))
+        #expect(machine.tick(now: at(15_000)) == .largePing)
+        #expect(machine.setQuiet(false, now: at(16_000)) == .largePing)
+        #expect(machine.deadline == at(16_200))
+    }
+
+    @Test(arguments: [([UInt8](), 600), ([0, 0], 600), ([1, 0], 30_000)])
+    func `the latest ping sets how long the peer may be silent`(ping: [UInt8], limit: Int) {
+        var machine = up()
+        _ = receive(&machine, .ping, [1], at: 0)
+        _ = receive(&machine, .ping, ping, at: 0)
+        let end = stride(from: 200, to: 60_000, by: 200).first {
+            machine.tick(now: at($0)) == .end(.silent)
+        }
+        #expect(end == limit)
+    }
+
+    @Test(arguments: [1, 2, 3, 4, 40])
+    func `each server and its two neighbours watch each other`(count: Int) {
+        let servers = (0..<count).map { NodeID(name: "s\($0)") }
+        for own in servers {
+            let distant = WatchRing.distant(from: own, among: servers)
+            #expect(distant.count == max(0, count - 3))
+            #expect(
+                distant.allSatisfy { WatchRing.distant(from: $0, among: servers).contains(own) })
+        }
+    }
+
     @Test func `the dialling side sends its hello first, and the answer accepts it`() {
         var one = dialler(a)
         var other = listener(b)

@@ -4,6 +4,7 @@ import Link
 enum ReportFuzz {
     /// A decoded value must be equal after it was encoded and decoded again.
     static func decode(_ bytes: [UInt8]) {
+        _ = try? LoadDigest(decoding: bytes.span.bytes)
         if let report = try? NodeReport(decoding: bytes.span.bytes) {
             let again = report.encode()
             precondition(

@@ -61,6 +61,7 @@ struct PlayersRuntime {
             }
             if let keys { node.metrics.collect { [keys.metric] } }
             var limits = settings.gatewayLimits
+            limits.overload = settings.rooms.overload
             if keys != nil { limits.gameMessageBytesMax += Authenticator.tokenBytesMax }
             var routes = Routes(
                 origins: settings.originPolicy, echo: settings.echo,

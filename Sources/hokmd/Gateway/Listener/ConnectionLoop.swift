@@ -26,6 +26,9 @@ public final class ConnectionLoop {
     /// which the gateway still answers HTTP requests.
     private var departure: (code: WebSocketCloseCode, end: Instant)?
 
+    /// Each deadline may cause a write, and after a failover thousands pass at once.
+    private static let deadlinesPerTurnMax = 128
+
     init(
         eventLoop: SocketLoop, limits: GatewayLimits, counters: GatewayCounters,
         refusals: RefusalLog,
@@ -101,9 +104,17 @@ extension ConnectionLoop {
         guard timer == nil, !connections.isEmpty else { return }
         let interval = timeScale.amount(limits.tickInterval)
         timer = eventLoop.assumeIsolated().scheduleTask(in: interval) {
-            self.timer = nil
-            self.reachDeadlines(now: self.now)
-            self.startTimer()
+            self.continueTick(below: self.connections.count)
+        }
+    }
+
+    private func continueTick(below end: Int) {
+        timer = nil
+        let rest = reachDeadlines(now: now, below: end, callsMax: Self.deadlinesPerTurnMax)
+        guard rest > 0, !connections.isEmpty else { return startTimer() }
+        timer?.cancel()
+        timer = eventLoop.assumeIsolated().scheduleTask(in: .zero) {
+            self.continueTick(below: rest)
         }
     }
 
@@ -111,15 +122,20 @@ extension ConnectionLoop {
     ///
     /// The loop runs from the last connection to the first. One that leaves is replaced by the
     /// last one, which was checked already.
-    func reachDeadlines(now: Instant) {
-        var index = connections.count - 1
-        while index >= 0 {
+    ///
+    /// - Returns: the number of connections that were not checked.
+    @discardableResult
+    private func reachDeadlines(now: Instant, below end: Int = .max, callsMax: Int = .max) -> Int {
+        var (index, calls) = (min(end, connections.count) - 1, 0)
+        while index >= 0, calls < callsMax {
             if index < connections.count, deadlines[index] <= now {
                 deadlines[index] = .never
                 connections[index].deadlineReached(now: now)
+                calls += 1
             }
             index -= 1
         }
+        return index + 1
     }
 
     /// Asks all connections to close, players evenly over `spread`, and completes the promise when

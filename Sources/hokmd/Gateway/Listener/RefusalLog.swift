@@ -22,6 +22,8 @@ final class RefusalLog: Sendable {
         case badProxyHeader = "connection refused: the PROXY protocol header is malformed"
         case connections =
             "connection refused: this node is full; add a balancer, or raise connections-max and the limit of open files"
+        case overload =
+            "request refused: this node is overloaded; add a balancer, or give it more CPU"
         case address =
             "connection refused: too many connections from one address; raise connections-per-address-max, or name the proxy in proxy-protocol-from"
         case site =
@@ -48,7 +50,8 @@ final class RefusalLog: Sendable {
         var level: Logger.Level {
             switch self {
             case .origin, .noUpgrade, .untrustedProxyHeader, .unwantedProxyHeader, .noProxyHeader,
-                .badProxyHeader, .connections, .address, .site, .rooms, .wrongCodes, .headTooLarge:
+                .badProxyHeader, .connections, .address, .site, .rooms, .wrongCodes, .headTooLarge,
+                .overload:
                 .warning
             case .headTimeout, .badRequest, .badUpgrade, .stopping, .reports, .word, .pipelining,
                 .messages, .frames, .badFrame, .slowReader, .idle:

@@ -97,6 +97,11 @@ extension PlayerSession: SessionSocket {
         case .resumeReading: connection?.resumeReading()
         case .countRateLimited: connection?.loop.counters.count(.rateLimited)
         case .countTooManyMessages: connection?.loop.counters.count(.tooManyMessages)
+        case .countOverload:
+            guard let connection else { return }
+            connection.loop.counters.count(.refusedOverload)
+            connection.loop.refusals.log(
+                .overload, from: connection.peer.address, now: connection.loop.now)
         case .countIdle: connection?.loop.counters.count(.idle)
         case .countHeldTooLong: connection?.loop.counters.count(.heldTooLong)
         case .countLossNotice: connection?.loop.counters.count(.lossNotices)

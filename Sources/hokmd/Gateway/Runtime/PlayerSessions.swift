@@ -85,6 +85,10 @@ extension PlayerSessions {
     }
 
     func received(_ text: RawSpan, from session: PlayerSession, now: Instant) {
+        gateway.sessions.setLoad(
+            isOverloaded: loop.limits.overload.isExceeded(
+                by: loop.eventLoop.delay, players: sockets.count),
+            hasHandshakeQueue: loop.eventLoop.waitingHandshakes > 0)
         gateway.sessions.received(
             text, from: session.id, now: now, wallClock: SystemClock.milliseconds,
             using: &generator, screen: { session.monitor.screen($0, of: $1, now: now) },

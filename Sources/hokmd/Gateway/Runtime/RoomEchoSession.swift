@@ -65,6 +65,7 @@ extension RoomEchoSession: SessionSocket {
             connection?.close(WebSocketCloseCode(rawValue: code.rawValue), reason: code.reason)
         case .countHeldTooLong: connection?.loop.counters.count(.heldTooLong)
         case .send, .toServer, .withdraw, .countRateLimited, .countTooManyMessages, .countIdle,
+            .countOverload,
             .countLossNotice, .countAnswer, .measure, .watchPresence:
             preconditionFailure("this effect does not apply to an echo socket")
         }

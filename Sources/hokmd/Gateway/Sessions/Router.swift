@@ -31,6 +31,7 @@ public struct Router {
     /// False while the view has a server of release 0.2.0, which closes its link on a frame with a
     /// signed user, extras or the preferences of a quick match.
     var serversAreCurrent = true
+    var gate = NewcomerGate()
     private var pinnedRoomCount = 0
     private var placement = RoomPlacement()
     private(set) var reachable: Set<NodeID> = []
@@ -98,7 +99,8 @@ public struct Router {
             return placement.newRoom(on: node, using: &generator)
         }
         for node in full { placement.markFull(node) }
-        let reachable = reachable
+        // After a refusal, no overloaded server is asked: that would only add to its load.
+        let reachable = full.isEmpty ? reachable : reachable.filter { !placement.isOverloaded($0) }
         return placement.newRoom(in: region, using: &generator) { node, _ in
             reachable.contains(node) && !full.contains(node)
         }

@@ -26,6 +26,8 @@ public enum SessionEffect: Equatable, Sendable {
     /// Counts a socket that is closed because its client went on above the rate limit.
     case countTooManyMessages
     case countIdle
+    /// Counts a request that the `NewcomerGate` refused.
+    case countOverload
     /// Counts a socket that is closed because its room was unreachable for too long.
     case countHeldTooLong
     /// Counts a notice to a player that the room is lost.

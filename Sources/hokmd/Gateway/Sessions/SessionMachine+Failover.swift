@@ -41,6 +41,15 @@ extension SessionMachine {
         rerouted(router, now: now, effects: &effects)
     }
 
+    /// Whether the session is in a room that it still reaches. Only a new view changes the owner.
+    /// `mutating`, so that Swift reads the session in place.
+    mutating func isSettled(_ router: Router, isNewView: Bool) -> Bool {
+        guard case .joined(let joined) = state else { return false }
+        return isNewView
+            ? router.route(to: joined.membership.room) == .open(joined.node)
+            : router.isReachable(joined.node)
+    }
+
     /// Sends the pending request again if needed. Called when the links or the view change, and
     /// when the time for a retry has come.
     public mutating func rerouted(

@@ -48,7 +48,11 @@ extension SessionMachine {
     ) {
         let room: RoomCode
         let attach: Attach
+        let isRefusing = router.gate.isClosed(at: now)
         switch message.body {
+        case .create where isRefusing, .quick where isRefusing, .watch where isRefusing:
+            effects += [.measure(.placeAsked), .countOverload]
+            return refusePlace(message.id, .overloaded, now: now, effects: &effects)
         case .create(let name, let options):
             room = router.placeNewRoom(using: &generator)
             attach = .create(name: name, options)
@@ -64,6 +68,7 @@ extension SessionMachine {
                     message.id, tokens.mayOpenLater(token) ? .unavailable : .badToken, now: now,
                     effects: &effects)
             }
+            router.gate.recordReturn(to: claim.room, now: now)
             (room, attach) = (claim.room, .resume(claim, version: version))
         case .quick(let name):
             effects.append(.measure(.placeAsked))

@@ -41,7 +41,7 @@ public struct SessionTable {
     public private(set) var effects: [Effect] = []
     /// The effects of the session that is being handled; empty between calls.
     private var sessionEffects: [SessionEffect] = []
-    private var outgoing: [(node: NodeID, frames: [GatewayFrame])] = []
+    private var outgoing = OutgoingFrames<NodeID, GatewayFrame>()
     private var withdrawals = Withdrawals()
 
     /// - Parameters:
@@ -71,6 +71,13 @@ public struct SessionTable {
         router.serversAreCurrent = areCurrent
     }
 
+    /// Sets how busy the event loop is.
+    mutating func setLoad(isOverloaded: Bool, hasHandshakeQueue: Bool) {
+        (router.gate.isOverloaded, router.gate.hasHandshakeQueue) = (
+            isOverloaded, hasHandshakeQueue
+        )
+    }
+
     /// The number of player sessions and echo sessions.
     public var count: Int { sessions.count + echoes.count }
 
@@ -81,9 +88,8 @@ public struct SessionTable {
     public var hasOutgoing: Bool { !outgoing.isEmpty }
 
     /// Removes and returns the frames for the servers, in order for each server.
-    public mutating func takeOutgoing() -> [(node: NodeID, frames: [GatewayFrame])] {
-        defer { outgoing = [] }
-        return outgoing
+    public mutating func takeOutgoing() -> ArraySlice<(receiver: NodeID, frames: [GatewayFrame])> {
+        outgoing.take()
     }
 }
 
@@ -138,10 +144,13 @@ extension SessionTable {
 
     /// Handles the time that a `wake` effect asked for.
     public mutating func tick(_ id: SessionID, now: Instant) {
-        sessions[id]?.wakeAt = .never
-        sessions[id]?.machine.tick(now: now, router: router, effects: &sessionEffects)
-        echoes[id]?.wakeAt = .never
-        echoes[id]?.machine.tick(now: now, effects: &sessionEffects)
+        if let index = sessions.index(forKey: id) {
+            sessions.values[index].wakeAt = .never
+            sessions.values[index].machine.tick(now: now, router: router, effects: &sessionEffects)
+        } else {
+            echoes[id]?.wakeAt = .never
+            echoes[id]?.machine.tick(now: now, effects: &sessionEffects)
+        }
         finish(id)
     }
 
@@ -181,11 +190,7 @@ extension SessionTable {
     }
 
     private mutating func send(_ frame: GatewayFrame, to node: NodeID) {
-        if let index = outgoing.firstIndex(where: { $0.node == node }) {
-            outgoing[index].frames.append(frame)
-        } else {
-            outgoing.append((node, [frame]))
-        }
+        outgoing.append(frame, for: node)
     }
 }
 
@@ -233,7 +238,7 @@ extension SessionTable {
     }
 
     public mutating func linkDown(_ node: NodeID, now: Instant) {
-        outgoing.removeAll { $0.node == node }
+        outgoing.removeAll(for: node)
         withdrawals.lost(node)
         router.linkDown(node)
         reroute(now: now)
@@ -250,14 +255,23 @@ extension SessionTable {
         router.record(load, of: node)
     }
 
-    /// Tells all sessions about a new route, in the order of their IDs so that a run can be
+    /// Tells the sessions whose route may have changed, in the order of their IDs so that a run can be
     /// repeated.
     private mutating func reroute(isNewView: Bool = false, now: Instant) {
         // This comes first, because one of the sessions may ask for a seat in the same room again.
         withdrawals.expire(now: now)
         for (node, frame) in withdrawals.sendDue(router) { send(frame, to: node) }
-        for id in sessions.keys.sorted(by: { $0.rawValue < $1.rawValue }) {
-            sessions[id]?.machine.rerouted(
+        var affected: [SessionID] = []
+        var index = sessions.startIndex
+        while index != sessions.endIndex {
+            if !sessions.values[index].machine.isSettled(router, isNewView: isNewView) {
+                affected.append(sessions.keys[index])
+            }
+            sessions.formIndex(after: &index)
+        }
+        for id in affected.sorted(by: { $0.rawValue < $1.rawValue }) {
+            guard let index = sessions.index(forKey: id) else { continue }
+            sessions.values[index].machine.rerouted(
                 router, isNewView: isNewView, now: now, effects: &sessionEffects)
             finish(id)
         }

@@ -1,4 +1,5 @@
 internal import Core
+internal import Glibc
 internal import Gossip
 internal import NIOCore
 internal import Sockets
@@ -29,11 +30,16 @@ final class LinkConnection {
     /// The size of the outbound buffer that a link keeps from one tick to the next, in bytes.
     private static let retainedBytesMax = 64 << 10
 
+    /// One read has up to 500 frames, and a gateway writes to a socket for each of them. More would
+    /// leave the other links silent.
+    private static let gatewayReadBytesMax = 16 << 10
+
     /// A hello is padded to more than a jumbo frame, so that no link comes up over a path that
     /// loses large packets. It would break with the first large frame, again and again.
     private static let helloPadding = [UInt8](repeating: 0, count: 9_216)
     /// More than an Ethernet frame holds.
     private static let pingPadding = [UInt8](repeating: 0, count: 1_500)
+    private static let quietPing = [1] + pingPadding
 
     init(id: LinkID, role: LinkMachine.Role, hub: LinkHub) {
         self.id = id
@@ -45,6 +51,7 @@ final class LinkConnection {
 
     var role: LinkMachine.Role { machine.role }
     var isUp: Bool { machine.isUp }
+    var isQuiet: Bool { machine.isQuiet }
     var deadline: Instant { machine.deadline }
 }
 
@@ -55,17 +62,15 @@ extension LinkConnection: StreamReader {
     func open(_ channel: OpeningChannel) {
         peerAddress = channel.remoteAddress?.description ?? peerAddress
         cancelOpening = { channel.close(promise: nil) }
-        do {
-            // The handshake begins when its handler is added, and may fail at once.
-            let pipeline = channel.pipeline.syncOperations
-            try pipeline.addHandler(LinkOpening(self, on: channel))
-            try pipeline.addHandler(hub.tls.handler(for: role), position: .first)
-        } catch { closed(error) }
+        TLSOpening.start(try hub.tls.handler(for: role), on: channel, for: self) {
+            self.secured($0, keyID: $1.keyID)
+        }
     }
 
     func secured(_ socket: StreamSocket, keyID: UInt32?) {
         (self.socket, self.keyID, cancelOpening) = (socket, keyID, nil)
         socket.reader = self
+        if machine.hello.purpose == .gateway { socket.readBytesMax = Self.gatewayReadBytesMax }
         if let keyID, !hub.tls.keys.contains(keyID) { return end(.keyRemoved) }
         perform(machine.secured(now: hub.now))
     }
@@ -78,6 +83,8 @@ extension LinkConnection: StreamReader {
         do throws(FrameReader.TooLong) {
             try reader.read(bytes) { type, payload in
                 let effect = machine.received(type, payload: payload, now: now)
+                // A peer that is no longer quiet has an earlier deadline.
+                if type == .ping { hub.wake(at: machine.deadline) }
                 guard case .deliver = effect, let node = link?.node else { return perform(effect) }
                 hub.received(type, payload, on: id, from: node)
             }
@@ -92,6 +99,7 @@ extension LinkConnection: StreamReader {
         switch error {
         case nil: end(.lost)
         case let error as TLSError: end(.tls(error))
+        case let error as IOError where error.errnoCode == ETIMEDOUT: end(.silent)
         case let error?: end(.failed("\(error)"))
         }
     }
@@ -113,6 +121,16 @@ extension LinkConnection {
         perform(machine.pingEarly(now: now))
     }
 
+    /// On a quiet link, the kernel notices a broken path as soon as a frame is sent.
+    func setQuiet(_ isQuiet: Bool) {
+        guard isUp, isQuiet != machine.isQuiet else { return }
+        socket?.limitUnacknowledgedTime(
+            to: isQuiet ? hub.timeScale.amount(hub.timing.silenceMax) : nil)
+        perform(machine.setQuiet(isQuiet, now: hub.now))
+    }
+
+    func probe() { perform(machine.probe(now: hub.now)) }
+
     /// Ends the link for a reason that the machine does not know.
     func end(_ ending: LinkEnding) {
         perform(machine.refuse(ending))
@@ -124,7 +142,7 @@ extension LinkConnection {
         case .sendHello: sendHello()
         case .ping: append(.ping, RawSpan())
         case .largePing:
-            let padding = Self.pingPadding
+            let padding = isQuiet ? Self.quietPing : Self.pingPadding
             append(.ping, padding.span.bytes)
         case .helloReceived(let peer):
             if let refusal = hub.admit(peer, on: id) {
@@ -230,27 +248,4 @@ extension LinkConnection: Flushable {
         let frames = (machine.queuedFrames - waitingFrames) * bytes / flushed
         machine.written(bytes: bytes, frames: frames, now: hub.now)
     }
-}
-
-/// Waits behind the TLS handler of a new link, and passes the socket to the link's connection when
-/// the handshake is done.
-final class LinkOpening: ChannelInboundHandler {
-    typealias InboundIn = ByteBuffer
-
-    private let connection: LinkConnection
-    private let channel: OpeningChannel
-
-    init(_ connection: LinkConnection, on channel: OpeningChannel) {
-        self.connection = connection
-        self.channel = channel
-    }
-
-    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-        guard let done = event as? TLSHandshakeDone else { return }
-        channel.detach { connection.secured($0, keyID: done.keyID) }
-    }
-
-    func channelInactive(context: ChannelHandlerContext) { connection.closed(nil) }
-
-    func errorCaught(context: ChannelHandlerContext, error: any Error) { connection.closed(error) }
 }

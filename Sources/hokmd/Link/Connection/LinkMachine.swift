@@ -23,7 +23,7 @@ public struct LinkMachine: Equatable, Sendable {
         /// Pass the frame to the owner.
         case deliver
         case ping
-        /// Send a ping that fills a packet.
+        /// Send a ping that fills a packet. Its first byte is 1 if `isQuiet`.
         case largePing
         /// Send the hello if requested, then `LinkEnding.closeReason`, then close.
         case end(LinkEnding, sendHello: Bool = false)
@@ -43,6 +43,7 @@ public struct LinkMachine: Equatable, Sendable {
         var lastReceived: Instant
         var lastSent: Instant
         var lastLargePing: Instant
+        var isPeerQuiet = false
     }
 
     public let role: Role
@@ -51,6 +52,8 @@ public struct LinkMachine: Equatable, Sendable {
     private let timing: LinkTiming
     private let limits: LinkLimits
     private var state = State.securing
+    /// Whether this side pings only every `LinkTiming.quietInterval`.
+    private(set) public var isQuiet = false
     private(set) public var queuedBytes = 0
     private(set) public var queuedFrames = 0
     /// When the socket last accepted data while the queue was above its limit, or when the queue
@@ -83,10 +86,18 @@ public struct LinkMachine: Equatable, Sendable {
         case .securing, .awaitingAdmission, .ended: .never
         case .awaitingHello(let until): until
         case .up(let up):
-            min(
-                up.lastSent.advanced(by: timing.pingInterval),
-                up.lastReceived.advanced(by: timing.silenceMax))
+            min(nextPing(up), up.lastReceived.advanced(by: silenceMax(up)))
         }
+    }
+
+    private func nextPing(_ up: Up) -> Instant {
+        isQuiet
+            ? up.lastLargePing.advanced(by: timing.quietInterval)
+            : up.lastSent.advanced(by: timing.pingInterval)
+    }
+
+    private func silenceMax(_ up: Up) -> Duration {
+        up.isPeerQuiet ? timing.quietInterval + timing.quietInterval : timing.silenceMax
     }
 }
 
@@ -172,11 +183,19 @@ extension LinkMachine {
             receivedBytes(now: now)
             if type.isFree { return .deliver }
             switch type {
-            case .ping, .pong: return .nothing
+            case .ping: return receivePing(payload)
+            case .pong: return .nothing
             case .close: return receiveClose(payload)
             default: return refuse(.malformed("frame \(type.rawValue)"))
             }
         }
+    }
+
+    private mutating func receivePing(_ payload: RawSpan) -> Effect {
+        guard case .up(var up) = state else { return .nothing }
+        up.isPeerQuiet = !payload.isEmpty && payload.unsafeLoad(as: UInt8.self) == 1
+        state = .up(up)
+        return .nothing
     }
 
     private mutating func receiveClose(_ payload: RawSpan) -> Effect {
@@ -227,25 +246,38 @@ extension LinkMachine {
             // If the event loop was not running, received data may still wait unread. Give the peer
             // more time.
             if deadline.advanced(by: timing.lateness) < now {
-                let grace = timing.silenceMax - timing.pingInterval
+                let grace = silenceMax(up) - timing.pingInterval
                 up.lastReceived = max(
                     up.lastReceived, Instant(nanoseconds: now.nanoseconds - grace.nanoseconds))
                 state = .up(up)
             }
-            guard now < up.lastReceived.advanced(by: timing.silenceMax) else {
+            guard now < up.lastReceived.advanced(by: silenceMax(up)) else {
                 return refuse(.silent)
             }
-            guard up.lastSent.advanced(by: timing.pingInterval) <= now else { return .nothing }
-            return recordSend(.ping, now: now)
+            guard nextPing(up) <= now else { return .nothing }
+            return isQuiet ? probe(now: now) : recordSend(.ping, now: now)
         }
     }
 
     /// Sends a large ping if one is due. It needs no deadline of its own, since a hub checks its
     /// links several times a second.
     public mutating func pingLarge(now: Instant) -> Effect {
-        guard case .up(var up) = state,
+        guard !isQuiet, case .up(let up) = state,
             up.lastLargePing.advanced(by: timing.largePingInterval) <= now
         else { return .nothing }
+        return probe(now: now)
+    }
+
+    /// Changes how often this side pings, and tells the peer. A node of release 0.2.0 ignores that
+    /// and would end a quiet link.
+    public mutating func setQuiet(_ isQuiet: Bool, now: Instant) -> Effect {
+        self.isQuiet = isQuiet
+        return probe(now: now)
+    }
+
+    /// Sends a large ping now.
+    public mutating func probe(now: Instant) -> Effect {
+        guard case .up(var up) = state else { return .nothing }
         up.lastLargePing = now
         state = .up(up)
         return recordSend(.largePing, now: now)
@@ -256,7 +288,8 @@ extension LinkMachine {
     /// The caller is active anyway, perhaps for other links. This synchronises the pings of idle
     /// links, so that one wake-up serves all of them.
     public mutating func pingEarly(now: Instant) -> Effect {
-        guard case .up(let up) = state, up.lastSent.advanced(by: timing.pingInterval / 2) <= now
+        guard !isQuiet, case .up(let up) = state,
+            up.lastSent.advanced(by: timing.pingInterval / 2) <= now
         else {
             return .nothing
         }

@@ -5,6 +5,8 @@ public struct LinkTiming: Equatable, Sendable {
     public var pingInterval: Duration = .milliseconds(200)
     /// A link ends if nothing was received for this time, which is three ping intervals.
     public var silenceMax: Duration = .milliseconds(600)
+    /// The time between the pings of a quiet link, which ends after two such times of silence.
+    public var quietInterval: Duration = .seconds(15)
     /// The timeouts for TCP, for TLS and for the hello.
     public var connectMax: Duration = .seconds(1)
     public var handshakeMax: Duration = .seconds(2)

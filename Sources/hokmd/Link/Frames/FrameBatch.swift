@@ -84,14 +84,20 @@ extension FrameBatch {
         if last.count > headerBytes { send(last.span.bytes) }
     }
 
+    public init(decoding bytes: RawSpan) throws(WireError) {
+        self.init(view: 0, frames: [])
+        try decode(bytes)
+    }
+
+    /// Replaces this batch, and reuses its memory.
     @_specialize(where LinkFrame == GatewayFrame)
     @_specialize(where LinkFrame == RoomFrame)
     @_specialize(where LinkFrame == PeerFrame)
-    public init(decoding bytes: RawSpan) throws(WireError) {
+    public mutating func decode(_ bytes: RawSpan) throws(WireError) {
         guard bytes.byteCount <= SessionLimits.batchBytesMax else { throw .tooLong }
         var reader = WireReader(bytes)
         view = try reader.varint()
-        frames = []
+        frames.emptyForReuse()
         while reader.remaining > 0 { frames.append(try LinkFrame(from: &reader)) }
     }
 }

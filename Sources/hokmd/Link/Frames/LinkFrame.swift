@@ -61,4 +61,6 @@ extension FrameType {
     public static let keeper = FrameType(rawValue: 25)
     /// Between a server and a ledger: a batch of `LedgerFrame`.
     public static let ledger = FrameType(rawValue: 26)
+    /// From the lobby's server to the others: a `LoadDigest`.
+    public static let loads = FrameType(rawValue: 27)
 }

@@ -31,6 +31,8 @@ public final class LinkHub {
     private var registry: LinkRegistry
     /// All links that have not ended, whether established or not.
     private var connections: [LinkID: LinkConnection] = [:]
+    /// The servers whose links are quiet.
+    private var quietPeers: Set<ServerInstance> = []
     private(set) var tls: LinkTLS
     private let sockets: LinkSockets
     /// Keeps its memory from one batch to the next.
@@ -130,6 +132,23 @@ extension LinkHub {
                     member.id, instance: member.instance, status: member.status,
                     modes: member.modes, address: address, now: now))
         }
+        guard identity.purpose == .node else { return }
+        let servers = snapshot.present.filter { $0.modes.contains(.server) }
+        let distant = WatchRing.distant(from: snapshot.own.id, among: servers.map(\.id))
+        // Release 0.2.0, which has no keepers, needs frequent pings.
+        let quiet = servers.filter { distant.contains($0.id) && $0.metadata.supportsKeepers }
+        setQuietPeers(Set(quiet.map { ServerInstance(id: $0.id, instance: $0.instance) }))
+    }
+
+    func setQuietPeers(_ servers: Set<ServerInstance>) {
+        guard servers != quietPeers else { return }
+        quietPeers = servers
+        for link in links { updatePings(of: link) }
+    }
+
+    private func updatePings(of link: Link) {
+        let peer = ServerInstance(id: link.node, instance: link.peer.instance)
+        connections[link.id]?.setQuiet(link.peer.purpose == .node && quietPeers.contains(peer))
     }
 
     func adoptNewerInstance(_ instance: UInt64) { perform(registry.adoptNewerInstance(instance)) }
@@ -213,6 +232,7 @@ extension LinkHub {
         registry.established(link.id, with: LinkEndpoint(link.peer), now: now)
         counters.up += 1
         log.up(link)
+        updatePings(of: link)
         if let queries { queries.service.linkUp(link, hub: queries.hub) }
         onEvent(.up(link))
     }
@@ -236,6 +256,10 @@ extension LinkHub {
         }
         guard let link else { return log.failed(connection, ending, now: now) }
         log.down(link, ending)
+        if ending == .silent, !connection.isQuiet {
+            // This node may be the one that is cut off. It must not blame only its neighbours.
+            for other in connections.values where other.isQuiet { other.probe() }
+        }
         if let queries { queries.service.linkDown(link.id, hub: queries.hub) }
         onEvent(.down(link, ending))
     }
@@ -349,13 +373,17 @@ extension LinkHub {
 
     private func timerFired() {
         timer = nil
-        timerAt = .never
         let now = now
-        for connection in Array(connections.values) { connection.tick(now: now) }
-        for connection in connections.values { connection.pingEarly(now: now) }
-        perform(registry.tick(now: now))
-        var next = registry.deadline
-        for connection in connections.values { next = min(next, connection.deadline) }
-        wake(at: next)
+        // Keeps the links from setting the timer one after another.
+        timerAt = now
+        var next = Instant.never
+        for connection in connections.values {
+            connection.tick(now: now)
+            connection.pingEarly(now: now)
+            next = min(next, connection.deadline)
+        }
+        if registry.deadline <= now { perform(registry.tick(now: now)) }
+        timerAt = .never
+        wake(at: min(next, registry.deadline))
     }
 }

@@ -27,6 +27,8 @@ extension NodeReport {
         public var role: ServerRole?
         /// The best open tables of the cluster; empty on servers that do not run the lobby.
         public var tables: [OpenTable] = []
+        /// Whether the server opens no rooms because its event loop is too slow.
+        public var isOverloaded = false
 
         /// No release reads this byte as a role.
         private static let noRole = UInt8.max
@@ -48,7 +50,7 @@ extension NodeReport {
             self.weight = weight
         }
 
-        public var isFull: Bool { players >= capacity }
+        public var isFull: Bool { players >= capacity || isOverloaded }
 
         /// The used part of the server's share, for comparison with other servers.
         public var fill: Double {
@@ -73,9 +75,11 @@ extension NodeReport {
             }
             writer.count(pausedRooms)
             for (_, status) in sorted { status.encodeSupplement(to: &writer) }
-            if role != nil || !tables.isEmpty { writer.byte(role?.code ?? Self.noRole) }
-            if !tables.isEmpty { writer.count(tables.count) }
+            let hasTail = !tables.isEmpty || isOverloaded
+            if role != nil || hasTail { writer.byte(role?.code ?? Self.noRole) }
+            if hasTail { writer.count(tables.count) }
             for table in tables { table.encode(into: &writer) }
+            if isOverloaded { writer.byte(1) }
             return writer.bytes
         }
 
@@ -104,6 +108,7 @@ extension NodeReport {
             for _ in 0..<(try reader.count(max: OpenTable.listedMax)) {
                 tables.append(try OpenTable(from: &reader))
             }
+            if reader.remaining > 0 { isOverloaded = try reader.byte() == 1 }
         }
     }
 }

@@ -25,8 +25,6 @@ public struct StorageStatus: Equatable, Sendable {
 
 // This server's rooms go to the keepers, and come back from them if no other server has a copy.
 extension RoomManager {
-    /// More would leave the links silent for too long.
-    private static let restoresPerTurnMax = 256
     /// Within this time a server that has a missing view sends it, or is removed for its broken link.
     private static let viewsAwaitedMax: Milliseconds = 10_000
     /// An older record is not restored: a day without a server, and the lifetime of a deserted room.
@@ -103,10 +101,6 @@ extension RoomManager {
         }
         if restorer.deadline ?? .max <= now { reviewOrphans() }
         if turn.feed.needsReview { rooms.reviewStorage(in: &turn) }
-        guard !restoreQueue.isEmpty else { return }
-        let codes = restoreQueue.suffix(Self.restoresPerTurnMax)
-        restoreQueue.removeLast(codes.count)
-        for code in codes { decideTakeover(of: code) }
     }
 
     /// Sends the records of this turn to the keepers.
@@ -201,7 +195,7 @@ extension RoomManager {
             for stored in restorer.takeUnsharedOrphans(in: map.number) { turn.feed.put(stored) }
         }
         guard wasWaiting || !outdated.isEmpty || !takeovers.pending.isEmpty else { return }
-        restoreQueue = takeovers.sortedCodes
+        decideTakeovers()
     }
 
     /// Whether a server of the view has stored this room for one that drained. Its record has the same

@@ -21,8 +21,8 @@ struct DeferredFrames {
 
     /// More frames than the servers of a cluster send while one view is being installed.
     private static let peerFramesMax = 65_536
-    /// Some seconds of input from all players of a full server.
-    private static let gatewayFramesMax = 16_384
+    /// The rejoins of all players of a very large server that has failed.
+    private static let gatewayFramesMax = 131_072
 
     /// - Returns: false if there is no space left.
     mutating func add(_ frame: PeerFrame, from peer: ServerInstance, view: UInt64) -> Bool {

@@ -21,14 +21,11 @@ extension RoomManager {
     public mutating func reached(_ peer: ServerInstance, now: Milliseconds) {
         turn.advance(to: now)
         if let lost = peers.connect(peer) { dropEndedRooms(since: lost, at: peer) }
-        for code in rooms.sortedCodes {
-            guard let running = rooms[code], running.replication.holders.contains(peer) else {
-                continue
-            }
+        for running in rooms.sorted(where: { $0.replication.holders.contains(peer) }) {
             running.replication.setConnected(peer, true)
-            rooms.markChanged(running)
+            rooms.markChangedSoon(running)
         }
-        offerCopies(to: peer)
+        offerCopies(to: [peer])
         announceReplicatedView(to: peer)
         requestMissingViews(from: peer)
     }

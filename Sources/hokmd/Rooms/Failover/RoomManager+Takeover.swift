@@ -46,20 +46,42 @@ extension RoomManager {
     /// Handles a server's confirmation that it has offered all its copies.
     mutating func offersCompleted(by peer: ServerInstance) {
         takeovers.completeOffers(of: peer)
-        for code in rooms.sortedCodes {
-            guard let running = rooms[code], running.replication.awaited.contains(peer) else {
-                continue
-            }
+        for running in rooms.sorted(where: { $0.replication.awaited.contains(peer) }) {
             running.replication.stopAwaiting(peer)
-            rooms.markChanged(running)
+            rooms.markChangedSoon(running)
         }
         decideTakeovers()
     }
 
     // MARK: Decisions
 
+    /// A takeover replays the room's hand. So many take a few milliseconds, in which no other room
+    /// moves.
+    static let takeoversPerTurnMax = 32
+
+    /// Decides about all takeovers: some now, and the rest in later turns.
     mutating func decideTakeovers() {
-        for code in takeovers.sortedCodes { decideTakeover(of: code) }
+        takeovers.queueAll()
+        decideNextTakeovers()
+    }
+
+    /// Does the next part of the takeovers and copies that no player waits for.
+    mutating func continueFailover(now: Milliseconds) {
+        turn.advance(to: now)
+        decideNextTakeovers()
+        rooms.continuePostponed()
+    }
+
+    private mutating func decideNextTakeovers() {
+        for _ in 0..<Self.takeoversPerTurnMax {
+            guard let code = takeovers.queue.popLast() else { return }
+            decideTakeover(of: code)
+        }
+    }
+
+    /// Lets a room skip the queue if a player waits for the answer to this frame.
+    mutating func hurryTakeover(for frame: GatewayFrame) {
+        if let code = frame.awaitedRoom { decideTakeover(of: code) }
     }
 
     /// Takes a room over if no newer copy can arrive.
@@ -76,7 +98,7 @@ extension RoomManager {
             handle(takeover.waiting)
         case .possiblyStale(let best):
             if restoreIfStored(code, of: takeover, copy: best), rooms[code] != nil { return }
-            takeovers.pending[code]?.possiblyStaleSince = takeover.possiblyStaleSince ?? turn.now
+            takeovers.markPossiblyStale(code, now: turn.now)
             storeForDraining(best, offers: takeover.offers)
         case .takeOver(let best): takeOver(best, of: takeover)
         }

@@ -7,7 +7,8 @@ extension RoomManager {
     /// Whether this server runs the room by the current view.
     func isOwner(of room: RoomCode) -> Bool {
         guard let instance else { return true }
-        return map.holders(of: room).first == instance
+        return map.owner(of: PlacementKey(code: room.number)) == instance.id
+            && map.contains(instance)
     }
 
     /// Installs a newer view. Rooms whose owner changes stop, and their copies are offered to the
@@ -32,7 +33,7 @@ extension RoomManager {
         let missedNone = wasInView && map.contains(instance) && previous + 1 == view.number
         for code in rooms.sortedCodes { reassignRoom(code, from: previous, missedNone) }
         for code in copies.sortedCodes { reassignCopy(of: code, from: previous, missedNone) }
-        for peer in map.servers where peer != instance { offerCopies(to: peer) }
+        offerCopies(to: map.servers.filter { $0 != instance })
         requestMissingViews()
         for each in deferred.takePeerFrames(of: map.number) { handle(each.frame, from: each.peer) }
         decideTakeovers()
@@ -58,7 +59,8 @@ extension RoomManager {
         }
         guard holders != current.holders else {
             running.replication.awaitOnly { map.contains($0) }
-            return rooms.markChanged(running)
+            if running.pendingSince != nil { rooms.markChanged(running) }
+            return
         }
         let successors = current.holders.dropFirst()
         rooms.replace(
@@ -82,20 +84,25 @@ extension RoomManager {
         }
     }
 
-    /// Offers a server the copies of all rooms that the view assigns to it, and then confirms that
+    /// Offers each server the copies of all rooms that the view assigns to it, and then confirms that
     /// these were all.
     ///
     /// A server outside of the view offers its copies too, because they may be the newest; if they
     /// are not, it is told to drop them. No server waits for its confirmation.
-    mutating func offerCopies(to peer: ServerInstance) {
-        guard let instance, map.contains(peer) else { return }
-        // A former holder that was out of reach may still offer the peer a room that has ended.
-        for (code, epoch) in rooms.ended.since(turn.now - RoomSettings.newestCopyWaitMax)
-        where map.holders(of: code).first == peer {
-            turn.send(.drop(code, epoch: epoch), to: peer)
+    mutating func offerCopies(to servers: [ServerInstance]) {
+        guard let instance else { return }
+        // A former holder that was out of reach may still offer a peer a room that has ended.
+        var frames: [ServerInstance?: [PeerFrame]] = [:]
+        for (code, epoch) in rooms.ended.since(turn.now - RoomSettings.newestCopyWaitMax) {
+            frames[map.holders(of: code).first, default: []].append(.drop(code, epoch: epoch))
         }
-        for offer in copies.offers(to: peer, in: map) { turn.send(.offer(offer), to: peer) }
-        if map.contains(instance) { turn.send(.offered, to: peer) }
+        for offer in copies.offers(in: map) {
+            frames[map.holders(of: offer.room).first, default: []].append(.offer(offer))
+        }
+        for peer in servers where map.contains(peer) {
+            for frame in frames[peer] ?? [] { turn.send(frame, to: peer) }
+            if map.contains(instance) { turn.send(.offered, to: peer) }
+        }
     }
 
     /// Sends a frame that waited for a takeover to its room again, or sends its session to the new
@@ -103,6 +110,7 @@ extension RoomManager {
     private mutating func handleAgain(_ waiting: Takeover.WaitingFrame, for code: RoomCode) {
         if isOwner(of: code) {
             handle(waiting.frame, from: waiting.gateway)
+            if !takeovers.queue.isEmpty { hurryTakeover(for: waiting.frame) }
         } else if case .attach(let session, _, _, _, _) = waiting.frame {
             turn.send(.moved(session), to: waiting.gateway)
         }

@@ -4,6 +4,10 @@ internal import Link
 /// All takeovers in the current view.
 struct Takeovers {
     var pending: [RoomCode: Takeover] = [:]
+    /// The takeovers that the next turns decide, the first one last.
+    var queue: [RoomCode] = []
+    /// False only if no takeover has a possibly stale copy.
+    private var mayHaveStale = false
     /// Servers that have offered all their copies in the current view.
     private var completedOffers: Set<ServerInstance> = []
 
@@ -17,6 +21,13 @@ struct Takeovers {
         takeovers.keys.sorted { $0.number < $1.number }
     }
 
+    /// Queues all takeovers. Rooms whose players wait for an answer come first.
+    mutating func queueAll() {
+        queue = pending.map { code, takeover in
+            (rank: takeover.waiting.contains { $0.frame.awaitedRoom != nil } ? 0 : 1, code: code)
+        }.sorted { ($0.rank, $0.code.number) > ($1.rank, $1.code.number) }.map(\.code)
+    }
+
     /// Starts over for a newer view.
     ///
     /// - Returns: the frames that waited, with their rooms.
@@ -28,7 +39,7 @@ struct Takeovers {
     /// Ends all takeovers without a result.
     mutating func interrupt() -> [(room: RoomCode, waiting: Takeover.WaitingFrame)] {
         let interrupted = pending
-        pending = [:]
+        (pending, queue, mayHaveStale) = ([:], [], false)
         return Self.sorted(interrupted).flatMap { code in
             (interrupted[code]?.waiting ?? []).map { (room: code, waiting: $0) }
         }
@@ -55,7 +66,7 @@ struct Takeovers {
     mutating func enqueue(
         _ frame: GatewayFrame, from gateway: GatewayID, for code: RoomCode
     ) -> Bool {
-        var takeover = pending[code] ?? Takeover()
+        var takeover = pending.removeValue(forKey: code) ?? Takeover()
         let hasSpace = takeover.waiting.count < Self.waitingMax
         var startsOver = !hasSpace
         if case .attach = frame { startsOver = true }
@@ -82,9 +93,14 @@ struct Takeovers {
 
     // MARK: Possibly stale copies
 
+    mutating func markPossiblyStale(_ code: RoomCode, now: Milliseconds) {
+        if pending[code]?.possiblyStaleSince == nil { pending[code]?.possiblyStaleSince = now }
+        mayHaveStale = true
+    }
+
     /// When the first room with a possibly stale copy is given up.
     var giveUpDeadline: Milliseconds? {
-        guard !pending.isEmpty else { return nil }
+        guard mayHaveStale, !pending.isEmpty else { return nil }
         return pending.values.compactMap(\.possiblyStaleSince).min()
             .map { $0 + RoomSettings.newestCopyWaitMax }
     }
@@ -112,4 +128,14 @@ struct Takeover {
     var waiting: [WaitingFrame] = []
     /// Since when the best copy has possibly been stale; nil if it is the newest, or none is known.
     var possiblyStaleSince: Milliseconds?
+}
+
+extension GatewayFrame {
+    /// The room whose answer a player waits for. A gateway rejoins without its player's knowledge.
+    var awaitedRoom: RoomCode? {
+        switch self {
+        case .attach(_, _, _, .rejoin, _), .detach, .withdraw, .seek, .abandon, .echo: nil
+        case .attach(_, _, let room, _, _), .input(_, _, let room, _, _): room
+        }
+    }
 }

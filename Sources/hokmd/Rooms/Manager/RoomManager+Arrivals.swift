@@ -42,11 +42,11 @@ extension RoomManager {
                 turn.send(.codeTaken(arrival.session), to: arrival.gateway)
                 return false
             }
-            try requireCapacity()
+            try requireCapacity(opensRoom: true)
             open(code, wanted)
         case .quick(_, let isNew):
             guard options?.houseRules.isStandard ?? true else { throw .roomFull }
-            if !hasSeat { try requireCapacity() }
+            if !hasSeat { try requireCapacity(opensRoom: options == nil) }
             // The lobby may have chosen the code of a private room for a new one. Or the room was
             // open on another server, and opening it here would make a second one.
             guard options?.isPublic ?? isNew else { throw .roomFull }
@@ -67,7 +67,7 @@ extension RoomManager {
             guard options == nil || rooms[code]?.room.state.site?.pool == pool else {
                 throw .roomFull
             }
-            if !hasSeat { try requireCapacity() }
+            if !hasSeat { try requireCapacity(opensRoom: options == nil) }
             guard options == nil else { break }
             var matched = TableOptions()
             matched.hasStandIn = arrival.level > 1
@@ -128,8 +128,9 @@ extension RoomManager {
             code, in: map, replicationState, at: instance, now: turn.now)
     }
 
-    private func requireCapacity() throws(ErrorCode) {
-        guard freeCapacity > 0 else { throw .overloaded }
+    /// An overloaded server still fills its tables, whose players could not play otherwise.
+    private func requireCapacity(opensRoom: Bool = false) throws(ErrorCode) {
+        guard freeCapacity > 0, !opensRoom || !isOverloaded else { throw .overloaded }
     }
 
     mutating func open(_ code: RoomCode, _ options: TableOptions) {

@@ -30,8 +30,8 @@ public struct RoomManager {
     var deferred = DeferredFrames()
     var restorer = Restorer()
     var desk = SiteDesk()
-    /// Takeovers that the next turns decide, some at a time.
-    var restoreQueue: [RoomCode] = []
+    /// How long frames wait for the event loop.
+    var delay = Duration.zero
     /// The instance numbers of the rooms that `roomsVanished` has counted.
     var vanished: Set<UInt64> = []
 
@@ -63,15 +63,12 @@ public struct RoomManager {
     /// Copies of rooms that other servers run or will run.
     public var copyCount: Int { copies.count }
     /// Rooms that no other server has a copy of.
-    public var unreplicatedCount: Int {
-        rooms.all.values.count { !$0.replication.hasSuccessor }
-    }
-    public var pausedCount: Int { rooms.all.values.count(where: \.isPauseAnnounced) }
-    public var pausedPlayerCount: Int {
-        rooms.all.values.reduce(0) { $0 + ($1.isPauseAnnounced ? $1.room.state.players.count : 0) }
-    }
-    public var spectatorCount: Int {
-        rooms.all.values.reduce(0) { $0 + $1.room.state.audience.spectatorCount }
+    public var unreplicatedCount: Int { rooms.gauges.unreplicated }
+    public var pausedCount: Int { rooms.gauges.paused }
+    public var pausedPlayerCount: Int { rooms.gauges.pausedPlayers }
+    public var spectatorCount: Int { rooms.gauges.spectators }
+    var isOverloaded: Bool {
+        settings.overload.isExceeded(by: delay, players: turn.counters.players)
     }
     /// Whether this server can stop without taking a room or a copy along.
     public var holdsNothing: Bool { rooms.all.isEmpty && copies.isEmpty }
@@ -96,7 +93,8 @@ public struct RoomManager {
     // MARK: Turns
 
     public var nextDeadline: Milliseconds? {
-        var next = restoreQueue.isEmpty ? rooms.nextDeadline : turn.now
+        var next =
+            takeovers.queue.isEmpty && rooms.postponed.isEmpty ? rooms.nextDeadline : turn.now
         func consider(_ time: Milliseconds?) {
             if let time { next = min(next ?? time, time) }
         }
@@ -112,6 +110,12 @@ public struct RoomManager {
 
     /// Does everything that is due.
     public mutating func advance(to now: Milliseconds) {
+        continueFailover(now: now)
+        runTimers(now: now)
+    }
+
+    /// Does what is due, except `continueFailover`.
+    mutating func runTimers(now: Milliseconds) {
         turn.advance(to: now)
         if history.endWait(now: turn.now) { decideTakeovers() }
         advanceDurability()
@@ -157,6 +161,7 @@ public struct RoomManager {
             return
         }
         handle(frame, from: gateway)
+        if !takeovers.queue.isEmpty { hurryTakeover(for: frame) }
     }
 
     /// Handles a frame that has just arrived, or that has waited for a view or for its room.
@@ -220,10 +225,12 @@ public struct RoomManager {
         deferred.removeAll(from: gateway)
         takeovers.removeWaiting(of: gateway)
         let now = turn.now
-        for code in rooms.sortedCodes
-        where rooms[code]?.room.state.audience.connections.contains(where: { $0.gateway == gateway }
-        ) ?? false {
-            rooms.change(code, in: &turn) { room, _ in room.state.audience.lose(gateway, now: now) }
+        for running in rooms.sorted(where: {
+            $0.room.state.audience.connections.contains { $0.gateway == gateway }
+        }) {
+            rooms.change(running.room.state.code, in: &turn) { room, _ in
+                room.state.audience.lose(gateway, now: now)
+            }
         }
     }
 
@@ -247,10 +254,8 @@ public struct RoomManager {
     /// Reports the free seats of every public room that waits for players again, for a lobby that
     /// may not know them.
     public mutating func announceVacancies() {
-        for code in rooms.sortedCodes {
-            guard let running = rooms[code], let vacancy = running.room.announcedVacancy,
-                vacancy.hasSeats
-            else { continue }
+        for running in rooms.sorted(where: { $0.room.announcedVacancy?.hasSeats == true }) {
+            guard let vacancy = running.room.announcedVacancy else { continue }
             turn.effects.append(vacancy.report(of: running.room.state))
         }
     }

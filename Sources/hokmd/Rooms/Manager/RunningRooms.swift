@@ -11,9 +11,15 @@ struct RunningRooms {
     private(set) var ended = EndedRooms()
     /// Rooms that were taken over, or got other successors, and have committed nothing since.
     private(set) var unreplicated: Set<RoomCode> = []
+    /// As of the end of the last turn.
+    private(set) var gauges = RoomGauges()
+    /// Rooms in which no player is present.
+    private var abandoned: Set<RoomCode> = []
     private var timers = TimerQueue()
     /// Rooms that may have something to send at the end of the turn.
     private var changed: [ReplicatedRoom] = []
+    /// Rooms that have something to send in a later turn, since no player waits for it.
+    private(set) var postponed: [ReplicatedRoom] = []
     /// Rooms that wait for a disk, with the number of their batch, in its order.
     private var unstored: Deque<(sequence: UInt64, room: ReplicatedRoom)> = []
     private var generator: SplitMix64
@@ -22,6 +28,8 @@ struct RunningRooms {
 
     /// Limits the work of one turn: bots without thinking time play a whole hand at once.
     private static let timersPerTurnMax = 1_024
+    /// A move's copy waits on the link behind those of the same turn.
+    static let idleCopiesPerTurnMax = 64
 
     /// - Parameters:
     ///   - seed: for the bots' random choices; no secret depends on it.
@@ -36,6 +44,11 @@ struct RunningRooms {
     /// Sorted, because the order of a dictionary differs between runs and equal inputs must give
     /// equal effects.
     var sortedCodes: [RoomCode] { all.keys.sorted { $0.number < $1.number } }
+
+    /// The rooms that match, in the same order.
+    func sorted(where matches: (ReplicatedRoom) -> Bool) -> [ReplicatedRoom] {
+        all.compactMap { matches($1) ? ($0.number, $1) : nil }.sorted { $0.0 < $1.0 }.map(\.1)
+    }
 
     var nextDeadline: Milliseconds? { timers.nextDeadline }
 
@@ -122,7 +135,8 @@ struct RunningRooms {
     mutating func endLongestAbandoned(in turn: inout RoomsTurn) {
         var longest: (since: Milliseconds, code: RoomCode)?
         // A room that waits for its successor may run on another server by now.
-        for (code, running) in all where running.pendingSince == nil {
+        for code in abandoned {
+            guard let running = all[code], running.pendingSince == nil else { continue }
             guard running.room.state.site?.placed == nil, running.room.state.site?.closing == nil
             else { continue }
             guard let since = running.room.occupancy.abandonedSince else { continue }
@@ -142,7 +156,10 @@ struct RunningRooms {
     }
 
     private mutating func remove(_ code: RoomCode) {
-        all[code] = nil
+        if let running = all.removeValue(forKey: code) {
+            gauges.replace(&running.gauges, by: RoomGauges())
+        }
+        abandoned.remove(code)
         unreplicated.remove(code)
         timers.forget(code)
     }
@@ -187,6 +204,11 @@ struct RunningRooms {
         }
         turn.counters.players += after.players - (before?.players ?? 0)
         turn.counters.heldSeats += after.heldSeats - (before?.heldSeats ?? 0)
+        if after.players == 0 {
+            abandoned.insert(running.room.state.code)
+        } else if before?.players == 0 {
+            abandoned.remove(running.room.state.code)
+        }
         if after.isInMatch != wasInMatch {
             running.matches.record(
                 isStart: after.isInMatch, in: running.room.state.audience.revision + 1)
@@ -218,6 +240,21 @@ struct RunningRooms {
                 }
             }
         }
+        if budget < Self.timersPerTurnMax {
+            skipOutdatedTimers(until: now + RoomSettings.pauseNoticeDelay, countMax: budget)
+        }
+    }
+
+    /// Otherwise each move would wake a quiet server twice more.
+    private mutating func skipOutdatedTimers(until end: Milliseconds, countMax: Int) {
+        for _ in 0..<countMax {
+            guard let (deadline, code) = timers.first, deadline <= end, let running = all[code],
+                running.pendingSince == nil, !running.isMarkedChanged,
+                running.plannedDeadline ?? .max > deadline
+            else { return }
+            _ = timers.popDue(at: deadline)
+            timers.schedule(code, at: running.plannedDeadline)
+        }
     }
 
     // MARK: Replication
@@ -227,6 +264,21 @@ struct RunningRooms {
         guard !running.isMarkedChanged else { return }
         running.isMarkedChanged = true
         changed.append(running)
+    }
+
+    /// The same for one of many rooms. Unless its players wait, it may be left to a later turn.
+    mutating func markChangedSoon(_ running: ReplicatedRoom) {
+        if changed.count < Self.idleCopiesPerTurnMax || running.pendingSince != nil {
+            markChanged(running)
+        } else {
+            postponed.append(running)
+        }
+    }
+
+    mutating func continuePostponed() {
+        while changed.count < Self.idleCopiesPerTurnMax, let running = postponed.popLast() {
+            markChanged(running)
+        }
     }
 
     /// Replicates every room that changed in this turn.
@@ -239,6 +291,7 @@ struct RunningRooms {
             if running.store(in: &turn) { unstored.append((turn.feed.sequence, running)) }
             running.replicate(compressedBy: codec, in: &turn)
             if running.replication.isSafe, !unreplicated.isEmpty { unreplicated.remove(code) }
+            gauges.replace(&running.gauges, by: RoomGauges(of: running))
             running.plannedDeadline = running.nextDeadline
             timers.schedule(code, at: running.plannedDeadline)
             if running.room.canEnd() { change(code, in: &turn) { _, _ in } }
@@ -270,7 +323,7 @@ struct RunningRooms {
         unreplicated.insert(running.room.state.code)
         // The same state is a new revision under the new epoch.
         running.room.state.audience.markChanged()
-        markChanged(running)
+        markChangedSoon(running)
     }
 
     /// Handles a successor's acknowledgement of a copy.

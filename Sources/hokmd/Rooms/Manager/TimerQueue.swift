@@ -19,6 +19,8 @@ struct TimerQueue {
 
     var nextDeadline: Milliseconds? { heap.min?.deadline }
 
+    var first: (deadline: Milliseconds, room: RoomCode)? { heap.min.map { ($0.deadline, $0.room) } }
+
     mutating func schedule(_ room: RoomCode, at deadline: Milliseconds?) {
         guard let deadline, deadline < earliest[room] ?? .max else { return }
         earliest[room] = deadline

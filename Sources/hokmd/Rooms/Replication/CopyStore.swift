@@ -32,7 +32,9 @@ struct CopyStore {
         _ copy: RoomCopy, from owner: ServerInstance, at own: ServerInstance?, in map: ServerMap
     ) -> Outcome {
         let held = copies[copy.room]
-        let holders = map.holders(of: copy.room)
+        let holders =
+            held.flatMap { $0.epoch == copy.epoch && $0.validated == map.number ? $0.holders : nil }
+            ?? map.holders(of: copy.room)
         guard let own, holders.first == owner, holders.dropFirst().contains(own),
             Self.haveHeld(copy, holders, previous: held, in: map)
         else { return .refused(.otherPair) }
@@ -73,13 +75,10 @@ struct CopyStore {
         if let copy = copies[room], copy.epoch <= epoch { copies[room] = nil }
     }
 
-    /// The copies of rooms that the current view assigns to that server and that it may lack.
-    func offers(to owner: ServerInstance, in map: ServerMap) -> [RoomOffer] {
-        sortedCodes.compactMap { code in
-            guard let copy = copies[code], copy.validated < map.number,
-                map.holders(of: code).first == owner
-            else { return nil }
-            return copy.offer(of: code)
-        }
+    /// The copies that their rooms' owners in the current view may lack.
+    func offers(in map: ServerMap) -> [RoomOffer] {
+        let view = map.number
+        return copies.compactMap { $1.validated < view ? $0 : nil }.sorted { $0.number < $1.number }
+            .compactMap { copies[$0]?.offer(of: $0) }
     }
 }

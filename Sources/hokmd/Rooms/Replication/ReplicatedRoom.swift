@@ -19,6 +19,8 @@ final class ReplicatedRoom {
     var isMarkedChanged = false
     /// `nextDeadline` at the end of the last turn in which the room changed.
     var plannedDeadline: Milliseconds?
+    /// What this room adds to `RunningRooms.gauges`.
+    var gauges = RoomGauges()
     var matches = MatchTally()
     /// Whether the room's first event for the ledgers is on its way.
     private var isPosting = false

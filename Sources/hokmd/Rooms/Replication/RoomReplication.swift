@@ -167,7 +167,7 @@ struct RoomReplication {
 
     /// Stops waiting for servers that left the view: they run no room by it.
     mutating func awaitOnly(_ isInView: (ServerInstance) -> Bool) {
-        awaited = awaited.filter(isInView)
+        if !awaited.isEmpty { awaited = awaited.filter(isInView) }
     }
 
     mutating func addFormerHolder(_ server: ServerInstance) {

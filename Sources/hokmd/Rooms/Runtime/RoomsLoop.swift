@@ -32,11 +32,13 @@ final class RoomsLoop {
     private var parked: EventLoopPromise<Void>?
     /// The counters when restored rooms were last logged.
     private var logged = RoomCounters()
+    private var decoder = ServerLinkDecoder()
+    private var overloads = LogThrottle(interval: .seconds(60))
     private var reportedNames = LogThrottle(interval: .seconds(60))
 
     /// After a failure thousands of players may return at once, and each needs the missed events.
     /// A turn that handled all of them would leave the links silent until they time out.
-    private static let turnMax = TimeAmount.milliseconds(50)
+    private static let turnMax = TimeAmount.milliseconds(10)
     /// Deadlines are rounded up to this, so that the timers of many rooms share one wake-up.
     private static let timerStep: Milliseconds = 10
     private static let stopping = MatchAnswer.unavailable("the server is stopping")
@@ -219,7 +221,7 @@ final class RoomsLoop {
     private func receive(_ type: FrameType, _ payload: RawSpan, on link: LinkID, from node: NodeID)
     {
         do throws(WireError) {
-            let message = try ServerLinkMessage(type, decoding: payload)
+            let message = try decoder.decode(type, payload)
             run { $0.receive(message, on: link, from: node, now: $1) }
         } catch {
             hub.closeMisbehavingLink(link, "\(error)")
@@ -229,8 +231,15 @@ final class RoomsLoop {
     private func reportLoad() {
         refreshOwnReport()
         server.setWallClock(clock.wallSeconds)
+        server.setDelay(loop.delay)
         run { $0.reportLoad(now: $1) }
         logRestoredRooms()
+        if server.manager.isOverloaded,
+            overloads.admit("", now: .origin.advanced(by: .milliseconds(clock.now))) != nil
+        {
+            logger.warning(
+                "new rooms refused: this node is overloaded; add a server, or give it more CPU")
+        }
     }
 
     private func logRestoredRooms() {
@@ -322,6 +331,7 @@ final class RoomsLoop {
     }
 
     private func processBacklog(of server: inout RoomServer, now: Milliseconds) {
+        server.setDelay(loop.delay)
         let end = NIODeadline.now() + Self.turnMax
         server.processBacklog(now: now, wallClock: clock.wallSeconds) { NIODeadline.now() < end }
     }

@@ -67,11 +67,10 @@ struct GatewayTable {
 
     /// Sends the frames of this turn, as one batch per gateway.
     mutating func flush(view: UInt64, effects: inout Deque<RoomServerEffect>) {
-        for (gateway, frames) in outgoing.groups {
+        for (gateway, frames) in outgoing.take() {
             let batch = FrameBatch(view: view, frames: frames)
             effects.append(.sendToGateway(batch, route(to: gateway)))
         }
-        outgoing.removeAll()
     }
 
     private func route(to gateway: GatewayID) -> RoomServerEffect.GatewayRoute {

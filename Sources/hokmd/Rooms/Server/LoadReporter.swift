@@ -1,5 +1,7 @@
 internal import Core
 internal import DequeModule
+internal import Game
+internal import Gossip
 internal import Link
 
 /// Builds the load reports of a server, and tracks the scalers that receive them.
@@ -11,6 +13,7 @@ struct LoadReporter {
     /// Nil until the server is given a role.
     private(set) var role: ServerRole?
     private let viewWeight: UInt32
+    var relay = LoadRelay()
     /// The latest measurements of this node.
     var ownReport: NodeReport?
     /// Links of scalers. They receive load reports, and each other's messages.
@@ -46,12 +49,22 @@ struct LoadReporter {
 
     /// Sends one report to gateways, other servers and the scalers.
     mutating func report(
-        _ load: NodeReport.Load, to gateways: [GatewayID], and servers: [LinkID],
+        _ load: NodeReport.Load, to gateways: [GatewayID], and peers: PeerTable, by map: ServerMap,
+        now: Milliseconds,
         effects: inout Deque<RoomServerEffect>
     ) {
         let encoded = load.encode()
         for gateway in gateways { effects.append(Self.sending(load, to: gateway)) }
-        for link in servers { effects.append(.send(.load, encoded, on: link)) }
+        let direct = map.directReceivers
+        for link in peers.dialledLinks(to: { !relay.covers($0, now: now) || direct.contains($0) }) {
+            effects.append(.send(.load, encoded, on: link))
+        }
+        if let digest = relay.digest(now: now) {
+            let bytes = digest.encode()
+            for link in peers.dialledLinks(to: digest.loads.keys.contains) {
+                effects.append(.send(.loads, bytes, on: link))
+            }
+        }
         sendToScalers(.load, encoded, effects: &effects)
         if !scalers.isEmpty, let ownReport {
             sendToScalers(.nodeReport, ownReport.encode(), effects: &effects)
@@ -72,18 +85,18 @@ struct LoadReporter {
     }
 
     /// The part of the load that the lobby needs to place players.
-    func load(players: Int) -> NodeReport.Load {
+    func load(players: Int, isOverloaded: Bool) -> NodeReport.Load {
         let weight = role?.reportedWeight(usual: weight) ?? weight
         var load = NodeReport.Load(
             players: players, capacity: capacity, weight: weight &* weightFactor)
-        load.role = role
+        (load.role, load.isOverloaded) = (role, isOverloaded)
         return load
     }
 
     func load(of manager: borrowing RoomManager, on node: NodeID, lobby: borrowing LobbyService)
         -> NodeReport.Load
     {
-        var load = load(players: manager.counters.players)
+        var load = load(players: manager.counters.players, isOverloaded: manager.isOverloaded)
         load.rooms = manager.roomCount
         load.unreplicatedRooms = manager.unreplicatedCount
         load.pausedRooms = manager.pausedCount
@@ -91,5 +104,13 @@ struct LoadReporter {
         load.statuses = forwarded
         if let ownReport { load.statuses[node] = ownReport.status }
         return load
+    }
+}
+
+extension ServerMap {
+    /// The nodes that get each load report from its server: the lobby places players by it, and
+    /// voters take it as a sign of life.
+    var directReceivers: [NodeID] {
+        (view?.voters.members.map(\.node) ?? []) + [owner(of: LobbyService.key)].compactMap { $0 }
     }
 }

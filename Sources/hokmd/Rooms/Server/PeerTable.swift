@@ -15,8 +15,8 @@ struct PeerTable {
         return links.server
     }
 
-    var dialledLinks: [LinkID] {
-        peers.values.compactMap(\.dialled).sorted { $0.rawValue < $1.rawValue }
+    func dialledLinks(to isWanted: (NodeID) -> Bool) -> [LinkID] {
+        peers.compactMap { isWanted($0) ? $1.dialled : nil }.sorted { $0.rawValue < $1.rawValue }
     }
 
     /// Adds a link, and forgets the links to any other instance of its node.
@@ -58,13 +58,12 @@ struct PeerTable {
     /// Sends the frames of this turn, as one batch per server. Frames for a server that is not
     /// connected are dropped: `RoomManager` resends what it needs when it connects.
     mutating func flush(view: UInt64, effects: inout Deque<RoomServerEffect>) {
-        for (peer, frames) in outgoing.groups {
+        for (peer, frames) in outgoing.take() {
             guard let links = peers[peer.id], links.server == peer, links.isConnected,
                 let link = links.dialled
             else { continue }
             effects.append(.sendToPeer(FrameBatch(view: view, frames: frames), peer, on: link))
         }
-        outgoing.removeAll()
         while let peer = closing.popLast() {
             guard let links = peers[peer.id], links.server == peer else { continue }
             for case let link? in [links.dialled, links.accepted] {

@@ -50,7 +50,13 @@ public struct RoomServer {
     }
 
     /// Does everything that is due.
-    public mutating func advance(to now: Milliseconds) { finishTurn(now) }
+    public mutating func advance(to now: Milliseconds) {
+        manager.continueFailover(now: now)
+        finishTurn(now)
+    }
+
+    /// Sets how long frames wait for the server's event loop.
+    mutating func setDelay(_ delay: Duration) { manager.delay = delay }
 
     /// Handles the move that a `findBotMove` effect asked for.
     mutating func botMoved(_ action: Action, for request: BotMoveRequest, now: Milliseconds) {
@@ -223,6 +229,16 @@ public struct RoomServer {
             lobby.record(load, of: node)
             effects.append(.storeLoad(load, of: node))
             effects.append(.confirmAlive(node))
+            if lobby.isHere, manager.desk.roster.mayKeep(node) {
+                reporter.relay.collect(load, of: node, now: now)
+            }
+        case .loads(let digest):
+            reporter.relay.received(digest, at: instance.id, now: now)
+            guard !manager.map.directReceivers.contains(instance.id) else { return }
+            for (server, load) in digest.loads where server != instance.id {
+                lobby.record(load, of: server)
+                effects.append(.storeLoad(load, of: server))
+            }
         case .nodeReport(let report, let encoded):
             reporter.include(report)
             effects.append(.storeNodeReport(report))
@@ -330,7 +346,7 @@ public struct RoomServer {
     // MARK: The end of a turn
 
     private mutating func finishTurn(_ now: Milliseconds) {
-        manager.advance(to: now)
+        manager.runTimers(now: now)
         manager.endTurn()
         // Taken from the end, each effect is moved instead of copied, and the array is reused.
         manager.turn.effects.reverse()
@@ -368,7 +384,9 @@ public struct RoomServer {
 
     /// The number of players who wait for a seat; 0 if another server has the lobby.
     var queueLength: Int { lobby.queueLength }
-    private var seatLoad: NodeReport.Load { reporter.load(players: manager.counters.players) }
+    private var seatLoad: NodeReport.Load {
+        reporter.load(players: manager.counters.players, isOverloaded: manager.isOverloaded)
+    }
 
     private mutating func sendToLobby(_ frame: PeerFrame) {
         guard let owner = manager.map.owner(of: LobbyService.key) else { return }
@@ -389,7 +407,8 @@ public struct RoomServer {
     public mutating func reportLoad(now: Milliseconds) {
         let load = load
         effects.append(.storeLoad(load, of: instance.id))
-        reporter.report(load, to: gateways.sorted, and: peers.dialledLinks, effects: &effects)
+        reporter.report(
+            load, to: gateways.sorted, and: peers, by: manager.map, now: now, effects: &effects)
         // Players in the queue may get seats that became free on other servers.
         if lobby.queueLength > 0 { finishTurn(now) }
     }

@@ -11,7 +11,8 @@ public enum ServerLinkMessage: Sendable {
     case peers(FrameBatch<PeerFrame>)
     case keeper(FrameBatch<KeeperFrame>)
     case ledger(FrameBatch<LedgerFrame>)
-    case load(NodeReport.Load)
+    indirect case load(NodeReport.Load)
+    case loads(LoadDigest)
     indirect case nodeReport(NodeReport, encoded: [UInt8])
     indirect case scaler(ScalerMessage, encoded: [UInt8])
     case weight(factor: UInt32)
@@ -26,6 +27,7 @@ public enum ServerLinkMessage: Sendable {
         case .keeper: self = .keeper(try FrameBatch(decoding: bytes))
         case .ledger: self = .ledger(try FrameBatch(decoding: bytes))
         case .load: self = .load(try NodeReport.Load(decoding: bytes))
+        case .loads: self = .loads(try LoadDigest(decoding: bytes))
         case .nodeReport:
             self = .nodeReport(try NodeReport(decoding: bytes), encoded: Self.array(bytes))
         case .scaler: self = .scaler(try ScalerMessage(decoding: bytes), encoded: Self.array(bytes))
@@ -37,4 +39,23 @@ public enum ServerLinkMessage: Sendable {
     }
 
     private static func array(_ bytes: RawSpan) -> [UInt8] { bytes.withUnsafeBytes { Array($0) } }
+}
+
+/// Decodes the batches of moves and copies in the memory of the previous ones.
+struct ServerLinkDecoder {
+    private var sessions = FrameBatch<GatewayFrame>(view: 0, frames: [])
+    private var peers = FrameBatch<PeerFrame>(view: 0, frames: [])
+
+    mutating func decode(_ type: FrameType, _ bytes: RawSpan) throws(WireError) -> ServerLinkMessage
+    {
+        switch type {
+        case .sessions:
+            try sessions.decode(bytes)
+            return .sessions(sessions)
+        case .peers:
+            try peers.decode(bytes)
+            return .peers(peers)
+        default: return try ServerLinkMessage(type, decoding: bytes)
+        }
+    }
 }

@@ -184,7 +184,7 @@ extension RoomManager {
             return begin(query)
         }
         // The users are let in whatever the load, so the number of rooms needs a limit of its own.
-        guard freeCapacity > 0, roomCount < settings.capacity else {
+        guard freeCapacity > 0, !isOverloaded, roomCount < settings.capacity else {
             return answer(query, .refused("the server for this match is full"))
         }
         open(code, order.tableOptions)

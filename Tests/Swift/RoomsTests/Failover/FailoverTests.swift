@@ -42,6 +42,42 @@ import Testing
         #expect(stage.sessions[people[0]]?.unanswered.isEmpty == true)
     }
 
+    @Test func `a large takeover takes turns, and a room whose player waits comes first`() {
+        let stage = ClusterStage(servers: 2)
+        let (dying, next) = (stage.instances[0], stage.instances[1])
+        let codes = (1...2_000).compactMap { RoomCode(number: $0) }.filter {
+            stage.owner(of: $0) == dying
+        }.prefix(150)
+        let players = codes.map {
+            stage.player(Int($0.number), in: $0, .create(name: "Ana", TableOptions()))
+        }
+        stage.runUntilIdle(50)
+        stage.kill(dying)
+        stage.say("one", by: players[149])
+        stage.agree(on: [View.Server(id: next.id, instance: next.instance)])
+        stage.install(at: next)
+        stage.installAtGateway()
+        let link = ClusterStage.Connection(source: nil, target: next)
+        while !stage.queues[link].isEmpty { stage.deliver(on: link) }
+        #expect(stage.servers[next]?.manager.roomCount == RoomManager.takeoversPerTurnMax + 1)
+        #expect(stage.servers[next]?.manager.rooms[codes[149]] != nil)
+        stage.runUntilIdle(500)
+        #expect(stage.servers[next]?.manager.unreplicatedCount == 150)
+        #expect(stage.sessions.values.allSatisfy { $0.isIn && $0.unanswered.isEmpty })
+
+        // A new successor gets its copies in parts too.
+        let new = stage.add(3)
+        stage.agree(on: [
+            View.Server(id: next.id, instance: 1, weight: 100_000),
+            View.Server(id: new.id, instance: 1, weight: 1),
+        ])
+        stage.framesOfCopies = []
+        for server in [new, next] { stage.install(at: server) }
+        #expect(stage.framesOfCopies.count == RunningRooms.idleCopiesPerTurnMax)
+        stage.runUntilIdle(500)
+        #expect(stage.servers[new]?.manager.copyCount == 150)
+    }
+
     @Test func `when the owner dies, its successor continues with every acknowledged move`() {
         let stage = ClusterStage(servers: 3)
         let people = table(on: stage)

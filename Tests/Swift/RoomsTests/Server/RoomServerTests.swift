@@ -53,6 +53,55 @@ import Testing
         #expect(popEffects().contains(.ready))
     }
 
+    /// Links this server to ten others, the first of which has the lobby unless this one has.
+    private func linkToMany(hasLobby: Bool) -> [NodeID] {
+        let others = (1...10).map { ServerInstance(id: NodeID(name: "p\($0)"), instance: 1) }
+        install([hasLobby ? own : others[0]])
+        for (index, other) in others.enumerated() {
+            for (id, direction) in [(index, NodeLink.Direction.dialled), (index + 10, .accepted)] {
+                server.linkUp(
+                    ServerLink(
+                        id: LinkID(UInt64(id)), peer: other, purpose: .node, direction: direction),
+                    now: 0)
+            }
+        }
+        return others.map(\.id)
+    }
+
+    private func reports(_ type: FrameType, at time: Milliseconds) -> [UInt64: [UInt8]] {
+        server.reportLoad(now: time)
+        return popEffects().reduce(into: [:]) {
+            if case .send(type, let bytes, let link) = $1 { $0[link.rawValue] = bytes }
+        }
+    }
+
+    @Test func `the lobby's server sends a digest to the servers whose reports are recent`() throws
+    {
+        let others = linkToMany(hasLobby: true)
+        var load = NodeReport.Load(players: 3, capacity: 9)
+        load.isOverloaded = true
+        for node in others.dropLast() {
+            server.receive(.load(load), on: LinkID(99), from: node, now: 0)
+        }
+        let sent = reports(.loads, at: 1_000)
+        #expect(sent.keys.sorted() == Array(0..<9))
+        let bytes = try #require(sent[0])
+        let digest = try LoadDigest(decoding: bytes.span.bytes)
+        #expect(Array(digest.loads.values) == Array(repeating: load, count: 9))
+        #expect(reports(.loads, at: 2_000).isEmpty)
+    }
+
+    @Test func `a server reports directly only to those that no recent digest reaches`() {
+        let others = linkToMany(hasLobby: false)
+        let load = NodeReport.Load(players: 3, capacity: 9)
+        let digest = LoadDigest(
+            Dictionary(uniqueKeysWithValues: (others[1..<9] + [own.id]).map { ($0, load) }))
+        server.receive(.loads(digest), on: LinkID(10), from: others[0], now: 0)
+        #expect(popEffects().contains(.storeLoad(load, of: others[4])))
+        #expect(reports(.load, at: 1_000).keys.sorted() == [0, 9])
+        #expect(reports(.load, at: 2_000).count == 10)
+    }
+
     @Test func `a joining server also waits for a link from each balancer`() {
         let view = View(number: 1, lineage: 1, servers: [], voters: Voters([]))
         server.updateCluster(

@@ -141,7 +141,7 @@ final class GatewayActor {
     }
 
     func takeOutgoing() -> [(node: NodeID, frames: [GatewayFrame])] {
-        gateway.sessions.takeOutgoing().map { ($0.node, bugs.sending($0.frames)) }
+        gateway.sessions.takeOutgoing().map { ($0.receiver, bugs.sending($0.frames)) }
     }
 
     private func performEffects(_ now: Instant) {

@@ -107,6 +107,16 @@ bench-peers: bench-dependencies release
 bench-moves: bench-dependencies release
 	Tools/bench/cluster/moves $(PROGRAM) $(FLAGS)
 
+# Large crowds, large clusters and overload. Beside a release: make bench-crowd FLAGS='--baseline /usr/bin/hokmd'
+.PHONY: bench-crowd bench-soak
+bench-crowd: bench-dependencies release
+	Tools/bench/crowd/run $(PROGRAM) $(FLAGS)
+	Tools/bench/cluster/budgets $(PROGRAM)
+
+# Half an hour with 20 servers, scaling, kills and a rollout.
+bench-soak: bench-dependencies release
+	Tools/bench/crowd/soak $(PROGRAM) $(FLAGS)
+
 # What stored rooms cost: CPU time, latency, and the time to restore them.
 bench-durability: bench-dependencies release
 	Tools/bench/cluster/durability $(PROGRAM) $(FLAGS)

@@ -167,7 +167,7 @@ var tools: [Target] = [
     .program(
         "hokmd-bench", "Tools/bench",
         ["CMalloc", "Gateway", "Load", "Policy", "ArgumentParser", "NIOWebSocket"],
-        exclude: ["cluster", "peers", "strong"]),
+        exclude: ["cluster", "crowd", "peers", "strong"]),
 
     .module("FuzzTargets", "Tools/fuzz/Targets", ["Gateway", "Rooms", "Scaler", "Simulation"]),
 ]

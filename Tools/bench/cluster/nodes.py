@@ -41,15 +41,15 @@ class Cluster:
         self.balancers: list[Node] = []
         make_cluster_key(program, workspace.folder)
 
-    def add_server(self) -> Node:
-        self.servers.append(Node(self, f"server-{len(self.servers) + 1}", "server", ["--capacity", 30000]))
+    def add_server(self, capacity: int = 30000) -> Node:
+        self.servers.append(Node(self, f"server-{len(self.servers) + 1}", "server", ["--capacity", capacity]))
         return self.servers[-1]
 
     def add_balancer(self, scheme: str) -> Node:
         flags: list[object] = []
         if scheme == "wss":
             flags += ["--tls-cert", self.workspace.certificate, "--tls-key", f"{self.workspace.certificate}.key"]
-        self.balancers.append(Node(self, f"balancer-{scheme}", "balancer", flags))
+        self.balancers.append(Node(self, f"balancer-{len(self.balancers) + 1}-{scheme}", "balancer", flags))
         return self.balancers[-1]
 
     def wait_until_ready(self) -> None:

@@ -1,5 +1,5 @@
 // The backend of HAProxy and nginx: a WebSocket echo server with one read and one write per event.
-// Its standard input is the listening socket.
+// Its standard input is the listening socket. wsuring.c replaces its I/O.
 #define _GNU_SOURCE
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -18,6 +18,7 @@ struct connection {
     struct input input;
 };
 
+#ifndef WITH_URING
 static void watch(int poller, int socket, struct connection *connection) {
     struct epoll_event event = {.events = EPOLLIN, .data.ptr = connection};
     if (epoll_ctl(poller, EPOLL_CTL_ADD, socket, &event)) err(1, "epoll_ctl");
@@ -37,6 +38,7 @@ static void accept_all(int poller) {
 static bool send_all(struct connection *connection, const char *bytes, ssize_t count) {
     return count == 0 || send(connection->socket, bytes, count, MSG_NOSIGNAL) == count;
 }
+#endif
 
 static bool upgrade(struct connection *connection) {
     static const char name[] = "sec-websocket-key: ";
@@ -65,6 +67,7 @@ static bool echo(struct connection *connection) {
     return send_all(connection, output, count) && is_open;
 }
 
+#ifndef WITH_URING
 static bool receive(struct connection *connection) {
     struct input *input = &connection->input;
     ssize_t count = read(connection->socket, input->bytes + input->length, sizeof input->bytes - input->length);
@@ -90,3 +93,4 @@ int main(void) {
         }
     }
 }
+#endif

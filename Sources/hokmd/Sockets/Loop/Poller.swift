@@ -136,8 +136,8 @@ package final class Poller {
     private func serveWaiting() -> Bool {
         defer { waiting.removeAll(keepingCapacity: true) }
         if isCrowded {
-            waiting.sort { $0.tag < $1.tag }
-            shares.begin(lowest: waiting[0].tag)
+            shares.begin(lowest: waiting.reduce(.max) { min($0, $1.tag) })
+            waiting.sort { [shares] in shares.rank(of: $0.tag) < shares.rank(of: $1.tag) }
         }
         // A socket must not be charged for the time of other processes. But the thread's clock
         // needs a system call, so only a crowded loop reads it and charges the sockets.
@@ -185,6 +185,13 @@ struct FairShare {
 
     /// How much of its unused share a socket can save, in nanoseconds: hundreds of messages.
     static let savingsMax: Tag = 10_000_000
+
+    /// Sockets whose tags differ by less are served in the order of their messages. Otherwise the
+    /// cost of connecting would put a player behind all others for the next twenty moves.
+    private static let tolerance: Tag = 1_000_000
+
+    /// The lowest rank goes first.
+    func rank(of tag: Tag) -> Int64 { (tag - par) / Self.tolerance }
 
     /// Starts a turn.
     ///

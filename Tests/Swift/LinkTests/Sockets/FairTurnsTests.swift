@@ -118,6 +118,14 @@ import Testing
         #expect(old < shares.par)
     }
 
+    @Test func `the cost of connecting does not put a socket behind the others`() {
+        var shares = FairShare()
+        let tags = [20_000, 400_000, 5_000_000].map {
+            shares.charge(0, nanoseconds: $0, sockets: 1_000)
+        }
+        #expect(tags.map(shares.rank) == [0, 0, 4])
+    }
+
     @Test func `a socket that was idle for long cannot take the loop for long`() {
         var shares = FairShare()
         shares.begin(lowest: 60_000_000_000)

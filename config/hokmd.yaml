@@ -160,6 +160,11 @@ loops: 0
 # --capacity N, HOKMD_CAPACITY
 capacity: 5000
 
+# New tables are refused while messages wait longer than this for an event loop with 500 players or
+# more. 0 turns that off. From 0 to 40ms.
+# --overload-delay TIME, HOKMD_OVERLOAD_DELAY
+overload-delay: 8ms
+
 # How many servers hold each room, including its owner. With 3, acknowledged moves survive the
 # failure of two servers at once, and each move waits for both copies. Only a cluster of five or
 # more nodes is sure to continue after such a failure. Must be the same on all servers. From 2 to 3.

@@ -27,7 +27,7 @@ import Testing
         #expect(PlayersArgument(argument: "10-1000")?.range == 10...1_000)
         #expect(PlayersArgument(argument: "7-7")?.range == 7...7)
         #expect(PlayersArgument(argument: "1-100000") != nil)
-        let endless = ["1-100001", "1-9223372036854775807"]
+        let endless = ["1-1000001", "1-9223372036854775807"]
         for text in ["10", "0-5", "5-4", "-5", "1-2-3", "a-b", ""] + endless {
             #expect(PlayersArgument(argument: text) == nil, "\(text)")
         }

@@ -41,7 +41,8 @@ def load_tool(workspace: Workspace, program: Path, _tool: Path) -> Figures:
     url = f"ws://{cluster.balancers[0].address('players')}"
     players = workspace.start("players", [program, "load", "ramp", "--url", url, "--players", "1-10000",
                                           "--duration", "5s", "--plateau", "1h"])
-    players.wait_until("all had a seat", lambda: sum(node.metric("hokmd_players ") for node in cluster.servers) >= 10000)
+    players.wait_until("all had a seat",
+                       lambda: sum(node.metric("hokmd_players ") for node in cluster.servers) >= 10000)
     tool, nodes = cores_used([[players], processes(cluster.servers + cluster.balancers)], MEASURED_SECONDS)
     return {"CPU of `hokmd load` ÷ the cluster's": tool / nodes}
 
@@ -63,7 +64,8 @@ def failover(workspace: Workspace, program: Path, tool: Path, players: int) -> F
     return {f"{players:,} players: cores of all nodes": cores, f"{players:,} players: their memory, MB": memory / 1e6,
             f"{players:,} players: p99 of a move, ms":
                 statistics.median(crowd.samples("p99_ms", killed_at - MEASURED_SECONDS, killed_at)),
-            f"{players:,} players: longest wait in the failover, ms": max(crowd.samples("max_ms", killed_at, crowd.age()))}
+            f"{players:,} players: longest wait in the failover, ms":
+                max(crowd.samples("max_ms", killed_at, crowd.age()))}
 
 
 def servers_cores(program: Path, tool: Path, servers: int, players: int) -> float:
@@ -71,7 +73,8 @@ def servers_cores(program: Path, tool: Path, servers: int, players: int) -> floa
         cluster = start_cluster(workspace, program, servers, balancers=1)
         time.sleep(SETTLING_SECONDS)
         if players:
-            Crowd(workspace, tool, cluster.balancers, players, think="1s", ramp_seconds=3).wait_for_seats(cluster.servers)
+            crowd = Crowd(workspace, tool, cluster.balancers, players, think="1s", ramp_seconds=3)
+            crowd.wait_for_seats(cluster.servers)
         return cores_used([processes(cluster.servers)], SETTLING_SECONDS)[0]
 
 
@@ -95,7 +98,8 @@ def echoes(workspace: Workspace, program: Path, _tool: Path) -> Figures:
             return LoadGenerator(wsload).measure("rate", target)
 
     ours = {scheme: measure("hokmd", scheme) for scheme in ("ws", "wss")}
-    figures = {f"CPU a `{scheme}` message ÷ nginx's": ours[scheme]["cpu"] / measure("nginx", scheme)["cpu"] for scheme in ours}
+    figures = {f"CPU a `{scheme}` message ÷ nginx's": ours[scheme]["cpu"] / measure("nginx", scheme)["cpu"]
+               for scheme in ours}
     return figures | {"median `ws` latency ÷ HAProxy's": ours["ws"]["p50"] / measure("haproxy", "ws")["p50"]}
 
 
@@ -138,6 +142,7 @@ def balancer_loss(workspace: Workspace, program: Path, tool: Path) -> Figures:
     staying.require_success()
     moving.require_success()
     return {"lost balancer: the last of 15,000 resumes after, s": moving.report["latency"]["resume"]["max_ms"] / 1000,
-            "lost balancer: p99 of the other's players, ms": statistics.median(staying.samples("p99_ms", killed_at, ended_at)),
+            "lost balancer: p99 of the other's players, ms":
+                statistics.median(staying.samples("p99_ms", killed_at, ended_at)),
             "lost balancer: their longest wait, ms": max(staying.samples("max_ms", killed_at, ended_at)),
             "lost balancer: nodes declared failed": false_failures(cluster, dying)}

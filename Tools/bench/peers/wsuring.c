@@ -25,7 +25,8 @@ static bool send_all(struct connection *connection, const char *bytes, ssize_t c
     static unsigned sends;
     if (count > BUFFER_BYTES) errx(1, "an answer is too long");
     struct io_uring_sqe *request = next_request();
-    io_uring_prep_send(request, connection->socket, memcpy(outputs[sends++ % BUFFERS], bytes, count), count, MSG_NOSIGNAL);
+    const char *copy = memcpy(outputs[sends++ % BUFFERS], bytes, count);
+    io_uring_prep_send(request, connection->socket, copy, count, MSG_NOSIGNAL);
     request->user_data = SENT;
     request->flags = IOSQE_CQE_SKIP_SUCCESS;
     return true;

@@ -4,7 +4,7 @@ internal import Game
 internal import Gossip
 internal import Link
 
-/// Builds the load reports of a server, and tracks the scalers that receive them.
+/// Builds the load reports of a server, and exchanges reports with other nodes.
 struct LoadReporter {
     let capacity: Int
     private let weight: UInt32
@@ -13,7 +13,7 @@ struct LoadReporter {
     /// Nil until the server is given a role.
     private(set) var role: ServerRole?
     private let viewWeight: UInt32
-    var relay = LoadRelay()
+    private var relay = LoadRelay()
     /// The latest measurements of this node.
     var ownReport: NodeReport?
     /// Links of scalers. They receive load reports, and each other's messages.
@@ -44,8 +44,41 @@ struct LoadReporter {
     mutating func addScaler(_ link: LinkID) { scalers.append(link) }
     mutating func removeScaler(_ link: LinkID) { scalers.removeAll { $0 == link } }
 
-    /// Includes the report of a node without rooms in this server's next report.
-    mutating func include(_ report: NodeReport) { forwarded[report.id] = report.status }
+    /// Stores and forwards the reports of other nodes, and the messages of scalers.
+    mutating func receive(
+        _ message: ServerLinkMessage, on link: LinkID, from node: NodeID,
+        at manager: borrowing RoomManager,
+        _ lobby: inout LobbyService, now: Milliseconds, effects: inout Deque<RoomServerEffect>
+    ) {
+        switch message {
+        case .load(let load):
+            lobby.record(load, of: node)
+            effects.append(.storeLoad(load, of: node))
+            effects.append(.confirmAlive(node))
+            // Release 0.2.0, which has no keepers, reads no digest.
+            if lobby.isHere, manager.desk.roster.mayKeep(node) {
+                relay.collect(load, of: node, now: now)
+            }
+        case .loads(let digest):
+            guard let own = manager.instance?.id else { return }
+            relay.received(digest, at: own, now: now)
+            guard !manager.map.directReceivers.contains(own) else { return }
+            for (server, load) in digest.loads where server != own {
+                lobby.record(load, of: server)
+                effects.append(.storeLoad(load, of: server))
+            }
+        case .nodeReport(let report, let encoded):
+            forwarded[report.id] = report.status
+            effects.append(.storeNodeReport(report))
+            sendToScalers(.nodeReport, encoded, except: link, effects: &effects)
+        case .scaler(let message, let encoded):
+            effects.append(.sendToLocalScaler(message))
+            sendToScalers(.scaler, encoded, except: link, effects: &effects)
+        case .weight(let factor): weightFactor = factor
+        case .sessions, .peers, .keeper, .ledger, .role, .unknown:
+            preconditionFailure("this message is no report")
+        }
+    }
 
     /// Sends one report to gateways, other servers and the scalers.
     mutating func report(
@@ -77,7 +110,7 @@ struct LoadReporter {
             ?? .sendLoadToLocalGateway(load, gateway)
     }
 
-    func sendToScalers(
+    private func sendToScalers(
         _ type: FrameType, _ payload: [UInt8], except sender: LinkID? = nil,
         effects: inout Deque<RoomServerEffect>
     ) {

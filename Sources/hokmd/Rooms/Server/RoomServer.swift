@@ -225,28 +225,9 @@ public struct RoomServer {
             fetchIfNewer(batch.view, from: node)
             manager.receive(batch, on: link, now: now)
             finishTurn(now)
-        case .load(let load):
-            lobby.record(load, of: node)
-            effects.append(.storeLoad(load, of: node))
-            effects.append(.confirmAlive(node))
-            if lobby.isHere, manager.desk.roster.mayKeep(node) {
-                reporter.relay.collect(load, of: node, now: now)
-            }
-        case .loads(let digest):
-            reporter.relay.received(digest, at: instance.id, now: now)
-            guard !manager.map.directReceivers.contains(instance.id) else { return }
-            for (server, load) in digest.loads where server != instance.id {
-                lobby.record(load, of: server)
-                effects.append(.storeLoad(load, of: server))
-            }
-        case .nodeReport(let report, let encoded):
-            reporter.include(report)
-            effects.append(.storeNodeReport(report))
-            reporter.sendToScalers(.nodeReport, encoded, except: link, effects: &effects)
-        case .scaler(let message, let encoded):
-            effects.append(.sendToLocalScaler(message))
-            reporter.sendToScalers(.scaler, encoded, except: link, effects: &effects)
-        case .weight(let factor): reporter.weightFactor = factor
+        case .load, .loads, .nodeReport, .scaler, .weight:
+            reporter.receive(
+                message, on: link, from: node, at: manager, &lobby, now: now, effects: &effects)
         case .role(let role): setRole(role, now: now)
         case .unknown: break
         }

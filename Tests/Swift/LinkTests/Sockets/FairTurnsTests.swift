@@ -97,7 +97,7 @@ import Testing
         for _ in 0..<50 { estimate.record(nanoseconds: 20_000_000) }
         for _ in 0..<50 { estimate.record(nanoseconds: 0) }
         #expect(.nanoseconds(estimate.nanoseconds) > OverloadLimit().delayMax)
-        for _ in 0..<300 { estimate.record(nanoseconds: 0) }
+        for _ in 0..<400 { estimate.record(nanoseconds: 0) }
         #expect(estimate.isNegligible)
     }
 

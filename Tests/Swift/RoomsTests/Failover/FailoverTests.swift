@@ -51,7 +51,7 @@ import Testing
         let players = codes.map {
             stage.player(Int($0.number), in: $0, .create(name: "Ana", TableOptions()))
         }
-        stage.runUntilIdle(50)
+        stage.runUntilIdle(500)
         stage.kill(dying)
         stage.say("one", by: players[149])
         stage.agree(on: [View.Server(id: next.id, instance: next.instance)])

@@ -16,7 +16,7 @@ enum LoadWorkers {
         _ count: Int, title: String, stop: StopRequest, progress: LoadProgress
     ) async throws -> LoadReport {
         let start = NIODeadline.now()
-        let words = [try LoadContinuityCommand.ownBinary()] + ProcessArguments.all.dropFirst()
+        let words = [try LoadContinuityCommand.ownBinary()] + ProcessArguments.all
         let variables = Spawning.inherited(["SSL_CERT_FILE", "SSL_CERT_DIR", "LD_LIBRARY_PATH"])
         defer { ChildProcess.killAll() }
         var running: [Int: ChildProcess] = [:]

@@ -49,7 +49,7 @@ struct ThinkArgument: ExpressibleByArgument, Equatable {
 struct PlayersArgument: ExpressibleByArgument, Equatable {
     let range: ClosedRange<Int>
 
-    /// They need about 10 GB of memory.
+    /// More than one machine can simulate.
     static let playersMax = 1_000_000
 
     init?(argument: String) {

@@ -57,11 +57,8 @@ enum LoadWorkers {
 
     /// Sends a message as a worker. Ends the process if the command that started it is gone.
     static func send(_ message: WorkerMessage) {
-        var rest = (message.encodedJSON + [UInt8(ascii: "\n")])[...]
-        while !rest.isEmpty {
-            let count = rest.withUnsafeBytes { write(STDERR_FILENO, $0.baseAddress, $0.count) }
-            guard count >= 0 || errno == EINTR else { _exit(1) }
-            rest = rest.dropFirst(max(0, count))
-        }
+        do {
+            try File(descriptor: STDERR_FILENO).write(message.encodedJSON + [UInt8(ascii: "\n")])
+        } catch { _exit(1) }
     }
 }

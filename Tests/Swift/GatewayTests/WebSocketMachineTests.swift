@@ -73,6 +73,15 @@ import Testing
         #expect(machine.tick(now: at(40)) == .ping)
     }
 
+    @Test mutating func `a ping that is almost due leaves with other frames`() {
+        #expect(machine.pingEarly(now: at(13)) == .nothing)
+        #expect(machine.pingEarly(now: at(14)) == .ping)
+        #expect(machine.tick(now: at(20)) == .nothing)
+        #expect(machine.deadline == at(34))
+        _ = machine.close(.normal, now: at(33))
+        #expect(machine.pingEarly(now: at(33)) == .nothing)
+    }
+
     @Test mutating func `silence for 60 seconds ends it and any byte puts that off`() {
         machine.recordActivity(now: at(5))
         #expect(machine.tick(now: at(64)) == .ping)

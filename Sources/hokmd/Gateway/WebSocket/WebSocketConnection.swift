@@ -183,6 +183,9 @@ extension WebSocketConnection: Flushable {
     package func flush() {
         willFlush = false
         guard let socket else { return }
+        if outbound.readableBytes > 0 {
+            perform(machine.pingEarly(now: loop.now), payload: RawSpan())
+        }
         socket.write(outbound)
         outbound.empty(keepingAtMost: Self.retainedBytesMax)
         if isBehind { readerIsSlow() }

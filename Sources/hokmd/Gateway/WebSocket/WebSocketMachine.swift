@@ -159,6 +159,14 @@ public struct WebSocketMachine: Equatable {
         }
     }
 
+    /// Returns a Ping that is almost due, for a caller that writes anyway. It saves a packet.
+    public mutating func pingEarly(now: Instant) -> Effect {
+        let interval = timing.pingInterval.nanoseconds
+        guard nextPing.nanoseconds <= now.nanoseconds + interval / 3 else { return .nothing }
+        nextPing = now.advanced(by: timing.pingInterval)
+        return .ping
+    }
+
     public mutating func transportEnded() {
         state = .closed(ending ?? .lost)
     }

@@ -337,6 +337,7 @@ final class RoomsLoop {
     }
 
     private func processBacklogAfterPause() {
+        loop.recordBacklog()
         // The loop writes and reads its sockets before it runs a new timer.
         loop.assumeIsolated().scheduleTask(in: .zero) { self.run(self.processBacklog) }
     }

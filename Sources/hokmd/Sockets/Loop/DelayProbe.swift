@@ -5,13 +5,18 @@ internal import NIOCore
 /// Measures how long a player's message waits for a busy event loop. Used on that loop only.
 ///
 /// It is a timer that the loop serves like a quiet client's socket. So its lateness includes long
-/// turns, other ready sockets, and the time in which the kernel does not run the thread.
+/// turns, other ready sockets, and the time in which the kernel does not run the thread. But messages
+/// also queue within a link while the turns stay short, so the age of such a backlog counts too.
 final class DelayProbe: DescriptorOwner {
     let descriptor = hokmd_timerfd()
     private(set) var estimate = DelayEstimate()
     /// Nil while the timer is off.
     private var dueAt: NIODeadline?
     private var turns = 0
+    /// Whether this turn leaves messages of other nodes for the next one.
+    var hasBacklog = false
+    /// Since when every turn has done so.
+    private var backlogSince: NIODeadline?
 
     private static let interval = TimeAmount.milliseconds(20)
     /// A loop without delay is measured after so many turns, so an idle one is hardly woken.
@@ -21,12 +26,16 @@ final class DelayProbe: DescriptorOwner {
 
     func countTurn() {
         turns += 1
+        backlogSince = hasBacklog ? backlogSince ?? .now() : nil
+        hasBacklog = false
         if turns >= Self.turnsBetweenSamples, dueAt == nil { schedule(at: .now() + Self.interval) }
     }
 
     func handle(_ readiness: Readiness) {
         let now = NIODeadline.now()
-        if let dueAt { estimate.record(nanoseconds: (now - dueAt).nanoseconds) }
+        if let dueAt {
+            estimate.record(nanoseconds: (now - min(dueAt, backlogSince ?? now)).nanoseconds)
+        }
         schedule(at: estimate.isNegligible ? nil : now + Self.interval)
     }
 

@@ -85,6 +85,8 @@ package final class Poller {
         urgent.insert(descriptor)
     }
 
+    func isServedInEveryTurn(_ descriptor: CInt) -> Bool { urgent.contains(descriptor) }
+
     func change(_ descriptor: CInt, to interest: Readiness) {
         guard let entry = entries[Int(descriptor)] else { return }
         entries[Int(descriptor)]?.interest = interest

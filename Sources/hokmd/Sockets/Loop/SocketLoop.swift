@@ -24,7 +24,7 @@ public final class SocketLoop: EventLoop, @unchecked Sendable {
     let meter = TrafficMeter()
     private let tasks = LoopTasks()
     private let timers = LoopTimers()
-    private let probe = DelayProbe()
+    let probe = DelayProbe()
     /// The TLS handshakes that wait for their `HandshakeBudget`.
     package internal(set) var waitingHandshakes = 0
     private let thread = Atomic<pthread_t>(0)
@@ -75,6 +75,9 @@ public final class SocketLoop: EventLoop, @unchecked Sendable {
 
     /// The same, without the memory of recent peaks.
     var presentDelay: Duration { .nanoseconds(probe.estimate.mean) }
+
+    /// Notes that this turn leaves messages of other nodes for the next one. That adds to `delay`.
+    package func recordBacklog() { probe.hasBacklog = true }
 
     /// Like `scheduleTask`, for a caller on the loop that needs neither a future nor cancellation.
     package func run(after delay: TimeAmount, _ task: @escaping () -> Void) {

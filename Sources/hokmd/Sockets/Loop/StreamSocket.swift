@@ -75,8 +75,11 @@ package final class StreamSocket: DescriptorOwner {
 
     private func read() {
         let buffer = loop.buffers.received
-        let count = recv(descriptor, buffer.baseAddress, min(readBytesMax, buffer.count), 0)
+        let size = min(readBytesMax, buffer.count)
+        let count = recv(descriptor, buffer.baseAddress, size, 0)
         guard count > 0 else { return count == 0 ? close() : callFailed("read") }
+        // A client's backlog delays only that client, and must not keep other players out.
+        if count == size, loop.poller.isServedInEveryTurn(descriptor) { loop.recordBacklog() }
         loop.meter.countReceived(count)
         process(UnsafeMutableRawBufferPointer(start: buffer.baseAddress, count: count))
     }

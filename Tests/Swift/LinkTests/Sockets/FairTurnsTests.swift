@@ -90,6 +90,38 @@ import Testing
         #expect(order.split(separator: nil).allSatisfy { $0.count <= 2 })
     }
 
+    @Test func `the backlog of a link counts as delay, although the turns are short`() async throws
+    {
+        let loop = SocketLoop()
+        defer { loop.shutdownGracefully { _ in } }
+        let delay = try await loop.submit {
+            let done = loop.makePromise(of: Duration.self)
+            let link = try Client(on: loop, microseconds: 100)
+            link.socket.readBytesMax = 1
+            loop.poller.serveInEveryTurn(link.socket.descriptor)
+            var reads = 0
+            link.onRead = {
+                reads += 1
+                if reads == 10_000 { done.succeed(loop.delay) }
+            }
+            return done.futureResult
+        }.get().get()
+        #expect(delay > OverloadLimit().delayMax * 3)
+    }
+
+    @Test func `the backlog of a client does not count`() async throws {
+        let loop = SocketLoop()
+        defer { loop.shutdownGracefully { _ in } }
+        let counts = try await loop.submit {
+            let done = loop.makePromise(of: Bool.self)
+            let client = try Client(on: loop, microseconds: 0)
+            client.socket.readBytesMax = 1
+            client.onRead = { done.succeed(loop.probe.hasBacklog) }
+            return done.futureResult
+        }.get().get()
+        #expect(!counts)
+    }
+
     @Test func `a lasting delay counts and fades, and a single stall hardly counts`() {
         var estimate = DelayEstimate()
         estimate.record(nanoseconds: 3_000_000_000)

@@ -87,6 +87,8 @@ extension Failure {
         let bytes = Array("hokmd: \(line)\n".utf8)
         // A node's log may be blocked, and the process must end nevertheless.
         if let writer = LogWriter.standard.withLock({ $0 }) { return writer.write(bytes) }
+        // The line must not land inside earlier output, if both go to one file.
+        fflush(nil)
         write(STDERR_FILENO, bytes, bytes.count)
     }
 }

@@ -1,5 +1,4 @@
 import ArgumentParser
-import Glibc
 import JSON
 import Load
 import NIOCore
@@ -104,8 +103,6 @@ struct ReportOptions: ParsableArguments {
                 ? report.json(bounds).description
                 : LoadScreen(report: report, bounds: bounds).lines(.standardOutput)
                     .joined(separator: "\n"))
-        // The reason of a failure must not land inside the report, if both go to one file.
-        fflush(nil)
         if let plot {
             let chart = LoadPlot(title: report.title, samples: report.statistics.samples)
             do throws(SettingsError) {

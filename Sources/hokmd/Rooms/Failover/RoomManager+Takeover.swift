@@ -81,7 +81,7 @@ extension RoomManager {
 
     /// Lets a room skip the queue if a player waits for the answer to this frame.
     mutating func hurryTakeover(for frame: GatewayFrame) {
-        if let code = frame.awaitedRoom { decideTakeover(of: code) }
+        if !takeovers.queue.isEmpty, let code = frame.awaitedRoom { decideTakeover(of: code) }
     }
 
     /// Takes a room over if no newer copy can arrive.

@@ -110,7 +110,7 @@ extension RoomManager {
     private mutating func handleAgain(_ waiting: Takeover.WaitingFrame, for code: RoomCode) {
         if isOwner(of: code) {
             handle(waiting.frame, from: waiting.gateway)
-            if !takeovers.queue.isEmpty { hurryTakeover(for: waiting.frame) }
+            hurryTakeover(for: waiting.frame)
         } else if case .attach(let session, _, _, _, _) = waiting.frame {
             turn.send(.moved(session), to: waiting.gateway)
         }

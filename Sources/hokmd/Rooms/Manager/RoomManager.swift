@@ -161,7 +161,7 @@ public struct RoomManager {
             return
         }
         handle(frame, from: gateway)
-        if !takeovers.queue.isEmpty { hurryTakeover(for: frame) }
+        hurryTakeover(for: frame)
     }
 
     /// Handles a frame that has just arrived, or that has waited for a view or for its room.

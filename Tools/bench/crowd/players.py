@@ -1,6 +1,7 @@
 """A crowd of simulated players, and the cluster that it plays on."""
 
 import json
+import os
 import re
 import signal
 import time
@@ -56,6 +57,11 @@ class Crowd:
 
     def age(self) -> float:
         return time.monotonic() - self.began
+
+    def lower_priority(self) -> None:
+        """Keeps the clients' half of the TLS handshakes from delaying the nodes. For a crowd of one process."""
+        for thread in Path(f"/proc/{self.process.pid}/task").iterdir():
+            os.setpriority(os.PRIO_PROCESS, int(thread.name), 19)
 
     def wait_for_seats(self, servers: Sequence[Node], others: int = 0) -> None:
         """`others` are the players of other crowds. The servers are asked only once a second, since that is load."""

@@ -22,7 +22,8 @@ MEASURED_SECONDS = 10
 # A new cluster chooses its voters in this time.
 SETTLING_SECONDS = 15
 PLAYERS_PER_BALANCER = 17_000
-ARRIVALS_PER_SECOND = 4_000
+# At twice this rate, two cores refuse newcomers long before the seated players fill them.
+ARRIVALS_PER_SECOND = 2_000
 
 
 def processes(nodes: Sequence[Node]) -> list[Process]:
@@ -45,6 +46,21 @@ def load_tool(workspace: Workspace, program: Path, _tool: Path) -> Figures:
                        lambda: sum(node.metric("hokmd_players ") for node in cluster.servers) >= 10000)
     tool, nodes = cores_used([[players], processes(cluster.servers + cluster.balancers)], MEASURED_SECONDS)
     return {"CPU of `hokmd load` ÷ the cluster's": tool / nodes}
+
+
+def fast_tables(workspace: Workspace, program: Path, tool: Path) -> Figures:
+    """10,000 players, and a move a second at each table."""
+    cluster = start_cluster(workspace, program, servers=2, balancers=1)
+    crowd = Crowd(workspace, tool, cluster.balancers, 10_000, think="1s", ramp_seconds=5)
+    crowd.wait_for_seats(cluster.servers)
+    start = crowd.age()
+    time.sleep(2 * MEASURED_SECONDS)
+    end = crowd.age()
+    figures = {"fast tables: memory of the balancer, MB": cluster.balancers[0].process.memory() / 1e6,
+               "fast tables: of a server, MB": max(node.memory() for node in processes(cluster.servers)) / 1e6}
+    crowd.require_success()
+    return figures | {f"fast tables: {rank} of a move, ms": statistics.median(crowd.samples(f"{rank}_ms", start, end))
+                      for rank in ("p50", "p99")}
 
 
 def failover(workspace: Workspace, program: Path, tool: Path, players: int) -> Figures:
@@ -129,10 +145,12 @@ def balancer_loss(workspace: Workspace, program: Path, tool: Path) -> Figures:
     cluster = start_cluster(workspace, program, servers=2, balancers=2, scheme="wss")
     dying, other = cluster.balancers
     moving = Crowd(workspace, tool, [dying], 15_000, think="10s", ramp_seconds=25, scheme="wss",
-                   flags=["--fallback-url", f"wss://{other.address('players')}", "--max-closed", 15_000])
+                   flags=["--fallback-url", f"wss://{other.address('players')}", "--max-closed", 15_000,
+                          "--processes", 1])
     moving.wait_for_seats(cluster.servers)
     staying = Crowd(workspace, tool, [other], 2_000, think="1s", ramp_seconds=3, scheme="wss")
     staying.wait_for_seats(cluster.servers, others=moving.players)
+    moving.lower_priority()
     time.sleep(2)
     killed_at = staying.age()
     dying.kill()

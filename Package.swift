@@ -230,6 +230,19 @@ let tests: [Target] = [
     .tests("EndToEnd", ["Load", "hokmd-bench", "NIOHTTP1", "NIOWebSocket"]),
 ]
 
+// SwiftPM builds a target again only when a direct dependency changes. But its code also depends on
+// the layout of the types of indirect ones, and would corrupt memory. So all become direct.
+var modulesBelow: [String: Set<String>] = [:]
+for target in sources + tools + tests where target.swiftSettings != nil {
+    var direct: Set<String> = []
+    for case .targetItem(let name, _) in target.dependencies where modulesBelow[name] != nil {
+        direct.insert(name)
+    }
+    let indirect = Set(direct.flatMap { modulesBelow[$0] ?? [] }).subtracting(direct)
+    target.dependencies += indirect.sorted().map(dependency)
+    modulesBelow[target.name] = direct.union(indirect)
+}
+
 let package = Package(
     name: "hokmd",
     // Libraries for other packages; Examples/Bot uses both.

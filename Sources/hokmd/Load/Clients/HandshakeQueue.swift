@@ -1,6 +1,6 @@
 internal import NIOCore
 
-/// Limits the TLS connections that one process opens at a time. With thousands, it would answer so
+/// Limits the connections that one process opens at a time. With thousands, it would answer so
 /// slowly that a balancer drops each handshake before its end.
 final class HandshakeQueue {
     private var free = 500

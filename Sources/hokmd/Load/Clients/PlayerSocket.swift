@@ -59,7 +59,7 @@ final class PlayerSocket: StreamReader {
                 }
             }
         }
-        guard let queue, endpoint.secure != nil else {
+        guard let queue else {
             dial()
             return player
         }

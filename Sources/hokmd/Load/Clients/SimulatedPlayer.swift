@@ -15,6 +15,8 @@ final class SimulatedPlayer: CustomStringConvertible {
     private var tries = 0
     /// How many connections have failed since the last `joined`.
     private var failures = 0
+    /// How often the answer was `overloaded` since then.
+    private var overloads = 0
     /// When the player started to connect, or after that, to ask for a seat.
     private var began = NIODeadline.uptimeNanoseconds(0)
     private var nextID = 1
@@ -45,9 +47,6 @@ final class SimulatedPlayer: CustomStringConvertible {
     private var receivedChat: Set<String> = []
     /// The latest turn whose move was acknowledged.
     private var acknowledgedTurn = Turn(hand: 0, ply: -1)
-
-    /// The shortest wait after `overloaded`, as in the web client.
-    private static let overloadPause = TimeAmount.seconds(5)
 
     struct Turn: Comparable {
         let hand: Int
@@ -198,7 +197,7 @@ final class SimulatedPlayer: CustomStringConvertible {
         switch message["type"]?.string {
         case "joined":
             if !hasJoined { table.pool.statistics.latencies.join.record(.now() - began) }
-            (isJoined, hasJoined, failures) = (true, true, 0)
+            (isJoined, hasJoined, failures, overloads) = (true, true, 0, 0)
             if let lostAt {
                 table.pool.statistics.resumeTimes.append(.now() - lostAt)
                 table.pool.statistics.latencies.resume.record(.now() - lostAt)
@@ -261,7 +260,9 @@ final class SimulatedPlayer: CustomStringConvertible {
         case "unavailable" where !isJoined, "overloaded" where !isJoined:
             table.pool.statistics.refusals[code, default: 0] += 1
             if code == "overloaded" {
-                connect(after: table.spread(Self.overloadPause))
+                // As docs/protocol.md asks: 5 s, then twice as long each time.
+                connect(after: table.spread(.seconds(5 << Int64(min(overloads, 3)))))
+                overloads += 1
             } else {
                 retry()
             }

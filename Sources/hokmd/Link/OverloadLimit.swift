@@ -1,3 +1,5 @@
+public import Core
+
 /// When an event loop of a server or a gateway takes no new tables (docs/decisions/overload.md).
 public struct OverloadLimit: Sendable {
     /// The longest lasting delay of the loop; zero for no limit.
@@ -7,7 +9,43 @@ public struct OverloadLimit: Sendable {
 
     public init() {}
 
-    public func isExceeded(by delay: Duration, players: Int) -> Bool {
+    func isExceeded(by delay: Duration, players: Int) -> Bool {
         players >= Self.playersMin && delayMax > .zero && delay > delayMax
+    }
+}
+
+/// Applies an `OverloadLimit`, and lets the number of players grow slowly after an overload.
+///
+/// New players add their load only with their first moves. So all who were refused would get in
+/// before the delay rises again.
+public struct OverloadGate: Sendable {
+    /// Whether new tables are refused.
+    public private(set) var isClosed = false
+    /// Overloads that follow each other within their recovery count as one.
+    private var overload: (start: Instant, end: Instant, players: Int)?
+
+    /// The recovery takes so many times as long as the overload: after a brief one, few players wait.
+    private static let recoveryFactor = 10
+    private static let recovery = Duration.seconds(2)...Duration.seconds(60)
+
+    public init() {}
+
+    public mutating func update(
+        delay: Duration, players: Int, limit: OverloadLimit, now: Instant
+    ) {
+        isClosed = false
+        if let (start, end, playersThen) = overload {
+            let wanted = start.duration(to: end).times(Self.recoveryFactor)
+            let recovery = min(max(wanted, Self.recovery.lowerBound), Self.recovery.upperBound)
+            let progress = end.duration(to: now) / recovery
+            if progress < 1 {
+                isClosed = Double(players) > Double(playersThen) * (1 + progress * progress)
+            } else {
+                overload = nil
+            }
+        }
+        if limit.isExceeded(by: delay, players: players) {
+            (overload, isClosed) = ((overload?.start ?? now, now, players), true)
+        }
     }
 }

@@ -46,6 +46,8 @@ public struct RoomSettings: Sendable {
     /// How long the room waits for a session whose gateway connection was lost before it tells the
     /// other players that this one is offline.
     static let absenceMax: Milliseconds = 5_000
+    /// How much longer it may wait if many rooms lose the same gateway.
+    static let absenceSpreadMax: Milliseconds = 2_000
     /// How long a room waits for a server that may have its newest copy, while the other copies are
     /// possibly stale: 10 minutes.
     static let newestCopyWaitMax: Milliseconds = 600_000

@@ -131,6 +131,8 @@ final class Stage {
         deliver()
     }
 
+    func setDelay(_ delay: Duration) { manager.setDelay(delay, now: now) }
+
     func announce(_ text: String) {
         manager.announce(text, now: now)
         deliver()

@@ -16,6 +16,7 @@ public final class PlayerSessions: SessionSource, Flushable {
     private var gateway: GatewayServer
     private var sockets: [SessionID: any SessionSocket] = [:]
     private var generator = SystemRandomNumberGenerator()
+    private var overload = OverloadGate()
     private var isFlushScheduled = false
 
     /// - Parameters:
@@ -85,9 +86,11 @@ extension PlayerSessions {
     }
 
     func received(_ text: RawSpan, from session: PlayerSession, now: Instant) {
+        overload.update(
+            delay: loop.eventLoop.delay, players: sockets.count, limit: loop.limits.overload,
+            now: now)
         gateway.sessions.setLoad(
-            isOverloaded: loop.limits.overload.isExceeded(
-                by: loop.eventLoop.delay, players: sockets.count),
+            isOverloaded: overload.isClosed,
             hasHandshakeQueue: loop.eventLoop.waitingHandshakes > 0)
         gateway.sessions.received(
             text, from: session.id, now: now, wallClock: SystemClock.milliseconds,

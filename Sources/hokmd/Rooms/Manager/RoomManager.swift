@@ -1,3 +1,4 @@
+internal import Core
 public import Game
 public import Link
 public import PlayerProtocol
@@ -30,8 +31,7 @@ public struct RoomManager {
     var deferred = DeferredFrames()
     var restorer = Restorer()
     var desk = SiteDesk()
-    /// How long frames wait for the event loop.
-    var delay = Duration.zero
+    private var overload = OverloadGate()
     /// The instance numbers of the rooms that `roomsVanished` has counted.
     var vanished: Set<UInt64> = []
 
@@ -67,9 +67,7 @@ public struct RoomManager {
     public var pausedCount: Int { rooms.gauges.paused }
     public var pausedPlayerCount: Int { rooms.gauges.pausedPlayers }
     public var spectatorCount: Int { rooms.gauges.spectators }
-    var isOverloaded: Bool {
-        settings.overload.isExceeded(by: delay, players: turn.counters.players)
-    }
+    var isOverloaded: Bool { overload.isClosed }
     /// Whether this server can stop without taking a room or a copy along.
     public var holdsNothing: Bool { rooms.all.isEmpty && copies.isEmpty }
     /// Seats that players can take before the server is full.
@@ -224,17 +222,26 @@ public struct RoomManager {
         turn.advance(to: now)
         deferred.removeAll(from: gateway)
         takeovers.removeWaiting(of: gateway)
-        let now = turn.now
-        for running in rooms.sorted(where: {
+        let affected = rooms.sorted {
             $0.room.state.audience.connections.contains { $0.gateway == gateway }
-        }) {
+        }
+        for (index, running) in affected.enumerated() {
+            // Thousands of waits that end together would delay the moves of all other rooms.
+            let start = turn.now + Milliseconds(index / 8 * 10) % RoomSettings.absenceSpreadMax
             rooms.change(running.room.state.code, in: &turn) { room, _ in
-                room.state.audience.lose(gateway, now: now)
+                room.state.audience.lose(gateway, now: start)
             }
         }
     }
 
     // MARK: Other events
+
+    /// Sets how long frames wait for the event loop.
+    mutating func setDelay(_ delay: Duration, now: Milliseconds) {
+        overload.update(
+            delay: delay, players: turn.counters.players, limit: settings.overload,
+            now: Instant(nanoseconds: now * 1_000_000))
+    }
 
     /// Uses the tokens of the cluster's new keys.
     public mutating func use(_ tokens: SeatTokens) {

@@ -231,7 +231,7 @@ final class RoomsLoop {
     private func reportLoad() {
         refreshOwnReport()
         server.setWallClock(clock.wallSeconds)
-        server.setDelay(loop.delay)
+        server.setDelay(loop.delay, now: clock.now)
         run { $0.reportLoad(now: $1) }
         logRestoredRooms()
         if server.manager.isOverloaded,
@@ -331,7 +331,7 @@ final class RoomsLoop {
     }
 
     private func processBacklog(of server: inout RoomServer, now: Milliseconds) {
-        server.setDelay(loop.delay)
+        server.setDelay(loop.delay, now: now)
         let end = NIODeadline.now() + Self.turnMax
         server.processBacklog(now: now, wallClock: clock.wallSeconds) { NIODeadline.now() < end }
     }

@@ -56,7 +56,9 @@ public struct RoomServer {
     }
 
     /// Sets how long frames wait for the server's event loop.
-    mutating func setDelay(_ delay: Duration) { manager.delay = delay }
+    mutating func setDelay(_ delay: Duration, now: Milliseconds) {
+        manager.setDelay(delay, now: now)
+    }
 
     /// Handles the move that a `findBotMove` effect asked for.
     mutating func botMoved(_ action: Action, for request: BotMoveRequest, now: Milliseconds) {

@@ -48,6 +48,7 @@ class Crowd:
     def __init__(self, workspace: Workspace, tool: Path, balancers: Sequence[Node], players: int, *, think: str,
                  ramp_seconds: float, scheme: str = "ws", flags: Sequence[object] = ()) -> None:
         self.players, self.began = players, time.monotonic()
+        self.seats_due = ramp_seconds + PATIENCE_SECONDS
         self.process = workspace.start(f"crowd-{time.monotonic_ns()}", [
             tool, "load", "ramp", "--players", f"1-{players}", "--duration", f"{round(ramp_seconds * 1000)}ms",
             "--plateau", "1h", "--think", think, "--seed", 1, "--json", *flags,
@@ -66,7 +67,7 @@ class Crowd:
     def wait_for_seats(self, servers: Sequence[Node], others: int = 0) -> None:
         """`others` are the players of other crowds. The servers are asked only once a second, since that is load."""
         while (seated := sum(node.metric("hokmd_players ") for node in servers) - others) < self.players:
-            if self.age() > PATIENCE_SECONDS or self.process.poll() is not None:
+            if self.age() > self.seats_due or self.process.poll() is not None:
                 raise Failure(f"only {seated:,.0f} of {self.players:,} players got a seat\n{self.process.log_end()}")
             time.sleep(1)
 

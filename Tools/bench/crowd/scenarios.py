@@ -23,7 +23,7 @@ MEASURED_SECONDS = 10
 SETTLING_SECONDS = 15
 PLAYERS_PER_BALANCER = 17_000
 # At twice this rate, two cores refuse newcomers long before the seated players fill them.
-ARRIVALS_PER_SECOND = 2_000
+ARRIVALS_PER_SECOND = 1_000
 
 
 def processes(nodes: Sequence[Node]) -> list[Process]:
@@ -84,6 +84,24 @@ def failover(workspace: Workspace, program: Path, tool: Path, players: int) -> F
                 max(crowd.samples("max_ms", killed_at, crowd.age()))}
 
 
+def rush(workspace: Workspace, program: Path, tool: Path) -> Figures:
+    """More players arrive than two cores carry, and those who are refused try again. Then a server is killed."""
+    players, ramp_seconds, killed_at = 200_000, 100, 180
+    cluster = start_cluster(workspace, program, 4, -(-players // PLAYERS_PER_BALANCER), flags=["--loops", 1])
+    crowd = Crowd(workspace, tool, cluster.balancers, players, think="10s", ramp_seconds=ramp_seconds)
+    time.sleep(killed_at)
+    cluster.servers[-1].kill()
+    time.sleep(2 * MEASURED_SECONDS)
+    ended_at = crowd.age()
+    if wrongs := crowd.finish()["wrongs"]:
+        raise Failure("\n".join(wrongs))
+    return {f"rush: seated of {players:,}": max(crowd.samples("seated", 0, killed_at)),
+            "rush: p99 of a move, ms": statistics.median(crowd.samples("p99_ms", ramp_seconds, killed_at)),
+            "rush: p99 of the worst second, ms": max(crowd.samples("p99_ms", 0, killed_at - 1)),
+            "rush: longest wait in the failover, ms": max(crowd.samples("max_ms", killed_at, ended_at)),
+            "rush: nodes declared failed": false_failures(cluster, cluster.servers[-1])}
+
+
 def servers_cores(program: Path, tool: Path, servers: int, players: int) -> float:
     with Workspace() as workspace:
         cluster = start_cluster(workspace, program, servers, balancers=1)
@@ -136,6 +154,7 @@ def overload(workspace: Workspace, program: Path, tool: Path) -> Figures:
     later.require_success()
     return {"overload: seated of 24,000": statistics.median(crowd.samples("seated", 40, 60)),
             "overload: moves a second": statistics.median(crowd.samples("moves", 40, 60)),
+            "overload: p99 of a move, ms": statistics.median(crowd.samples("p99_ms", 40, 60)),
             "overload: p99 of the worst second, ms": max(crowd.samples("p99_ms", 0, 60)),
             "overload: nodes declared failed": false_failures(cluster)}
 

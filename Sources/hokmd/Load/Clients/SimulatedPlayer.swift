@@ -260,7 +260,7 @@ final class SimulatedPlayer: CustomStringConvertible {
         case "unavailable" where !isJoined, "overloaded" where !isJoined:
             table.pool.statistics.refusals[code, default: 0] += 1
             if code == "overloaded" {
-                // As docs/protocol.md asks: 5 s, then twice as long each time.
+                // Retries at a fixed interval would keep the cluster overloaded.
                 connect(after: table.spread(.seconds(5 << Int64(min(overloads, 3)))))
                 overloads += 1
             } else {

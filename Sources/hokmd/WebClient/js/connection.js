@@ -2,7 +2,7 @@
 // only the message envelopes of the protocol. It passes the game's frames to `onFrame` and its own
 // state to `onStatus`.
 
-import { OVERLOADED, backoff } from "./backoff.js";
+import { OVERLOADED, TOO_MANY, backoff } from "./backoff.js";
 import { SilenceWatch } from "./silence.js";
 
 // All times are in milliseconds. A connection attempt may take as long as the wait for an answer.
@@ -17,7 +17,7 @@ const UNANSWERED = { type: "error", code: "unavailable" };
 const INTERRUPTED = { type: "error", code: "interrupted" };
 const RESTART = 1012, TRY_LATER = 1013, PUT_OFF = 3001, TAKEN = 4001;
 // The refusals after which a returning client tries again, with the close code that ends the attempt.
-const PASSING = { unavailable: PUT_OFF, overloaded: OVERLOADED, too_many_tries: OVERLOADED };
+const PASSING = { unavailable: PUT_OFF, overloaded: OVERLOADED, too_many_tries: TOO_MANY };
 // Browsers delay a new socket after many have failed: Chromium by up to 5 s, Firefox by up to 60 s
 // (RFC 6455, 7.2.3). So after this many failures in a row, HTTP requests wait for the server.
 const FAILED_SOCKETS_MOST = 3;
@@ -31,6 +31,7 @@ export class Connection {
   #version;
   #isReturning;
   #attempt = 0;
+  #overloads = 0;
   #failedSockets = 0;
   // Why there is no connection, as the key of a text.
   #cause = "reconnecting";
@@ -167,7 +168,7 @@ export class Connection {
     this.#watch?.reset();
     this.#needsState = false;
     this.#isReturning = true;
-    this.#attempt = 0;
+    this.#attempt = this.#overloads = 0;
     this.#cause = "reconnecting";
     // A connection without a token returns as a watcher, also after it has lost a seat.
     this.#first = { type: "watch", room: frame.room, name: this.#first?.name, picture: this.#first?.picture };
@@ -223,7 +224,7 @@ export class Connection {
       if (this.#failedSockets < FAILED_SOCKETS_MOST || !this.healthURL) return this.#open();
       this.#retry(code);
       if (await isServerUp(this.healthURL) && this.#timer !== null) this.#open();
-    }, backoff(this.#attempt++, code));
+    }, backoff(code === OVERLOADED ? this.#overloads++ : this.#attempt++, code));
   }
 
   #write(message) {

@@ -221,6 +221,23 @@ test("a room that is unavailable for ten minutes is asked for every two seconds"
     equal([frames, statuses.at(-1).cause], [[], "awaiting.room"]);
   }));
 
+test("each overloaded doubles the wait from 5 s, whatever failed before", () => withSockets(({ next, pass }) => {
+  let socket = next();
+  for (let outage = 0; outage < 2; outage++) {
+    socket.join().hear({ type: "seat", seat: null, token: null });
+    socket.close();
+    pass(2_000);
+    socket = next();
+    for (const least of [5_000, 10_000, 20_000, 40_000, 40_000]) {
+      socket.open();
+      socket.hear({ type: "error", re: socket.sent[0].id, code: "overloaded" });
+      let waited = 0;
+      for (; !(socket = next()) && waited <= 2 * least; waited += 100) pass(100);
+      equal(least <= waited && waited <= 2 * least, true, `${waited} ms, expected ${least} to ${2 * least}`);
+    }
+  }
+}));
+
 test("a reconnect uses the token of the latest seat, and watches after the seat was lost", () => withSockets(({ next, pass }) => {
   let socket = next().join();
   for (const [token, type] of [["moved", "resume"], [null, "watch"]]) {

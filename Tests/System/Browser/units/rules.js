@@ -38,7 +38,8 @@ test("waiting doubles, is drawn at random within its half, and has an end", () =
   equal([0, 1, 2, 3].map((n) => backoff(n, 1006, () => 1)), [300, 600, 1200, 2000]);
   equal(backoff(0, 1006, () => 0), 150);
   equal([40, 599, 600].map((n) => backoff(n, 1013, () => 1)), [2_000, 2_000, 10_000]);
-  equal([backoff(0, 4008, () => 1), backoff(0, OVERLOADED, () => 1), backoff(9, OVERLOADED, () => 1)], [5_000, 5_000, 10_000]);
+  equal([0, 9].map((n) => backoff(n, 4008, () => 1)), [5_000, 10_000]);
+  equal([0, 1, 9].map((n) => backoff(n, OVERLOADED, () => 0)), [5_000, 10_000, 40_000]);
 });
 
 test("a code forgives small letters, Persian digits and what looks alike", () => {

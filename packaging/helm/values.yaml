@@ -39,8 +39,9 @@ site:
   brand: ""
   # Pods of this namespace may reach the admin ports of balancers and scalers.
   namespace: ""
-  # The ports to which webhooks may go. For a site in this cluster, that is the port of its pods.
-  webhookPorts: [443]
+  # Webhooks may go to the port of webhook-url. If a Service in this cluster maps that to another port
+  # of its pods, name that port here. For a URL without a port, this list replaces the scheme's port.
+  webhookPorts: []
 
 # What sets the number of servers: hokmd (the scaler), hpa or keda. With the last two the scaler only
 # publishes the number as a metric. They need `monitoring`, and remove any server, not the emptiest.

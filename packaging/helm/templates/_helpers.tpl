@@ -77,3 +77,33 @@ checkov.io/skip1: CKV_K8S_11=A CPU limit pauses a node, and the others then susp
 checkov.io/skip2: CKV_K8S_15=A version's image never changes, and a launch must not depend on the registry
 checkov.io/skip3: CKV_K8S_43=The digest is known only after the operator has pushed the image
 {{- end }}
+
+{{/* The port that a URL names, or nothing. `urlParse` would refuse some paths that hokmd accepts. */}}
+{{- define "hokmd.namedPort" -}}
+{{ regexFind "://[^/?#]*" (trim .) | regexFind ":[0-9]+$" | trimPrefix ":" }}
+{{- end }}
+
+{{/* The port to which a client of this URL connects. */}}
+{{- define "hokmd.port" -}}
+{{ include "hokmd.namedPort" . | default (trim . | lower | hasPrefix "http:" | ternary 80 443) }}
+{{- end }}
+
+{{/* An egress rule. Takes a list of ports, which must not be empty: that would allow all ports. */}}
+{{- define "hokmd.egress" -}}
+{{- $numbers := list -}}
+{{- range . }}{{ $numbers = append $numbers (toString . | atoi) }}{{ end -}}
+- ports:
+  {{- range uniq $numbers }}
+  - port: {{ . }}
+  {{- end }}
+{{- end }}
+
+{{/* The egress rule for a webhook. Takes a list of the context and the URL. */}}
+{{- define "hokmd.webhookEgress" -}}
+{{- $ports := (first .).Values.site.webhookPorts -}}
+{{- /* [443] was the default of 0.3.0, so it is not an operator's replacement for the scheme's port. */ -}}
+{{- if or (include "hokmd.namedPort" (last .)) (not $ports) (eq (toJson $ports) "[443]") -}}
+{{- $ports = append $ports (include "hokmd.port" (last .)) -}}
+{{- end -}}
+{{ include "hokmd.egress" $ports }}
+{{- end }}

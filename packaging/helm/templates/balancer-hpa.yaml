@@ -1,3 +1,4 @@
+{{- include "hokmd.completeValues" . -}}
 {{- with .Values.balancer }}
 {{- if .maxReplicas }}
 {{- if lt (int .maxReplicas) (int .replicas) }}

@@ -1,3 +1,4 @@
+{{- include "hokmd.completeValues" . -}}
 {{- range $suffix, $label := dict "-server" "app.kubernetes.io/component: server" "-voters" "hokmd/voter: \"true\"" }}
 ---
 apiVersion: policy/v1

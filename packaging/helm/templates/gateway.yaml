@@ -1,3 +1,4 @@
+{{- include "hokmd.completeValues" . -}}
 {{- if .Values.gateway.enabled -}}
 apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute

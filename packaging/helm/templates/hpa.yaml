@@ -1,3 +1,4 @@
+{{- include "hokmd.completeValues" . -}}
 {{- if eq .Values.scaledBy "hpa" -}}
 # Needs an adapter for external metrics. The rule for prometheus-adapter:
 #

@@ -1,3 +1,4 @@
+{{- include "hokmd.completeValues" . -}}
 {{- if .Values.ingress.enabled -}}
 apiVersion: networking.k8s.io/v1
 kind: Ingress

@@ -1,3 +1,4 @@
+{{- include "hokmd.completeValues" . -}}
 {{- if eq .Values.scaledBy "keda" -}}
 apiVersion: keda.sh/v1alpha1
 kind: ScaledObject

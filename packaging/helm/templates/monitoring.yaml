@@ -1,3 +1,4 @@
+{{- include "hokmd.completeValues" . -}}
 {{- if .Values.monitoring.enabled -}}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor

@@ -1,3 +1,4 @@
+{{- include "hokmd.completeValues" . -}}
 {{- if .Values.networkPolicy.enabled -}}
 # Gossip and links only between the nodes, the admin port only for monitoring, and DNS.
 apiVersion: networking.k8s.io/v1
@@ -25,6 +26,11 @@ spec:
         matchLabels:
           {{- include "hokmd.labels" . | nindent 10 }}
   - ports: [{port: 53, protocol: UDP}, {port: 53}]
+  {{- $config := .Values.config | default dict }}
+  {{- if and (get $config "webhook-url") (get $config "state-dir") }}
+  # With a state-dir, servers post results too.
+  {{- include "hokmd.webhookEgress" (list . (get $config "webhook-url")) | nindent 2 }}
+  {{- end }}
 ---
 # Players reach the balancers.
 apiVersion: networking.k8s.io/v1
@@ -52,8 +58,11 @@ spec:
     {{- range .Values.networkPolicy.apiServerPorts }}
     - port: {{ . }}
     {{- end }}
-{{- $hasWebhook := hasKey .Values.site.config "webhook-url" }}
-{{- if or $hasWebhook .Values.site.namespace }}
+  {{- with (.Values.policy.provisioner).address }}
+  {{- include "hokmd.egress" (list (include "hokmd.port" .)) | nindent 2 }}
+  {{- end }}
+{{- $webhook := get .Values.site.config "webhook-url" | default (get $config "webhook-url") }}
+{{- if or $webhook .Values.site.namespace }}
 ---
 # The site orders matches at the admin ports, and the nodes with volumes post the results.
 apiVersion: networking.k8s.io/v1
@@ -72,12 +81,9 @@ spec:
     - namespaceSelector:
         matchLabels: {kubernetes.io/metadata.name: {{ quote . }}}
   {{- end }}
-  {{- if $hasWebhook }}
+  {{- if $webhook }}
   egress:
-  - ports:
-    {{- range .Values.site.webhookPorts }}
-    - port: {{ . }}
-    {{- end }}
+  {{- include "hokmd.webhookEgress" (list . $webhook) | nindent 2 }}
   {{- end }}
 {{- end }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- include "hokmd.completeValues" . -}}
 {{- $name := include "hokmd.name" . -}}
 apiVersion: v1
 kind: ServiceAccount

@@ -1,3 +1,4 @@
+{{- include "hokmd.completeValues" . -}}
 {{- if not .Values.existingSecret -}}
 {{- $name := include "hokmd.name" . -}}
 apiVersion: v1

@@ -1,3 +1,4 @@
+{{- include "hokmd.completeValues" . -}}
 apiVersion: apps/v1
 kind: Deployment
 {{ include "hokmd.metadata" (list . "-server") }}

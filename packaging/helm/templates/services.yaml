@@ -1,3 +1,4 @@
+{{- include "hokmd.completeValues" . -}}
 apiVersion: v1
 kind: Service
 {{ include "hokmd.metadata" (list . "") }}

@@ -1,3 +1,4 @@
+{{- include "hokmd.completeValues" . -}}
 {{- range $mode := list "balancer" "scaler" }}
 {{- $own := get $.Values $mode }}
 ---

@@ -8,6 +8,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+import released_values
 import yaml
 from common import CHART, KUSTOMIZE, Objects, kustomize, parse, passed, refusal, run
 from support.paths import BINARY, ROOT
@@ -203,7 +204,7 @@ def main(folder: Path) -> None:
     check_single_failures(renderings[:2], renderings[len(VARIANTS)])
     check_exact_steps()
     check_alerts(renderings[2])
-    validate(renderings, folder)
+    validate(renderings + released_values.check(folder), folder)
     if sys.argv[1:]:
         for objects in renderings:
             checkov(objects, folder)

@@ -1,0 +1,107 @@
+"""Renders the chart as `helm upgrade --reuse-values` does: with a release's values in place of its defaults."""
+
+import json
+import shutil
+from pathlib import Path
+from typing import Any
+
+import yaml
+from common import CHART, Objects, parse, passed, run
+from support.paths import BINARY, ROOT
+
+# Release 0.1.0 had no chart.
+RELEASES = sorted((ROOT / "Tests/Fixtures/HelmValues").iterdir())
+# hokmd has its own defaults for the keys of these sections.
+PASSED_ON = ("config", "policy")
+FEATURES = ("ingress.enabled=true,gateway.enabled=true,monitoring.enabled=true,monitoring.alerts=true,"
+            "balancer.maxReplicas=5,site.namespace=shop,site.config.webhook-url=http://shop:8000/hook")
+WEBHOOK_PORTS = {
+    "https://example.org": 443, "http://example.org/hook": 80, "HTTP://Example.org": 80,
+    "http://shop.shop.svc:8000/hook": 8000, "https://example.org:8443?a=b:1": 8443, "https://10.0.0.1:080#a": 80,
+    "http://[fd00::8]/a:1": 80, "https://[fd00::8]:9000": 9000, "https://example.org/100%?to=http://a:1": 443,
+}
+
+
+def render(chart: Path, *flags: str | Path, values: object = None) -> Objects:
+    text = run("helm", "template", "hokmd", chart, "--namespace", "hokmd", "--set", "existingSecret=hokmd",
+               "--kube-version", "1.30.0", "--values", "-", *flags, stdin=json.dumps(values or {}))
+    objects = parse(text)
+    assert ": null" not in json.dumps(objects), f"a value is missing with {chart.name} {flags}"
+    return objects
+
+
+def keys(file: Path) -> set[str]:
+    """The names of the sections and of the values in them."""
+    values = yaml.safe_load(file.read_text())
+    return values.keys() | {f"{name}.{key}" for name, section in values.items()
+                            if isinstance(section, dict) and name not in PASSED_ON for key in section}
+
+
+def egress(objects: Objects, suffix: str) -> list[int]:
+    rules = objects.get(f"NetworkPolicy/hokmd{suffix}", {}).get("spec", {}).get("egress", [])
+    return [each["port"] for rule in rules for each in rule["ports"]]
+
+
+def check_added_values() -> None:
+    major, minor, _ = yaml.safe_load((CHART / "Chart.yaml").read_text())["version"].split(".")
+    assert minor == "0" or f"{major}.{int(minor) - 1}.0" in [release.name for release in RELEASES], (
+        "copy the previous release's values to Tests/Fixtures/HelmValues")
+    for release in RELEASES:
+        missing = keys(CHART / "values.yaml") - keys(release / "values.yaml") - keys(CHART / "files/added-values.yaml")
+        assert not missing, f"{release.name} lacks {sorted(missing)}: add them to files/added-values.yaml"
+    for template in (CHART / "templates").glob("[!_]*"):
+        assert template.read_text().startswith('{{- include "hokmd.completeValues" . -}}'), template
+    passed("each template gets the values that a release lacks")
+
+
+def check_timeouts(chart: Path) -> None:
+    def timeouts(**gateway: Any) -> Any:
+        route = render(chart, values={"gateway": {"enabled": True, **gateway}})["HTTPRoute/hokmd"]
+        return route["spec"]["rules"][0].get("timeouts")
+
+    if chart.name == "0.2.0":
+        assert timeouts() == {"request": "0s"}
+    else:
+        assert timeouts() is None and timeouts(timeouts=None) is None
+    assert timeouts(timeouts={}) is None
+    assert timeouts(timeouts={"backendRequest": "1h"}) == {"backendRequest": "1h"}
+
+
+def check_release(release: Path, folder: Path) -> list[Objects]:
+    chart = shutil.copytree(CHART, folder / release.name)
+    shutil.copy(release / "values.yaml", chart)
+    renderings = [render(chart, "--values", file) for file in sorted(release.iterdir())]
+    for objects in renderings:
+        run(BINARY, "policy", "check", "/dev/stdin", stdin=objects["ConfigMap/hokmd-policy"]["data"]["policy.yaml"])
+    for scaler in "hokmd", "hpa", "keda":
+        flags = ["--set", f"{FEATURES},scaledBy={scaler}"]
+        renderings.append(render(chart, *flags))
+        assert renderings[-1].keys() == render(CHART, *flags).keys() and 8000 in egress(renderings[-1], "-site")
+    assert 80 in egress(render(chart, "--set", "site.config.webhook-url=http://shop"), "-site")
+    check_timeouts(chart)
+    passed(f"the chart renders with the values of {release.name}, also with all features")
+    return renderings
+
+
+def check_egress() -> None:
+    for url, port in WEBHOOK_PORTS.items():
+        assert egress(render(CHART, values={"site": {"config": {"webhook-url": url}}}), "-site") == [port], url
+    shared, own = "config.webhook-url=http://shop:8000", "site.config.webhook-url=http://shop:9000"
+    for settings, voters, is_for_servers in [
+            (shared, [8000], False), (f"{shared},{own}", [9000], False), ("site.namespace=shop", [], False),
+            (f"{shared},config.state-dir=/var/lib/hokmd", [8000], True),
+            (f"{own},site.webhookPorts={{3000}}", [3000, 9000], False),
+            (f"{own},site.webhookPorts={{9000}}", [9000], False)]:
+        objects = render(CHART, "--set", settings)
+        assert egress(objects, "-site") == voters and (8000 in egress(objects, "")) == is_for_servers, settings
+    assert 7443 in egress(render(CHART, "--set", "policy.provisioner.address=https://api:7443"), "-scaler")
+    passed("egress rules follow the ports of the webhook and of the API server")
+
+
+def check(folder: Path) -> list[Objects]:
+    """Returns the renderings, for a check against the schemas."""
+    renderings = [objects for release in RELEASES for objects in check_release(release, folder)]
+    check_added_values()
+    check_timeouts(CHART)
+    check_egress()
+    return renderings

@@ -101,9 +101,9 @@ let sources: [Target] = [
     .target(name: "CKernel", path: "Sources/System/CKernel"),
 
     .module("Core", "Sources/Core", ["CSodium"], exclude: ["JSON", "SVG", "Text", "YAML"]),
-    .module("JSON", "Sources/Core/JSON"),
     .module("SVG", "Sources/Core/SVG"),
     .module("Text", "Sources/Core/Text"),
+    .module("JSON", "Sources/Core/JSON", ["Text"]),
     .module("YAML", "Sources/Core/YAML", ["CYAML", "Text"]),
 
     .module("Game", "Sources/Game", ["CSodium", "Core"], exclude: ["PlayerProtocol"]),
@@ -111,7 +111,7 @@ let sources: [Target] = [
 
     .module("Policy", "Sources/Policy", ["Core", "JSON", "SVG", "Text", "YAML"]),
 
-    .module("Platform", "Sources/System/Platform", ["CKernel", "Core", "SystemPackage"]),
+    .module("Platform", "Sources/System/Platform", ["CKernel", "Core", "Text", "SystemPackage"]),
     .module("Gossip", "Sources/Gossip", ["CSodium", "Core", "Platform"] + io),
 
     .plugin(

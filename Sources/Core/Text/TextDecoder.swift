@@ -10,16 +10,20 @@ package enum TextDecoder {
 
     /// The decoded text in memory of its own, or nil where `bytes` need no change. With it a caller can
     /// wipe both copies of a secret.
-    package static func changed(_ bytes: [UInt8]) throws(TextError) -> [UInt8]? {
+    ///
+    /// - Parameter wipe: receives the part that was decoded before an error.
+    package static func changed(
+        _ bytes: [UInt8], wipe: (inout [UInt8]) -> Void = { _ in }
+    ) throws(TextError) -> [UInt8]? {
         switch Encoding(of: bytes) {
         case .utf8(let markBytes):
-            try checkUTF8(bytes)
+            try checkUTF8(bytes, markBytes: markBytes)
             guard markBytes > 0 || bytes.contains(carriageReturn) else { return nil }
             var writer = LineWriter(capacity: bytes.count)
             for byte in bytes[markBytes...] { writer.append(byte) }
             return writer.bytes
         case .utf16(let isBigEndian, let markBytes):
-            return try utf8(ofUTF16: bytes[markBytes...], isBigEndian: isBigEndian)
+            return try utf8(ofUTF16: bytes[markBytes...], isBigEndian: isBigEndian, wipe: wipe)
         case .utf32:
             throw TextError(
                 line: 1, column: 1, reason: "the file is saved as UTF-32; save it as UTF-8")
@@ -52,7 +56,7 @@ package enum TextDecoder {
         }
     }
 
-    private static func checkUTF8(_ bytes: [UInt8]) throws(TextError) {
+    private static func checkUTF8(_ bytes: [UInt8], markBytes: Int) throws(TextError) {
         let start: Int
         do throws(UTF8.ValidationError) {
             _ = try UTF8Span(validating: bytes.span)
@@ -60,13 +64,13 @@ package enum TextDecoder {
         } catch { start = error.byteOffsets.lowerBound }
         let value = String(bytes[start], radix: 16, uppercase: true)
         throw TextError(
-            after: bytes[..<start],
+            after: bytes[markBytes..<start],
             reason: "byte 0x\(value) is not UTF-8; the file is probably saved in an older encoding "
                 + "such as Windows-1252: save it as UTF-8")
     }
 
     private static func utf8(
-        ofUTF16 bytes: ArraySlice<UInt8>, isBigEndian: Bool
+        ofUTF16 bytes: ArraySlice<UInt8>, isBigEndian: Bool, wipe: (inout [UInt8]) -> Void
     ) throws(TextError) -> [UInt8] {
         // Three bytes for each unit of two, so that the array never moves and leaves a copy behind.
         var writer = LineWriter(capacity: bytes.count / 2 * 3)
@@ -82,6 +86,7 @@ package enum TextDecoder {
                 index += 2 * UTF16.width(scalar)
             case .emptyInput where index == bytes.endIndex: return writer.bytes
             case .emptyInput, .error:
+                defer { wipe(&writer.bytes) }
                 throw TextError(
                     after: writer.bytes[...],
                     reason: "the file is UTF-16 and damaged here; save it again as UTF-8")
@@ -95,7 +100,7 @@ private let lineFeed = UInt8(ascii: "\n")
 
 /// Collects text and turns CR LF and CR into LF.
 private struct LineWriter {
-    private(set) var bytes: [UInt8] = []
+    var bytes: [UInt8] = []
     private var endsWithReturn = false
 
     init(capacity: Int) { bytes.reserveCapacity(capacity) }

@@ -1,4 +1,4 @@
-/// The reason why a file can't be decoded as text, with the position of the first invalid byte.
+/// The reason why a text can't be decoded or parsed, with the position of the first invalid byte.
 package struct TextError: Error, Hashable, CustomStringConvertible {
     /// Counted from 1.
     package let line: Int
@@ -14,7 +14,7 @@ package struct TextError: Error, Hashable, CustomStringConvertible {
     }
 
     /// An error at the position that follows this UTF-8 text.
-    init(after text: ArraySlice<UInt8>, reason: String) {
+    package init(after text: ArraySlice<UInt8>, reason: String) {
         var (line, column) = (1, 1)
         var previous: UInt8 = 0
         for byte in text {
@@ -30,4 +30,7 @@ package struct TextError: Error, Hashable, CustomStringConvertible {
     }
 
     package var description: String { "\(line):\(column): \(reason)" }
+
+    /// The form for a message in which no file's name precedes the position.
+    package var sentence: String { "\(reason) (line \(line), column \(column))" }
 }

@@ -20,9 +20,9 @@ enum Layers {
     static let rows = [
         // `Address` uses the C library to parse and print addresses.
         Row("Core", "Sources/Core", ["CSodium", "Glibc"]),
-        Row("JSON", "Sources/Core/JSON", []),
         Row("SVG", "Sources/Core/SVG", []),
         Row("Text", "Sources/Core/Text", []),
+        Row("JSON", "Sources/Core/JSON", ["Text"]),
         Row("YAML", "Sources/Core/YAML", ["CYAML", "Text"]),
         // Judges matches in tests, simulations and under load, so it shares no code with the game.
         Row("Referee", "Sources/hokmd/Referee", ["JSON"]),
@@ -30,7 +30,7 @@ enum Layers {
         // JSON, since each decision is recorded and can be repeated from its record.
         Row("Policy", "Sources/Policy", ["Core", "JSON", "SVG", "Text", "YAML"]),
         Row("EmbeddedFiles", "Sources/hokmd/EmbeddedFiles", []),
-        Row("Platform", "Sources/System/Platform", ["Core", "CKernel"], isShell: true),
+        Row("Platform", "Sources/System/Platform", ["Core", "CKernel", "Text"], isShell: true),
         Row("Gossip", "Sources/Gossip", ["Core", "CSodium", "Platform"], isShell: true),
         Row(
             "Sockets", "Sources/hokmd/Sockets",
@@ -65,7 +65,7 @@ enum Layers {
             [
                 "Game", "PlayerProtocol", "Gossip", "Link", "Sockets", "Platform", "Core", "JSON",
                 "CSodium", "COpenSSL",
-                "EmbeddedFiles", "CZlib",
+                "EmbeddedFiles", "CZlib", "Text",
             ],
             isShell: true),
         // Runs gossip and views on virtual time; nothing of the product imports it.

@@ -1,0 +1,59 @@
+internal import Glibc
+internal import Text
+
+extension File {
+    /// Reads a user's text file, and returns it as `TextDecoder` does. It leaves no other copy in
+    /// memory, so the caller can wipe a secret.
+    package static func readText(_ path: String, bytesMax: Int) throws(TextFileError) -> [UInt8] {
+        var bytes: [UInt8]
+        do { bytes = try read(path, bytesMax: bytesMax + 1) } catch { throw .unreadable(error) }
+        try decode(&bytes, bytesMax: bytesMax)
+        return bytes
+    }
+}
+
+extension PrivateFile {
+    /// Like `File.readText`, but returns nil if other users have access to the file.
+    package static func readText(_ path: String, bytesMax: Int) throws(TextFileError) -> [UInt8]? {
+        var found: [UInt8]?
+        do { found = try read(path, bytesMax: bytesMax + 1) } catch { throw .unreadable(error) }
+        // `take` leaves a single reference, so that the wiping reaches the bytes and not a copy.
+        guard var bytes = found.take() else { return nil }
+        try decode(&bytes, bytesMax: bytesMax)
+        return bytes
+    }
+}
+
+private func decode(_ bytes: inout [UInt8], bytesMax: Int) throws(TextFileError) {
+    func wipe(_ secret: inout [UInt8]) { explicit_bzero(&secret, secret.count) }
+    guard bytes.count <= bytesMax else {
+        wipe(&bytes)
+        throw .tooLarge(bytesMax: bytesMax)
+    }
+    do throws(TextError) {
+        guard let text = try TextDecoder.changed(bytes, wipe: wipe) else { return }
+        wipe(&bytes)
+        bytes = text
+    } catch {
+        wipe(&bytes)
+        throw .undecodable(error.description)
+    }
+}
+
+/// Why a text file can't be read. Its description follows the file's name.
+package enum TextFileError: Error, Equatable, CustomStringConvertible {
+    case unreadable(SystemError)
+    case tooLarge(bytesMax: Int)
+    /// Has the line, the column and the cause.
+    case undecodable(String)
+
+    package var description: String {
+        switch self {
+        case .unreadable(let error): error.description
+        case .tooLarge(let bytes) where bytes >= 1 << 20:
+            "the file is larger than \(bytes >> 20) MiB"
+        case .tooLarge(let bytes): "the file is larger than \(bytes >> 10) KiB"
+        case .undecodable(let reason): "line \(reason)"
+        }
+    }
+}

@@ -2,7 +2,7 @@ import Game
 import JSON
 
 /// Checks saved hands: whether each one was dealt from the deck that the server had committed to.
-enum SavedHands {
+struct SavedHands {
     enum Fault: Error, Equatable, CustomStringConvertible {
         case malformed(event: String)
         /// The revealed seed does not match the commitment.
@@ -44,30 +44,28 @@ enum SavedHands {
         }
     }
 
-    static func verify(_ events: [JSONValue]) throws(Fault) -> [Verdict] {
-        var verdicts: [Verdict] = []
-        var committed: CommittedDeal?
-        var hakem: Seat?
-        var match = 1
+    private(set) var verdicts: [Verdict] = []
+    private var committed: CommittedDeal?
+    private var hakem: Seat?
+    private var match = 1
+
+    mutating func verify(_ event: JSONValue) throws(Fault) {
         do throws(Fault) {
-            for event in events {
-                switch event["type"]?.string {
-                case "rematch", "replay": match = event["match"]?.int ?? match
-                case "joined":
-                    guard let state = event["state"], !state.isNull else { continue }
-                    match = state["match"]?.int ?? 1
-                    committed =
-                        committed?.continued(by: state, inMatch: match)
-                        ?? CommittedDeal(state: state, match: match)
-                case "hakem": hakem = event["seat"]?.int.flatMap { Seat($0) }
-                case "deal": committed = try CommittedDeal(event, hakem: hakem, match: match)
-                case "match" where event["conceded"] == true, "hand":
-                    if let committed { verdicts.append(try committed.check(against: event)) }
-                    committed = nil
-                default: try committed?.record(event)
-                }
+            switch event["type"]?.string {
+            case "rematch", "replay": match = event["match"]?.int ?? match
+            case "joined":
+                guard let state = event["state"], !state.isNull else { return }
+                match = state["match"]?.int ?? 1
+                committed =
+                    committed?.continued(by: state, inMatch: match)
+                    ?? CommittedDeal(state: state, match: match)
+            case "hakem": hakem = event["seat"]?.int.flatMap { Seat($0) }
+            case "deal": committed = try CommittedDeal(event, hakem: hakem, match: match)
+            case "match" where event["conceded"] == true, "hand":
+                if let committed { verdicts.append(try committed.check(against: event)) }
+                committed = nil
+            default: try committed?.record(event)
             }
         } catch { throw match > 1 ? .inRematch(match, error) : error }
-        return verdicts
     }
 }

@@ -21,30 +21,35 @@ struct SavedResult: CustomStringConvertible {
             + ", \(handCount) hands dealt as promised"
     }
 
-    /// Checks the results among the values: in a webhook's body, in a match or a page of the admin
-    /// port, or by themselves. A result may be repeated, and is returned once.
-    static func verify(_ values: [JSONValue]) throws(Fault) -> [SavedResult] {
-        var seen: [String: JSONValue] = [:]
-        var results: [SavedResult] = []
-        for value in values.flatMap(Self.results(in:)) {
+    /// The results of a file. A result may be repeated, and is listed once.
+    struct List {
+        private(set) var results: [SavedResult] = []
+        /// Each result by its ID, as text, which is far smaller than its tree.
+        private var seen: [String: [UInt8]] = [:]
+
+        /// Checks the value if it is a result, or a webhook's body or a match with one.
+        mutating func verify(_ saved: JSONValue) throws(Fault) {
+            guard let value = SavedResult.result(in: saved) else { return }
             guard let id = value["id"]?.string.map(TerminalStyle.clean) else {
                 throw Fault(description: "a result has no id")
             }
             do throws(Fault) {
-                let result = try SavedResult(value, id: id)
-                let earlier = seen.updateValue(value, forKey: id)
-                try require([nil, value].contains(earlier), "it has two different results")
+                let (result, text) = (try SavedResult(value, id: id), value.bytes)
+                let earlier = seen.updateValue(text, forKey: id)
+                try require([nil, text].contains(earlier), "it has two different results")
                 if earlier == nil { results.append(result) }
             } catch { throw Fault(description: "match \(id): \(error)") }
         }
-        return results
     }
 
-    private static func results(in value: JSONValue) -> [JSONValue] {
-        if let type = value["type"] { return type == "match.ended" ? [value["data"] ?? .null] : [] }
-        if let matches = value["matches"]?.array { return matches.flatMap(results(in:)) }
-        if let state = value["state"] { return state == "ended" ? [value["result"] ?? .null] : [] }
-        return value["reason"] != nil && value["error"] == nil ? [value] : []
+    private static func result(in value: JSONValue) -> JSONValue? {
+        if let type = value["type"] {
+            return type == "match.ended" ? .some(value["data"] ?? .null) : .none
+        }
+        // A changed state must not hide a result from the check.
+        if let result = value["result"], result.kind == .object { return result }
+        if let state = value["state"] { return state == "ended" ? .some(.null) : .none }
+        return value["reason"] != nil && value["error"] == nil ? .some(value) : .none
     }
 
     private init(_ value: JSONValue, id: String) throws(Fault) {

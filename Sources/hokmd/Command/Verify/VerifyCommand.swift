@@ -1,6 +1,7 @@
 import ArgumentParser
 import Game
 import JSON
+import Platform
 
 /// `hokmd verify`: checks the deals in saved events against the commitments that the server sent
 /// before them, and saved results against their hands.
@@ -22,19 +23,18 @@ struct VerifyCommand: ParsableCommand {
     @Argument(help: "The saved events or results.")
     var file: String
 
+    /// About 30,000 results of matches.
+    private static let bytesMax = 64 << 20
+
     func run() throws {
-        let bytes: [UInt8]
-        do throws(SettingsError) {
-            bytes = try TextFile.readText(file)
-        } catch { throw Failure(.failed, error.description) }
-        let events: [JSONValue]
-        do throws(SavedEvents.Fault) {
-            events = try SavedEvents.read(bytes)
-        } catch { throw Failure(.failed, "\(file): \(error)") }
-        let verdicts: [any CustomStringConvertible]
+        var (hands, matches) = (SavedHands(), SavedResult.List())
         do {
-            verdicts = try SavedHands.verify(events) + SavedResult.verify(events)
+            try SavedEvents.read(File.readText(file, bytesMax: Self.bytesMax)) {
+                try hands.verify($0)
+                try matches.verify($0)
+            }
         } catch { throw Failure(.failed, "\(file): \(error)") }
+        let verdicts: [any CustomStringConvertible] = hands.verdicts + matches.results
         guard !verdicts.isEmpty else {
             throw Failure(.failed, "\(file): the file contains no hand with its deal and no result")
         }

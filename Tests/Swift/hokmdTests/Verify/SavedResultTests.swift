@@ -29,7 +29,9 @@ import Testing
     }
 
     private func verify(_ text: String) throws -> [String] {
-        try SavedResult.verify(SavedEvents.read(Array(text.utf8))).map(\.description)
+        var list = SavedResult.List()
+        try SavedEvents.read(Array(text.utf8)) { try list.verify($0) }
+        return list.results.map(\.description)
     }
 
     @Test func `a result is accepted in each of its forms, and a repeat counts once`() throws {
@@ -37,6 +39,7 @@ import Testing
         let match: JSONValue = ["id": "m1", "state": "ended", "result": result]
         let forms: [JSONValue] = [
             result, ["type": "match.ended", "data": result], match,
+            ["state": "Ended", "result": result], ["result": result],
             ["matches": [match, ["id": "m2", "state": "playing", "result": nil]]],
         ]
         let verdict = ["match m1: completed, team 1 won, 2:3, 2 hands dealt as promised"]

@@ -36,7 +36,9 @@ import Testing
     }
 
     private func verify(_ text: String) throws -> [SavedHands.Verdict] {
-        try SavedHands.verify(SavedEvents.read(Array(text.utf8)))
+        var hands = SavedHands()
+        try SavedEvents.read(Array(text.utf8)) { try hands.verify($0) }
+        return hands.verdicts
     }
 
     @Test func `an honest match is verified, hand by hand, as lines and as an array`() throws {
@@ -103,7 +105,8 @@ import Testing
     @Test func `a void hand is left out, and the new deal is verified from its state`() throws {
         let lines = try saved(target: 4)
         let second = try #require(lines.firstIndex { $0.contains(#""type":"deal","hand":2"#) })
-        let events = try SavedEvents.read(Array(lines[second].utf8))
+        var events: [JSONValue] = []
+        try SavedEvents.read(Array(lines[second].utf8)) { events.append($0) }
         var state = try #require(events.first { $0["type"] == "deal" })
         state["phase"] = "choosing_trump"
         state["hakem"] = events.first { $0["type"] == "hakem" }?["seat"]
@@ -123,6 +126,14 @@ import Testing
         #expect(throws: SavedHands.Fault.inRematch(2, .broken(hand: 1))) {
             try verify((first + [other] + second.dropFirst()).joined(separator: "\n"))
         }
+    }
+
+    @Test func `frames may be indented, and come from files that were joined`() throws {
+        let lines = try saved(target: 1)
+        let joined = lines.map { $0.replacing(",", with: ",\n ") }.joined(separator: "\n\u{FEFF}")
+        #expect(try verify(joined) == verify(lines.joined(separator: "\n")))
+        let fault = #expect(throws: SavedEvents.Fault.self) { try verify("{}\n[\n {},\n]") }
+        #expect(fault?.description.hasPrefix("line 3, column 4: not JSON: a trailing") == true)
     }
 
     @Test func `what is not JSON is named by its line`() {

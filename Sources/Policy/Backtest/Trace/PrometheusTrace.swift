@@ -1,9 +1,13 @@
 import JSON
+import Text
 import YAML
 
 /// Reads a trace from Prometheus: the response of its HTTP API to a range query, or the output of
 /// promtool.
 enum PrometheusTrace {
+    /// Far more than the labels of a series take in a line of promtool.
+    private static let lineBytesMax = 64 << 10
+
     /// Returns `nil` if the text has another format.
     static func read(_ text: [UInt8]) throws(Trace.Fault) -> [Trace.Sample]? {
         let start = text.drop { $0 <= 0x20 }
@@ -14,30 +18,39 @@ enum PrometheusTrace {
         guard let byte = first.first, byte == UInt8(ascii: "{") || byte == UInt8(ascii: "[") else {
             return nil
         }
-        let value: JSONValue
-        do throws(JSONError) {
-            value = try JSONValue.parse(text)
-        } catch { throw Trace.Fault(line: 1, reason: "this is not JSON: \(error)") }
-        return try series(value)
+        return try series(text)
     }
 
     /// Reads the time series from JSON. `promtool query range -o json` prints only the array.
-    private static func series(_ value: JSONValue) throws(Trace.Fault) -> [Trace.Sample] {
-        if let reason = value["error"]?.string {
+    private static func series(_ text: [UInt8]) throws(Trace.Fault) -> [Trace.Sample] {
+        func fault(_ error: JSONError) -> Trace.Fault {
+            let found = error.explained(in: text)
+            let subject = if case .syntax = error { "this is " } else { "" }
+            return Trace.Fault(
+                line: found.line, reason: "\(subject)\(found.reason) (column \(found.column))")
+        }
+        let bytes = text.span.bytes
+        var list: JSONScanner
+        do { list = try JSONScanner(bytes) } catch { throw fault(error) }
+        if let reason = try? list.part("error")?.string {
             throw Trace.Fault(line: 1, reason: "Prometheus refused the query: \(quoted(reason))")
         }
-        guard let series = value.array ?? value["data"]?["result"]?.array else {
-            throw Trace.Fault(line: 1, reason: "this JSON is not a response of Prometheus")
-        }
-        guard series.count == 1 else { throw count(series.count, line: 1) }
-        guard let values = series[0]["values"]?.array else {
+        guard list.kind == .array || list.descend(to: "data") && list.descend(to: "result"),
+            list.enterIfArray()
+        else { throw Trace.Fault(line: 1, reason: "this JSON is not a response of Prometheus") }
+        guard list.nextElement() else { throw count(0, line: 1) }
+        var values = list
+        guard !list.nextElement() else { throw count(2, line: 1) }
+        guard values.descend(to: "values"), values.enterIfArray() else {
             throw Trace.Fault(
                 line: 1, reason: "there is one value only; /api/v1/query_range returns a range")
         }
         var collector = SampleCollector()
-        for sample in values {
+        while values.nextElement() {
+            let sample: JSONValue
+            do { sample = try values.part() } catch { throw fault(error) }
             guard let seconds = sample[0]?.double, let text = sample[1]?.string else {
-                throw Trace.Fault(line: 1, reason: "\(quoted("\\(sample)")) is not a sample")
+                throw Trace.Fault(line: 1, reason: "\(quoted(sample.description)) is not a sample")
             }
             try append(seconds * 1000, text, line: 1, to: &collector)
         }
@@ -50,8 +63,11 @@ enum PrometheusTrace {
         var collector = SampleCollector()
         var names: Set<String> = []
         var line = 0
-        for row in text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false) {
+        for row in TextLines(text) {
             line += 1
+            guard row.count <= lineBytesMax else {
+                throw Trace.Fault(line: line, reason: "this line is too long for a sample")
+            }
             let words = String(decoding: row, as: UTF8.self).split(separator: " ")
             guard let last = words.last else { continue }
             let isDump = last.utf8.allSatisfy { (0x30...0x39).contains($0) }

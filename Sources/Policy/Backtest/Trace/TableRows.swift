@@ -37,6 +37,11 @@ struct TableRows {
     private static let lineFeed = UInt8(ascii: "\n")
     /// How many bytes of the text are used to detect the separator.
     private static let sampleBytes = 16 << 10
+    /// As many as a spreadsheet has. Further cells are skipped, which limits the memory of a row.
+    private static let columnsMax = 16_384
+    /// More than any time, number or name has. The rest of a cell is skipped: after a quotation
+    /// mark that is never closed, that is the whole file.
+    private static let cellBytesMax = 4 << 10
 
     /// - Parameter text: the result of `TextDecoder`.
     init(_ text: [UInt8]) {
@@ -56,7 +61,9 @@ struct TableRows {
         while true {
             let isWanted = columns?.contains(row.cells.count) ?? true
             let bytes = cell()
-            row.cells.append(isWanted ? Self.trimmed(bytes) : "")
+            if row.cells.count < Self.columnsMax {
+                row.cells.append(isWanted ? Self.trimmed(bytes.prefix(Self.cellBytesMax)) : "")
+            }
             guard position < text.count else { return row }
             position += 1
             if text[position - 1] == Self.lineFeed {
@@ -85,7 +92,7 @@ struct TableRows {
                 position += 1
             }
             if byte == Self.lineFeed { line += 1 }
-            bytes.append(byte)
+            if bytes.count < Self.cellBytesMax { bytes.append(byte) }
         }
         let rest = position
         position = text[rest...].firstIndex { $0 == separator || $0 == Self.lineFeed } ?? text.count

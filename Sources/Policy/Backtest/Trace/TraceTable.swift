@@ -81,14 +81,14 @@ struct TraceTable {
     ) throws(Trace.Fault) -> (endLine: Int, remark: String?) {
         var rows = TableRows(text)
         rows.columns = [0, columns.value, columns.value + 1] + columns.time
-        var (samples, omitted, footer) = (0, [Int](), [TableRows.Row]())
+        var (samples, omitted, footer) = (0, (count: 0, first: Int.max), [TableRows.Row]())
         while let row = rows.next() {
             guard row.line >= columns.firstLine, !columns.isBlank(row) else { continue }
             let time = columns.timeText(row)
             if TraceTime.isTime(time) {
                 if let note = footer.first { throw fault(in: note) }
             } else if row.isSummary || columns.repeatsNames(row) {
-                omitted.append(row.line)
+                omitted = (omitted.count + 1, min(omitted.first, row.line))
                 continue
             } else if samples >= 2, time.first?.isNumber != true {
                 footer.append(row)
@@ -98,8 +98,9 @@ struct TraceTable {
             samples += 1
             try body(row)
         }
-        omitted += footer.map(\.line)
-        guard let first = omitted.min() else { return (rows.line, nil) }
+        omitted.count += footer.count
+        guard omitted.count > 0 else { return (rows.line, nil) }
+        let first = min(omitted.first, footer.first?.line ?? .max)
         let more = omitted.count > 1 ? ", as are \(omitted.count - 1) more" : ""
         return (rows.line, "line \(first) has no time and is left out\(more)")
     }

@@ -51,7 +51,7 @@ extension AuditEntry {
     init?(line: some Collection<UInt8>, key: AuditKey) {
         let line = Array(line)
         let tail = Self.macKey.count + 2 * AuditMAC.bytesCount + 2
-        guard line.count > tail, let value = try? JSONValue.parse(line, depthMax: 2),
+        guard line.count > tail, let value = AuditFiles.json(ofLine: line),
             let sequence = value["seq"]?.int, sequence >= 0, let time = value["time"]?.string,
             let node = value["node"]?.string, let name = value["event"]?.string,
             let previous = value["prev"]?.string.flatMap({ AuditMAC(hex: $0) }),

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import JSON
+package import JSON
 internal import Platform
 
 /// The files of one audit log: the current `FILE`, and older ones beside it.
@@ -90,8 +90,12 @@ package struct AuditFiles {
     }
 
     private static func sequence(of line: [UInt8]) -> UInt64? {
-        guard let value = try? JSONValue.parse(line, depthMax: 2) else { return nil }
-        return value["seq"]?.int.flatMap { UInt64(exactly: $0) }
+        json(ofLine: line)?["seq"]?.int.flatMap { UInt64(exactly: $0) }
+    }
+
+    /// Returns nil for a line that is not JSON, or far too long for an entry.
+    package static func json(ofLine line: [UInt8]) -> JSONValue? {
+        line.count <= JSONScanner.partBytesMax ? try? JSONValue.parse(line, depthMax: 2) : nil
     }
 
     /// Longer than any line.

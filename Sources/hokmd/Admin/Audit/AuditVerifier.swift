@@ -1,3 +1,5 @@
+internal import Text
+
 /// Checks audit logs: whether entries are missing or were changed. It does no I/O.
 package struct AuditVerifier {
     package enum Finding: Equatable, Sendable, CustomStringConvertible {
@@ -59,6 +61,9 @@ package struct AuditVerifier {
     /// Invalid lines since the last valid entry. A line is accepted if the next entry records it as
     /// partially written.
     private var broken: [(file: String, line: Int, bytes: Int)] = []
+    /// Beyond this number, only the start of a run of invalid lines is reported. A file that is no
+    /// log would otherwise fill the memory.
+    private static let findingsMax = 100_000
 
     package init(key: AuditKey) {
         self.key = key
@@ -66,11 +71,12 @@ package struct AuditVerifier {
 
     /// Reads one file of the log. Files MUST be passed in the order in which they were written.
     package mutating func read(_ bytes: [UInt8], file: String) {
-        var lines = bytes.split(separator: 0x0A, omittingEmptySubsequences: false)
-        if lines.last?.isEmpty == true { lines.removeLast() }
-        for (index, line) in lines.enumerated() {
+        for (index, line) in TextLines(bytes).enumerated() {
             guard let entry = AuditEntry(line: line, key: key) else {
-                broken.append((file, index + 1, line.count))
+                // The next entry can excuse one line, so two are always kept.
+                if broken.count < max(2, Self.findingsMax - findings.count) {
+                    broken.append((file, index + 1, line.count))
+                }
                 continue
             }
             follow(entry, file: file, line: index + 1)

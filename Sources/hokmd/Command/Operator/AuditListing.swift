@@ -1,4 +1,6 @@
+import Admin
 import JSON
+import Text
 
 /// Turns the lines of an audit log into the output of `hokmd audit list`. It checks no seals.
 struct AuditListing {
@@ -16,8 +18,10 @@ struct AuditListing {
 
     /// One line for each entry of a file that the filter includes.
     mutating func lines(of bytes: [UInt8]) -> [String] {
-        bytes.split(separator: 0x0A).compactMap { line in
-            guard let entry = try? JSONValue.parse(Array(line), depthMax: 2),
+        // A crash can leave half a character, which must cost only its line.
+        TextLines((try? TextDecoder.decode(bytes)) ?? bytes).compactMap { line in
+            guard !line.isEmpty else { return nil }
+            guard let entry = AuditFiles.json(ofLine: Array(line)),
                 let sequence = entry["seq"]?.int, let time = entry["time"]?.string,
                 let event = entry["event"]?.string
             else {

@@ -133,6 +133,13 @@ import Testing
         #expect(refusal(of: ["card-back.svg": large]).contains("larger than 512 KiB"))
     }
 
+    @Test func `an image with a usual name is preferred, and the other is named`() throws {
+        #expect(try brand(["Logo.SVG": "<svg/>", ".keep": ""]).logo?.path == "/brand/logo.svg")
+        #expect(try BrandFiles(folder: folder).warning == nil)
+        #expect(try brand(["logo.svg": "<svg />"]).logo?.bytes == Array("<svg />".utf8))
+        #expect(try BrandFiles(folder: folder).warning?.contains(#"ignored "Logo.SVG";"#) == true)
+    }
+
     @Test func `a link may not leave the folder`() throws {
         _ = try brand(["picture": "<svg/>"])
         let manager = FileManager.default

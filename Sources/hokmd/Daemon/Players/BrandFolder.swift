@@ -13,11 +13,17 @@ final class BrandFolder: Sendable {
 
     init(path: String, site: WebSite, log: Logger) throws(BrandError) {
         let files = try BrandFiles(folder: path)
-        site.apply(try files.brand())
         self.path = path
         self.site = site
         self.log = log
         latest = Mutex(.success(files))
+        try apply(files)
+    }
+
+    private func apply(_ files: BrandFiles) throws(BrandError) {
+        site.apply(try files.brand())
+        guard let warning = files.warning else { return }
+        log.warning("brand incomplete", metadata: ["reason": "\(warning)"])
     }
 
     /// Checks the folder without using it.
@@ -25,10 +31,7 @@ final class BrandFolder: Sendable {
         do throws(BrandError) {
             let files = try BrandFiles(folder: path)
             _ = try files.brand()
-            guard !files.names.isEmpty else {
-                let text = "\(path): it has no brand.json, logo or card-back"
-                return CheckFinding("brand", .warning, text)
-            }
+            if let warning = files.warning { return CheckFinding("brand", .warning, warning) }
             return CheckFinding("brand", .ok, "\(path): \(files.names.joined(separator: ", "))")
         } catch { return CheckFinding("brand", .error, error.description) }
     }
@@ -40,7 +43,7 @@ final class BrandFolder: Sendable {
             guard files != latest else { return }
             latest = files
             do throws(BrandError) {
-                site.apply(try files.get().brand())
+                try apply(files.get())
                 log.notice("brand reloaded")
                 node.fileProblems.withLock { $0[.brandRefused] = nil }
             } catch {

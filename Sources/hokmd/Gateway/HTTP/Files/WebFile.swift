@@ -81,9 +81,10 @@ extension WebFile {
         case "css": "text/css; charset=utf-8"
         case "js": "text/javascript; charset=utf-8"
         case "ts": "application/typescript; charset=utf-8"
-        case "jpg": "image/jpeg"
+        case "jpg", "jpeg": "image/jpeg"
         case "png": "image/png"
         case "svg": "image/svg+xml"
+        case "webp": "image/webp"
         case "webmanifest": "application/manifest+json"
         default: "application/octet-stream"
         }

@@ -1,6 +1,7 @@
 internal import EmbeddedFiles
 internal import Glibc
 internal import JSON
+internal import Text
 
 /// An operator's changes to the look and the texts of the web client.
 public struct Brand: Equatable, Sendable {
@@ -21,7 +22,7 @@ public struct Brand: Equatable, Sendable {
     /// Parses the content of `brand.json`.
     init(json bytes: [UInt8]) throws(BrandError) {
         let json: JSONValue
-        do { json = try JSONValue.parse(bytes) } catch { throw BrandError(error.description) }
+        do { json = try JSONValue(written: bytes) } catch { throw BrandError(error.sentence) }
         let names = ["title", "colors", "texts", "invitation"]
         _ = try Self.members(of: json, at: "the file", allowed: names)
         for list in try Self.members(of: json["texts"], at: "texts", allowed: Self.languages) {

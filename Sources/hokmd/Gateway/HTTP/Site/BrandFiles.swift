@@ -1,45 +1,77 @@
 internal import Glibc
 internal import Platform
+internal import Text
 
 /// The content of a brand's folder. Only files with these fixed names are read, so no request can
 /// reach another one.
 public struct BrandFiles: Equatable, Sendable {
     private let folder: String
     private var contents: [String: [UInt8]] = [:]
+    private var unused: [String] = []
 
     private static let settingsName = "brand.json"
     private static let imageNames = ["logo", "card-back"]
+    private static let usualFormats = ["svg", "png", "jpg"]
+    private static let formats = usualFormats + ["jpeg", "webp"]
+    /// How many unused files the warning names, so that it fits into a line of the log.
+    private static let unusedShownMax = 10
     /// Each visitor downloads the images, and each response is a copy in memory.
     private static let fileBytesMax = 512 << 10
 
     /// The names of the files that were found.
     public var names: [String] { contents.keys.sorted() }
 
+    /// Names the files that have no effect; nil if there are files and all are used.
+    public var warning: String? {
+        guard !unused.isEmpty else {
+            return contents.isEmpty ? "\(folder): it has no brand.json, logo or card-back" : nil
+        }
+        let shown = unused.prefix(Self.unusedShownMax).map(\.debugDescription)
+        let more = unused.count > shown.count ? " and \(unused.count - shown.count) more" : ""
+        return "\(folder): ignored \(shown.joined(separator: ", "))\(more); only brand.json, one "
+            + "logo and one card-back are used, as .\(Self.formats.joined(separator: ", ."))"
+    }
+
     /// Reads the folder, which blocks.
     public init(folder: String) throws(BrandError) {
         self.folder = folder
         let present: [String]
-        do { present = try Folder.names(in: folder) } catch {
+        do { present = try Folder.names(in: folder).sorted() } catch {
             throw BrandError("\(folder): \(error)")
         }
-        let wanted = [Self.settingsName] + Self.imageNames.flatMap(Self.fileNames)
-        for name in wanted where present.contains(name) { contents[name] = try read(name) }
+        let wanted =
+            Self.settingsFiles(in: present)
+            + Self.imageNames.flatMap { Self.files(of: $0, in: present) }
+        for name in wanted { contents[name] = try read(name) }
+        let targets = wanted.compactMap { Self.resolved("\(folder)/\($0)") }
+        // Hidden files belong to editors, Git or Kubernetes.
+        unused = present.filter { name in
+            guard !name.hasPrefix(".") else { return false }
+            guard let path = Self.resolved("\(folder)/\(name)") else { return true }
+            return !targets.contains { "\($0)/".hasPrefix("\(path)/") }
+        }
     }
 
     public func brand() throws(BrandError) -> Brand {
         var brand = Brand()
-        if let json = contents[Self.settingsName] {
-            do { brand = try Brand(json: json) } catch {
-                throw fault(Self.settingsName, error.description)
-            }
+        if let name = Self.settingsFiles(in: names).first, let json = contents[name] {
+            do { brand = try Brand(json: json) } catch { throw fault(name, error.description) }
         }
         brand.logo = try image(Self.imageNames[0])
         brand.cardBack = try image(Self.imageNames[1])
         return brand
     }
 
-    private static func fileNames(of image: String) -> [String] {
-        ["svg", "png", "jpg"].map { "\(image).\($0)" }
+    /// At most one of the sorted names. That in lower case is the last.
+    private static func settingsFiles(in names: [String]) -> [String] {
+        names.filter { $0.lowercased() == settingsName }.suffix(1)
+    }
+
+    /// The usual names come first, so that an original such as `Logo.JPEG` may lie beside them.
+    private static func files(of image: String, in names: [String]) -> [String] {
+        let usual = usualFormats.map { "\(image).\($0)" }.filter(names.contains)
+        guard usual.isEmpty else { return usual }
+        return names.filter { name in formats.contains { name.lowercased() == "\(image).\($0)" } }
     }
 
     /// Links within the folder are allowed, because a Kubernetes volume consists of them.
@@ -70,17 +102,19 @@ public struct BrandFiles: Equatable, Sendable {
     }
 
     private func image(_ image: String) throws(BrandError) -> BrandImage? {
-        let found = Self.fileNames(of: image).filter { contents[$0] != nil }
+        let found = Self.files(of: image, in: names)
         guard let name = found.first, let bytes = contents[name] else { return nil }
         guard found.count == 1 else { throw fault(name, "\(found[1]) exists too; remove one") }
         let isValid =
-            switch name.suffix(3) {
+            switch name.lowercased().dropFirst(image.count + 1) {
             case "png": bytes.starts(with: [0x89] + "PNG".utf8)
-            case "jpg": bytes.starts(with: [0xFF, 0xD8])
-            default: bytes.firstRange(of: Array("<svg".utf8)) != nil
+            case "jpg", "jpeg": bytes.starts(with: [0xFF, 0xD8])
+            case "webp": bytes.dropFirst(8).starts(with: "WEBP".utf8)
+            // XML may declare an encoding that only the browser supports.
+            default: ((try? TextDecoder.decode(bytes)) ?? bytes).contains(Array("<svg".utf8))
             }
         guard isValid else { throw fault(name, "it is not an image of this format") }
-        return BrandImage(path: "/brand/\(name)", bytes: bytes)
+        return BrandImage(path: "/brand/\(name.lowercased())", bytes: bytes)
     }
 
     private func fault(_ name: String, _ reason: String) -> BrandError {

@@ -16,16 +16,20 @@ extension HTTPClient {
         /// JSON, unless `headers` name another type.
         let body: [UInt8]
         let responseBytesMax: Int
+        /// If false, a response counts once its head is complete. Its body may then be cut short.
+        let needsResponseBody: Bool
 
         package init(
             _ method: String, _ target: String, headers: [(String, String)] = [],
-            body: [UInt8] = [], responseBytesMax: Int = HTTPClient.responseBytesMax
+            body: [UInt8] = [], responseBytesMax: Int = HTTPClient.responseBytesMax,
+            needsResponseBody: Bool = true
         ) {
             self.method = method
             self.target = target
             self.headers = headers
             self.body = body
             self.responseBytesMax = responseBytesMax
+            self.needsResponseBody = needsResponseBody
         }
 
         func head(for endpoint: HTTPEndpoint, keepsAlive: Bool) throws(Fault) -> HTTPRequestHead {
@@ -57,32 +61,39 @@ extension HTTPClient {
     }
 
     package struct Response: Sendable {
-        package let status: Int
-        let headers: HTTPHeaders
+        let head: ResponseHead
         package internal(set) var body: [UInt8] = []
 
+        package var status: Int { head.status }
         package var isSuccess: Bool { (200..<300).contains(status) }
         package var text: String { String(decoding: body, as: UTF8.self) }
 
-        package func header(_ name: String) -> String? { headers.first(name: name) }
+        package func header(_ name: String) -> String? { head[name] }
 
         /// The wait that the server asks for (RFC 9110, section 10.2.3). A date counts from the
-        /// response's own date if it has one, because the clocks may differ.
+        /// response's own date, and is ignored without one, because either clock may be wrong.
+        /// The wait is below 2^32 seconds, so it also fits into `Int64` as nanoseconds.
         package var retryAfter: Duration? {
             guard let text = header("Retry-After") else { return nil }
             if let seconds = UInt32(text) { return .seconds(seconds) }
-            let now = header("Date").flatMap(Self.seconds) ?? SystemClock.seconds
+            guard let now = header("Date").flatMap(Self.seconds) else { return nil }
             return Self.seconds(ofDate: text).map { .seconds(UInt32(clamping: $0 - now)) }
         }
 
-        /// Parses a date in the form that `HTTPDate` writes, which is the only one still allowed.
+        /// Parses the three forms of RFC 9110, section 5.6.7: `Sun, 06 Nov 1994 08:49:37 GMT`,
+        /// `Sunday, 06-Nov-94 08:49:37 GMT` and `Sun Nov  6 08:49:37 1994`.
         private static func seconds(ofDate text: String) -> Int64? {
-            let parts = text.split { !$0.isNumber }.compactMap { UInt16($0).map(Int.init) }
+            var words = text.split { " ,-:".contains($0) }
+            if words.count == 7 { words = [0, 2, 1, 6, 3, 4, 5].map { words[$0] } + ["GMT"] }
+            guard words.count == 8, ["GMT", "UTC", "+0000"].contains(words[7]) else { return nil }
+            let parts = [1, 3, 4, 5, 6].compactMap { UInt16(words[$0]).map(Int.init) }
             guard parts.count == 5 else { return nil }
+            let year = parts[1] + (parts[1] < 70 ? 2000 : parts[1] < 100 ? 1900 : 0)
+            let date = " \(parts[0].zeroPadded(to: 2)) \(words[2]) \(year) "
             return (1...12).map { month in
-                let day = Gregorian.dayNumber(year: parts[1], month: month, day: parts[0])
+                let day = Gregorian.dayNumber(year: year, month: month, day: parts[0])
                 return Int64(((day * 24 + parts[2]) * 60 + parts[3]) * 60 + parts[4])
-            }.first { HTTPDate.text(seconds: $0) == text }
+            }.first { HTTPDate.text(seconds: $0).contains(date) }
         }
     }
 
@@ -109,6 +120,7 @@ extension HTTPClient {
         package let description: String
 
         static let timedOut = Fault(.timedOut, "no complete response in time")
+        static let notHTTP = Fault(.invalid, "the response is not valid HTTP")
 
         init(_ kind: Kind, _ description: String) {
             self.kind = kind

@@ -99,7 +99,7 @@ package final class HTTPClient: @unchecked Sendable {
                     self.runWaiting()
                 }
             }
-            idle.removeAll { !$0.isOpen }
+            idle.removeAll { !$0.isIdle }
             if let connection = idle.popLast() {
                 send(call, on: connection, isReused: true)
             } else {
@@ -126,13 +126,14 @@ package final class HTTPClient: @unchecked Sendable {
     }
 
     private func send(_ call: Call, on connection: HTTPConnection, isReused: Bool) {
-        connection.send(call.head, call.request, cancelledBy: call.promise.futureResult) {
-            [self] result in
+        connection.send(
+            call.head, call.request, until: call.deadline, cancelledBy: call.promise.futureResult
+        ) { [self] result in
             // The server may have closed the idle connection while the request was on its way.
             if isReused, case .failure(let fault) = result, fault.kind == .unanswered {
                 return connect(for: call)
             }
-            if connection.isOpen { idle.append(connection) }
+            if connection.isIdle { idle.append(connection) }
             call.promise.completeWith(result.mapError { $0 })
         }
     }

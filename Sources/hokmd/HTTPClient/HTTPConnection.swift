@@ -10,34 +10,55 @@ final class HTTPConnection: ChannelInboundHandler {
     typealias Outcome = Result<HTTPClient.Response, HTTPClient.Fault>
 
     private struct Exchange {
-        let bytesMax: Int
-        let done: (Outcome) -> Void
+        let request: HTTPClient.Request
+        let deadline: NIODeadline
+        /// Nil once the caller has its response.
+        var done: ((Outcome) -> Void)?
         var keepsAlive: Bool
+        var reader = ResponseHead.Reader()
         var response: HTTPClient.Response?
+    }
+
+    /// Shows the received bytes to the connection before NIO's parser gets them.
+    private final class HeadFilter: ChannelInboundHandler {
+        typealias InboundIn = ByteBuffer
+        typealias InboundOut = ByteBuffer
+
+        private let connection: HTTPConnection
+
+        init(_ connection: HTTPConnection) { self.connection = connection }
+
+        func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+            do {
+                guard let bytes = try connection.filter(unwrapInboundIn(data)) else { return }
+                context.fireChannelRead(wrapInboundOut(bytes))
+            } catch { connection.fail(error) }
+        }
     }
 
     private let channel: any Channel
     private var exchange: Exchange?
     private var sentCount = 0
-    private var idleTimer: Scheduled<Void>?
+    /// Ends the wait for a body, or closes the idle connection.
+    private var timer: Scheduled<Void>?
 
     /// Shorter than the time after which firewalls forget a connection without telling its ends.
     private static let idleTimeMax = TimeAmount.seconds(30)
-    /// Far more than any server sends.
-    private static let headerBytesMax = 128 << 10
+    /// How long a caller waits for a body that it does not need, so that the connection can be used
+    /// again. It also limits how fast connections with endless bodies add up.
+    private static let bodyWaitMax = TimeAmount.seconds(1)
 
-    var isOpen: Bool { channel.isActive }
+    private var isOpen: Bool { channel.isActive }
+    var isIdle: Bool { isOpen && exchange == nil }
 
     init(on channel: any Channel, tls: TLSContext?, serverName: String?) throws {
         self.channel = channel
         guard isOpen else { throw HTTPClient.Fault(.notConnected, "the connection was closed") }
-        var limits = NIOHTTPDecoderLimitConfiguration()
-        limits.maxHeaderListSize = Self.headerBytesMax
         let pipeline = channel.pipeline.syncOperations
         do {
             try pipeline.addHandlers(
-                HTTPRequestEncoder(),
-                ByteToMessageHandler(HTTPResponseDecoder(limitConfiguration: limits)), self)
+                HeadFilter(self), HTTPRequestEncoder(),
+                ByteToMessageHandler(HTTPResponseDecoder()), self)
             guard let tls else { return }
             // The caller reports the errors.
             let silent = Logger(label: "http") { _ in SwiftLogNoOpLogHandler() }
@@ -55,13 +76,13 @@ final class HTTPConnection: ChannelInboundHandler {
 
     /// - Parameter call: if it ends before the response does, the connection is closed.
     func send(
-        _ head: HTTPRequestHead, _ request: HTTPClient.Request,
+        _ head: HTTPRequestHead, _ request: HTTPClient.Request, until deadline: NIODeadline,
         cancelledBy call: EventLoopFuture<HTTPClient.Response>, done: @escaping (Outcome) -> Void
     ) {
-        idleTimer?.cancel()
+        timer?.cancel()
         sentCount += 1
         exchange = Exchange(
-            bytesMax: request.responseBytesMax, done: done, keepsAlive: head.isKeepAlive)
+            request: request, deadline: deadline, done: done, keepsAlive: head.isKeepAlive)
         call.assumeIsolated().whenFailure { [self, number = sentCount] _ in
             if number == sentCount { finish(.failure(.timedOut)) }
         }
@@ -74,14 +95,46 @@ final class HTTPConnection: ChannelInboundHandler {
         channel.writeAndFlush(Part.end(nil), promise: nil)
     }
 
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        guard let bytesMax = exchange?.bytesMax else { return context.close(promise: nil) }
-        switch unwrapInboundIn(data) {
-        case .head(let head):
-            exchange?.response = .init(status: Int(head.status.code), headers: head.headers)
-            if !head.isKeepAlive || head.status == .switchingProtocols {
-                exchange?.keepsAlive = false
+    /// Reads the response's head, and returns the bytes for NIO's parser.
+    private func filter(_ received: ByteBuffer) throws(HTTPClient.Fault) -> ByteBuffer? {
+        guard exchange != nil else { throw .notHTTP }
+        guard exchange?.response == nil else { return received }
+        var rest = received
+        while let byte: UInt8 = rest.readInteger() {
+            guard let head = try exchange?.reader.read(byte) else { continue }
+            exchange?.response = .init(head: head)
+            if head.spoilsConnection { exchange?.keepsAlive = false }
+            if let exchange, !exchange.request.needsResponseBody {
+                limitWaitForBody(until: exchange.deadline)
             }
+            var bytes = ByteBuffer(string: head.framing)
+            bytes.writeBuffer(&rest)
+            return bytes
+        }
+        return nil
+    }
+
+    /// Passes a response with a slow body to the caller, before the call times out. The connection
+    /// stays until the deadline, because some servers cancel their work when the client leaves.
+    private func limitWaitForBody(until deadline: NIODeadline) {
+        let loop = channel.eventLoop.assumeIsolated()
+        let end = min(.now() + Self.bodyWaitMax, deadline - .milliseconds(1))
+        timer = loop.scheduleTask(deadline: end) { [self] in
+            guard let response = exchange?.response, let done = exchange?.done.take() else {
+                return
+            }
+            exchange?.keepsAlive = false
+            timer = loop.scheduleTask(deadline: deadline) { self.fail(.timedOut) }
+            done(.success(response))
+        }
+    }
+
+    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        guard let bytesMax = exchange?.request.responseBytesMax else {
+            return context.close(promise: nil)
+        }
+        switch unwrapInboundIn(data) {
+        case .head(let head): if !head.isKeepAlive { exchange?.keepsAlive = false }
         case .body(let bytes):
             guard (exchange?.response?.body.count ?? 0) + bytes.readableBytes <= bytesMax else {
                 return fail(.init(.invalid, "the response is larger than \(bytesMax) bytes"))
@@ -99,7 +152,7 @@ final class HTTPConnection: ChannelInboundHandler {
         case TLSError.endedInHandshake, TLSError.handshakeTimeout: fail(.init(.noHandshake, error))
         case is TLSError: fail(.init(.invalid, error))
         case is IOError: fail(.init(earlyEnd, error))
-        default: fail(.init(.invalid, "the response is not valid HTTP"))
+        default: fail(.notHTTP)
         }
     }
 
@@ -111,18 +164,24 @@ final class HTTPConnection: ChannelInboundHandler {
         fail(.init(earlyEnd, "the connection ended without a complete response"))
     }
 
-    private func fail(_ fault: HTTPClient.Fault) { finish(.failure(fault)) }
+    private func fail(_ fault: HTTPClient.Fault) {
+        guard exchange?.request.needsResponseBody == false, let response = exchange?.response else {
+            return finish(.failure(fault))
+        }
+        exchange?.keepsAlive = false
+        finish(.success(response))
+    }
 
     private func finish(_ outcome: Outcome) {
         let exchange = exchange.take()
-        idleTimer?.cancel()
+        timer?.cancel()
         if case .success = outcome, exchange?.keepsAlive == true {
-            idleTimer = channel.eventLoop.scheduleTask(in: Self.idleTimeMax) { [channel] in
+            timer = channel.eventLoop.scheduleTask(in: Self.idleTimeMax) { [channel] in
                 channel.close(promise: nil)
             }
         } else {
             channel.close(promise: nil)
         }
-        exchange?.done(outcome)
+        exchange?.done?(outcome)
     }
 }

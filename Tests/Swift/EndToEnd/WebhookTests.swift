@@ -15,14 +15,14 @@ extension EndToEnd {
             case down = "cannot connect: Connection refused"
             case slow = "no complete response in time"
             case redirecting = "the site answered 307; redirects are not followed"
-            case endless = "the response is larger than"
+            case endless = "the site answered 500"
 
             func start(at site: MockSite) async throws {
                 switch self {
                 case .down: try await site.goDown()
                 case .slow: site.behave { _ in .silence }
                 case .redirecting: site.behave { _ in .status(307, "Location: /elsewhere") }
-                case .endless: site.behave { _ in .endlessBody }
+                case .endless: site.behave { _ in .endlessBody(status: 500) }
                 }
             }
         }

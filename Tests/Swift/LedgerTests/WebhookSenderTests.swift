@@ -73,11 +73,11 @@ import hokmd_bench
         (MockSite.Manner.status(500), "the site answered 500"),
         (.status(308, "Location: /b"), "the site answered 308; redirects are not followed"),
         (.answer("SSH-2.0\r\n"), "the response is not valid HTTP"),
-        (.endlessBody, "the response is larger than 1048576 bytes"),
+        (.endlessBody(status: 500), "the site answered 500"),
         (
             .endless(
-                start: "HTTP/1.1 200 OK\r\n\r\n", rest: String(repeating: "x", count: 1 << 16)),
-            "the response is larger than 1048576 bytes"
+                start: "HTTP/1.1 500 No\r\n\r\n", rest: String(repeating: "x", count: 1 << 16)),
+            "the site answered 500"
         ),
         (
             .endless(
@@ -97,10 +97,10 @@ import hokmd_bench
 
     @Test(arguments: [
         MockSite.Manner.silence,
-        .endless(start: "HTTP/1.1 200 OK\r\n\r\n", rest: "x"),
+        .endless(start: "HTTP/1.1 200 OK\r\nA: ", rest: "x"),
         .endless(start: "", rest: "HTTP/1.1 102 Processing\r\n\r\n"),
     ])
-    func `the deadline covers the whole answer, and closes the connection`(manner: MockSite.Manner)
+    func `the deadline covers the whole head, and closes the connection`(manner: MockSite.Manner)
         async throws
     {
         site.behave { _ in manner }
@@ -109,8 +109,24 @@ import hokmd_bench
         try await until("no connection") { site.openCount == 0 }
     }
 
-    @Test func `an answer that breaks off is a failure`() async throws {
-        site.behave { _ in .endlessBody }
+    @Test func `a body that never ends is a success, and the deadline closes its connection`()
+        async throws
+    {
+        site.behave { _ in .endless(start: "HTTP/1.1 200 OK\r\n\r\n", rest: "x") }
+        let sender = try sender(timeMax: .milliseconds(900))
+        try await until("a success", within: .minutes(5)) { await sender.post("a") == .accepted }
+        try await until("no connection") { site.openCount == 0 }
+    }
+
+    @Test func `a site may go on working after it has sent its status`() async throws {
+        site.behave { $0 == 1 ? .answer("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n") : .accept }
+        let sender = try sender()
+        for id in ["a", "b"] { #expect(await sender.post(id) == .accepted) }
+        #expect(site.openCount == 2)
+    }
+
+    @Test func `a head that breaks off is a failure`() async throws {
+        site.behave { _ in .answer("HTTP/1.1 200 OK\r\nA: b\r\n") }
         let sender = try sender()
         async let outcome = sender.post("a")
         try await until("the request") { site.posts.count == 1 }

@@ -21,10 +21,13 @@ package final class MockSite: Sendable {
         case endless(start: String, rest: String)
 
         package static let accept = status(204)
+
         /// One huge chunk. A body without a length would be complete when the site goes down.
-        package static let endlessBody = endless(
-            start: "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nffffffff\r\n",
-            rest: String(repeating: "x", count: 1 << 16))
+        package static func endlessBody(status: Int) -> Manner {
+            endless(
+                start: "HTTP/1.1 \(status) Mock\r\nTransfer-Encoding: chunked\r\n\r\nffffffff\r\n",
+                rest: String(repeating: "x", count: 1 << 16))
+        }
 
         package static func status(_ code: Int, _ headers: String...) -> Manner {
             let lines = ["HTTP/1.1 \(code) Mock", "Content-Length: 0"] + headers

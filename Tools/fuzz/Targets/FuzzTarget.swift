@@ -32,6 +32,8 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
     case trace
     /// The address of a container engine.
     case endpoint
+    /// The head of a response from a site or an engine.
+    case response
 
     package func run(_ bytes: [UInt8]) {
         switch self {
@@ -53,6 +55,7 @@ package enum FuzzTarget: String, CaseIterable, Sendable {
         case .minutes: ScalerFuzz.history(bytes)
         case .trace: TraceFuzz.read(bytes)
         case .endpoint: EndpointFuzz.parse(bytes)
+        case .response: ResponseFuzz.read(bytes)
         }
     }
 }

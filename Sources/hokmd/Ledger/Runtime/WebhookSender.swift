@@ -47,7 +47,8 @@ package final class WebhookSender: Sendable {
             ("webhook-id", id), ("webhook-timestamp", "\(now)"), ("webhook-signature", signatures),
         ]
         let request = HTTPClient.Request(
-            "POST", target, headers: headers, body: body, responseBytesMax: Self.responseBytesMax)
+            "POST", target, headers: headers, body: body, responseBytesMax: Self.responseBytesMax,
+            needsResponseBody: false)
         client.send(request, until: .now() + timeMax).whenComplete { completion(Self.outcome($0)) }
     }
 

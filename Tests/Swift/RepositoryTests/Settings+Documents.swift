@@ -45,8 +45,9 @@ extension Settings {
             `true`. A list, marked with `…` below, is text with commas (`a:1, b:2`), a repeated flag, or a YAML list.
             IPv6 addresses need no quotation marks: `players: [::1]:8080`.
 
-            Files may be saved as UTF-8 or UTF-16, with any line ends; this holds for keys, tokens, policies and
-            traces too. An error names the line and the byte where a file has another encoding, and a
+            All text files, and the bodies of requests to the admin port, may be UTF-8 or UTF-16, with or without
+            a byte-order mark, and with any line ends. Only `hokmd audit verify` needs a log's exact bytes.
+            An error names the line and the column of invalid JSON, of a byte in another encoding, and of a
             non-breaking space that looks like a plain one.
 
             ## Options

@@ -8,6 +8,8 @@ internal import Platform
 /// when it is released.
 package final class AuditKey: @unchecked Sendable {
     static let bytesCount = Int(crypto_generichash_KEYBYTES)
+    /// Leaves room for notes below the key.
+    private static let fileBytesMax = 64 << 10
     // Never written after `init`, so threads may share it.
     private let storage: UnsafeMutableRawPointer
 
@@ -40,7 +42,8 @@ package final class AuditKey: @unchecked Sendable {
 
     package convenience init(file path: String) throws(FileError) {
         var contents: [UInt8]?
-        do { contents = try PrivateFile.read(path, bytesMax: 2 * Self.bytesCount + 2) } catch {
+        do { contents = try PrivateFile.readText(path, bytesMax: Self.fileBytesMax) } catch {
+            guard case .unreadable(let error) = error else { throw .malformed(path) }
             throw .unreadable(path, errno: error.number)
         }
         // `take` leaves a single reference, so that the wiping reaches the bytes and not a copy.
@@ -48,7 +51,8 @@ package final class AuditKey: @unchecked Sendable {
         defer { sodium_memzero(&text, text.count) }
         var bytes = [UInt8](repeating: 0, count: Self.bytesCount)
         defer { sodium_memzero(&bytes, bytes.count) }
-        let digits = text.prefix { $0 != 0x0A && $0 != 0x0D }.map { CChar(bitPattern: $0) }
+        var digits = text.drop { $0 <= 0x20 }.prefix { $0 > 0x20 }.map { CChar(bitPattern: $0) }
+        defer { sodium_memzero(&digits, digits.count) }
         var count = 0
         let result = sodium_hex2bin(&bytes, bytes.count, digits, digits.count, nil, &count, nil)
         guard result == 0, count == Self.bytesCount, digits.count == 2 * Self.bytesCount else {

@@ -1,5 +1,6 @@
 internal import Game
 internal import JSON
+internal import Text
 
 /// The JSON members in the body of an action's request.
 struct ActionFields {
@@ -13,9 +14,9 @@ struct ActionFields {
             return
         }
         do {
-            value = try JSONValue.parse(request.body, depthMax: 4)
+            value = try JSONValue(written: request.body, depthMax: 4)
         } catch {
-            throw .invalid("\(error)")
+            throw .invalid(error.sentence)
         }
         guard value.members != nil else { throw .invalid("the body must be an object") }
     }

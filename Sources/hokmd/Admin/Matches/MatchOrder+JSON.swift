@@ -3,18 +3,23 @@ internal import JSON
 internal import Ledger
 internal import PlayerProtocol
 internal import Rooms
+internal import Text
 internal import YAML
 
 extension MatchOrder {
     /// Reads the body of a site's request. An unknown member is an error, because a misspelled
     /// `on_absence` would decide who gets a stake.
-    init(json: [UInt8]) throws(AdminRequestError) {
+    init(json bytes: [UInt8]) throws(AdminRequestError) {
+        let json: [UInt8]
+        do { json = try TextDecoder.decode(bytes) } catch {
+            throw .invalid("the body: \(error.sentence)")
+        }
         let (value, ref, canonical): (JSONValue, [UInt8], [UInt8])
         do throws(JSONError) {
             value = try JSONValue.parse(json)
             var scanner = try JSONScanner(json.span.bytes)
             (ref, canonical) = (try Self.ref(in: scanner), try Self.canonicalText(&scanner))
-        } catch { throw .invalid("the body: \(error)") }
+        } catch { throw .invalid("the body: \(error.explained(in: json).sentence)") }
         let body = OrderField(path: "", value: value)
         try body.allow("seats", "options", "join_within", "on_absence", "watchers", "ref")
         self.init(

@@ -1,7 +1,5 @@
-import Glibc
 import Gossip
 import Platform
-import Text
 
 /// Reads and creates the file with the cluster's keys.
 enum KeyFile {
@@ -16,20 +14,13 @@ enum KeyFile {
     /// Reads the keys. Refuses a file that other users may read, because its keys are no longer
     /// secret.
     static func read(_ path: String) throws(Failure) -> Keyring {
-        var status = stat()
-        guard stat(path, &status) == 0 else { throw failure(path, SystemError.last.description) }
-        guard
-            PrivateFile.isPrivate(mode: status.st_mode, owner: status.st_uid, group: status.st_gid)
-        else {
+        var text: [UInt8]?
+        do { text = try PrivateFile.readText(path, bytesMax: bytesMax) } catch {
+            throw failure(path, error.description)
+        }
+        guard var bytes = text.take() else {
             throw failure(path, "others may read it; restrict it with chmod 600")
         }
-        var bytes = try contents(path)
-        do throws(TextError) {
-            if var text = try TextDecoder.changed(bytes) {
-                swap(&text, &bytes)
-                explicit_bzero(&text, text.count)
-            }
-        } catch { throw failure(path, error.description) }
         do throws(Keyring.FileError) {
             return try Keyring(wiping: &bytes)
         } catch {
@@ -45,15 +36,6 @@ enum KeyFile {
 
     /// Larger than any file with keys and comments.
     private static let bytesMax = 64 << 10
-
-    private static func contents(_ path: String) throws(Failure) -> [UInt8] {
-        let bytes: [UInt8]
-        do { bytes = try File.read(path, bytesMax: bytesMax) } catch {
-            throw failure(path, error.description)
-        }
-        guard bytes.count < bytesMax else { throw failure(path, "it is longer than 64 KiB") }
-        return bytes
-    }
 
     /// Creates a key file that only its owner may read. Never replaces an existing file.
     static func create(_ path: String, _ keyring: Keyring) throws(Failure) {

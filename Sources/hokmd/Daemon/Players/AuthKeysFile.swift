@@ -3,7 +3,6 @@ import Gateway
 import Logging
 import Platform
 import Synchronization
-import Text
 
 /// Loads the keys for players' tokens, and again whenever their file changes.
 final class AuthKeysFile: Sendable {
@@ -73,10 +72,10 @@ final class AuthKeysFile: Sendable {
     }
 
     private static func read(_ path: String) -> Result<Content, SettingsError> {
-        do throws(SystemError) {
-            let secret = try PrivateFile.read(path, bytesMax: bytesMax + 1)
+        do throws(TextFileError) {
+            let secret = try PrivateFile.readText(path, bytesMax: bytesMax)
             let bytes =
-                if let secret { secret } else { try File.read(path, bytesMax: bytesMax + 1) }
+                if let secret { secret } else { try File.readText(path, bytesMax: bytesMax) }
             return .success(Content(bytes: bytes, isPrivate: secret != nil))
         } catch { return .failure(.unreadable(file: path, reason: error.description)) }
     }
@@ -84,16 +83,9 @@ final class AuthKeysFile: Sendable {
     private static func parse(_ content: Content, of path: String) throws(SettingsError)
         -> VerificationKeys
     {
-        guard content.bytes.count <= bytesMax else {
-            throw .unreadable(file: path, reason: "the file is larger than \(bytesMax >> 10) KiB")
-        }
-        let text: [UInt8]
-        do throws(TextError) {
-            text = try TextDecoder.decode(content.bytes)
-        } catch { throw .unreadable(file: "\(path):\(error.line)", reason: error.reason) }
         let keys: VerificationKeys
         do throws(VerificationKeys.Invalid) {
-            keys = try VerificationKeys(jwks: text)
+            keys = try VerificationKeys(jwks: content.bytes)
         } catch { throw .unreadable(file: path, reason: error.reason) }
         guard content.isPrivate || !keys.hasSecret else {
             throw .unreadable(

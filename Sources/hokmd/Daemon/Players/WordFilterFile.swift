@@ -1,7 +1,6 @@
 import Gateway
 import Logging
 import Synchronization
-import Text
 
 /// Loads the operator's word list into the gateway, and again whenever the file changes.
 final class WordFilterFile: Sendable {
@@ -47,20 +46,13 @@ final class WordFilterFile: Sendable {
     }
 
     private static func read(_ path: String) -> Result<[UInt8], SettingsError> {
-        Result { () throws(SettingsError) in try TextFile.read(path, bytesMax: bytesMax + 1) }
+        Result { () throws(SettingsError) in try TextFile.readText(path, bytesMax: bytesMax) }
     }
 
     private static func parse(_ bytes: [UInt8], of path: String) throws(SettingsError) -> WordFilter
     {
-        guard bytes.count <= bytesMax else {
-            throw .unreadable(file: path, reason: "the file is larger than \(bytesMax >> 10) KiB")
-        }
-        let text: [UInt8]
-        do throws(TextError) {
-            text = try TextDecoder.decode(bytes)
-        } catch { throw .unreadable(file: "\(path):\(error.line)", reason: error.reason) }
         do throws(WordFilter.ListError) {
-            return try WordFilter(list: String(decoding: text, as: UTF8.self))
+            return try WordFilter(list: String(decoding: bytes, as: UTF8.self))
         } catch { throw .unreadable(file: "\(path):\(error.line)", reason: error.reason) }
     }
 }

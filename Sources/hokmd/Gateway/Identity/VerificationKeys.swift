@@ -1,4 +1,5 @@
 internal import JSON
+internal import Text
 
 /// The keys of a JSON Web Key Set (RFC 7517) that can verify players' tokens.
 public struct VerificationKeys: Sendable {
@@ -22,11 +23,11 @@ public struct VerificationKeys: Sendable {
     /// Parses a key set, or a single key. A weak or damaged key makes the whole set invalid.
     public init(jwks: [UInt8]) throws(Invalid) {
         let root: JSONValue
-        do throws(JSONError) {
-            root = try JSONValue.parse(jwks)
+        do throws(TextError) {
+            root = try JSONValue(written: jwks)
         } catch {
             let isPEM = jwks.starts(with: "-----BEGIN".utf8)
-            throw Invalid(reason: isPEM ? "this is PEM; convert it to a JWKS" : "\(error)")
+            throw Invalid(reason: isPEM ? "this is PEM; convert it to a JWKS" : error.sentence)
         }
         guard let entries = root["kty"] != nil ? [root] : root["keys"]?.array else {
             throw Invalid(reason: #"this is no JWKS: it lacks the list "keys""#)

@@ -26,13 +26,12 @@ package final class WebhookSecrets: @unchecked Sendable {
         func fault(_ reason: String) -> FileError { FileError(description: "\(path): \(reason)") }
         var bytes: [UInt8]?
         do {
-            bytes = try PrivateFile.read(path, bytesMax: Self.fileBytesMax + 1)
+            bytes = try PrivateFile.readText(path, bytesMax: Self.fileBytesMax)
         } catch { throw fault("cannot read the file: \(error)") }
         guard var text = bytes.take() else {
             throw fault("other users have access to the file; run chmod 600 on it")
         }
         defer { sodium_memzero(&text, text.count) }
-        guard text.count <= Self.fileBytesMax else { throw fault("the file is too large") }
         // Growing would leave copies of the keys behind.
         keys.reserveCapacity(Self.countMax)
         let lines = text.split(separator: 0x0a, omittingEmptySubsequences: false)
@@ -59,7 +58,7 @@ package final class WebhookSecrets: @unchecked Sendable {
         let result = text.withUnsafeBytes {
             sodium_base642bin(
                 &secret, Self.sizes.upperBound, $0.baseAddress?.assumingMemoryBound(to: CChar.self),
-                $0.count, " \t\r", &count, nil, Self.base64)
+                $0.count, " \t", &count, nil, Self.base64)
         }
         guard result == 0, Self.sizes.contains(count) else { return false }
         keys.append(crypto_auth_hmacsha256_state())

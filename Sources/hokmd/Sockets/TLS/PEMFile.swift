@@ -63,7 +63,9 @@ final class PEMFile {
     private func findBlocks() throws(TLSError) {
         var start = 0
         while let begin = find("-----BEGIN ", in: start..<text.count) {
-            let line = text[start..<begin.lowerBound].reversed().prefix { $0 != UInt8(ascii: "\n") }
+            let line = text[start..<begin.lowerBound].reversed().prefix {
+                !"\r\n".utf8.contains($0)
+            }
             start = begin.upperBound
             // The block is commented out.
             if line.contains(UInt8(ascii: "#")) { continue }

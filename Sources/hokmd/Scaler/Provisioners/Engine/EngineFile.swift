@@ -12,14 +12,13 @@ enum EngineFile {
         let bytes: [UInt8]
         do {
             bytes = try await NIOThreadPool.singleton.runIfActive {
-                try File.read(path, bytesMax: bytesMax + 1)
+                try File.readText(path, bytesMax: bytesMax)
             }
+        } catch TextFileError.unreadable(let error) {
+            throw .failed("cannot read \(path): \(error.text)")
         } catch {
-            let reason = error as? SystemError ?? SystemError(number: ECANCELED)
-            throw .failed("cannot read \(path): \(reason.text)")
-        }
-        guard bytes.count <= bytesMax else {
-            throw .failed("\(path) is larger than \(bytesMax) bytes")
+            let reason = error as? TextFileError ?? .unreadable(SystemError(number: ECANCELED))
+            throw .failed("cannot read \(path): \(reason)")
         }
         var text = bytes.drop { $0 <= 0x20 }
         while let last = text.last, last <= 0x20 { text.removeLast() }

@@ -29,7 +29,7 @@ struct Hokmd: AsyncParsableCommand {
         ],
         defaultSubcommand: RunCommand.self)
 
-    static let version = "0.3.0"
+    static let version = "0.4.0"
 
     static func main() async {
         FirstProcess.acceptSignals()

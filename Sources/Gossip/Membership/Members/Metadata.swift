@@ -139,12 +139,12 @@ public struct Metadata: Equatable, Sendable {
 
 /// What the nodes of earlier releases can do. No other code in this target compares releases.
 extension Metadata {
-    /// Release 0.1.0 gossips like this one, but has no link protocol in common with it. It must stay
-    /// out of the view, since a listed server without links would hold up every new room.
-    private var canLink: Bool { version != "0.1.0" }
+    /// Releases 0.1.0 and 0.2.0 gossip like this one, but are too old for a link to it. They must
+    /// stay out of the view, since a listed server without links would hold up every new room.
+    public var canLink: Bool { version != "0.1.0" && version != "0.2.0" }
 
     /// Whether the node announces its broken links, and leaves servers out of a view for them.
-    var supportsBrokenLinks: Bool { canLink && version != "0.2.0" }
+    var supportsBrokenLinks: Bool { canLink }
 
     /// Whether the node can read a view with spot servers.
     var supportsSpot: Bool { supportsBrokenLinks }

@@ -48,7 +48,7 @@ public struct LinkMachine: Equatable, Sendable {
 
     public let role: Role
     /// The hello of this node.
-    public let hello: Hello
+    private(set) public var hello: Hello
     private let timing: LinkTiming
     private let limits: LinkLimits
     private var state = State.securing
@@ -124,8 +124,13 @@ extension LinkMachine {
     /// Refuses the peer after `helloReceived`, or ends the link at any time for the caller's reason.
     public mutating func refuse(_ ending: LinkEnding) -> Effect {
         guard state != .ended else { return .nothing }
-        state = .ended
-        return .end(ending)
+        defer { state = .ended }
+        guard case .awaitingAdmission = state, case .versions(let offered, _, _) = ending else {
+            return .end(ending)
+        }
+        // The peer reports the conflict only if it finds it in this node's hello.
+        hello.protocols = offered
+        return .end(ending, sendHello: role == .accepted)
     }
 
     private mutating func receiveHello(_ payload: RawSpan) -> Effect {

@@ -9,7 +9,8 @@ public struct ProtocolRange: Equatable, Sendable, CustomStringConvertible {
     }
 
     /// The versions that this build supports: its own and those of the minor release before it.
-    public static let ours = ProtocolRange(2...2)
+    /// Version 3 has the frames of version 2. It exists so that a node can refuse `OutdatedPeers`.
+    public static let ours = ProtocolRange(2...3)
 
     /// Returns the newest version that both nodes support.
     public func common(with other: ProtocolRange) -> UInt16? {
@@ -18,6 +19,7 @@ public struct ProtocolRange: Equatable, Sendable, CustomStringConvertible {
     }
 
     var versions: ClosedRange<UInt16> { oldest...newest }
+    var onlyNewest: ProtocolRange { ProtocolRange(newest...newest) }
 
     public var description: String { "\(oldest)-\(newest)" }
 }

@@ -29,7 +29,7 @@ public enum LinkEvent {
     /// probe the node, unless the ending is `closed` or `superseded`.
     case down(Link, LinkEnding)
     /// No link was established, because the peer has no protocol version in common with this node.
-    case incompatible(peer: String, ProtocolRange)
+    case incompatible(peer: String, ours: ProtocolRange, theirs: ProtocolRange)
     /// The servers to which this hub has no working link have changed to these.
     case broken([BrokenLink])
 }

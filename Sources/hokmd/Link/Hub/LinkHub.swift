@@ -33,6 +33,7 @@ public final class LinkHub {
     private var connections: [LinkID: LinkConnection] = [:]
     /// The servers whose links are quiet.
     private var quietPeers: Set<ServerInstance> = []
+    private var outdated = OutdatedPeers()
     private(set) var tls: LinkTLS
     private let sockets: LinkSockets
     /// Keeps its memory from one batch to the next.
@@ -125,6 +126,12 @@ extension LinkHub {
         eventLoop.preconditionInEventLoop()
         if !keepsInstance { adoptNewerInstance(snapshot.own.instance) }
         log.names = snapshot.members.reduce(into: [:]) { $0[$1.id] = $1.name }
+        outdated.update(from: snapshot)
+        // A peer's hello may have arrived before the record that names its release.
+        for link in outdated.instances.isEmpty ? [] : links {
+            let refusal = outdated.refusal(of: link.peer, ours: identity.protocols)
+            if let refusal { connections[link.id]?.end(refusal) }
+        }
         for member in snapshot.members where member.id != excluded {
             let address = wanted?.contains(member.id) == false ? nil : member.linkAddress
             perform(
@@ -220,6 +227,7 @@ extension LinkHub {
     ///
     /// - Returns: the reason to refuse the peer, or `nil`.
     func admit(_ peer: Hello, on id: LinkID) -> LinkEnding? {
+        if let refusal = outdated.refusal(of: peer, ours: identity.protocols) { return refusal }
         switch registry.admission(of: LinkEndpoint(peer), on: id) {
         case .refused(let ending): return ending
         case .admitted(let effects):
@@ -251,8 +259,8 @@ extension LinkHub {
         registry.ended(connection.id, ending, now: now, using: &generator)
         if connection.role != .accepted { wake(at: registry.deadline) }
         counters.count(ending, role: connection.role, wasUp: link != nil)
-        if case .versions(_, let theirs, let peer) = ending {
-            onEvent(.incompatible(peer: peer, theirs))
+        if case .versions(let ours, let theirs, let peer) = ending {
+            onEvent(.incompatible(peer: peer, ours: ours, theirs: theirs))
         }
         guard let link else { return log.failed(connection, ending, now: now) }
         log.down(link, ending)
@@ -277,8 +285,8 @@ extension LinkHub {
             }
         case .down(let link, let ending):
             pass(registry.probeAfterLinkLoss(to: link.node, ending), to: gossip)
-        case .incompatible(let peer, let theirs):
-            gossip.linkRefused(by: peer, ours: identity.protocols.versions, theirs: theirs.versions)
+        case .incompatible(let peer, let ours, let theirs):
+            gossip.linkRefused(by: peer, ours: ours.versions, theirs: theirs.versions)
         case .broken(let links): gossip.report(links, of: ObjectIdentifier(self))
         }
     }
@@ -352,10 +360,10 @@ extension LinkHub {
     /// The monotonic clock.
     var now: Instant { timeScale.instant(eventLoop.now) }
 
-    var hello: Hello {
+    func hello(as role: LinkMachine.Role) -> Hello {
         Hello(
-            protocols: identity.protocols, cluster: identity.cluster, name: identity.name,
-            instance: registry.instance, view: view, purpose: identity.purpose,
+            protocols: outdated.offer(identity.protocols, as: role), cluster: identity.cluster,
+            name: identity.name, instance: registry.instance, view: view, purpose: identity.purpose,
             loop: identity.loop)
     }
 

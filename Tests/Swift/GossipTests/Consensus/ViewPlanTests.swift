@@ -14,7 +14,7 @@ import Testing
     /// Stores a member's record and installs the views that follow from it.
     private func announce(
         _ name: String, _ state: Metadata.State = .ready, weight: UInt32 = 100, zone: String = "",
-        version: String = "0.2.0", status: MemberStatus = .alive, isSpot: Bool = false
+        version: String = "0.3.0", status: MemberStatus = .alive, isSpot: Bool = false
     ) {
         var metadata = Metadata(
             modes: name.hasPrefix("b") ? .balancer : .server, state: state, capacity: weight,
@@ -60,10 +60,11 @@ import Testing
         #expect(!serves("s1") && serves("s3"))
     }
 
-    @Test func `a node of a release that is too old gets neither rooms nor a vote`() {
+    @Test(arguments: ["0.1.0", "0.2.0"])
+    func `a node of a release that is too old gets neither rooms nor a vote`(version: String) {
         for name in ["s1", "s2", "s3"] { announce(name) }
         let before = view
-        for name in ["s4", "b1"] { announce(name, version: "0.1.0") }
+        for name in ["s4", "b1"] { announce(name, version: version) }
         #expect(view == before)
         for name in ["s4", "b1"] { announce(name) }
         #expect(serves("s4") && view.voters.members.count == 5)

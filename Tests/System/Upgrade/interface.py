@@ -1,5 +1,6 @@
 """Checks that today's program has the commands, options, configuration keys and provisioner calls of a release."""
 
+import functools
 import json
 import re
 import subprocess
@@ -22,7 +23,8 @@ esac
 """
 
 
-def commands(program: str, words: tuple[str, ...] = ()) -> set[str]:
+@functools.cache
+def commands(program: str, words: tuple[str, ...] = ()) -> frozenset[str]:
     """Each command, option and listed value in the program's help, as a user would type it."""
     text = subprocess.check_output([program, *words, "--help"], text=True)
     found = {" ".join(words)}
@@ -34,7 +36,7 @@ def commands(program: str, words: tuple[str, ...] = ()) -> set[str]:
     if words != ("check",):
         for name in names:
             found |= commands(program, (*words, name))
-    return found
+    return frozenset(found)
 
 
 def policy_keys(schema: Any, path: str = "") -> set[str]:

@@ -1,12 +1,31 @@
-"""Checks that a release without a store ignores it, and that no old room returns with the next upgrade."""
+"""Checks stored rooms, orders and results while nodes go back to a release and are upgraded again."""
 
 import asyncio
+import json
 import re
 from typing import Any
 
+from support.keys import write_secret
 from support.nodes import BareNode, Node, agree, cluster
 from support.player import Player
 from support.waiting import wait
+
+WITHOUT_STORE = ("0.1.0", "0.2.0")
+ORDER = {"seats": [{"user": "u1"}, *[{"bot": "easy"}] * 3], "join_within": "10m", "ref": {"stake": 50}}
+
+
+def site_flags(folder: str) -> list[str]:
+    """The options with which a node accepts orders."""
+    write_secret(f"{folder}/keys.json", json.dumps({"keys": [{"kty": "oct", "k": "BQUF" * 11}]}))
+    return ["--auth", "optional", "--auth-keys-file", f"{folder}/keys.json"]
+
+
+def order(node: BareNode, name: str) -> None:
+    wait(f"{name} is ordered", lambda: node.request(f"/v1/matches/{name}", ORDER, "PUT")[0] in (200, 201))
+
+
+def cancel(node: BareNode, name: str) -> None:
+    wait(f"{name} is cancelled", lambda: node.request(f"/v1/matches/{name}", method="DELETE")[0] == 200)
 
 
 def ask(node: BareNode, *requests: tuple[str, dict[str, Any]]) -> dict[str, Any]:
@@ -31,7 +50,37 @@ def outcome(node: BareNode, table: dict[str, Any]) -> str:
     return wait(f"an answer for room {table['room']}", answer, pause=0.2, details=lambda: node.text()[-2000:])
 
 
-def check_single(folder: str, program: str, released: str) -> None:
+def check_kept(folder: str, program: str, released: str) -> None:
+    """A release with a store and today's program each read all that the other has stored."""
+    node = BareNode(folder, "a1", "all")
+    tables: list[dict[str, Any]] = []
+    matches: dict[str, Any] = {}
+
+    def match(name: str) -> list[Any]:
+        answer = wait(f"an answer for {name}", lambda: node.get(f"/v1/matches/{name}"))
+        return [answer.get(field) for field in ("room", "state", "ref", "result")]
+
+    with cluster(program, folder, [node]):
+        node.flags = ["--dry-run", "--key-file", "cluster.key", "--state-dir", "state", *site_flags(folder)]
+        for number, binary in enumerate((released, program, released, program)):
+            node.start(binary)
+            wait("the node is ready", node.is_ready)
+            for table in tables:
+                assert outcome(node, table) == "joined", f"start {number} has lost a room"
+                assert ask(node, ("resume", {"token": table["token"], "version": 0}))["type"] == "joined"
+            assert {name: match(name) for name in matches} == matches, f"start {number} has changed a match"
+            tables.append(open_table(node))
+            waiting, ended = f"waiting-{number}", f"ended-{number}"
+            for name in waiting, ended:
+                order(node, name)
+            cancel(node, ended)
+            matches |= {name: match(name) for name in (waiting, ended)}
+            assert "waiting" in matches[waiting] and "ended" in matches[ended], matches
+            node.stop()
+
+
+def check_ignored(folder: str, program: str, released: str) -> None:
+    """A release without a store ignores it, and no old room returns with the next upgrade."""
     node = BareNode(folder, "a1", "all", flags=["--dry-run", "--key-file", "cluster.key", "--state-dir", "state"])
 
     def run(binary: str) -> None:
@@ -84,6 +133,5 @@ def check_cluster(folder: str, program: str, released: str) -> None:
             node.start(program)
         wait("all are ready", lambda: agree(nodes))
         assert outcome(balancer, lasting) == "joined", "a room that came from the release is lost"
-        # No keeper has records of the release's servers, so the answer is `unavailable` for some minutes.
         assert ask(balancer, ("watch", {"room": ending["room"]}))["type"] == "error", "an old room is back"
         assert re.search(r" store opened .* rooms=1\b", balancer.process.text()), "an old room is still stored"

@@ -78,10 +78,10 @@ async def check_new_tables(new: Balancer, old: Balancer) -> None:
         await second.enter(1, "join", room=room, level=1)
 
 
-async def check_strangers(new: Balancer, old: Balancer, is_upgraded: bool) -> None:
-    """Players of both balancers get a table from the lobby. Beside a server of the release, none is short."""
+async def check_strangers(new: Balancer, old: Balancer) -> None:
+    """Players of both balancers get a table from the lobby."""
     first = await new.enter(2, "quick", late=True, short=True)
-    assert is_upgraded or first.entered["state"]["target"] == 7, first.entered
+    assert first.entered["state"]["target"] == 3, first.entered
     second = await old.enter(1, "quick", level=1)
     assert second.entered["seat"] is not None, second.entered
     for client in (first, second):
@@ -104,9 +104,9 @@ async def check(new: Balancer, old: Balancer, replace: Callable[[int, bool], Non
                 for client in hosts + friends:
                     await client.expect("ok", "say", text="still here")
                 await check_new_tables(new, old)
-                await check_strangers(new, old, is_upgraded=not is_released and server == 1)
-            await late_host.expect("no_replay" if is_released else "stale", "admit", ticket=0)
-            await late_host.expect("no_replay" if is_released else "ok", "concede", agree=False)
+                await check_strangers(new, old)
+            await late_host.expect("stale", "admit", ticket=0)
+            await late_host.expect("ok", "concede", agree=False)
             await winner.expect("ok", "back")
             state = (await new.enter(2, "watch", room=winner.entered["room"])).entered["state"]
             assert (state["phase"], state["score"]) == ("over", [0, 7]), state

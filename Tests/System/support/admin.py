@@ -14,15 +14,15 @@ class Admin:
     def __init__(self, admin_address: str, token: str | None = None, patience: float = PATIENCE) -> None:
         self.admin_address, self.token, self.patience = admin_address, token, patience
 
-    def request(self, path: str, body: object = None) -> tuple[int, str]:
-        """The status and the body; the status is 0 if the port does not listen. With a body it is a POST."""
+    def request(self, path: str, body: object = None, method: str | None = None) -> tuple[int, str]:
+        """The status and the body; the status is 0 if the port does not listen. A body implies POST."""
         headers = {"Content-Type": "application/json"}
         if self.token:
             headers["Authorization"] = f"Bearer {self.token}"
-        method, data = ("GET", None) if body is None else ("POST", json.dumps(body).encode())
+        implied, data = ("GET", None) if body is None else ("POST", json.dumps(body).encode())
         with contextlib.closing(http.client.HTTPConnection(self.admin_address, timeout=self.patience)) as connection:
             try:
-                connection.request(method, path, data, headers)
+                connection.request(method or implied, path, data, headers)
                 answer = connection.getresponse()
                 return answer.status, answer.read().decode()
             except ConnectionError:

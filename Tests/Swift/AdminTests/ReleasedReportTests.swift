@@ -13,6 +13,7 @@ import Testing
         "keys": KeysReport.self, "log-level": LogLevelReport.self, "scaling": ScalingReport.self,
         "action": ActionReport.self, "error": ErrorReport.self, "costs": CostsReport.self,
         "policies": PoliciesReport.self, "rollout": RolloutReport.self,
+        "webhooks": WebhooksReport.self,
     ]
     /// The admin port adds these members to a report.
     private static let added = ["operator", "answered_by"]
@@ -29,7 +30,7 @@ import Testing
             ? [] : [path]
     }
 
-    @Test(arguments: [("0.1.0", 8), ("0.2.0", 11)])
+    @Test(arguments: [("0.1.0", 8), ("0.2.0", 11), ("0.3.0", 12)])
     func `each released field is read, and written again with its name and value`(
         release: String, count: Int
     ) throws {

@@ -1,4 +1,5 @@
 import Glibc
+import JSON
 import TestSupport
 import Testing
 
@@ -9,6 +10,7 @@ extension EndToEnd {
         /// flags of that node.
         private static let releases = [
             ("0.1.0", []), ("0.2.0", ["--region", "eu", "--zone", "z1"]),
+            ("0.3.0", ["--region", "eu", "--zone", "z1"]),
         ]
         private static let stored =
             Checkout.fixtures + "/Released"
@@ -20,11 +22,7 @@ extension EndToEnd {
             release: String, flags: [String]
         ) async throws {
             let folder = try TemporaryFolder()
-            let files = "\(folder.path)/\(release)"
-            try await run("/bin/cp", "-r", "\(Self.stored)/\(release)", files)
-            for key in ["cluster.key", "audit.log.key"] {
-                #expect(chmod("\(files)/\(key)", 0o600) == 0)
-            }
+            let files = try await copy(release, to: folder)
             let recorded = try await hokmd("policy", "record", "--state-dir", "\(files)/state")
             let minutes = lines(of: "\(files)/trace.csv")
             #expect(minutes.count > 1 && recorded.starts(with: minutes))
@@ -60,6 +58,65 @@ extension EndToEnd {
             #expect(lines(of: "\(files)/audit.log").prefix(entries.count) == entries[...])
             #expect(lines(of: "\(files)/audit.log").count > entries.count)
             _ = try await hokmd("audit", "verify", "\(files)/audit.log")
+        }
+
+        /// Rooms and results expire, so the node's clock is set to `stoppedAt`, in Unix seconds.
+        @Test(.tags(.slow), arguments: [("0.3.0", 1_798_515_830)])
+        func `a node keeps a release's orders and undelivered results`(
+            release: String, stoppedAt: Int
+        ) async throws {
+            let folder = try TemporaryFolder()
+            let files = try await copy(release, to: folder)
+            #expect(chmod("\(files)/webhook.secret", 0o600) == 0)
+            try write("", to: "\(files)/state/rooms.moved")
+            let library = try await compileLibrary(
+                "#include \"\(Checkout.fixtures)/Faults/surroundings.c\"", in: folder)
+            try write("\(stoppedAt - time(nil))", to: "\(folder.path)/clock")
+            let answered = lines(of: "\(files)/matches.json").joined()
+            let results = try #require(try JSONValue.parse(Array(answered.utf8))["matches"]?.array)
+
+            try await withCluster { add in
+                // A player port refuses each webhook, so the results stay undelivered.
+                let site = try await ClusterNode.start(
+                    "site", mode: "all", ["--players", "127.0.0.1:0"])
+                add(site)
+                let port = try await site.waitForPort("players")
+                let node = try await ClusterNode.start(
+                    "a1", mode: "all",
+                    environment: [
+                        "LD_PRELOAD=\(library)", "FAULTS=\(folder.path)", "HOKMD_TESTING=1",
+                    ],
+                    [
+                        // The room returns after the lease of its former server, which is 150 s.
+                        "--time-scale", "0.1",
+                        "--players", "127.0.0.1:0", "--state-dir", "\(files)/state",
+                        "--key-file", "\(files)/cluster.key", "--region", "eu", "--zone", "z1",
+                        "--webhook-url", "http://127.0.0.1:\(port)/hook",
+                        "--webhook-secret-file", "\(files)/webhook.secret",
+                    ])
+                add(node)
+                func ask(_ path: String) async throws -> JSONValue {
+                    try JSONValue.parse(Array(try await node.page(path).utf8))
+                }
+                var order = JSONValue.null
+                try await node.wait(until: "the order waits for its players") {
+                    order = try await ask("/v1/matches/open")
+                    return order["state"] == "waiting"
+                }
+                #expect(order["room"] == "C35R7F" && order["ref"]?["stake"] == 50)
+                #expect(try await ask("/v1/matches")["matches"]?.array == results)
+                #expect(try await ask("/v1/webhooks")["undelivered"] == 19)
+            }
+        }
+
+        /// Returns the path of the copy.
+        private func copy(_ release: String, to folder: TemporaryFolder) async throws -> String {
+            let files = "\(folder.path)/\(release)"
+            try await run("/bin/cp", "-r", "\(Self.stored)/\(release)", files)
+            for key in ["cluster.key", "audit.log.key"] {
+                #expect(chmod("\(files)/\(key)", 0o600) == 0)
+            }
+            return files
         }
 
         private func run(_ program: String, _ arguments: String...) async throws {

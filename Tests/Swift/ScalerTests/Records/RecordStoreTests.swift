@@ -43,12 +43,13 @@ import Testing
         #expect(try #require(fixture.ask(.costs)["today"]?.double) > 0.1)
     }
 
-    @Test mutating func `the events and costs of release 0_2_0 are those that it answered`()
-        throws
-    {
-        try load("Released/0.2.0/state", at: "2026-12-25T23:30Z")
+    @Test(arguments: [("0.2.0", "2026-12-25T23:30Z"), ("0.3.0", "2026-12-29T04:00Z")])
+    mutating func `the events and costs of a release are those that it answered`(
+        release: String, time: String
+    ) throws {
+        try load("Released/\(release)/state", at: time)
         func answered(_ name: String) throws -> JSONValue {
-            let path = "\(Checkout.fixtures)/Released/0.2.0/\(name).json"
+            let path = "\(Checkout.fixtures)/Released/\(release)/\(name).json"
             return try JSONValue.parse(try File.read(path, bytesMax: 1_000))
         }
         #expect(try fixture.ask(.events)["events"] == answered("events")["events"])

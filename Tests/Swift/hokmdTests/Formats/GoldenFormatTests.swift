@@ -1,6 +1,7 @@
 import Core
 import Game
 import JSON
+import Ledger
 import PlayerProtocol
 import Testing
 
@@ -56,7 +57,7 @@ import Testing
         }
     }
 
-    @Test(arguments: zip(GoldenFiles.all, [nil, 2] as [UInt16?]))
+    @Test(arguments: zip(GoldenFiles.all, [nil, nil, 2] as [UInt16?]))
     func `only the previous release's hello leads to a link`(files: GoldenFiles, version: UInt16?)
         throws
     {
@@ -64,12 +65,28 @@ import Testing
             var reader = WireReader(bytes.span.bytes)
             let hello = try Hello(from: &reader)
             #expect(hello.name == node && hello.cluster == "hokm")
-            #expect(ProtocolRange.ours.common(with: hello.protocols) == version)
+            let canLink = Metadata(version: files.release).canLink
+            let outdated = OutdatedPeers(instances: canLink ? [:] : [hello.node: hello.instance])
+            let offered = outdated.offer(.ours, as: .dialled(hello.node))
+            #expect(offered.common(with: hello.protocols) == version)
+            #expect((outdated.refusal(of: hello, ours: .ours) == nil) == (version != nil))
             var writer = WireWriter()
             hello.encode(into: &writer)
+            if reader.remaining > 0 {
+                // The padding that `LinkConnection` adds since release 0.3.0.
+                writer.bytes([UInt8](repeating: 0, count: 9_216))
+            }
             let again = writer.bytes
             #expect(again.starts(with: bytes))
         }
+    }
+
+    @Test(arguments: GoldenFiles.all.dropFirst(2))
+    func `the frames of keepers and of the ledger keep their format`(files: GoldenFiles) throws {
+        let feed: [FeedFrame] = try files.batched(.feed)
+        let answers: [KeeperFrame] = try files.batched(.keeper)
+        let ledger: [LedgerFrame] = try files.batched(.ledger)
+        #expect(!feed.isEmpty && !answers.isEmpty && !ledger.isEmpty)
     }
 
     @Test(arguments: GoldenFiles.all)

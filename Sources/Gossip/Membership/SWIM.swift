@@ -263,8 +263,10 @@ public struct SWIM: Sendable {
     public var nextKeyGeneration: UInt32 { node.keyring.generation + 1 }
 
     /// Sets the time of day, which decides when removed keys are forgotten.
-    public mutating func setTime(wallClock: UInt64) {
-        self.keyManager.wallClock = wallClock
+    ///
+    /// - Parameter doubt: the seconds by which that time may be behind.
+    public mutating func setTime(wallClock: UInt64, doubt: UInt64 = 0) {
+        (keyManager.wallClock, keyManager.clockDoubt) = (wallClock, doubt)
         keyManager.changeRetired(node: &node) { $0.dropExpired(wallClock: $1) }
     }
 
@@ -276,7 +278,8 @@ public struct SWIM: Sendable {
     /// Rejects a key for every purpose from now on, seat tokens included. Does nothing if it is the
     /// primary key.
     public mutating func revoke(_ id: UInt32) {
-        keyManager.changeRetired(node: &node) { $0.revoke(id, wallClock: $1) }
+        let doubt = keyManager.clockDoubt
+        keyManager.changeRetired(node: &node) { $0.revoke(id, wallClock: $1 + doubt) }
     }
 
     /// Records which keys a key file contains that can't be written; nil if the file can be

@@ -52,9 +52,9 @@ extension Keyring {
 
     /// Keeps the seat token parts of the keyring that this one replaces: its removed keys, and the
     /// keys that this keyring lacks.
-    mutating func remember(_ former: Keyring, wallClock: UInt64) {
+    mutating func remember(_ former: Keyring, wallClock: UInt64, doubt: UInt64 = 0) {
         merge(former.retired, wallClock: wallClock)
-        for key in former.keys { remember(key, wallClock: wallClock) }
+        for key in former.keys { remember(key, wallClock: wallClock + doubt) }
     }
 
     private mutating func remember(_ key: Key, wallClock: UInt64) {

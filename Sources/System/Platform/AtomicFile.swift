@@ -62,8 +62,6 @@ package enum AtomicFile {
 
     private static func commit(_ draft: String, to path: String) throws(SystemError) {
         try SystemError.check(rename(draft, path))
-        let folder = try File(Folder.containing(path), .readOnly, .directory)
-        defer { folder.close() }
-        try folder.sync()
+        try Folder.sync(Folder.containing(path))
     }
 }

@@ -1,3 +1,4 @@
+internal import CKernel
 internal import Glibc
 package import SystemPackage
 
@@ -32,6 +33,30 @@ package struct File: Sendable {
         let file = try File(path)
         defer { file.close() }
         return try file.read(bytesMax: bytesMax)
+    }
+
+    /// Returns nil if there is no such file. Any other error may pass, so the caller must not
+    /// take it for an empty file.
+    package static func readIfPresent(_ path: String, bytesMax: Int) throws(SystemError) -> [UInt8]?
+    {
+        do { return try read(path, bytesMax: bytesMax) } catch {
+            guard error.number == ENOENT else { throw error }
+            return nil
+        }
+    }
+
+    /// Whether anything has this name. It throws if that is unknown.
+    package static func exists(_ path: String) throws(SystemError) -> Bool {
+        try identity(path) != nil
+    }
+
+    /// A number that differs between a file and its copy: the time of birth in nanoseconds or, if
+    /// the file system has none, the inode. Nil if there is no such file.
+    package static func identity(_ path: String) throws(SystemError) -> UInt64? {
+        var identity: CUnsignedLongLong = 0
+        guard hokmd_file_identity(AT_FDCWD, path, &identity) != 0 else { return identity }
+        guard errno == ENOENT else { throw .last }
+        return nil
     }
 
     /// Creates a pipe whose ends child processes don't inherit.
@@ -127,6 +152,13 @@ package enum Folder {
             if name != ".", name != ".." { names.append(name) }
         }
         return names
+    }
+
+    /// Returns when the disk has stored the folder's names.
+    package static func sync(_ path: String) throws(SystemError) {
+        let folder = try File(path, .readOnly, .directory)
+        defer { folder.close() }
+        try folder.sync()
     }
 
     /// The folder that contains a file.

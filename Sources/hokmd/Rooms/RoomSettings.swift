@@ -41,7 +41,7 @@ public struct RoomSettings: Sendable {
     static let endAfterMatch: Milliseconds = 600_000
     /// A token is valid for a day: longer than any room exists without its players.
     static let tokenLifetimeSeconds: UInt64 = 86_400
-    /// The longest time without a server that does not count against rooms and tokens.
+    /// The longest time without a server that does not count against rooms.
     static let downtimeMaxSeconds: UInt64 = 86_400
     /// How long the room waits for a session whose gateway connection was lost before it tells the
     /// other players that this one is offline.

@@ -36,9 +36,6 @@ package enum ScalerLimits {
     static let gapMax = Duration.seconds(10)
     /// A larger gap, in either direction, is a jump of the clock that the history must survive.
     static let clockJumpMin = Duration.seconds(3600)
-    /// How long the clock must keep its new time after a jump ahead, before an operator's choice of
-    /// a policy ends by it.
-    static let clockSettlingTime = Duration.seconds(600)
     /// How long a failed and replaced server remains a member, and raises an alarm.
     static let failureShownFor = Duration.seconds(3600)
     /// How long a rollback raises an alarm, and launches use the former version.

@@ -190,7 +190,8 @@ import Testing
 
     @Test func `days over five weeks old are deleted, and a day's file has a size limit`() throws {
         let folder = Folder()
-        let store = HistoryStore(directory: folder.path)
+        var store = HistoryStore(directory: folder.path)
+        store.files.readEarliestTime = { monday + .seconds(40 * 86_400) }
         for day in 0..<40 { try store.append(record(monday.minute + Int64(day) * 1440)) }
         #expect(folder.files.count == 37)
         let path = "\(folder.path)/minutes-2027-04-09"

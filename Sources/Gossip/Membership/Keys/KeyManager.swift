@@ -15,6 +15,8 @@ struct KeyManager: Sendable {
     var readOnlyFileKeys: [UInt32]?
     /// Seconds since 1970, as the owner last set them.
     var wallClock: UInt64 = 0
+    /// The seconds by which `wallClock` may be behind. New entries last that much longer.
+    var clockDoubt: UInt64 = 0
 
     var deadline: Instant { keyOperation?.next ?? .never }
 
@@ -91,7 +93,7 @@ struct KeyManager: Sendable {
                 {
                     outcome = .inUse
                 } else if node.keyring.key(id) != nil {
-                    try node.keyring.retire(id, wallClock: wallClock)
+                    try node.keyring.retire(id, wallClock: wallClock + clockDoubt)
                 }
             }
         } catch {
@@ -140,7 +142,7 @@ struct KeyManager: Sendable {
             primary: keyring.primary, accepted: Array(keyring.keys.dropFirst()),
             generation: isChanged && latest > 0 ? latest + 1 : latest)
         node.keyring.merge(keyring.retired, wallClock: wallClock)
-        node.keyring.remember(former, wallClock: wallClock)
+        node.keyring.remember(former, wallClock: wallClock, doubt: clockDoubt)
     }
 
     // MARK: Members that missed a change
@@ -201,7 +203,7 @@ struct KeyManager: Sendable {
             primary: primary, accepted: Array(theirs.dropFirst()), generation: generation)
         // Keep this node's keys too while there is room, since other members may still use them.
         for key in node.keyring.keys { _ = try? adopted.install(key) }
-        adopted.remember(node.keyring, wallClock: wallClock)
+        adopted.remember(node.keyring, wallClock: wallClock, doubt: clockDoubt)
         node.keyring = adopted
         node.emit(.keyring(adopted))
     }

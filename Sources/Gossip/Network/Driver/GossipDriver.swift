@@ -3,6 +3,7 @@ internal import Glibc
 internal import Logging
 internal import NIOCore
 internal import NIOPosix
+internal import Platform
 
 /// Runs a node's two state machines, `SWIM` and `ViewMachine`, on one event loop. It passes all
 /// input to them, and `flush` carries out their effects once after each burst of input.
@@ -85,7 +86,7 @@ final class GossipDriver {
         views = ViewMachine(viewConfiguration, stored: start.promises, now: now)
         configuration.metadata.disk = views.offeredDisk
         swim = SWIM(configuration, generator: .system(), now: now)
-        swim.setTime(wallClock: Self.wallSeconds)
+        Self.setTimeOfDay(in: &swim)
         swim.setReadOnlyKeyFile(keys.readOnlyFileKeys)
         reportedOwn = swim.own
         nextAddressCheck = now
@@ -94,7 +95,11 @@ final class GossipDriver {
 
     var now: Instant { options.timeScale.instant(.now()) }
 
-    static var wallSeconds: UInt64 { SteadyClock.seconds }
+    private static func setTimeOfDay(in swim: inout SWIM) {
+        let time = NodeClock.now
+        swim.setTime(
+            wallClock: UInt64(clamping: time.earliest), doubt: UInt64(time.latest - time.earliest))
+    }
 
     func begin(founded: EventLoopPromise<Void>?) {
         firstView = founded
@@ -192,7 +197,7 @@ final class GossipDriver {
     private func wake() {
         timer = nil
         let now = self.now
-        swim.setTime(wallClock: Self.wallSeconds)
+        Self.setTimeOfDay(in: &swim)
         if swim.nextDeadline <= now { swim.advance(to: now) }
         if views.nextDeadline <= now { viewInputs.append(.tick) }
         if now >= nextAddressCheck {

@@ -106,7 +106,7 @@ final class KeyService {
     /// its removed keys to a new member at once, and to the others one by one in case a packet was
     /// lost.
     func sendRetiredKeys(to id: NodeID, now: Instant, driver: GossipDriver) {
-        let keys = driver.swim.keyring.retiredForOthers(wallClock: GossipDriver.wallSeconds)
+        let keys = driver.swim.keyring.retiredForOthers(wallClock: UInt64(NodeClock.now.latest))
         guard !keys.isEmpty, id != driver.swim.own.id else { return }
         driver.swim.send(Envelope.retiredKeys(keys).bytes, to: id, now: now)
     }

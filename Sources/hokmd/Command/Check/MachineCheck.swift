@@ -183,12 +183,8 @@ struct MachineCheck {
 
     // MARK: Clock and randomness
 
-    /// The beginning of 2025, in seconds since 1970. If the clock shows an earlier time, it is
-    /// wrong.
-    private static let earliest = 1_735_689_600
-
     private var clock: CheckFinding {
-        guard SystemClock.seconds >= Self.earliest else {
+        guard SystemClock.seconds >= NodeClock.secondsMin else {
             return CheckFinding(
                 "clock", .error, "wrong by years: no certificate or token would be valid")
         }

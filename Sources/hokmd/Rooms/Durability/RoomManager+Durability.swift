@@ -126,7 +126,7 @@ extension RoomManager {
         let revision = copy.revision + (copy.holders.contains(instance) ? 0 : 1)
         var stored = turn.feed.record(
             isParked ? .final : .exact, of: code, epoch: copy.epoch, revision: revision,
-            savedAt: turn.tokens.wallClock, copy.record)
+            savedAt: turn.tokens.latest, copy.record)
         if let sequence = copy.storedIn { stored?.sequence = sequence }
         return stored
     }
@@ -251,7 +251,7 @@ extension RoomManager {
         guard isStored else { return nil }
         return turn.feed.record(
             kind(of: copy), of: copy.room, epoch: copy.epoch, revision: copy.revision,
-            savedAt: turn.tokens.wallClock, copy.record)
+            savedAt: turn.tokens.latest, copy.record)
     }
 
     /// With `move` or without a successor, players have seen no state that has no record.
@@ -260,10 +260,6 @@ extension RoomManager {
     }
 
     private mutating func room(from stored: StoredRoom, or copy: RoomOffer?) -> (Room, UInt64)? {
-        guard stored.savedAt + Self.recordAgeMaxSeconds > turn.tokens.wallClock else {
-            turn.counters.roomsStoredTooLong += 1
-            return nil
-        }
         var (record, revision, kind) = (stored.record, stored.revision, stored.kind)
         if let copy, (copy.epoch, copy.revision) > (stored.epoch, stored.revision) {
             // Once a holder has stopped, its epoch commits nothing more. The copy then has all that
@@ -281,6 +277,15 @@ extension RoomManager {
             turn.counters.recordsUnusable += 1
             return nil
         }
-        return (room, revision)
+        let expiry = stored.savedAt + Self.recordAgeMaxSeconds
+        guard expiry <= turn.tokens.wallClock else { return (room, revision) }
+        // The writer's clock may have been wrong too, so a match with a stake is never given up.
+        let isKept = expiry > turn.tokens.earliest || !room.state.isOpen
+        if isKept {
+            turn.counters.roomsKeptPastExpiry += 1
+        } else {
+            turn.counters.roomsStoredTooLong += 1
+        }
+        return isKept ? (room, revision) : nil
     }
 }

@@ -20,6 +20,8 @@ public struct RoomCounters: Equatable, Sendable {
     public internal(set) var roomsDealtAnew = 0
     /// Stored rooms that were not restored, because no server ran for more than a day.
     public internal(set) var roomsStoredTooLong = 0
+    /// Stored rooms that seemed as old, but were restored because a clock may be wrong.
+    public internal(set) var roomsKeptPastExpiry = 0
     public internal(set) var copiesSent: UInt64 = 0
     /// Compressed, without the frames around them.
     public internal(set) var copyBytesSent: UInt64 = 0

@@ -82,7 +82,7 @@ final class ReplicatedRoom {
     func record(in turn: borrowing RoomsTurn) -> StoredRoom? {
         turn.feed.record(
             storage.isExact ? .exact : .checkpoint, of: room.state.code, epoch: replication.epoch,
-            revision: room.state.audience.revision, savedAt: turn.tokens.wallClock,
+            revision: room.state.audience.revision, savedAt: turn.tokens.latest,
             room.ownRecord(at: turn.now))
     }
 

@@ -13,8 +13,19 @@ struct Clock {
         Milliseconds(timeScale.instant(.now()).nanoseconds / 1_000_000)
     }
 
-    /// Seconds since 1970, which the time scale of tests does not change.
-    var wallSeconds: UInt64 { UInt64(max(0, SystemClock.seconds)) }
+    /// Gives the server the time of day, which the time scale of tests does not change.
+    ///
+    /// - Returns: the seconds since 1970.
+    @discardableResult
+    func setTimeOfDay(in server: inout RoomServer) -> UInt64 {
+        // `NodeClock` takes a lock, which the path of a player's message must avoid.
+        if SystemClock.seconds != server.manager.turn.tokens.wallClock {
+            let time = NodeClock.now
+            server.setWallClock(UInt64(clamping: time.system))
+            server.setClockLead(time.system - time.steady)
+        }
+        return server.manager.turn.tokens.wallClock
+    }
 
     /// The duration of a timer, with the time scale of tests applied.
     func amount(_ milliseconds: Milliseconds) -> TimeAmount {

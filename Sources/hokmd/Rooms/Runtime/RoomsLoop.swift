@@ -60,7 +60,7 @@ final class RoomsLoop {
             settings: settings, tokens: tokens, instance: instance,
             wasSingleNode: gossip.wasSingleNode,
             using: &system, newSecret: Seed.random)
-        server.setWallClock(clock.wallSeconds)
+        clock.setTimeOfDay(in: &server)
         hub.carry(reports.queries)
         hub.onEvent = { [unowned self] in handle($0) }
         hub.onFrame = { [unowned self] in receive($0, $1, on: $2, from: $3) }
@@ -160,7 +160,8 @@ final class RoomsLoop {
         guard matchWaiters != nil else { return waiter.resume(returning: Self.stopping) }
         lastTicket += 1
         matchWaiters?[lastTicket] = waiter
-        run { $0.handle(request, ticket: lastTicket, now: $1, wallClock: clock.wallSeconds) }
+        let seconds = clock.setTimeOfDay(in: &server)
+        run { $0.handle(request, ticket: lastTicket, now: $1, wallClock: seconds) }
     }
 
     func announce(_ text: String) { run { $0.announce(text, now: $1) } }
@@ -230,7 +231,7 @@ final class RoomsLoop {
 
     private func reportLoad() {
         refreshOwnReport()
-        server.setWallClock(clock.wallSeconds)
+        clock.setTimeOfDay(in: &server)
         server.setDelay(loop.delay, now: clock.now)
         run { $0.reportLoad(now: $1) }
         logRestoredRooms()
@@ -244,6 +245,18 @@ final class RoomsLoop {
 
     private func logRestoredRooms() {
         let counters = server.manager.counters
+        defer { logged = counters }
+        let deleted = counters.roomsStoredTooLong - logged.roomsStoredTooLong
+        let kept = counters.roomsKeptPastExpiry - logged.roomsKeptPastExpiry
+        if deleted + kept > 0 {
+            logger.warning(
+                "stored rooms expired",
+                metadata: [
+                    "deleted": "\(deleted)", "kept": "\(kept)",
+                    "reason":
+                        "they were stored more than a day ago; rooms are kept if a clock may be wrong",
+                ])
+        }
         guard counters.roomsRestored > logged.roomsRestored else { return }
         logger.notice(
             "rooms restored",
@@ -251,7 +264,6 @@ final class RoomsLoop {
                 "rooms": "\(counters.roomsRestored - logged.roomsRestored)",
                 "dealt-anew": "\(counters.roomsDealtAnew - logged.roomsDealtAnew)",
             ])
-        logged = counters
     }
 
     private func refreshOwnReport() { server.reporter.ownReport = reports.own }
@@ -333,7 +345,8 @@ final class RoomsLoop {
     private func processBacklog(of server: inout RoomServer, now: Milliseconds) {
         server.setDelay(loop.delay, now: now)
         let end = NIODeadline.now() + Self.turnMax
-        server.processBacklog(now: now, wallClock: clock.wallSeconds) { NIODeadline.now() < end }
+        let seconds = clock.setTimeOfDay(in: &server)
+        server.processBacklog(now: now, wallClock: seconds) { NIODeadline.now() < end }
     }
 
     private func processBacklogAfterPause() {

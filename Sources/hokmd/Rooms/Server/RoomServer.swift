@@ -169,6 +169,7 @@ public struct RoomServer {
 
     /// Call this at the start and then regularly: records carry the time, in seconds since 1970.
     public mutating func setWallClock(_ seconds: UInt64) { manager.turn.tokens.wallClock = seconds }
+    mutating func setClockLead(_ seconds: Int64) { manager.turn.tokens.clockLead = seconds }
 
     // MARK: Links
 

@@ -56,6 +56,7 @@ struct DayFiles: Sendable {
 
     let directory: String
     let layout: Layout
+    var readEarliestTime: @Sendable () -> Moment = { .earliest }
 
     /// Five weeks, and one day more for the current one.
     private static let daysKept = 36
@@ -104,11 +105,12 @@ struct DayFiles: Sendable {
         let file = try File(path, .readWrite, .create)
         defer { file.close() }
         let start = try file.read(bytesMax: layout.header.count)
-        if let format = layout.newerFormat(of: start) {
-            try SystemError.check(rename(path, "\(path).format-\(format)"))
+        if start.count == layout.header.count, start != layout.header {
+            let label = layout.newerFormat(of: start).map { "format-\($0)" }
+            try FormerFile.putAside(path, as: label ?? FormerFile.label)
             return try append(record, to: path)
         }
-        // A file that is new or has no valid header starts again.
+        // A file without a whole header has no record either.
         var (place, bytes) = (0, layout.header + record)
         if start == layout.header {
             let whole = (try file.size() - start.count) / layout.recordBytes
@@ -121,10 +123,8 @@ struct DayFiles: Sendable {
     }
 
     private func prune(at now: Moment) {
-        let days = days()
-        let last = Retention.lastExpired(
-            of: days.map(\.day), today: now.day, keeping: Self.daysKept)
-        for day in days where day.day <= last ?? .min { unlink(path(of: day)) }
+        let first = min(now, readEarliestTime()).day - Int64(Self.daysKept)
+        for day in days() where day.day < first { unlink(path(of: day)) }
     }
 
     private func path(of day: Moment) -> String { "\(directory)/\(layout.prefix)\(day.date)" }

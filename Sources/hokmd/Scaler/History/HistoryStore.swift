@@ -18,7 +18,7 @@ package struct HistoryStore: Sendable {
         package var faults: [Fault] = []
     }
 
-    let files: DayFiles
+    var files: DayFiles
 
     package init(directory: String) {
         files = DayFiles(directory: directory, layout: HistorySegment.layout)

@@ -1,3 +1,4 @@
+internal import Core
 internal import JSON
 package import Policy
 
@@ -10,11 +11,11 @@ package struct PolicyOverride: Equatable, Sendable {
     package var since: Moment
     package var until: Moment?
     package var by: String?
-    /// Postpones `until` after this scaler's clock has jumped ahead. It is not shared or saved.
-    var heldUntil: Moment?
+    /// Starts when this scaler learns of the override. It is not shared or saved.
+    var clock = SteadyClock()
 
     func hasExpired(at now: Moment) -> Bool {
-        until.map { now >= max($0, heldUntil ?? $0) } ?? false
+        until.map { now - clock.ahead >= $0 } ?? false
     }
 }
 

@@ -324,13 +324,12 @@ package struct ScalerMachine: Sendable {
     private mutating func setClock(to time: Moment) {
         let gap = time - now
         context.now = time
+        let isJump = gap < .zero || gap > ScalerLimits.clockJumpMin
+        selection.override?.clock.advance(by: isJump ? .zero : gap, shown: gap)
         if (.zero...ScalerLimits.gapMax).contains(gap) { return }
         context.counters.clockSteps += 1
         guard gap > .zero else { return clampTimesToNow() }
         mapTimes { $0 + gap }
-        if gap > ScalerLimits.clockJumpMin {
-            selection.override?.heldUntil = time + ScalerLimits.clockSettlingTime
-        }
         planner.shiftWaits(by: gap)
         if isActing { ledger.assumeLaunchedHaveServed() }
         stopActing()
@@ -340,7 +339,6 @@ package struct ScalerMachine: Sendable {
     /// longer than it would be now.
     private mutating func clampTimesToNow() {
         mapTimes { [now] in min($0, now) }
-        selection.override?.heldUntil = nil
     }
 
     private mutating func mapTimes(_ map: (Moment) -> Moment) {

@@ -21,6 +21,8 @@ struct ClusterRecords: Sendable {
     var timeline = Timeline()
     var meter = FigureMeter()
     var deploys = DeployWatch()
+    /// The earliest time that it may be; nil if the scaler's time is certain.
+    var earliest: Moment?
     private var scalings = ScalingWatch()
     private var holdings = RoomHoldings()
     private var open: (minute: Int64, figures: PeriodFigures)?
@@ -96,7 +98,7 @@ struct ClusterRecords: Sendable {
             history.demand, now: now.minute, behind: max(passed, 60), ahead: left)?
             .costPerMinute(from: now.minute, count: left)
         if isNewDay {
-            timeline.expire(at: now)
+            timeline.expire(at: min(now, earliest ?? now))
             let past = history.days.window(at: now.minute).dropLast()
             writes.append(.daily(days: history.lines(of: past), timeline))
         }

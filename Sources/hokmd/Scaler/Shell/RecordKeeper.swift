@@ -45,6 +45,7 @@ final class RecordKeeper {
 
     /// Called after each step of the machine.
     func observe(_ machine: ScalerMachine) {
+        records.earliest = .earliest
         save(records.observe(machine))
         let history = records.history.demand
         let isDue = comparisons.begin(

@@ -8,6 +8,7 @@ package import Policy
 package struct RecordStore: Sendable {
     private let files: ScalerStore
     private let minutes: HistoryStore
+    var readEarliestTime: @Sendable () -> Moment = { .earliest }
 
     static let eventsBytesMax = 16 << 20
     /// The 400 days that reports show, and room for days that a wrong clock has added.
@@ -16,7 +17,9 @@ package struct RecordStore: Sendable {
     private static let rooms = "rooms.jsonl"
 
     private var figures: DayFiles {
-        DayFiles(directory: files.folder, layout: FigureSegment.layout)
+        DayFiles(
+            directory: files.folder, layout: FigureSegment.layout,
+            readEarliestTime: readEarliestTime)
     }
 
     /// - Parameter folder: the state directory.
@@ -26,6 +29,9 @@ package struct RecordStore: Sendable {
     }
 
     // MARK: Reading
+
+    /// The beginning of the last day that has records.
+    package var lastDay: Moment? { (figures.days() + minutes.files.days()).max() }
 
     /// The recorded demand and cost. Minutes of version 0.1.0 have the price of `policy`.
     package func demand(policy: ScalingPolicy, at now: Moment) -> DemandHistory {
@@ -73,18 +79,28 @@ package struct RecordStore: Sendable {
         faults += readLines(of: Self.events) { line in
             if let event = TimelineEvent(json: line) { records.timeline.restore(event) }
         }
-        records.timeline.expire(at: now)
+        records.timeline.expire(at: min(now, readEarliestTime()))
         return (records, faults)
     }
 
     private func readLines(of name: String, _ body: (JSONValue) -> Void) -> [HistoryStore.Fault] {
         let path = "\(files.folder)/\(name)"
-        let bytes = (try? File.read(path, bytesMax: Self.eventsBytesMax)) ?? []
+        let bytes: [UInt8]
+        do { bytes = try read(name) } catch { return [.init(path: path, reason: error.text)] }
         var damaged = 0
         for line in bytes.split(separator: 0x0A) {
             if let json = try? JSONValue.parse(Array(line)) { body(json) } else { damaged += 1 }
         }
         return damaged == 0 ? [] : [.init(path: path, reason: "\(damaged) lines are damaged")]
+    }
+
+    private func read(_ name: String) throws(SystemError) -> [UInt8] {
+        try File.readIfPresent("\(files.folder)/\(name)", bytesMax: Self.eventsBytesMax) ?? []
+    }
+
+    /// The intact lines of a file that is to be replaced. A file that can't be read must stay.
+    private func lines(of name: String) throws(SystemError) -> [JSONValue] {
+        try read(name).split(separator: 0x0A).compactMap { try? JSONValue.parse(Array($0)) }
     }
 
     private func size(of name: String) -> Int {
@@ -115,10 +131,8 @@ package struct RecordStore: Sendable {
 
     /// Replaces the lines of these days and keeps the others: with a wrong clock, `days` lacks some.
     private func mergeCosts(_ days: [JSONValue]) throws(SystemError) {
-        var stored: [JSONValue] = []
-        _ = readLines(of: Self.costs) { stored.append($0) }
         var byDay: [String: JSONValue] = [:]
-        for line in stored + days {
+        for line in try lines(of: Self.costs) + days {
             if let day = line["day"]?.string { byDay[day] = line }
         }
         let newest = byDay.sorted { $0.key < $1.key }.suffix(Self.costLinesMax)
@@ -127,6 +141,8 @@ package struct RecordStore: Sendable {
 
     /// Writes the newest events. A quarter of the limit stays free, so that this is rarely needed.
     private func rewrite(_ timeline: Timeline) throws(SystemError) {
+        // The timeline lacks the events of a file that can't be read.
+        _ = try read(Self.events)
         var lines: [[UInt8]] = []
         var space = Self.eventsBytesMax / 4 * 3
         for event in timeline.select({ _ in true }) {

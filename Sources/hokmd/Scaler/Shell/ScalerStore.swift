@@ -1,3 +1,4 @@
+internal import Core
 internal import Glibc
 internal import JSON
 internal import Platform
@@ -35,9 +36,7 @@ struct ScalerStore: Sendable {
         guard let bytes = try? File.read(path, bytesMax: ScalerLimits.stateBytesMax),
             let format = (try? JSONValue.parse(bytes))?["format"]?.int, format > ScalerState.format
         else { return nil }
-        let aside = "\(path).format-\(format)"
-        guard rename(path, aside) == 0 else { throw .last }
-        return aside
+        return try FormerFile.putAside(path, as: "format-\(format)")
     }
 
     func save(_ state: [UInt8]) throws(SystemError) { try replace(Self.stateFile, with: state) }
@@ -70,4 +69,7 @@ struct ScalerStore: Sendable {
 extension Moment {
     /// The wall-clock time, which schedules and seasonal forecasts use.
     package static var now: Moment { Moment(milliseconds: SystemClock.milliseconds) }
+
+    /// The time that a check for expiry uses (`SteadyClock`).
+    static var earliest: Moment { Moment(seconds: NodeClock.now.earliest) }
 }

@@ -61,13 +61,9 @@ package struct Timeline: Sendable {
         for event in frequent.suffix(Self.eventsMax / 10) { events[event.id] = nil }
     }
 
+    /// - Parameter now: the earliest time that it may be (`SteadyClock`).
     mutating func expire(at now: Moment) {
-        // Of the 35 days, the first and today are incomplete.
-        let days = events.values.map(\.at.day)
-        guard let last = Retention.lastExpired(of: days, today: now.day, keeping: 34) else {
-            return
-        }
-        events = events.filter { $0.value.at.day > last || now - $0.value.at <= Self.keptFor }
+        events = events.filter { now - $0.value.at <= Self.keptFor }
         unfinished = unfinished.filter { events[$0] != nil }
     }
 

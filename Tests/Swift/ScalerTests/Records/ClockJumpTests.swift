@@ -10,8 +10,9 @@ import Testing
 
     @Test func `a full history loses no day when the clock jumps to other years`() throws {
         let folder = try ScriptFolder()
-        let store = HistoryStore(directory: folder.path)
+        var store = HistoryStore(directory: folder.path)
         let days: [Int64] = Array(-40...0) + [365, 730, -3_650, 100]
+        store.files.readEarliestTime = { monday }
         for day in days {
             try store.append(
                 MinuteRecord(minute: monday.minute + day * 1_440, metrics: ClusterMetrics(ready: 1))
@@ -32,15 +33,21 @@ import Testing
         #expect(try #require(records.history.days.steps[monday.day]?[.cost]) > 0.19)
     }
 
-    @Test func `events expire by the days that were recorded after them`() {
-        var timeline = Timeline()
+    @Test(arguments: [true, false])
+    func `events expire by the steady clock`(isAhead: Bool) throws {
+        var (records, fixture) = (ClusterRecords(), ScalerFixture(try pricedPolicy()))
         for day in 0..<50 {
-            timeline.add(TimelineEvent(.operator, "\(day)", at: monday - .seconds(day * 86_400)))
+            let time = monday - .seconds(day * 86_400)
+            records.timeline.add(TimelineEvent(.operator, "\(day)", at: time))
         }
-        timeline.expire(at: monday + Self.year)
-        #expect(timeline.events.count == 50)
-        timeline.expire(at: monday + .seconds(1))
-        #expect(timeline.events.count == 35)
+        if isAhead {
+            (fixture.now, records.earliest) = (fixture.now + Self.year, monday + .seconds(1))
+        }
+        for _ in 0..<3 {
+            fixture.run(1)
+            _ = records.observe(fixture.machine)
+        }
+        #expect(records.timeline.events.values.count { $0.kind == .operator } == 35)
     }
 
     @Test func `a full rollup keeps its window when the clock jumps`() {
@@ -62,7 +69,7 @@ import Testing
         fixture.now = fixture.now + Self.year
         fixture.run(8)
         if returns { fixture.now = fixture.now - Self.year }
-        fixture.run(600)
+        fixture.run(3_600)
         #expect(fixture.machine.policy.active == (returns ? "busy" : "calm"))
     }
 

@@ -17,7 +17,10 @@ import Testing
 
     init() throws {
         (folder, policy, fixture) = (try ScriptFolder(), try pricedPolicy(), try RecordsFixture())
-        store = RecordStore(folder: folder.path)
+        var store = RecordStore(folder: folder.path)
+        // The times of these tests are all true.
+        store.readEarliestTime = { monday + .seconds(3_650 * 86_400) }
+        self.store = store
         fixture.store = store
     }
 

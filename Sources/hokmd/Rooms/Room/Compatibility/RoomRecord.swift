@@ -111,6 +111,8 @@ extension Room {
         // A clock that contradicts the position would be due forever.
         state.updateClocks()
         state.audience = Audience(revision: revision)
+        state.restoration.tokensValidUntil =
+            now + Milliseconds(RoomSettings.tokenLifetimeSeconds) * 1_000
         state.restoration.wasRestored = bits & Self.restoredBit != 0
         state.restoration.isDealtAnew = bits & Self.dealtAnewBit != 0
         state.restoration.heldUntil = bits & Self.heldBit != 0 ? now + Restoration.holdMax : nil

@@ -16,6 +16,13 @@ struct TokenIssuer {
     var sealer: SeatTokens
     /// Seconds since 1970, as of the latest frame.
     var wallClock: UInt64 = 0
+    /// The seconds by which `wallClock` is ahead of the `SteadyClock`.
+    var clockLead: Int64 = 0
+
+    /// The time that a check for expiry uses.
+    var earliest: UInt64 { wallClock - min(wallClock, UInt64(clamping: clockLead)) }
+    /// The time at which a new lifetime starts.
+    var latest: UInt64 { wallClock + UInt64(clamping: -clockLead) }
 
     private static let serialBits: UInt32 = 12
     /// After this many resumes a player's token stops changing, so that its serial number fits.
@@ -38,15 +45,14 @@ struct TokenIssuer {
             SeatClaim(
                 room: table.identity.room, seat: seat, roomInstance: table.identity.instance,
                 generation: Self.generation(serial: serial, of: player),
-                expires: wallClock + RoomSettings.tokenLifetimeSeconds))
+                expires: latest + RoomSettings.tokenLifetimeSeconds))
     }
 
     /// - Returns: `nil` if the token has expired, or is for another room with the same code.
-    func read(_ claim: SeatClaim, at table: borrowing Table, wasRestored: Bool) -> (
+    func read(_ claim: SeatClaim, at table: borrowing Table, mayExpire: Bool) -> (
         Holder, serial: UInt32
     )? {
-        let downtime = wasRestored ? min(wallClock, RoomSettings.downtimeMaxSeconds) : 0
-        guard claim.expires > wallClock - downtime else { return nil }
+        guard !mayExpire || claim.expires > earliest else { return nil }
         guard let company = table.position.company else {
             return claim.roomInstance == table.instance
                 ? (.seat(claim.seat), claim.generation) : nil

@@ -134,7 +134,7 @@ enum Arrivals {
     ) throws(ErrorCode) -> Seat {
         guard
             let (holder, serial) = room.tokens?.read(
-                claim, at: room.table, wasRestored: room.restoration.wasRestored)
+                claim, at: room.table, mayExpire: room.now >= room.restoration.tokensValidUntil)
         else {
             throw .badToken
         }

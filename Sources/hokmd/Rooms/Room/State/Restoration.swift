@@ -10,7 +10,9 @@ struct Restoration {
         var witnesses: Set<Seat> = []
     }
 
-    /// Its tokens are then valid for longer, by the time that the servers may have been down.
+    /// No token expires before this time. A room that comes from a record has tokens that were
+    /// issued by another clock, and its servers may have been down.
+    var tokensValidUntil = Milliseconds.min
     var wasRestored = false
     /// False after a takeover.
     var wasRestoredHere = false

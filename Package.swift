@@ -124,7 +124,7 @@ let sources: [Target] = [
         "Sockets", "Sources/hokmd/Sockets", ["CEpoll", "COpenSSL", "Gossip", "HeapModule"] + io),
     .module("HTTPClient", "Sources/hokmd/HTTPClient", ["Sockets", "DequeModule", "NIOHTTP1"] + io),
     .module("Link", "Sources/hokmd/Link", ["PlayerProtocol", "Sockets"] + io),
-    .module("Store", "Sources/hokmd/Store", ["CKernel", "CSQLite", "Gossip"]),
+    .module("Store", "Sources/hokmd/Store", ["CSQLite", "Gossip"]),
     .module("Ledger", "Sources/hokmd/Ledger", ["HTTPClient", "Link", "Store"] + io),
     .module("Rooms", "Sources/hokmd/Rooms", ["CLZ4", "Ledger", "DequeModule", "HeapModule"] + io),
     .module(

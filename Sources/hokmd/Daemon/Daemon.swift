@@ -38,7 +38,7 @@ struct Daemon: Sendable {
             log.warning("unknown variable", metadata: ["name": "\(name)"])
         }
         let system = SystemName.current
-        if settings.name == nil, system.node != system.host {
+        if settings.name == nil, system.node != system.host, settings.nodeName == system.node {
             // All machines with such a host name get the same node name, so only one of them could
             // join.
             log.warning(
@@ -64,11 +64,21 @@ struct Daemon: Sendable {
         let keyring = try KeyFile.keyring(of: settings)
         let policy = settings.mode.hasScaler ? try ScalerRuntime.InitialPolicy(settings) : nil
         try FilesCheck(settings: settings).requireUsable()
+        let folder = settings.stateDirectory?.text
+        if let folder {
+            try await StoredRoomsCheck(settings: settings, keyring: keyring, folder: folder)
+                .run(log: log)
+            ClockFile(folder: folder).load(log: log)
+        }
         // Before gossip starts: from then on the node is a member, and has to leave in order.
         let signals = await Signals(log: log)
         let inheritance = try await predecessor?.inherit(settings, connections: connectionsMax)
         let gossip = try await startGossip(keyring, inheriting: inheritance?.gossip, log: log)
-        let node = LocalNode(name: settings.nodeName)
+        if let folder {
+            MachineFile(folder: folder).save()
+            ClockFile(folder: folder).keepSaving()
+        }
+        let node = LocalNode(name: gossip.snapshot.own.name)
         node.loops.add(gossip.eventLoop)
         node.metrics.collect { output.families }
         FirstProcess.reapOrphans(on: gossip.eventLoop)

@@ -4,8 +4,12 @@ import Rooms
 import Sockets
 
 extension Settings {
-    /// This node's name: the configured one, or the host's name.
-    var nodeName: String { name?.text ?? SystemName.current.node }
+    /// This node's name: the configured one, the one in its state directory, or the host's name.
+    /// This may block.
+    var nodeName: String {
+        name?.text ?? stateDirectory.flatMap { MachineFile(folder: $0.text).storedName }
+            ?? SystemName.current.node
+    }
 
     /// The address of the player port; nil if this node has none.
     var playersAddress: HostPort? {

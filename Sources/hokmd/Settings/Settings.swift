@@ -70,7 +70,8 @@ struct Settings: Sendable {
             "config", optional: \.config, absent: "no file", inFile: false, inherited: .never,
             "The YAML configuration file."),
         Setting(
-            "name", optional: \.name, absent: "the host's name", inherited: .assigned,
+            "name", optional: \.name, absent: "the one in `state-dir`, or the host's name",
+            inherited: .assigned,
             "The node's name, unique in its cluster: letters, digits, `.`, `_` and `-`."
         ),
         Setting(

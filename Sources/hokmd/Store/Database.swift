@@ -28,7 +28,7 @@ package final class Database {
             String(decoding: bytes(column), as: UTF8.self)
         }
 
-        fileprivate func bytes(_ column: CInt) -> UnsafeRawBufferPointer {
+        func bytes(_ column: CInt) -> UnsafeRawBufferPointer {
             let start = sqlite3_column_blob(handle, column)
             let count = start == nil ? 0 : Int(sqlite3_column_bytes(handle, column))
             return UnsafeRawBufferPointer(start: start, count: count)
@@ -62,6 +62,15 @@ package final class Database {
         logPagesCount.deallocate()
     }
 
+    /// Makes each commit wait for the disk.
+    package func beginWriting() throws(StoreProblem) {
+        try execute(
+            """
+            PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA temp_store = MEMORY;
+            PRAGMA secure_delete = OFF; PRAGMA cell_size_check = ON
+            """)
+    }
+
     /// The pages that were written to the write-ahead log since the last checkpoint.
     package var logPages: Int { Int(logPagesCount.pointee) }
 
@@ -76,11 +85,13 @@ package final class Database {
     package func checkpointOnClose() { hokmd_sqlite_checkpoint_on_close(handle, 1) }
 
     package func execute(_ text: String) throws(StoreProblem) {
+        errno = 0
         try check(sqlite3_exec(handle, text, nil, nil, nil))
     }
 
     package func prepare(_ text: String) throws(StoreProblem) -> Statement {
         var statement: OpaquePointer?
+        errno = 0
         try check(sqlite3_prepare_v2(handle, text, -1, &statement, nil))
         return Statement(handle: statement)
     }
@@ -90,26 +101,13 @@ package final class Database {
         throws(StoreProblem)
     {
         defer { sqlite3_reset(statement.handle) }
+        errno = 0
         if let key { sqlite3_bind_int64(statement.handle, 1, key) }
         let result = value?.withUnsafeBytes { bytes in
             sqlite3_bind_blob(statement.handle, 2, bytes.baseAddress, CInt(bytes.count), nil)
             return sqlite3_step(statement.handle)
         }
         try check(result ?? sqlite3_step(statement.handle))
-    }
-
-    /// Runs a query for an integer and, optionally, a blob. The blob is valid during `body` only.
-    func rows(
-        _ text: String, _ body: (Int64, UnsafeRawBufferPointer) throws(StoreProblem) -> Void
-    ) throws(StoreProblem) {
-        let statement = try prepare(text).handle
-        defer { sqlite3_finalize(statement) }
-        while true {
-            let result = sqlite3_step(statement)
-            guard result == SQLITE_ROW else { return try check(result) }
-            let row = Row(handle: statement)
-            try body(row.integer(0), row.bytes(1))
-        }
     }
 
     /// Runs a statement with copies of the values, and calls `body` for each row.
@@ -133,6 +131,7 @@ package final class Database {
                 }
             try check(result)
         }
+        errno = 0
         while true {
             let result = sqlite3_step(handle)
             guard result == SQLITE_ROW else { return try check(result) }
@@ -141,9 +140,39 @@ package final class Database {
     }
 
     package func integer(_ text: String) throws(StoreProblem) -> Int64 {
+        let statement = try prepare(text)
+        defer { sqlite3_finalize(statement.handle) }
         var result: Int64 = 0
-        try rows(text) { value, _ in result = value }
+        try query(statement, []) { result = $0.integer(0) }
         return result
+    }
+
+    /// Whether the pages and the indexes are consistent. This reads the whole file.
+    package func isIntact() throws(StoreProblem) -> Bool {
+        var isIntact = false
+        do throws(StoreProblem) {
+            try query(prepare("PRAGMA integrity_check(1)"), []) { isIntact = $0.text(0) == "ok" }
+        } catch { guard error == .damaged else { throw error } }
+        if !isIntact, hasReadFailed { throw .ioError }
+        return isIntact
+    }
+
+    /// Throws unless the file has this application's ID and this version.
+    package func requireFormat(_ application: Int64, version: Int64) throws(StoreProblem) {
+        guard try integer("PRAGMA application_id") == application else {
+            throw try integer("PRAGMA page_count") == 0 ? .damaged : .foreign
+        }
+        let stored = try integer("PRAGMA user_version")
+        guard stored == version else { throw stored > version ? .newer : .damaged }
+    }
+
+    /// SQLite reports a read that fails with one of these numbers as corruption, although the next
+    /// read may succeed (`SQLITE_IOERR_CORRUPTFS`). Each statement begins by clearing `errno`.
+    private var hasReadFailed: Bool {
+        let latest = errno
+        var ofFile: CInt = 0
+        sqlite3_file_control(handle, "main", SQLITE_FCNTL_LAST_ERRNO, &ofFile)
+        return [EIO, ENXIO, ERANGE].contains { $0 == latest || $0 == ofFile }
     }
 
     private func check(_ result: CInt) throws(StoreProblem) {
@@ -151,10 +180,11 @@ package final class Database {
         case SQLITE_OK, SQLITE_DONE: return
         case SQLITE_FULL: throw .full
         case SQLITE_READONLY, SQLITE_PERM: throw .readOnly
-        case SQLITE_BUSY: throw .locked
+        case SQLITE_BUSY, SQLITE_LOCKED: throw .locked
         case SQLITE_NOTADB: throw .foreign
-        // Our statements are valid, so `SQLITE_ERROR` means that the schema has changed.
-        case SQLITE_CORRUPT, SQLITE_ERROR: throw .damaged
+        case SQLITE_CORRUPT: throw hasReadFailed ? .ioError : .damaged
+        // Our statements are valid, so the schema has changed. That is no corruption.
+        case SQLITE_ERROR: throw hasReadFailed ? .ioError : .otherSchema
         case SQLITE_IOERR, SQLITE_CANTOPEN:
             // SQLite does not record the number of every failed write.
             let numbers = [errno, sqlite3_system_errno(handle)]

@@ -10,8 +10,8 @@ public final class SealedStore: Sendable {
     public struct Contents: Sendable, Equatable {
         public var header: [UInt8]?
         public var records: [UInt32: [UInt8]] = [:]
-        /// Why the stored file was renamed to `rooms.db.old` instead of being loaded.
-        public var discarded: StoreProblem?
+        /// Why some or all of the stored records are missing. The next write must then replace all.
+        public var loss: StoreProblem?
     }
 
     /// One transaction.
@@ -33,7 +33,9 @@ public final class SealedStore: Sendable {
         }
     }
 
+    /// The old process of a handover closes the store within milliseconds.
     private static let lockRetryInterval = DispatchTimeInterval.milliseconds(10)
+    private static let retryInterval = DispatchTimeInterval.seconds(1)
 
     private let queue = DispatchQueue(label: "store")
     private let session: Mutex<StoreSession>
@@ -44,29 +46,60 @@ public final class SealedStore: Sendable {
         session = Mutex(StoreSession(directory: directory, keyring: keyring))
     }
 
-    /// Deletes the store of a node that runs without it, since it becomes outdated. This blocks.
-    public static func discard(directory: String) {
-        try? StoreFolder(path: directory).invalidate()
+    /// The number of rooms that a node with these keys would load. It throws if that node would
+    /// have to wait. This blocks, and changes no record.
+    public static func countRooms(in directory: String, keyring: Keyring) throws(StoreProblem)
+        -> Int
+    {
+        try StoreSession(directory: directory, keyring: keyring).countRooms()
+    }
+
+    /// Whether an operator has declared that this copy of a directory replaces the original.
+    public static func isMoved(_ directory: String) -> Bool {
+        (try? StoreFolder(path: directory))?.isMoved ?? false
+    }
+
+    /// Puts the store of a node aside that will not continue it. This blocks, also while another
+    /// process has the store.
+    public static func putAside(in directory: String) throws(StoreProblem) {
+        guard let folder = try? StoreFolder(path: directory) else { return }
+        folder.waitForLock()
+        try folder.database.putAside()
     }
 
     /// The size of the database with its write-ahead log.
     public var sizeBytes: Int { size.load(ordering: .relaxed) }
 
-    /// Loads all records or none. Call it once, after gossip has started in the directory.
+    /// Loads the records. Call it once, after gossip has started in the directory.
     ///
-    /// It waits while another process has the store. `close` ends the wait with empty contents.
-    public func open(completion: @escaping @Sendable (Contents) -> Void) {
+    /// It waits while the file can't be read. `close` ends the wait with empty contents.
+    ///
+    /// - Parameter waiting: receives the reason for each wait, other than a lock.
+    public func open(
+        waiting: @escaping @Sendable (StoreProblem) -> Void = { _ in },
+        completion: @escaping @Sendable (Contents) -> Void
+    ) {
         queue.async { [self] in
+            var pause: DispatchTimeInterval
             repeat {
-                if let contents = withSession({ $0.open() }) { return completion(contents) }
-            } while closing.wait(timeout: .now() + Self.lockRetryInterval) == .timedOut
+                do throws(StoreProblem) {
+                    return completion(
+                        try withSession { session throws(StoreProblem) in try session.open() })
+                } catch {
+                    if error != .locked { waiting(error) }
+                    pause = error == .locked ? Self.lockRetryInterval : Self.retryInterval
+                }
+            } while closing.wait(timeout: .now() + pause) == .timedOut
             completion(Contents())
         }
     }
 
+    /// Has the present file put aside by the next write, which must replace all records.
+    public func retireFile() { queue.async { [self] in withSession { $0.retireFile() } } }
+
     /// Completes when the disk has the change, with the time that this took.
     ///
-    /// A failure deletes the file. Writes then fail until one with `replacesAll` creates it anew.
+    /// A failure keeps all earlier changes. The next write must then have `replacesAll`.
     public func write(
         _ change: Change, completion: @escaping @Sendable (Result<Duration, StoreProblem>) -> Void
     ) {

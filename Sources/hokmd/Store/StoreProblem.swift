@@ -3,8 +3,18 @@ package import Platform
 
 /// The reason why a write failed, or why a stored file was not loaded.
 public enum StoreProblem: String, Error, Sendable, CaseIterable, CustomStringConvertible {
-    case full, readOnly, ioError, removed, locked
-    case damaged, foreign, newer, otherKey, copy, outdated
+    // These can pass, or an operator can correct them. The file stays as it is.
+    case full, readOnly, ioError, removed, locked, newer, otherKey, otherSchema
+    // These stay true of the file.
+    case damaged, commitsMissing, foreign, copy, outdated
+
+    /// Whether waiting can't help. Only then may a file be put aside.
+    package var isPermanent: Bool {
+        switch self {
+        case .full, .readOnly, .ioError, .removed, .locked, .newer, .otherKey, .otherSchema: false
+        case .damaged, .commitsMissing, .foreign, .copy, .outdated: true
+        }
+    }
 
     /// The cause, for operators.
     public var description: String { description(for: "rooms.db") }
@@ -17,6 +27,8 @@ public enum StoreProblem: String, Error, Sendable, CaseIterable, CustomStringCon
         case .removed: "\(file) or its folder was deleted or replaced while the node ran"
         case .locked: "another process has \(file) open"
         case .damaged: "\(file) is truncated or damaged"
+        case .commitsMissing: "committed data is missing from \(file) and its write-ahead log"
+        case .otherSchema: "the tables of \(file) were changed"
         case .foreign: "\(file) is not a file of hokmd"
         case .newer: "\(file) was written by a newer release"
         case .otherKey: "\(file) is sealed with a key that this node does not have"

@@ -23,10 +23,6 @@ extension EndToEnd {
         @Test(arguments: [
             ("truncated or damaged", "truncate -s 5000 a1/rooms.db"),
             ("not a file of hokmd", "cp /bin/sh a1/rooms.db"),
-            (
-                "a key that this node does not have",
-                "rm key; \(ServerProcess.binary) keygen --out key"
-            ),
             ("a restored backup", "rm -r a1; cp -a backup a1"),
         ])
         func `a bad store raises an alarm, and the node starts without its rooms`(
@@ -80,7 +76,7 @@ extension EndToEnd {
         }
 
         @Test(arguments: [("the disk is full", "ENOSPC"), ("the disk is read-only", "EROFS")])
-        func `games go on under an alarm while the disk fails, and their old state does not return`(
+        func `games go on under an alarm while the disk fails, and return as they were last stored`(
             cause: String, error: String
         ) async throws {
             let folder = try TemporaryFolder()
@@ -98,7 +94,7 @@ extension EndToEnd {
 
                 try await fleet.crash([node])
                 node = try await fleet.restart(node)
-                #expect(try await Party.watch(room, at: node)["code"] == "no_such_room")
+                #expect(try await Party.watch(room, at: node)["type"] == "joined")
                 let clients = try await fleet.play(tables: 1)
                 try await waitForAlarm(cause, at: node)
 

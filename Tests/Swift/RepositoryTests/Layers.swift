@@ -45,7 +45,7 @@ enum Layers {
             isShell: true),
         Row(
             "Store", "Sources/hokmd/Store",
-            ["Gossip", "Platform", "CKernel", "CSodium", "CSQLite"], isShell: true),
+            ["Gossip", "Platform", "CSodium", "CSQLite"], isShell: true),
         Row(
             "Ledger", "Sources/hokmd/Ledger",
             [

@@ -57,10 +57,10 @@ final class Disk: Sendable {
         _ body: (inout StoreSession) throws -> Void = { _ in }
     ) throws -> SealedStore.Contents {
         var session = StoreSession(directory: path, keyring: keyring, markerAgeMax: markerAgeMax)
-        let contents = session.open()
+        let contents = try session.open()
         try body(&session)
         if !isKilled { session.close() }
-        return try #require(contents)
+        return contents
     }
 
     /// Stores `SealedStore.Contents.sample`.
@@ -74,13 +74,17 @@ final class Disk: Sendable {
         try database.execute(statement)
     }
 
-    /// Expects that the next run discards the file, and that the store then works again.
+    /// Expects that the next run loads only `kept`, that it puts the file aside, and that the store then works again.
     func expectDiscarded(
-        _ problem: StoreProblem, keyring: Keyring = keyring,
+        _ problem: StoreProblem, kept: SealedStore.Contents = .init(), keyring: Keyring = keyring,
         at place: SourceLocation = #_sourceLocation
     ) throws {
-        let contents = try run(keyring) { try $0.store(.init(records: [(7, [7])])) }
-        #expect(contents == .init(discarded: problem), sourceLocation: place)
+        let contents = try run(keyring) {
+            try $0.store(.init(replacesAll: true, records: [(7, [7])]))
+        }
+        #expect(
+            contents == .init(header: kept.header, records: kept.records, loss: problem),
+            sourceLocation: place)
         #expect(names.contains("rooms.db.old"), sourceLocation: place)
         #expect(try run(keyring) == .init(records: [7: [7]]), sourceLocation: place)
     }

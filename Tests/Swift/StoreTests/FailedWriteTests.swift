@@ -7,7 +7,7 @@ import Testing
 /// Limits and users belong to a whole process, so the tests that change them run in a child.
 @Suite struct FailedWriteTests {
     @Test(arguments: [false, true])
-    func `a full disk voids the file until all is written again`(isRepaired: Bool) async {
+    func `a full disk undoes only the writes that fail`(isRepaired: Bool) async {
         await #expect(processExitsWith: .success) { [isRepaired = isRepaired as Bool] in
             signal(SIGXFSZ, SIG_IGN)
             let resource = __rlimit_resource_t(RLIMIT_FSIZE.rawValue)
@@ -16,15 +16,15 @@ import Testing
             var low = rlimit(rlim_cur: 1_000, rlim_max: limit.rlim_max)
             let disk = try Disk()
             try disk.run(isKilled: true) { session in
-                try session.store(.rooms(5..<9))
+                try session.store(.init(records: [(5, [5])]))
                 setrlimit(resource, &low)
                 let problems = [session.problem(of: .rooms(0..<1)), session.problem(of: .sample)]
                 setrlimit(resource, &limit)
                 #expect(problems == [.full, .full])
-                #expect(session.problem(of: .rooms(0..<1)) == .full && disk.names.isEmpty)
                 if isRepaired { try session.store(.sample) }
             }
-            #expect(try disk.run() == (isRepaired ? .sample : .init()))
+            #expect(try disk.run() == (isRepaired ? .sample : .init(records: [5: [5]])))
+            #expect(!disk.names.contains("rooms.db.old"))
         }
     }
 
@@ -40,7 +40,9 @@ import Testing
             }
             #expect(try contents == .init() && disk.run() == .sample)
             chmod(disk.file, 0o400)
-            try disk.expectDiscarded(.readOnly)
+            #expect(throws: StoreProblem.readOnly) { try disk.run() }
+            chmod(disk.file, 0o600)
+            #expect(try disk.run() == .sample)
         }
     }
 
@@ -59,7 +61,9 @@ import Testing
             case .folderReplaced: rename(disk.path, disk.backup)
             }
             #expect(session.problem(of: .rooms(0..<1)) == .removed)
-            #expect(access(disk.file, F_OK) != 0 && access(disk.backup + "/rooms.db", F_OK) != 0)
+            #expect(
+                (access(disk.file, F_OK) == 0 || access(disk.backup + "/rooms.db", F_OK) == 0)
+                    == (accident != .deleted))
             try Folder.make(disk.path)
             try session.store(.sample)
         }

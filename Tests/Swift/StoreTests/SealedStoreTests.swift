@@ -28,7 +28,7 @@ import Testing
 
     @Test func `the files are private and show no content`() throws {
         try disk.fill(isKilled: true)
-        #expect(disk.names.count == 3)
+        #expect(disk.names.count == 4)
         for name in disk.names {
             let bytes = try #require(
                 try PrivateFile.read("\(disk.path)/\(name)", bytesMax: 1 << 20))
@@ -68,7 +68,7 @@ import Testing
         let stores = (0..<3).map { _ in SealedStore(directory: disk.path, keyring: Disk.keyring) }
         #expect(await stores[0].opened() == .init())
         var other = StoreSession(directory: disk.path, keyring: Disk.keyring)
-        #expect(other.open() == nil)
+        #expect(throws: StoreProblem.locked) { try other.open() }
 
         let (waiting, continuation) = AsyncStream<SealedStore.Contents>.makeStream()
         var results = waiting.makeAsyncIterator()
@@ -87,8 +87,8 @@ import Testing
 
     @Test func `a node without durability leaves nothing to load`() throws {
         try disk.fill(isKilled: true)
-        SealedStore.discard(directory: disk.path)
-        #expect(disk.names.isEmpty)
+        try SealedStore.putAside(in: disk.path)
+        #expect(try disk.run() == .init() && disk.names.contains("rooms.db.old-wal"))
     }
 }
 

@@ -19,7 +19,10 @@ import Testing
         let content = try File.read(disk.file, bytesMax: 1 << 20)
         try AtomicFile.put(
             Array(content.prefix(bytes < 0 ? content.count - 2_048 : bytes)), in: disk.file)
-        try disk.expectDiscarded(.damaged)
+        let contents = try disk.run { try $0.store(.sample) }
+        #expect(contents.loss == .damaged && disk.names.contains("rooms.db.old"))
+        #expect(contents.records.allSatisfy { SealedStore.Contents.sample.records[$0] == $1 })
+        #expect(try disk.run() == .sample)
     }
 
     @Test(arguments: [
@@ -27,25 +30,55 @@ import Testing
         "UPDATE records SET value = x'00' WHERE key = 1",
         "UPDATE records SET key = 2 WHERE key = 1", "DELETE FROM records WHERE key = 1",
         "DELETE FROM records WHERE key = -1", "DELETE FROM records WHERE key = -2",
-        "DROP TABLE records",
     ])
-    func `a changed or missing row voids all`(statement: String) throws {
+    func `a changed or missing row costs only that row`(statement: String) throws {
         try disk.edit(statement)
-        try disk.expectDiscarded(.damaged)
+        var kept = SealedStore.Contents.sample
+        if statement.hasSuffix(" 1") { kept.records[1] = nil }
+        if statement.hasSuffix("-1") { kept.header = nil }
+        try disk.expectDiscarded(.damaged, kept: kept)
     }
 
-    @Test func `a foreign or newer file is put aside unchanged`() throws {
-        let cases: [(StoreProblem, () throws -> Void)] = [
-            (.foreign, { try disk.edit("PRAGMA application_id = 7") }),
-            (.foreign, { try AtomicFile.put(Array("no database".utf8), in: disk.file) }),
-            (.newer, { try disk.edit("PRAGMA user_version = 2") }),
-        ]
-        for (problem, change) in cases {
-            try change()
-            let bytes = try File.read(disk.file, bytesMax: 1 << 20)
-            try disk.expectDiscarded(problem)
-            #expect(try File.read(disk.file + ".old", bytesMax: 1 << 20) == bytes)
+    @Test func `a damaged page costs only its rooms`() throws {
+        try disk.run { try $0.store(.rooms(10..<200)) }
+        var bytes = try File.read(disk.file, bytesMax: 1 << 20)
+        for page in [20, 40] { bytes[page * 4_096] ^= 1 }
+        try AtomicFile.put(bytes, in: disk.file)
+        let contents = try disk.run()
+        #expect(contents.loss == .damaged && contents.records.count == 193 - 2 * 3)
+    }
+
+    @Test(arguments: [0, 1, 2])
+    func `a replacement that a crash has interrupted is finished`(renamed: Int) throws {
+        try Disk.copy(["rooms.db"], from: disk.path, to: disk.backup)
+        rename(disk.backup + "/rooms.db", disk.file + ".ready")
+        for ending in ["", "-wal"] { try AtomicFile.put([1], in: disk.file + ending) }
+        for ending in ["", "-wal"].prefix(renamed) {
+            rename(disk.file + ending, disk.file + ".old" + ending)
         }
+        #expect(try disk.run() == .sample && disk.names.contains("rooms.db.old"))
+    }
+
+    @Test(arguments: [
+        ("PRAGMA user_version = 2", StoreProblem.newer), ("DROP TABLE records", .otherSchema),
+    ])
+    func `a newer or edited file stays as it is`(statement: String, problem: StoreProblem) throws {
+        try disk.edit(statement)
+        let bytes = try File.read(disk.file, bytesMax: 1 << 20)
+        #expect(throws: problem) { try disk.run() }
+        #expect(try File.read(disk.file, bytesMax: 1 << 20) == bytes)
+    }
+
+    @Test func `each foreign file is put aside unchanged`() throws {
+        try disk.edit("PRAGMA application_id = 7")
+        let files = [try File.read(disk.file, bytesMax: 1 << 20), Array("no database".utf8)]
+        for bytes in files {
+            try AtomicFile.put(bytes, in: disk.file)
+            try disk.expectDiscarded(.foreign)
+        }
+        #expect(
+            try [".old", ".old.2"].map { try File.read(disk.file + $0, bytesMax: 1 << 20) } == files
+        )
     }
 
     @Test func `a folder in place of the file is foreign`() throws {
@@ -54,7 +87,11 @@ import Testing
         try disk.expectDiscarded(.foreign)
     }
 
-    @Test func `another cluster's key opens nothing`() throws {
+    @Test func `another cluster's key opens nothing, and replaces only a file without rooms`()
+        throws
+    {
+        #expect(throws: StoreProblem.otherKey) { try disk.run(Keyring(primary: Disk.otherKey)) }
+        #expect(try disk.run { try $0.store(.init(replacesAll: true)) } == .sample)
         try disk.expectDiscarded(.otherKey, keyring: Keyring(primary: Disk.otherKey))
     }
 
@@ -88,7 +125,7 @@ import Testing
         try disk.run { try $0.store(.rooms(50..<51)) }
         try disk.run(isKilled: true)
         try Disk.copy(from: disk.backup, to: disk.path)
-        try disk.expectDiscarded(.damaged)
+        try disk.expectDiscarded(.copy)
     }
 
     @Test func `an operator can move the folder, once`() throws {

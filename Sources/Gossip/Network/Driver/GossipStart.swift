@@ -29,7 +29,7 @@ struct GossipStart: Sendable {
             try StateDirectory(path: path, lock: options.inheritance?.lock)
         }
         try state?.checkFormat(for: options.metadata.version)
-        let owner = StateDirectory.Owner(
+        let owner = StateOwner(
             name: options.name, cluster: options.cluster, hasKeyFile: options.keyFile != nil)
         if let former = try state?.claim(for: owner, keyring: options.keyring) {
             log.warning(
@@ -42,6 +42,7 @@ struct GossipStart: Sendable {
         var contents = try state?.load() ?? StateDirectory.Contents()
         options.inheritance?.complete(&contents)
         if contents.isDamaged {
+            try state?.putAside("promises")
             log.error("promises damaged", metadata: ["consequence": "this node is a new voter"])
         }
         var generator = Randomness.system()

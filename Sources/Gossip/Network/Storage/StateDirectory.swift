@@ -22,16 +22,6 @@ final class StateDirectory: Sendable {
         var names: [String] = []
     }
 
-    /// The node that the state belongs to. A promise binds one member of one cluster, so another
-    /// node must not use it.
-    struct Owner: Equatable, Sendable {
-        var name: String
-        var cluster: String
-        /// Without a key file, the cluster runs on one machine for trying out, and other machines
-        /// can't join it.
-        var hasKeyFile: Bool
-    }
-
     private let path: String
     private let lock: Atomic<CInt>
 
@@ -97,45 +87,28 @@ final class StateDirectory: Sendable {
         try? AtomicFile.write(Array(text.utf8), to: path + "/format")
     }
 
-    /// Renames the state of another member to `promises.old` and `peers.old`, so that this node
-    /// starts without it.
-    ///
-    /// State without an owner was written by an older version that stored none. It counts as this
-    /// node's own, and so does state whose development key has become the key of the key file.
+    /// Puts the promises and peers of another member aside, so that this node starts without them.
+    /// State without an owner counts as this node's own.
     ///
     /// - Returns: the former owner; nil if the state belongs to this node.
-    func claim(for owner: Owner, keyring: Keyring) throws(GossipError) -> Owner? {
-        var former = try self.owner()
-        guard former != owner else { return nil }
-        if former == Owner(name: owner.name, cluster: owner.cluster, hasKeyFile: false),
-            var bytes = try? File.read(
-                Keyring.developmentFile(in: path), bytesMax: Self.textBytesMax),
-            (try? Keyring(wiping: &bytes))?.primary == keyring.primary
-        {
-            former = nil
+    func claim(for owner: StateOwner, keyring: Keyring) throws(GossipError) -> StateOwner? {
+        let stored: StateOwner?
+        do { stored = try StateOwner(of: path) } catch {
+            throw .stateDirectory(path: path + "/owner", errno: error.number)
         }
-        do throws(SystemError) {
-            if former != nil { try putMembershipAside() }
-            let text = "\(owner.name)\n\(owner.cluster)\n\(owner.hasKeyFile ? "keys" : "no keys")\n"
-            try AtomicFile.write(Array(text.utf8), to: path + "/owner")
-            return former
-        } catch {
+        guard stored != owner else { return nil }
+        let former = stored.flatMap { owner.continues($0, in: path, keyring: keyring) ? nil : $0 }
+        if former != nil { try putAside("promises", "peers") }
+        do { try owner.save(in: path) } catch {
             throw .stateDirectory(path: path, errno: error.number)
         }
+        return former
     }
 
-    fileprivate func putMembershipAside() throws(SystemError) {
-        for name in ["promises", "peers"] {
-            guard rename("\(path)/\(name)", "\(path)/\(name).old") == 0 || errno == ENOENT
-            else { throw .last }
-        }
-    }
-
-    private func owner() throws(GossipError) -> Owner? {
-        let lines = try lines("owner")
-        guard lines.count >= 3 else { return nil }
-        return Owner(
-            name: String(lines[0]), cluster: String(lines[1]), hasKeyFile: lines[2] == "keys")
+    func putAside(_ names: String...) throws(GossipError) {
+        do throws(SystemError) {
+            for name in names { try FormerFile.putAside("\(path)/\(name)") }
+        } catch { throw .stateDirectory(path: path, errno: error.number) }
     }
 
     func load() throws(GossipError) -> Contents {
@@ -180,10 +153,7 @@ final class StateDirectory: Sendable {
     /// because the node ran as another user before.
     private func read(_ name: String, bytesMax: Int) throws(GossipError) -> [UInt8]? {
         let file = "\(path)/\(name)"
-        do throws(SystemError) {
-            return try File.read(file, bytesMax: bytesMax)
-        } catch {
-            guard error.number != ENOENT else { return nil }
+        do { return try File.readIfPresent(file, bytesMax: bytesMax) } catch {
             throw .stateDirectory(path: file, errno: error.number)
         }
     }
@@ -195,9 +165,6 @@ package enum FormerCluster {
     package static func leave(stateDirectory path: String) throws(GossipError) {
         // Without this file no node has run there. It must not be created for another user.
         guard access(path + "/lock", F_OK) == 0 else { return }
-        let state = try StateDirectory(path: path)
-        do throws(SystemError) {
-            try state.putMembershipAside()
-        } catch { throw .stateDirectory(path: path, errno: error.number) }
+        try StateDirectory(path: path).putAside("promises", "peers")
     }
 }

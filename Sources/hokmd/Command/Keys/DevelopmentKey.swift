@@ -23,15 +23,26 @@ struct DevelopmentKey {
     func keyring(stateDirectory: String?) throws(Failure) -> Keyring {
         guard let stateDirectory else { return try shared(proposing: nil) }
         let file = Keyring.developmentFile(in: stateDirectory)
-        // Neither a damaged file nor a full disk prevents the start. The store reports the loss.
-        let kept = try? KeyFile.read(file)
+        let kept = try Self.kept(in: file)
         let shared = try shared(proposing: kept?.primary)
         if let kept, kept.primary == shared.primary { return kept }
         let former = (kept?.keys ?? []).filter { $0 != shared.primary }.prefix(Self.formerKeysMax)
         let keyring = Keyring(primary: shared.primary, accepted: Array(former))
+        // A full disk does not prevent the start.
         try? Folder.make(stateDirectory)
         try? AtomicFile.write(Array(keyring.fileText.utf8), to: file)
         return keyring
+    }
+
+    /// A damaged file is put aside. Wrong permissions can be corrected, so they end the start.
+    private static func kept(in file: String) throws(Failure) -> Keyring? {
+        guard access(file, F_OK) == 0 else { return nil }
+        do { return try KeyFile.read(file) } catch {
+            guard (try? PrivateFile.read(file, bytesMax: 1)) != nil,
+                (try? FormerFile.putAside(file)) != nil
+            else { throw error }
+            return nil
+        }
     }
 
     private func shared(proposing proposed: Key?) throws(Failure) -> Keyring {

@@ -82,7 +82,9 @@ struct ConfigurationFile {
         var status = stat()
         stat(Folder.containing(keyPath), &status)
         status.st_mode = 0o600
-        rename(keyPath, "\(keyPath).\(SystemClock.seconds)")
+        do { try FormerFile.putAside(keyPath, as: "\(SystemClock.seconds)") } catch {
+            throw Failure(.failed, "\(keyPath): \(error)")
+        }
         try Self.replace(keyPath, by: keyring.fileText, like: status)
     }
 

@@ -3,6 +3,7 @@ import ArgumentParser
 import Gossip
 import NIOCore
 import NIOPosix
+import Store
 
 /// `hokmd join`: makes this machine a node of the cluster that issued an invitation.
 struct JoinCommand: ParsableCommand {
@@ -23,7 +24,7 @@ struct JoinCommand: ParsableCommand {
     @Option(help: "The node's role: server, balancer, scaler or all.")
     var mode = Mode.server.text
 
-    @Option(help: "The node's name; by default the configured one, or the host's.")
+    @Option(help: "The node's name; by default its present one.")
     var name: String?
 
     @Option(help: "The node's failure domain.")
@@ -125,9 +126,10 @@ struct JoinCommand: ParsableCommand {
     {
         let folders = servers.map { "\(PackageService.stateFolder)/servers/\($0)" }
         for folder in [file.settings.stateDirectory?.text].compactMap(\.self) + folders {
-            do throws(GossipError) {
+            do {
                 try FormerCluster.leave(stateDirectory: folder)
-            } catch { throw Failure(.failed, error.description) }
+                try SealedStore.putAside(in: folder)
+            } catch { throw Failure(.failed, "\(error)") }
         }
         try file.store(keyring)
         try file.write()

@@ -45,7 +45,11 @@ struct StorageCauses {
     private var discarded: AlarmTracker.Cause? {
         guard let reason = keeper.discarded, keeper.discardedAge < Self.discardShownFor
         else { return nil }
-        return cause(.storeDiscarded, "\(store) was not loaded, and starts empty: \(reason).")
+        let outcome =
+            keeper.salvagedRooms == 0
+            ? "was not loaded, and starts empty"
+            : "has lost data, and continues with \(Quantities.counted(keeper.salvagedRooms, "room"))"
+        return cause(.storeDiscarded, "\(store) \(outcome): \(reason).")
     }
 
     private var notStored: AlarmTracker.Cause? {

@@ -75,7 +75,8 @@ struct GameService: Service {
 
     static func open(_ keeper: KeeperService, _ settings: Settings) async {
         if settings.storeFolder == nil, let folder = settings.stateDirectory?.text {
-            SealedStore.discard(directory: folder)
+            // The file would become outdated. `StoredRoomsCheck` has protected its rooms.
+            try? SealedStore.putAside(in: folder)
         }
         await keeper.open(within: loadingMax)
     }

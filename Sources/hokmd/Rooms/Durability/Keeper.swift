@@ -13,7 +13,7 @@ public enum KeeperEffect: Equatable, Sendable {
     case link(to: Set<NodeID>)
     /// That server has a newer view.
     case fetchView(UInt64, from: NodeID)
-    /// The store had this many rooms of another cluster, which are deleted.
+    /// The store had this many rooms of another cluster. The next write replaces them all.
     case discardedForeignRooms(Int)
 }
 
@@ -67,6 +67,12 @@ public struct Keeper {
     public init(node: NodeID, header: [UInt8], records: [UInt32: [UInt8]]) throws(WireError) {
         (self.node, disk) = (node, .working)
         self.records = try KeeperRecords(header: header, records: records)
+    }
+
+    /// A keeper with what is left of a damaged store. Its first write replaces all records.
+    public init(node: NodeID, salvaging header: [UInt8]?, records: [UInt32: [UInt8]]) {
+        (self.node, disk) = (node, .working)
+        self.records = KeeperRecords(salvaging: header ?? [], records: records)
     }
 
     public var roomCount: Int { records.all.count }

@@ -44,6 +44,24 @@ struct KeeperRecords {
         }
     }
 
+    /// Takes what is left of a damaged store.
+    ///
+    /// The progress of the writers starts again. Otherwise a missing record would count as deleted,
+    /// and void the copies of the other keepers.
+    init(salvaging header: [UInt8], records: [UInt32: [UInt8]]) {
+        var reader = WireReader(header.span.bytes)
+        self.header = (try? KeeperHeader(from: &reader)) ?? KeeperHeader()
+        for index in self.header.writers.indices { self.header.writers[index].sequence = 0 }
+        for bytes in records.values {
+            var reader = WireReader(bytes.span.bytes)
+            guard let stored = try? StoredRoom(from: &reader) else { continue }
+            all[stored.room] = stored
+            self.header.lineage = max(self.header.lineage, stored.lineage)
+            update(stored.writer, view: stored.epoch) { _ in }
+        }
+        rewriteAll()
+    }
+
     var isEmpty: Bool { all.isEmpty && header.writers.isEmpty }
 
     /// - Returns: the number of rooms that were deleted because they belong to another cluster.

@@ -16,9 +16,11 @@ public struct KeeperTotals: Equatable, Sendable {
     public var bytes = 0
     /// Why the latest write failed.
     public var failure: String?
-    /// Why the stored rooms were not loaded, and how long ago that was.
+    /// Why stored rooms were not loaded, and how long ago that was.
     public var discarded: String?
     public var discardedAge = Duration.zero
+    /// The rooms that were loaded nevertheless.
+    public var salvagedRooms = 0
     /// The time of a running or recent write for which servers would not wait.
     public var slowWrite: Duration?
 
@@ -72,16 +74,15 @@ final class KeeperStore {
         guard let store else { return body(Keeper(node: node, hasDisk: false)) }
         let (start, loaded) = (ContinuousClock.now, loop.makePromise(of: SealedStore.Contents.self))
         busySince = start
-        store.open { loaded.succeed($0) }
+        let bound = NIOLoopBound(self, eventLoop: loop)
+        store.open { problem in
+            bound.eventLoop.execute { bound.value.finish(.failure(problem)) }
+        } completion: {
+            loaded.succeed($0)
+        }
         loaded.futureResult.assumeIsolated().whenSuccess { [self] contents in
-            busySince = nil
-            var (keeper, problem) = (Keeper(node: node, hasDisk: true), contents.discarded)
-            if let header = contents.header {
-                do {
-                    keeper = try Keeper(node: node, header: header, records: contents.records)
-                } catch { problem = .damaged }
-            }
-            if let problem { discarded(problem.description) }
+            (busySince, state.failure) = (nil, nil)
+            let keeper = makeKeeper(node, contents)
             let milliseconds = Int(start.duration(to: .now) / .milliseconds(1))
             logger.info(
                 "store opened",
@@ -90,9 +91,25 @@ final class KeeperStore {
         }
     }
 
-    func discarded(_ reason: String) {
+    private func makeKeeper(_ node: NodeID, _ contents: SealedStore.Contents) -> Keeper {
+        if contents.loss == nil {
+            guard let header = contents.header else { return Keeper(node: node, hasDisk: true) }
+            if let keeper = try? Keeper(node: node, header: header, records: contents.records) {
+                return keeper
+            }
+        }
+        let keeper = Keeper(node: node, salvaging: contents.header, records: contents.records)
+        discarded((contents.loss ?? .damaged).description, keeping: keeper.roomCount)
+        return keeper
+    }
+
+    /// Reports that rooms of the file are given up, and has the file kept for the operator.
+    func discarded(_ reason: String, keeping rooms: Int = 0) {
+        store?.retireFile()
+        state.salvagedRooms = rooms
         (state.discarded, discardedAt) = (reason, .now)
-        logger.error("stored rooms discarded", metadata: ["reason": "\(reason)"])
+        logger.error(
+            "stored rooms discarded", metadata: ["reason": "\(reason)", "rooms-kept": "\(rooms)"])
     }
 
     func write(_ write: KeeperWrite, _ completion: @escaping (_ hasSucceeded: Bool) -> Void) {

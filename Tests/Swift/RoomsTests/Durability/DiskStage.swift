@@ -364,8 +364,8 @@ final class DiskStage {
     private func finishWrite(of node: Node) -> Bool {
         guard let write = node.unfinished, !node.isHanging else { return false }
         (node.unfinished, node.writes) = (nil, node.writes + 1)
-        if write.replacesAll || node.isFailing { (node.header, node.records) = (nil, [:]) }
         if !node.isFailing {
+            if write.replacesAll { node.records = [:] }
             node.header = write.header
             for (key, value) in write.records { node.records[key] = value }
         }

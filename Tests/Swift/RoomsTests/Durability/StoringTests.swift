@@ -54,9 +54,10 @@ import Testing
         let stage = DiskStage()
         let node = stage.add()
         stage.seatFour()
+        let stored = node.records
         node.isFailing = true
         stage.finishHand()
-        #expect(stage.isShown && node.records.isEmpty)
+        #expect(stage.isShown && node.records == stored)
         node.isFailing = false
         stage.wait(3_000)
         let version = stage.table?.version

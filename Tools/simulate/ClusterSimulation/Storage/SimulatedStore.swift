@@ -4,9 +4,9 @@ internal import Rooms
 internal import Simulation
 
 /// The file in which one node stores rooms. It stands in for the product's `SealedStore`: a
-/// transaction takes time and is atomic, and a failed one deletes the file.
+/// transaction takes time and is atomic, and a failed one changes nothing.
 final class SimulatedStore {
-    /// Names the contents of a store. Whatever empties the store gives them another name.
+    /// Names the contents of a store. Whatever loses some of them gives them another name.
     struct Contents: Hashable {
         let node: Int
         let disk: UInt64
@@ -25,6 +25,8 @@ final class SimulatedStore {
     private var unfinished: [KeeperWrite] = []
     private var disk: UInt64
     private var losses = 0
+    /// Whether the file lacks changes, because the latest transaction has failed.
+    private var hasFailed = false
     private var random: Randomness
 
     init(of node: SimulatedNode, syncTime: ClosedRange<Duration>, seed: UInt64) {
@@ -52,10 +54,10 @@ final class SimulatedStore {
     func finishWrite() -> Bool {
         let write = unfinished.removeFirst()
         var records = write.replacesAll ? [:] : file?.records
-        file = nil
+        hasFailed = true
         for (key, value) in write.records { records?[key] = value }
         guard let records, !isFull, !node.disk.isBroken else { return false }
-        file = (write.header, records)
+        (file, hasFailed) = ((write.header, records), false)
         return true
     }
 
@@ -63,6 +65,6 @@ final class SimulatedStore {
     func close() {
         if isWriting, random.chance(0.5) { finishWrite() }
         (unfinished, keptSince) = ([], .never)
-        if file == nil { losses += 1 }
+        if file == nil || hasFailed { losses += 1 }
     }
 }

@@ -1,0 +1,84 @@
+import Gossip
+import Logging
+import NIOCore
+import NIOPosix
+import Store
+
+/// Ends a start that would lose the rooms of the state directory. It runs before gossip, so such a
+/// start changes nothing, and the next one has all rooms.
+struct StoredRoomsCheck {
+    let settings: Settings
+    let keyring: Keyring
+    let folder: String
+
+    /// How long the start waits for a fault to pass. With a shorter time, systemd would count the
+    /// restarts as too frequent, and give up.
+    private static let patience = Duration.seconds(10)
+    private static let retryInterval = TimeAmount.milliseconds(200)
+
+    func run(log: Logger) async throws(Failure) {
+        let end = ContinuousClock.now + Self.patience
+        var logged: StoreProblem?
+        while true {
+            let rooms: Int
+            do { rooms = try SealedStore.countRooms(in: folder, keyring: keyring) } catch {
+                let failure = failure(for: error)
+                guard failure.code == .unavailable, .now < end else { throw failure }
+                if exchange(&logged, with: error) != error {
+                    log.warning("start waits", metadata: ["reason": "\(failure.reason)"])
+                }
+                let loop = NIOSingletons.posixEventLoopGroup.next()
+                try? await loop.scheduleTask(in: Self.retryInterval) {}.futureResult.get()
+                continue
+            }
+            guard rooms > 0, let wrongSetting else { return }
+            throw refusal(
+                .badConfiguration,
+                "rooms.db has \(Quantities.counted(rooms, "room")), but \(wrongSetting)")
+        }
+    }
+
+    /// The setting with which the node would not continue its rooms, and the remedy.
+    private var wrongSetting: String? {
+        if settings.storeFolder == nil { return "durability is off; set it to auto or move" }
+        let own = StateOwner(
+            name: settings.nodeName, cluster: settings.cluster.text,
+            hasKeyFile: settings.keyFile != nil)
+        guard let former = try? StateOwner(of: folder),
+            !own.continues(former, in: folder, keyring: keyring)
+        else { return nil }
+        if former.name != own.name {
+            return
+                "the node's name is now \(own.name); set name to \(former.name) unless this machine is a clone"
+        }
+        if former.cluster != own.cluster {
+            return "the cluster's name is now \(own.cluster); set cluster to \(former.cluster)"
+        }
+        return former.hasKeyFile
+            ? "key-file is no longer set; set it again"
+            : "key-file is new; let its first key be that of development.key"
+    }
+
+    private func failure(for problem: StoreProblem) -> Failure {
+        switch problem {
+        case .otherKey:
+            refusal(
+                .badConfiguration,
+                "\(problem): " + (wrongSetting ?? "put the former key back into key-file"))
+        case .newer: refusal(.badConfiguration, "\(problem); run that release")
+        case .otherSchema: refusal(.badConfiguration, "\(problem); undo that change")
+        case .locked: refusal(.unavailable, "\(problem); end that process")
+        case .readOnly:
+            refusal(.unavailable, "\(problem); let the user of the service write rooms.db*")
+        case .full, .ioError, .removed, .damaged, .commitsMissing, .foreign, .copy, .outdated:
+            refusal(.unavailable, "rooms.db cannot be read: \(problem); free or repair the disk")
+        }
+    }
+
+    private func refusal(_ code: Failure.Code, _ reason: String) -> Failure {
+        Failure(
+            code,
+            "state directory \(folder): \(reason). To start without the stored rooms, move the files rooms.* away"
+        )
+    }
+}

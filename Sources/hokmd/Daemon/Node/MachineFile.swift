@@ -1,0 +1,67 @@
+import Glibc
+import Gossip
+import Ledger
+import Platform
+import Store
+
+/// The file `machine` in a state directory, which tells the original from a clone. Every call blocks.
+///
+/// Each line is a hash: of the identity of the file `lock`, which a copy of the files changes; of
+/// the machine's ID; and of each network card's address, which a copy of a virtual machine changes.
+struct MachineFile {
+    let folder: String
+
+    /// The name under which a node last ran here; nil in a clone.
+    var storedName: String? {
+        guard let name = (try? StateOwner(of: folder))?.name else { return nil }
+        return isOriginal || SealedStore.isMoved(folder) ? name : nil
+    }
+
+    /// Call this when the node has claimed the directory. A full disk does not prevent the start.
+    func save() {
+        let traits = traits
+        guard traits != stored else { return }
+        try? AtomicFile.write(
+            Array(traits.map { $0 + "\n" }.joined().utf8), to: folder + "/machine")
+    }
+
+    private var isOriginal: Bool {
+        let stored = stored
+        guard !stored.isEmpty else { return !isOwnerFileCopied }
+        let traits = traits
+        let (cards, formerCards) = (Set(traits.dropFirst(2)), stored.dropFirst(2))
+        return stored.prefix(2) == traits.prefix(2)
+            && (formerCards.isEmpty || !cards.isDisjoint(with: formerCards))
+    }
+
+    /// For the directories of earlier releases: only a copy is born after its last change.
+    private var isOwnerFileCopied: Bool {
+        var status = stat()
+        guard stat(folder + "/owner", &status) == 0,
+            let birth = try? File.identity(folder + "/owner")
+        else { return false }
+        return (Int(birth / 1_000_000_000), Int(birth % 1_000_000_000))
+            > (status.st_mtim.tv_sec, status.st_mtim.tv_nsec)
+    }
+
+    private var stored: [String] {
+        Self.text(folder + "/machine").split(separator: "\n").map(String.init)
+    }
+
+    private var traits: [String] {
+        // Virtual interfaces have no device, and get new addresses at each boot.
+        let cards = ((try? Folder.names(in: "/sys/class/net")) ?? []).map { "/sys/class/net/\($0)" }
+            .filter {
+                access($0 + "/device", F_OK) == 0 && Self.text($0 + "/addr_assign_type") == "0\n"
+            }
+            .map { Self.text($0 + "/address") }
+        let lock = (try? File.identity(folder + "/lock")) ?? 0
+        return (["\(lock)", Self.text("/etc/machine-id")] + cards.sorted()).map {
+            String(ShortHash.number(of: Array("hokmd \($0)".utf8)), radix: 16)
+        }
+    }
+
+    private static func text(_ path: String) -> String {
+        String(decoding: (try? File.read(path, bytesMax: 64 << 10)) ?? [], as: UTF8.self)
+    }
+}

@@ -1,0 +1,81 @@
+internal import Glibc
+internal import Platform
+
+/// An SQLite file with its logs, as names in a folder. Every call blocks.
+///
+/// No other code creates, replaces or renames a database, and this code deletes only its own
+/// drafts. A new database is written as `NAME.new`. When it is complete it becomes `NAME.ready`,
+/// the former files are put aside, and it takes their place. After a crash, `exists` finishes that.
+package struct DatabaseFiles {
+    package let path: String
+
+    private static let logs = ["-wal", "-journal"]
+
+    package init(path: String) { self.path = path }
+
+    /// The size of the file with its write-ahead log.
+    package var bytes: Int { statuses.reduce(0) { $0 + $1.st_size } }
+    package var inodes: [UInt] { statuses.map(\.st_ino) }
+    private var statuses: [stat] { ["", "-wal"].compactMap { try? status($0) } }
+
+    /// Whether there is a database to open. Call it before each opening.
+    package func exists() throws(StoreProblem) -> Bool {
+        if try status(".ready") != nil { try install() }
+        let file = try status("")
+        if let file, file.st_mode & S_IFMT != S_IFREG { throw .foreign }
+        // SQLite would delete the log of an empty file.
+        if file?.st_size ?? 0 == 0, try status("-wal")?.st_size ?? 0 > 0 { throw .damaged }
+        return file != nil
+    }
+
+    /// Writes the database that `install` puts in place. If this fails, nothing has changed.
+    ///
+    /// - Parameter fill: receives an empty database without a journal, and must not keep it.
+    package func prepare(_ fill: (Database) throws(StoreProblem) -> Void) throws(StoreProblem) {
+        let draft = path + ".new"
+        func removeDraft() { for ending in [""] + Self.logs { unlink(draft + ending) } }
+        removeDraft()
+        defer { removeDraft() }
+        do { try PrivateFile.create(draft, []) } catch { throw StoreProblem(error) }
+        // The connection closes at the end of this block.
+        do {
+            let database = try Database(path: draft)
+            try database.execute("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF")
+            try fill(database)
+            try database.execute("PRAGMA journal_mode = WAL")
+            try database.checkpoint(truncatesLog: false)
+        }
+        do throws(SystemError) {
+            let file = try File(draft)
+            defer { file.close() }
+            try file.sync()
+            try SystemError.check(rename(draft, path + ".ready"))
+        } catch { throw StoreProblem(error) }
+    }
+
+    /// Replaces the database by the prepared one. No connection to it may be open.
+    package func install() throws(StoreProblem) {
+        try putAside()
+        do throws(SystemError) {
+            try SystemError.check(rename(path + ".ready", path))
+            try Folder.sync(Folder.containing(path))
+        } catch { throw StoreProblem(error) }
+    }
+
+    /// Keeps the database for the operator. No connection to it may be open.
+    package func putAside() throws(StoreProblem) {
+        do throws(SystemError) {
+            let companions = Self.logs + [CommitMark.ending]
+            guard try FormerFile.putAside(path, companions: companions) != nil else { return }
+            // A former log must never meet the next database.
+            try Folder.sync(Folder.containing(path))
+        } catch { throw StoreProblem(error) }
+    }
+
+    private func status(_ ending: String) throws(StoreProblem) -> stat? {
+        var status = stat()
+        guard stat(path + ending, &status) != 0 else { return status }
+        guard errno == ENOENT else { throw StoreProblem(.last) }
+        return nil
+    }
+}

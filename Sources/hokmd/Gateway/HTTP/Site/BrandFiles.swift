@@ -8,11 +8,15 @@ public struct BrandFiles: Equatable, Sendable {
     private let folder: String
     private var contents: [String: [UInt8]] = [:]
     private var unused: [String] = []
+    /// Why a file of a less usual name is not used.
+    private var refusal: String?
 
     private static let settingsName = "brand.json"
     private static let imageNames = ["logo", "card-back"]
     private static let usualFormats = ["svg", "png", "jpg"]
     private static let formats = usualFormats + ["jpeg", "webp"]
+    private static let usualNames =
+        [settingsName] + imageNames.flatMap { image in usualFormats.map { "\(image).\($0)" } }
     /// How many unused files the warning names, so that it fits into a line of the log.
     private static let unusedShownMax = 10
     /// Each visitor downloads the images, and each response is a copy in memory.
@@ -23,6 +27,7 @@ public struct BrandFiles: Equatable, Sendable {
 
     /// Names the files that have no effect; nil if there are files and all are used.
     public var warning: String? {
+        if let refusal { return "ignored \(refusal)" }
         guard !unused.isEmpty else {
             return contents.isEmpty ? "\(folder): it has no brand.json, logo or card-back" : nil
         }
@@ -42,7 +47,8 @@ public struct BrandFiles: Equatable, Sendable {
         let wanted =
             Self.settingsFiles(in: present)
             + Self.imageNames.flatMap { Self.files(of: $0, in: present) }
-        for name in wanted { contents[name] = try read(name) }
+        for name in wanted where Self.usualNames.contains(name) { contents[name] = try read(name) }
+        for name in wanted where contents[name] == nil { addIfValid(name) }
         let targets = wanted.compactMap { Self.resolved("\(folder)/\($0)") }
         // Hidden files belong to editors, Git or Kubernetes.
         unused = present.filter { name in
@@ -60,6 +66,14 @@ public struct BrandFiles: Equatable, Sendable {
         brand.logo = try image(Self.imageNames[0])
         brand.cardBack = try image(Self.imageNames[1])
         return brand
+    }
+
+    /// Release 0.3.0 ignored such a file, so a fault in it must not prevent a start.
+    private mutating func addIfValid(_ name: String) {
+        do throws(BrandError) {
+            contents[name] = try read(name)
+            _ = try brand()
+        } catch { (contents[name], refusal) = (nil, error.description) }
     }
 
     /// At most one of the sorted names. That in lower case is the last.

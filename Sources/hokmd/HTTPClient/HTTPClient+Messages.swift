@@ -71,13 +71,18 @@ extension HTTPClient {
         package func header(_ name: String) -> String? { head[name] }
 
         /// The wait that the server asks for (RFC 9110, section 10.2.3). A date counts from the
-        /// response's own date, and is ignored without one, because either clock may be wrong.
+        /// response's own date, because either clock may be wrong. Without one, only a date within the
+        /// next hour counts.
         /// The wait is below 2^32 seconds, so it also fits into `Int64` as nanoseconds.
         package var retryAfter: Duration? {
             guard let text = header("Retry-After") else { return nil }
             if let seconds = UInt32(text) { return .seconds(seconds) }
-            guard let now = header("Date").flatMap(Self.seconds) else { return nil }
-            return Self.seconds(ofDate: text).map { .seconds(UInt32(clamping: $0 - now)) }
+            guard let end = Self.seconds(ofDate: text) else { return nil }
+            if let now = header("Date").flatMap(Self.seconds) {
+                return .seconds(UInt32(clamping: end - now))
+            }
+            let wait = end - SystemClock.seconds
+            return (0...3_600).contains(wait) ? .seconds(wait) : nil
         }
 
         /// Parses the three forms of RFC 9110, section 5.6.7: `Sun, 06 Nov 1994 08:49:37 GMT`,

@@ -1,4 +1,5 @@
 import Core
+import Platform
 import Testing
 
 @testable import HTTPClient
@@ -30,7 +31,9 @@ import Testing
         ("Fri, 31 Dec 9999 23:59:59 GMT", 0xFFFF_FFFF), ("Mon, 01 Jan 1900 00:00:00 GMT", 0),
         ("Sun, 65535 Nov 65535 65535:65535:65535 GMT", nil), ("9223372036854775807", nil),
     ])
-    func `a date in Retry-After counts only from the response's date`(text: String, wait: Int64?)
+    func `a distant date in Retry-After counts only from the response's date`(
+        text: String, wait: Int64?
+    )
         throws
     {
         func seconds(_ fields: String) throws -> Int64? {
@@ -40,5 +43,12 @@ import Testing
         #expect(try seconds("Date: \(HTTPDate.text(seconds: 784_111_777))\n") == wait)
         #expect(try seconds("Date: Sun Nov  6 08:49:37 1994\n") == wait)
         #expect(try seconds("") == nil)
+    }
+
+    @Test func `a near date in Retry-After needs no date of the response`() throws {
+        let date = HTTPDate.text(seconds: SystemClock.seconds + 3_000)
+        let head = try #require(try read("HTTP/1.1 503\nRetry-After: \(date)\n\n"))
+        let wait = try #require(HTTPClient.Response(head: head).retryAfter)
+        #expect(wait > .seconds(2_000) && wait <= .seconds(3_000))
     }
 }

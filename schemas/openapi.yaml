@@ -138,6 +138,24 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Refusal"}
+  /v1/webhooks/give-up:
+    post:
+      operationId: giveUpWebhooks
+      tags: [webhooks]
+      summary: Stops posting undelivered events, which may then be deleted.
+      description: Give either `id` or `before`.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                id: {type: [string, "null"], minLength: 1, description: The ID of a match.}
+                before: {type: [string, "null"], format: date-time, minLength: 1}
+                by: {$ref: "#/components/schemas/By"}
+      responses:
+        "200": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Refusal"}
 
   /:
     get:
@@ -796,7 +814,9 @@ components:
     Delivered:
       description: The site has stored the event, or does not know its type.
     NotDelivered:
-      description: The event is repeated for three days. Redirects are not followed.
+      description: >-
+        The event is repeated: the result of an order or a pool until it is accepted, any other for three days.
+        Redirects are not followed.
       headers:
         Retry-After: {description: The earliest time for the next attempt., schema: {type: string}}
 

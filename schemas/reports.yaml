@@ -561,6 +561,7 @@ Webhooks:
           undelivered: {type: [integer, "null"]}
           oldest_undelivered_seconds: {type: [integer, "null"]}
           last_failure: {type: [string, "null"]}
+          paused_seconds: {type: [integer, "null"], description: The rest of the pause that `Retry-After` asked for.}
           bytes: {type: [integer, "null"]}
           bytes_max: {type: [integer, "null"]}
           problem: {type: [string, "null"]}

@@ -39,6 +39,7 @@ package enum AdminPath: String, CaseIterable, Sendable {
     case undoRollout = "/v1/rollout/undo"
     case testWebhook = "/v1/webhooks/test"
     case resendWebhook = "/v1/webhooks/resend"
+    case giveUpWebhook = "/v1/webhooks/give-up"
 
     /// The path with this name in place of its `*`.
     package func text(name: String) -> String {
@@ -107,6 +108,8 @@ package enum AdminAction: Hashable, Sendable {
     case testWebhook
     /// Sends stored events to the site again: those of one match, or those since an RFC 3339 time.
     case resendWebhook(id: String?, since: String?)
+    /// Ends the delivery of one match's result, or of all events before an RFC 3339 time.
+    case giveUpWebhook(id: String?, before: String?)
 
     /// The action's name in the audit log.
     package var name: String { entry.name }
@@ -137,6 +140,8 @@ package enum AdminAction: Hashable, Sendable {
         case .testWebhook: ("webhooks test", [:])
         case .resendWebhook(let id, let since):
             ("webhooks resend", ["subject": id, "since": since])
+        case .giveUpWebhook(let id, let before):
+            ("webhooks give-up", ["subject": id, "before": before])
         }
     }
 }
@@ -223,6 +228,7 @@ enum AdminRoute: Hashable, Sendable {
         case .undoRollout: return .perform(try body().rollout(.undo))
         case .testWebhook: return .perform(.testWebhook)
         case .resendWebhook: return .perform(try body().resending())
+        case .giveUpWebhook: return .perform(try body().givingUp())
         }
     }
 }

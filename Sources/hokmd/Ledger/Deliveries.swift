@@ -3,51 +3,80 @@ public import Game
 /// How one request to the site's webhook ended.
 public enum DeliveryOutcome: Equatable, Sendable {
     case accepted
+    /// The site works, but does not take this event. Only this event waits.
+    case refused(reason: String, retryAfter: Milliseconds?)
+    /// The site may be down or overloaded.
     case failed(reason: String, retryAfter: Milliseconds?)
+
+    /// Why the site has not accepted the event.
+    public var failure: String? {
+        switch self {
+        case .accepted: nil
+        case .refused(let reason, _), .failed(let reason, _): reason
+        }
+    }
 }
 
-/// Decides which entries a sender posts to the site, and when it tries again.
+/// Decides which entries a sender posts to the site now.
 ///
-/// The schedule is in the storage, so a backlog needs no memory.
+/// A new entry goes first, and has connections that the backlog can't take. So events that always
+/// fail delay no other one, even if they make the site seem down.
 struct Deliveries {
     private var inFlight: Set<String> = []
-    /// Requests that have failed since the last accepted one, and when the first of them did.
-    private var failures: (count: Int, since: Milliseconds)?
-    private var pausedUntil = Milliseconds.min
+    /// The latest entries that have had no attempt. The schedule has them too.
+    private var fresh: [String] = []
+    /// The requests that have failed since the site last worked.
+    private var failures = 0
+    private var probeAt = Milliseconds.min
+    /// Since when the site has accepted no request.
+    private var failingSince: Milliseconds?
+    /// The end of the pause that the site has asked for.
+    private(set) var pausedUntil = Milliseconds.min
     private(set) var lastFailure: String?
+    private(set) var isRejected = false
     /// When `start` must be called next.
     private(set) var deadline: Milliseconds?
 
     static let inFlightMax = 16
-    /// After so many failures in a row the site is down, and gets one request a second.
+    private static let backlogInFlightMax = 12
+    private static let freshMax = 256
+    /// After so many failures in a row the site is down, and gets one retry a second.
     private static let failuresMax = 8
     private static let probeInterval: Milliseconds = 1_000
-    /// An entry waits a quarter of its age, within these limits.
-    private static let retryDelays: ClosedRange<Milliseconds> = 2_000...3_600_000
-    /// The first failure after this age is the last.
-    private static let ageMax: Milliseconds = 3 * 86_400_000
     /// After this long, another ledger tries: only this node's firewall may be wrong.
     private static let rejectedAfter: Milliseconds = 30_000
 
-    private(set) var isRejected = false
+    mutating func add(_ key: String) {
+        if fresh.count == Self.freshMax { fresh.removeFirst() }
+        fresh.append(key)
+    }
 
     /// Returns the entries to send now.
     mutating func start(in storage: any LedgerStorage, now: Milliseconds) throws(LedgerFailure)
         -> [LedgerEntry]
     {
         deadline = pausedUntil > now ? pausedUntil : nil
-        let isDown = failures?.count ?? 0 >= Self.failuresMax
-        let limit = isDown ? 1 : Self.inFlightMax
-        guard deadline == nil, inFlight.count < limit else { return [] }
-        var entries: [LedgerEntry] = []
-        for (key, due) in try storage.schedule(limit: limit) where !inFlight.contains(key) {
-            guard inFlight.count + entries.count < limit else { break }
-            guard due <= now else {
-                deadline = due
+        guard deadline == nil else { return [] }
+        var (taken, entries) = (inFlight, [LedgerEntry]())
+        while taken.count < Self.inFlightMax, let key = fresh.popLast() {
+            if let entry = try storage.entry(key), !entry.isDelivered, taken.insert(key).inserted {
+                entries.insert(entry, at: 0)
+            }
+        }
+        let isDown = failures >= Self.failuresMax
+        let limit = isDown ? 1 : Self.backlogInFlightMax
+        guard taken.count < limit else { return entries }
+        for (key, due) in try storage.schedule(limit: limit) where !taken.contains(key) {
+            guard taken.count < limit else { break }
+            let time = isDown ? max(due, probeAt) : due
+            guard time <= now else {
+                deadline = time
                 break
             }
+            taken.insert(key)
             if let entry = try storage.entry(key) { entries.append(entry) }
         }
+        if isDown, !entries.isEmpty { probeAt = now + Self.probeInterval }
         return entries
     }
 
@@ -56,38 +85,32 @@ struct Deliveries {
 
     /// Call this while another ledger is the sender.
     mutating func standBy(hasBacklog: Bool) {
-        deadline = nil
-        if !hasBacklog { (failures, isRejected, lastFailure) = (nil, false, nil) }
+        (deadline, fresh) = (nil, [])
+        if !hasBacklog { forgetFailures() }
     }
 
-    /// Records the end of a request. This part can't fail.
+    /// Ends a pause, and treats the site as working again.
+    mutating func resume() { (pausedUntil, failures) = (.min, 0) }
+
+    /// Records the end of a request.
     mutating func finish(_ key: String, _ outcome: DeliveryOutcome, now: Milliseconds) {
         inFlight.remove(key)
-        guard case .failed(let reason, let retryAfter) = outcome else {
-            (failures, isRejected, lastFailure) = (nil, false, nil)
-            return
+        switch outcome {
+        case .accepted: return forgetFailures()
+        case .refused: failures = 0
+        case .failed(_, let retryAfter):
+            failures += 1
+            // A burst that meets an outage joins the backlog.
+            if failures == Self.failuresMax { (fresh, probeAt) = ([], now + Self.probeInterval) }
+            pausedUntil = max(
+                pausedUntil, now + min(retryAfter ?? 0, RetrySchedule.delays.upperBound))
         }
-        let (count, since) = failures ?? (0, now)
-        (failures, lastFailure) = ((count + 1, since), reason)
+        let since = failingSince ?? now
+        (failingSince, lastFailure) = (since, outcome.failure)
         isRejected = now - since >= Self.rejectedAfter
-        let pause = max(retryAfter ?? 0, count + 1 >= Self.failuresMax ? Self.probeInterval : 0)
-        pausedUntil = max(pausedUntil, now + min(pause, Self.retryDelays.upperBound))
     }
 
-    /// Stores the end of a request.
-    static func record(
-        _ outcome: DeliveryOutcome, of key: String, in storage: any LedgerStorage, now: Milliseconds
-    ) throws(LedgerFailure) {
-        guard var entry = try storage.entry(key) else { return }
-        guard outcome == .accepted else {
-            let age = now - Milliseconds(entry.time) * 1_000
-            let delay = min(max(age / 4, retryDelays.lowerBound), retryDelays.upperBound)
-            let isOver = age >= ageMax || entry.isDelivered
-            return try storage.reschedule(key, due: isOver ? nil : now + delay)
-        }
-        // An operator has asked for it again.
-        guard !entry.isDelivered else { return try storage.reschedule(key, due: nil) }
-        entry.isDelivered = true
-        try storage.put(entry, due: nil)
+    private mutating func forgetFailures() {
+        (failures, failingSince, isRejected, lastFailure) = (0, nil, false, nil)
     }
 }

@@ -33,6 +33,7 @@ public struct LedgerEntry: Equatable, Sendable {
     public var ref: [UInt8]
     /// The webhook's `data` as JSON, or the encoded order.
     public var data: [UInt8]
+    /// Whether the site has accepted it, or an operator has given it up.
     public var isDelivered = false
 
     public static let keyBytesMax = 128
@@ -69,6 +70,11 @@ public struct LedgerEntry: Equatable, Sendable {
 
     public var isOrder: Bool { event == nil }
     public var isResult: Bool { event == .matchEnded }
+
+    /// Whether this is the result of an order or of a pool, on which a site may pay out.
+    var hasStake: Bool {
+        isResult && (digest != 0 || (try? JSONValue.parse(data))?["pool"]?.string != nil)
+    }
 
     /// The body of the webhook's request.
     public var body: [UInt8] {

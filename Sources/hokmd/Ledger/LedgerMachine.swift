@@ -14,6 +14,8 @@ public enum LedgerInput: Sendable {
     case post(LedgerEntry)
     /// The end of the request that an effect asked for.
     case delivered(key: String, DeliveryOutcome)
+    /// An operator has asked for events again, or a test has passed. This ends a pause.
+    case resume
 }
 
 /// What the caller of `LedgerMachine` has to carry out.
@@ -30,7 +32,7 @@ public enum LedgerEffect: Equatable, Sendable {
 /// (docs/decisions/results.md).
 ///
 /// It has no I/O but its storage. A turn takes any number of inputs and commits once, and its
-/// effects follow the commit. Times are milliseconds since 1970.
+/// effects follow the commit. Times are monotonic milliseconds.
 public struct LedgerMachine {
     private let storage: any LedgerStorage
     /// The events that the site wants; none without a webhook. Results are stored in any case.
@@ -71,6 +73,13 @@ public struct LedgerMachine {
     /// Why the site has not accepted the latest request.
     public var lastDeliveryFailure: String? { deliveries.lastFailure }
 
+    var hasPeerWithWebhook: Bool { peers.all.contains(where: \.hasWebhook) }
+
+    /// The rest of the pause that the site has asked for.
+    func pause(at now: Milliseconds) -> Milliseconds? {
+        deliveries.pausedUntil > now ? deliveries.pausedUntil - now : nil
+    }
+
     /// When a turn is due without an input.
     public var nextDeadline: Milliseconds? {
         let times =
@@ -100,12 +109,8 @@ public struct LedgerMachine {
             servers.discardFrames()
             peers.startOver()
         }
-        if storage.identity != status.identity {
-            // The contents were lost, so the other ledgers must fill this one again.
-            (status.isCurrent, timers.currentAt) = (false, now + Self.peersAwaitedMax)
-            peers.startOver()
-        }
-        (status.identity, status.head) = (storage.identity, storage.head)
+        noticeLoss(now: now)
+        status.head = storage.head
         (status.isWorking, status.isRejected) = (isWriting, deliveries.isRejected)
         if !isWriting { isSender = false }
         var effects = servers.takeEffects(announcing: status, now: now)
@@ -117,6 +122,14 @@ public struct LedgerMachine {
             effects.append(.needsLinks(retirement.needsLinks))
         }
         return effects
+    }
+
+    /// If entries were lost, the other ledgers must fill this one again.
+    private mutating func noticeLoss(now: Milliseconds) {
+        guard storage.identity != status.identity else { return }
+        (status.identity, status.isCurrent) = (storage.identity, false)
+        timers.currentAt = now + Self.peersAwaitedMax
+        peers.outdatePulls()
     }
 
     /// Handles the part of an input that does not touch the storage, and so is never undone.
@@ -134,6 +147,7 @@ public struct LedgerMachine {
                 peers.report(all.filter { $0.node != status.node }, on: link)
             }
         case .delivered(let key, let outcome): deliveries.finish(key, outcome, now: now)
+        case .resume: deliveries.resume()
         case .post: break
         }
     }
@@ -146,8 +160,8 @@ public struct LedgerMachine {
             for frame in batch.frames { try handle(frame, on: link, isWriting, now: now) }
         case .post(let entry): if isWriting { try merge(entry, now: now) }
         case .delivered(let key, let outcome):
-            if isWriting { try Deliveries.record(outcome, of: key, in: storage, now: now) }
-        case .cluster, .linkUp, .linkDown: break
+            if isWriting { try RetrySchedule(storage: storage, now: now).record(outcome, of: key) }
+        case .cluster, .linkUp, .linkDown, .resume: break
         }
     }
 
@@ -159,12 +173,15 @@ public struct LedgerMachine {
             servers.send(.answer(ticket: ticket, try storage.entry(key)), on: link)
         case .store(let ticket, let entry):
             guard isWriting else { return }
-            servers.send(.answer(ticket: ticket, try merge(entry, now: now)), on: link)
+            let contradicting = try merge(entry, now: now)
+            servers.send(.answer(ticket: ticket, contradicting), on: link)
         case .pull(let peer, let identity, let after):
             try answerPull(of: peer, after: identity == storage.identity ? after : 0, on: link)
         case .changes(let peer, let identity, let through, let entries):
             guard isWriting else { return }
             for entry in entries { try merge(entry, now: now) }
+            noticeLoss(now: now)
+            guard !peers.dropOutdatedPull(of: peer) else { return }
             if !entries.isEmpty { try storage.setCursor(through, of: peer, identity: identity) }
             peers.finishPull(of: peer, identity: identity, head: entries.isEmpty ? through : nil)
         case .peers, .status, .answer, .check: break
@@ -175,13 +192,15 @@ public struct LedgerMachine {
     ///
     /// - Returns: the stored entry, if the new one contradicts it.
     @discardableResult
-    private func merge(_ entry: LedgerEntry, now: Milliseconds) throws(LedgerFailure)
+    private mutating func merge(_ entry: LedgerEntry, now: Milliseconds) throws(LedgerFailure)
         -> LedgerEntry?
     {
         if let event = entry.event, !entry.isResult, !events.contains(event) { return nil }
         let stored = try storage.entry(entry.key)
         if stored.map(entry.replaces) ?? true {
-            try storage.put(entry, due: entry.isOrder || entry.isDelivered ? nil : now)
+            let isDue = !entry.isOrder && !entry.isDelivered
+            try storage.put(entry, due: isDue ? now : nil)
+            if isDue { deliveries.add(entry.key) }
         }
         return stored.flatMap { entry.contradicts($0) ? $0 : nil }
     }
@@ -202,6 +221,7 @@ public struct LedgerMachine {
 
     /// Does what is due, and returns the entries to send to the site.
     private mutating func work(now: Milliseconds) throws(LedgerFailure) -> [LedgerEntry] {
+        noticeLoss(now: now)
         if status.isKeeper {
             for (peer, link) in peers.startPulls(now: now) {
                 let after = try storage.cursor(of: peer.node, identity: peer.identity)
@@ -225,6 +245,9 @@ public struct LedgerMachine {
             servers.send(.check(id: id, room), toOwnerOf: room)
         }
         guard isSender, status.hasWebhook else {
+            if status.isCurrent, hasPeerWithWebhook {
+                try RetrySchedule(storage: storage, now: now).standBy()
+            }
             deliveries.standBy(
                 hasBacklog: deliveries.isRejected
                     ? !(try storage.schedule(limit: 1).isEmpty) : false)

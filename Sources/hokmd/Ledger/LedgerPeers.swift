@@ -7,6 +7,8 @@ struct LedgerPeers {
     private struct Pull {
         let link: LinkID
         let until: Milliseconds
+        /// Whether it began at a cursor that a loss of entries has reset since.
+        var isOutdated = false
     }
 
     /// By the link of the server that reported them, in the order of the first reports.
@@ -80,6 +82,17 @@ struct LedgerPeers {
     mutating func finishPull(of node: NodeID, identity: UInt64, head: UInt64?) {
         pulls[node] = nil
         if let head { copied[node] = (identity, head) }
+    }
+
+    /// Call this when entries were lost.
+    mutating func outdatePulls() {
+        copied = [:]
+        for node in pulls.keys { pulls[node]?.isOutdated = true }
+    }
+
+    /// - Returns: whether the answer of this peer must not move its cursor.
+    mutating func dropOutdatedPull(of node: NodeID) -> Bool {
+        pulls[node]?.isOutdated == true && pulls.removeValue(forKey: node) != nil
     }
 
     /// Call this when copied changes may have been undone.

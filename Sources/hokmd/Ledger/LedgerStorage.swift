@@ -11,9 +11,9 @@ public struct LedgerFailure: Error, Equatable, Sendable {
 /// The entries of one ledger. Reads see all earlier changes, and `commit` makes them durable. A
 /// failure undoes the changes since the last commit.
 ///
-/// Times are milliseconds since 1970.
+/// Times are monotonic milliseconds.
 public protocol LedgerStorage: AnyObject {
-    /// A random number that changes when the contents are lost.
+    /// A random number that changes when entries are lost.
     var identity: UInt64 { get }
     /// The number of the latest change; 0 before the first. The numbers rise, also after a backup
     /// was restored.
@@ -32,7 +32,11 @@ public protocol LedgerStorage: AnyObject {
     /// The keys of the entries that are to be sent, the earliest first.
     func schedule(limit: Int) throws(LedgerFailure) -> [(key: String, due: Milliseconds)]
     /// This is no change: each ledger has its own schedule.
-    func reschedule(_ key: String, due: Milliseconds?) throws(LedgerFailure)
+    ///
+    /// - Parameter waited: the sum of the delays between its attempts, up to `due`.
+    func reschedule(_ key: String, due: Milliseconds?, waited: Milliseconds) throws(LedgerFailure)
+    /// What `reschedule` has stored; 0 after `put`.
+    func waited(_ key: String) throws(LedgerFailure) -> Milliseconds
 
     /// The latest change of another ledger that this one has; 0 if none is known for that identity.
     func cursor(of node: NodeID, identity: UInt64) throws(LedgerFailure) -> UInt64

@@ -8,6 +8,7 @@ package final class MemoryLedger: LedgerStorage {
         package fileprivate(set) var entries: [String: LedgerEntry] = [:]
         fileprivate var changes: [String: UInt64] = [:]
         fileprivate var due: [String: Milliseconds] = [:]
+        fileprivate var waited: [String: Milliseconds] = [:]
         fileprivate var cursors: [NodeID: (identity: UInt64, change: UInt64)] = [:]
         fileprivate var head: UInt64 = 0
 
@@ -33,7 +34,7 @@ package final class MemoryLedger: LedgerStorage {
     package func put(_ entry: LedgerEntry, due: Milliseconds?) {
         present.head += 1
         (present.entries[entry.key], present.changes[entry.key]) = (entry, present.head)
-        reschedule(entry.key, due: due)
+        reschedule(entry.key, due: due, waited: 0)
     }
 
     package func changes(after: UInt64, limit: Int) -> [(UInt64, LedgerEntry)] {
@@ -52,9 +53,11 @@ package final class MemoryLedger: LedgerStorage {
         }
     }
 
-    package func reschedule(_ key: String, due: Milliseconds?) {
-        (present.due[key], hasChanges) = (due, true)
+    package func reschedule(_ key: String, due: Milliseconds?, waited: Milliseconds) {
+        (present.due[key], present.waited[key], hasChanges) = (due, waited, true)
     }
+
+    package func waited(_ key: String) -> Milliseconds { present.waited[key] ?? 0 }
 
     package func cursor(of node: NodeID, identity: UInt64) -> UInt64 {
         present.cursors[node].flatMap { $0.identity == identity ? $0.change : nil } ?? 0

@@ -1,7 +1,9 @@
 import Core
+import FaultInjection
 import Glibc
 import Link
 import Platform
+import TestSupport
 import Testing
 
 @testable import Ledger
@@ -31,14 +33,14 @@ import Testing
             let keys = try? storage.keys
             setrlimit(resource, &limit)
             #expect(reasons == ["the disk is full", "the disk is full"] && keys == stored)
-            #expect((storage.identity, storage.head) == before && storage.loss == nil)
+            #expect((storage.identity, storage.head) == before && storage.file.loss == nil)
             try storage.store([.sample("c")])
             storage.file.close()
             #expect(try folder.open().keys == stored + ["c"])
         }
     }
 
-    enum Damage: CaseIterable { case truncated, foreign, changedResult, missingTable }
+    enum Damage: CaseIterable { case truncated, foreign }
 
     @Test(arguments: Damage.allCases)
     func `a damaged file is set aside, and the ledger gets another identity`(damage: Damage) throws
@@ -49,27 +51,66 @@ import Testing
         switch damage {
         case .truncated: truncate(folder.file, 20_000)
         case .foreign: try AtomicFile.put(Array(repeating: 7, count: 9_000), in: folder.file)
-        case .changedResult: try folder.edit("UPDATE entries SET data = x'32'")
-        case .missingTable: try folder.edit("DROP TABLE entries")
         }
         let (bytes, storage) = (try folder.contents(), folder.open())
         #expect((try? storage.entry("a")) == nil)
-        // Damage that shows only at a query must reach the machine, so that it copies again.
-        let isLate = [.changedResult, .missingTable].contains(damage)
-        #expect(((try? storage.commit()) == nil) == isLate)
-        #expect(storage.loss?.problem == (damage == .foreign ? .foreign : .damaged))
+        #expect(storage.file.loss?.problem == (damage == .foreign ? .foreign : .damaged))
         #expect(storage.identity != identity && storage.head == 0)
         try storage.store([.sample("b")])
         #expect(try storage.keys == ["b"])
         #expect(try File.read(folder.file + ".old", bytesMax: 1 << 20) == bytes)
     }
 
-    @Test func `a file of a newer release is refused, and stays as it is`() throws {
+    @Test(arguments: ["data = x'32'", "webhook_id = 'other'", "delivered = 1", "digest = 0"])
+    func `a changed row is removed alone, and copied again`(change: String) throws {
+        let (folder, peer) = (try ResultsFolder(), NodeID(rawValue: 1))
+        try folder.fill([.sample("a"), .sample("b")])
+        try folder.edit(
+            "UPDATE entries SET \(change) WHERE key = 'a'; INSERT INTO cursors VALUES (1, 1, 9)")
+        let storage = folder.open()
+        let identity = storage.identity
+        var upkeep = LedgerUpkeep(storage)
+        try upkeep.scrub()
+        #expect(storage.file.loss?.problem == .damaged && storage.identity != identity)
+        #expect(try storage.keys == ["b"] && storage.cursor(of: peer, identity: 1) == 0)
+        #expect(try storage.read("SELECT key FROM damaged", []) { $0.text(0) } == ["a"])
+    }
+
+    /// Most flips hit the headers of pages, where they do the most harm. The first three pages
+    /// have the schema, the map of the pages, and the root of the table.
+    @Test func `a flipped bit changes no entry, and costs at most a page under an alarm`() throws {
+        var random = SplitMix64(seed: TestSeed.value)
+        let (original, entries) = (
+            try ResultsFolder(), (10..<50).map { LedgerEntry.sample("k\($0)") }
+        )
+        try original.fill(entries)
+        for _ in 0..<120 {
+            let folder = try ResultsFolder()
+            var bytes = try original.contents()
+            let page = Int.random(in: 3..<bytes.count / 8_192, using: &random)
+            let offset = Int.random(
+                in: [0..<16, 0..<16, 0..<8_192].randomElement(using: &random)!, using: &random)
+            bytes[page * 8_192 + offset] ^= 1 << UInt8.random(in: 0..<8, using: &random)
+            try PrivateFile.create(folder.file, bytes)
+            let storage = folder.open()
+            let found = try entries.compactMap { try storage.entry($0.key) }
+            #expect(found.allSatisfy(entries.contains), "page \(page) at \(offset)")
+            #expect(
+                found.count >= (storage.file.loss == nil ? 40 : 37), "page \(page) at \(offset)")
+        }
+    }
+
+    @Test(arguments: [
+        ("PRAGMA user_version = 2", "results.db was written by a newer release"),
+        ("DROP TABLE entries", "the tables of results.db were changed"),
+    ])
+    func `a newer or edited file is refused, and stays as it is`(
+        statement: String, expected: String
+    ) throws {
         let folder = try ResultsFolder()
         try folder.fill([.sample("a")])
-        try folder.edit("PRAGMA user_version = 2")
+        try folder.edit(statement)
         let (bytes, storage) = (try folder.contents(), folder.open())
-        let expected = "results.db was written by a newer release"
         #expect(Self.reason { _ = try storage.entry("a") } == expected)
         #expect(Self.reason { try storage.store([.sample("b")]) } == expected)
         #expect(Self.reason { try storage.commit() } == expected)
@@ -78,15 +119,14 @@ import Testing
     }
 
     @Test(arguments: ["", "-wal"])
-    func `a commit to a deleted file fails`(end: String) throws {
+    func `a commit to a deleted file fails, and the file is written again`(end: String) throws {
         let folder = try ResultsFolder()
         let storage = folder.open()
         try storage.store([.sample("a")])
         unlink(folder.file + end)
         #expect(Self.reason { try storage.store([.sample("b")]) }?.contains("deleted") == true)
-        #expect(Self.reason { try storage.commit() } != nil)
         try storage.store([.sample("c")])
-        #expect(try storage.keys == (end.isEmpty ? ["c"] : ["a", "b", "c"]))
+        #expect(try storage.keys == ["a", "b", "c"])
     }
 
     @Test func `a second ledger gets the file when the first has closed it`() throws {

@@ -16,7 +16,8 @@ struct DeliveryTests {
         var outcome = DeliveryOutcome.failed(reason: "500", retryAfter: nil)
         private let start: Milliseconds
 
-        init(entries: Int) {
+        /// - Parameter result: makes the entries results with this `data`.
+        init(entries: Int, result: String? = nil) {
             start = now
             let node = NodeID(name: "a")
             ledger = LedgerMachine(
@@ -24,7 +25,9 @@ struct DeliveryTests {
             let view = View(number: 1, lineage: 1 << 40, servers: [], voters: Voters([]))
             let posts = (0..<entries).map { number in
                 LedgerInput.post(
-                    LedgerEntry(.alarm, origin: "\(number)", time: UInt64(now / 1_000), data: []))
+                    LedgerEntry(
+                        result == nil ? .alarm : .matchEnded, origin: "\(number)", time: 0,
+                        data: Array((result ?? "").utf8)))
             }
             let peers = FrameBatch<LedgerFrame>(view: 1, frames: [.peers([])])
             run(
@@ -75,6 +78,37 @@ struct DeliveryTests {
         let stage = Stage(entries: 3)
         stage.outcome = .failed(reason: "429", retryAfter: 90_000)
         stage.wait(100_000)
-        #expect(Set(stage.requests) == [0, 2_000, 92_000])
+        #expect(Set(stage.requests) == [0, stage.requests[3], stage.requests[3] + 90_000])
+        stage.outcome = .accepted
+        stage.run([.resume])
+        #expect(stage.requests.suffix(3) == [100_000, 100_000, 100_000])
+    }
+
+    @Test func entriesThatFailTogetherAreRetriedApart() {
+        let stage = Stage(entries: 4)
+        stage.outcome = .refused(reason: "404", retryAfter: 60_000)
+        stage.wait(60_000)
+        let retries = stage.requests.dropFirst(4)
+        #expect(Set(retries).count == 4 && retries.allSatisfy { $0 >= 1_500 && $0 <= 2_000 })
+    }
+
+    @Test(arguments: [true, false])
+    func onlyTheResultOfAPoolIsRetriedForEver(hasPool: Bool) throws {
+        let stage = Stage(entries: 1, result: hasPool ? #"{"pool":"a"}"# : #"{"pool":null}"#)
+        stage.wait(9 * 86_400_000)
+        #expect(try #require(stage.requests.last) / 86_400_000 == (hasPool ? 8 : 3))
+    }
+
+    @Test func aStandbyOffersItsStakesAgainAndGivesOtherEventsUp() throws {
+        let storage = MemoryLedger(identity: 1)
+        for entry in [LedgerEntry.sample("stake"), .sample("other", .alarm)] {
+            storage.put(entry, due: 0)
+        }
+        for hour: Int64 in 1...80 {
+            let head = storage.head
+            try RetrySchedule(storage: storage, now: hour * 3_600_000).standBy()
+            #expect(storage.changes(after: head, limit: 9).map(\.1.key) == ["stake"])
+            #expect(storage.schedule(limit: 9).count == (hour <= 72 ? 2 : 1))
+        }
     }
 }

@@ -25,6 +25,7 @@ final class ResultsFolder: Sendable {
     func open(sizeMax: Int = 1 << 30) -> StoredLedger {
         let storage = StoredLedger(folder: path, sizeMax: sizeMax)
         _ = storage.open()
+        storage.hasWebhook = true
         return storage
     }
 
@@ -67,6 +68,12 @@ extension StoredLedger {
         for entry in entries { try put(entry, due: entry.isOrder || entry.isDelivered ? nil : 1) }
         try commit()
     }
+
+    func setClocks(_ system: Int64, steady: Int64? = nil) {
+        readClocks = { ClockReading(system: system, steady: steady ?? system) }
+    }
+
+    func prune() throws(LedgerFailure) -> Int { try LedgerUpkeep(self).prune() ?? 0 }
 
     var keys: [String] {
         get throws(LedgerFailure) { try changes(after: 0, limit: .max).map(\.1.key).sorted() }

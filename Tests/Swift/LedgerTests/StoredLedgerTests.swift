@@ -18,11 +18,13 @@ import Testing
     @Test func `the first write creates the file, for its owner alone`() throws {
         let storage = folder.open()
         let identity = storage.identity
-        #expect(try storage.entry("a") == nil && storage.prune(now: now, retriedSince: 0) == 0)
+        #expect(try storage.entry("a") == nil && storage.prune() == 0)
         try storage.commit()
         #expect(folder.names == [])
         try storage.store([.sample("a")])
-        #expect(folder.names == ["results.db", "results.db-wal"] && storage.identity == identity)
+        #expect(
+            folder.names == ["results.db", "results.db-commit", "results.db-wal"]
+                && storage.identity == identity)
         for name in folder.names {
             var status = stat()
             #expect(stat("\(folder.path)/\(name)", &status) == 0 && status.st_mode & 0o777 == 0o600)
@@ -46,7 +48,7 @@ import Testing
                 switch action {
                 case 0..<10: try storage.put(entry, due: due)
                 case 10..<13 where try storage.entry(key) != nil:
-                    try storage.reschedule(key, due: due)
+                    try storage.reschedule(key, due: due, waited: Int64(action))
                 case 13:
                     try storage.setCursor(
                         UInt64(entry.data.count), of: node, identity: UInt64(due ?? 0))
@@ -66,6 +68,7 @@ import Testing
             #expect(try stored.schedule(limit: 5).elementsEqual(memory.schedule(limit: 5), by: ==))
             #expect(
                 try stored.cursor(of: node, identity: 0) == memory.cursor(of: node, identity: 0))
+            #expect(try stored.waited(key) == memory.waited(key))
             let undelivered = changes.count { !$1.isOrder && !$1.isDelivered }
             #expect(try stored.backlog()?.count ?? 0 == undelivered)
         }
@@ -111,7 +114,8 @@ import Testing
             _ = try storage.events(after: .init(time: time), undeliveredOnly: flag, limit: 2)
         }
         try storage.reschedule("z", due: nil)
-        #expect(try storage.prune(now: now, retriedSince: 0) == 1)
+        storage.setClocks(now)
+        #expect(try storage.prune() == 1)
         let steps = try storage.read("SELECT sql, nstep / max(1, run) FROM sqlite_stmt", []) {
             ($0.text(0), $0.integer(1))
         }
@@ -119,19 +123,29 @@ import Testing
         for (statement, count) in steps { #expect(count < 500, "\(statement)") }
     }
 
-    @Test func `events go after thirty days, unless they are still retried`() throws {
+    @Test func `events go after thirty days by both clocks, unless a webhook owes them`() throws {
         let (storage, old) = (folder.open(), LedgerEntry.sampleTime - 30 * 86_400 - 1)
+        storage.setClocks(Int64(old))
         try storage.store([
             .sample("young", time: old + 2, isDelivered: true), .sample("order", nil, time: old),
-            .sample("sent", time: old, isDelivered: true), .sample("due", time: old),
-            .sample("given up", time: old),
+            .sample("sent", time: old, isDelivered: true), .sample("due", .alarm, time: old),
+            .sample("given up", .alarm, time: old), .sample("stake", time: old),
         ])
-        try storage.reschedule("given up", due: nil)
+        // Release 0.3.0 gave results with a stake up too.
+        for key in ["given up", "stake"] { try storage.reschedule(key, due: nil) }
         let head = storage.head
-        #expect(try storage.prune(now: now, retriedSince: 0) == 2)
-        #expect(try storage.keys == ["due", "order", "young"] && storage.backlog()?.count == 1)
-        #expect(try storage.prune(now: now, retriedSince: now) == 1)
-        #expect(try storage.keys == ["order", "young"] && storage.head == head)
+        for (system, steady) in [(now, now - 9), (now - 9, now)] {
+            storage.setClocks(system, steady: steady)
+            #expect(try storage.prune() == 0)
+        }
+        storage.setClocks(now)
+        #expect(try storage.prune() == 2 && storage.head == head)
+        #expect(try storage.schedule(limit: 9).map(\.key) == ["due", "stake"])
+        storage.hasWebhook = false
+        #expect(try storage.prune() == 0 && storage.keys == ["due", "order", "stake", "young"])
+        #expect(try storage.giveUp("stake") && !storage.giveUp("order") && storage.prune() == 0)
+        storage.setClocks(now + 31 * 86_400)
+        #expect(try storage.prune() == 2 && storage.keys == ["due", "order"])
     }
 
     @Test func `the files stay within their size, or the ledger reports that they can't`() throws {
@@ -139,8 +153,11 @@ import Testing
         var worker = try #require(
             LedgerWorker(node: NodeID(name: "a"), options, logger: ResultsFolder.quiet))
         let start = UInt64(SystemClock.seconds) - 9_000
+        var time = Int64(start)
         func add(_ numbers: Range<UInt64>, _ event: WebhookEvent?) throws {
+            time += 11
             try worker.storage.store(numbers.map { .sample("\($0)", event, time: start + $0) })
+            worker.storage.setClocks(time)
             worker.maintain()
         }
         try add(0..<1, nil)

@@ -79,6 +79,7 @@ def reports_fit(node: SiteNode) -> None:
     expect(node, 200, "POST", "/v1/policy/switch", {"policy": "buffer"})
     expect(node, 200, "POST", "/v1/webhooks/test")
     expect(node, 200, "POST", "/v1/webhooks/resend", {"id": "played"})
+    expect(node, 200, "POST", "/v1/webhooks/give-up", {"before": "2020-01-01T00:00:00Z"})
     plain = [path for path, item in API["paths"].items() if "{" not in path and "get" in item
              and "application/json" in item["get"]["responses"]["200"]["content"]]
     for target in [*plain, "/v1/history?range=live", "/v1/history?minutes=1", "/v1/nodes/site/history"]:

@@ -49,6 +49,8 @@ public struct Metadata: Equatable, Sendable {
     public var deliversResults = false
     /// Whether the node runs on a spot instance. A provider may take all of those back at once.
     public var isSpot = false
+    /// Whether undelivered results fill the node's `results-size`, so that servers refuse orders.
+    public var isLedgerFull = false
 
     /// `deliversResults` travels in the byte of the modes. Release 0.2.0 ignores this bit and
     /// passes it on, while it would drop a new field from every record that it forwards.
@@ -104,9 +106,10 @@ public struct Metadata: Equatable, Sendable {
             body.fixed(adminPort)
             body.fixed(lineage)
             // An empty list is left out as long as no field follows it.
-            guard !brokenLinks.isEmpty else { return }
+            guard !brokenLinks.isEmpty || isLedgerFull else { return }
             body.count(brokenLinks.count)
             for link in brokenLinks { link.encode(into: &body) }
+            if isLedgerFull { body.byte(1) }
         }
     }
 
@@ -134,6 +137,7 @@ public struct Metadata: Equatable, Sendable {
         for _ in 0..<(try body.count(max: BrokenLink.announcedMax)) {
             brokenLinks.append(try BrokenLink(from: &body))
         }
+        if body.remaining > 0 { isLedgerFull = try body.byte() == 1 }
     }
 }
 

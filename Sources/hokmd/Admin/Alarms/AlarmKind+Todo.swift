@@ -27,9 +27,9 @@ extension AlarmKind {
         case .keyFileNotWritten: "Write the key into the key-file, then reload."
         case .unlinked: "Open the link ports between the two servers."
         case .diskSlow: "Move the state-dir to a faster disk, or take other load off this one."
-        case .storeNotWritable: "Free or repair that disk. The store is then written anew."
+        case .storeNotWritable: "Free or repair that disk. The node then continues by itself."
         case .storeDiscarded:
-            "Find out what happened to it. Only rooms that no other node has are lost."
+            "Find out why. The file stays as rooms.db.old; only rooms that no other node has are lost."
         case .roomsNotStored: "Bring a node with a working state-dir back within reach."
         case .roomsNotRestored:
             "Run `hokmd forget NODE` for each one that has ended, or wait 150 s."
@@ -38,7 +38,8 @@ extension AlarmKind {
         case .webhookWithoutSender: "Set webhook-url on every node that has a state-dir."
         case .webhookSecretRefused, .authKeysRefused, .brandRefused: "Correct the file."
         case .resultsWaiting: "Bring the nodes with a state-dir back, or repair their disks."
-        case .resultsTooLarge: "Raise results-size, or get the waiting events delivered."
+        case .resultsTooLarge:
+            "Raise results-size, get the events delivered, or run `hokmd webhooks give-up`."
         case .policyRefused: "Correct that line of the policy file."
         case .scalerNotSaved: "Free the disk of the state-dir."
         case .scalerLaunchesFail: "Check the provisioner, and the logs of the launched servers."

@@ -87,6 +87,12 @@ struct ActionFields {
             since: try line("since", "a time", bytesMax: AdminLimits.parameterBytesMax))
     }
 
+    func givingUp() throws(AdminRequestError) -> AdminAction {
+        .giveUpWebhook(
+            id: try line("id", "an ID", bytesMax: AdminLimits.parameterBytesMax),
+            before: try line("before", "a time", bytesMax: AdminLimits.parameterBytesMax))
+    }
+
     func rollout(_ verb: AdminAction.RolloutVerb) throws(AdminRequestError) -> AdminAction {
         let version = try line("version", "a version", bytesMax: AdminLimits.versionBytesMax)
         let strategy = try line("strategy", "a strategy", bytesMax: AdminLimits.parameterBytesMax)

@@ -6,7 +6,8 @@ import Policy
 struct WebhooksCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "webhooks", abstract: "Shows, tests and repeats the delivery of results.",
-        subcommands: [Status.self, Test.self, Resend.self], defaultSubcommand: Status.self)
+        subcommands: [Status.self, Test.self, Resend.self, GiveUp.self],
+        defaultSubcommand: Status.self)
 
     struct Status: ParsableCommand {
         static let configuration = CommandConfiguration(
@@ -29,8 +30,9 @@ struct WebhooksCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             commandName: "resend", abstract: "Sends events again, each with its first webhook-id.",
             discussion: """
-                Without an argument it sends all undelivered events now, also those that were given \
-                up after three days. An event that the site has accepted before gets one attempt.
+                Without an argument it sends all undelivered events now, also those that are no \
+                longer retried. It ends a pause that the site has asked for. \
+                An event that the site has accepted before gets one attempt.
                 """)
         @Argument(help: "The ID of a match, to send only its result.")
         var id: String?
@@ -50,6 +52,30 @@ struct WebhooksCommand: ParsableCommand {
         }
     }
 
+    struct GiveUp: ParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "give-up", abstract: "Stops sending events that the site does not accept.",
+            discussion: """
+                They then count as delivered, and may be deleted for their age or for space. Until \
+                then, `resend` with an ID or --since still sends them.
+                """)
+        @Argument(help: "The ID of a match, to give up only its result.")
+        var id: String?
+        @Option(help: "Gives up all events before then: a date, a time, or a distance such as 2h.")
+        var before: MomentArgument?
+        @OptionGroup var options: OperatorOptions
+
+        func validate() throws {
+            guard id != "", (id == nil) != (before == nil) else {
+                throw ValidationError("name either a match or --before")
+            }
+        }
+
+        func run() throws {
+            try options.perform(.giveUpWebhook, [("id", id), ("before", before?.past.text)])
+        }
+    }
+
     static func lines(_ report: WebhooksReport, _ style: TerminalStyle) -> [String] {
         guard !report.keepers.isEmpty else { return ["no node with a state-dir runs"] }
         var table = TextTable([
@@ -65,6 +91,12 @@ struct WebhooksCommand: ParsableCommand {
                 .init(keeper.problem ?? keeper.lastFailure ?? "", .bad),
             ])
         }
-        return table.lines(style)
+        let pauses = report.keepers.compactMap { keeper in
+            keeper.pausedSeconds.map {
+                "\(TerminalStyle.clean(keeper.node)) is paused for \(Quantities.time(seconds: $0)) by the site's "
+                    + "Retry-After; `hokmd webhooks test` or `resend` ends the pause"
+            }
+        }
+        return table.lines(style) + pauses
     }
 }

@@ -47,6 +47,9 @@ struct OperatorActions {
         case .resendWebhook(let id, let since):
             let order = ["id": id, "since": since].compactMapValues { $0 }
             return try await orderLedger(NodeQuery(.resendWebhook, order))
+        case .giveUpWebhook(let id, let before):
+            let order = ["id": id, "before": before].compactMapValues { $0 }
+            return try await orderLedger(NodeQuery(.giveUpWebhook, order))
         case .setLogLevel(let text):
             guard let level = LogLevel(rawValue: text) else {
                 throw AdminRefusal(

@@ -15,7 +15,7 @@ extension ScalerService {
         case .rollout: await rollout([:])
         case .changeRollout: await rollout(query.parameters)
         case .history, .events, .costs, .policies, .nodeHistory, .audit, .matches, .webhooks,
-            .testWebhook, .resendWebhook, .revenue, .challenge:
+            .testWebhook, .resendWebhook, .giveUpWebhook, .revenue, .challenge:
             await answerFromRecords(query)
         }
     }

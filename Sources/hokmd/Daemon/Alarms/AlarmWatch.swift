@@ -94,7 +94,9 @@ final class AlarmWatch: Sendable {
         let results = ResultCauses(
             name: node.name, ledger: ledger, waitedFor: totals?.storage.resultsWaitedFor ?? 0)
         // Gossip, the store and the ledger may find the same fault of the disk.
-        for cause in storage.all + results.all
+        // A loss of results matters more than one of rooms.
+        let lostResults = results.all.filter { $0.alarm.name == AlarmKind.storeDiscarded.rawValue }
+        for cause in lostResults + storage.all + results.all
         where !own.contains(where: { $0.alarm.name == cause.alarm.name }) {
             own.append(cause)
         }

@@ -40,8 +40,10 @@ struct ResultCauses {
                     "The site lacks \(Quantities.counted(backlog.count, "event")), the oldest for "
                         + Quantities.time(seconds: backlog.ageSeconds)
                         + (ledger.lastDeliveryFailure.map { ": \($0)." } ?? "."),
-                    todo: backlog.isRetried
-                        ? nil : "It is no longer retried: run `hokmd webhooks resend`.",
+                    todo: ledger.pausedSeconds != nil
+                        ? "The site has asked for a pause, which `hokmd webhooks resend` ends."
+                        : backlog.isRetried
+                            ? nil : "It is no longer retried: run `hokmd webhooks resend`.",
                     age: .seconds(backlog.ageSeconds)))
         }
         if let reason = ledger.secretProblem {
@@ -59,14 +61,22 @@ struct ResultCauses {
         {
             causes.append(
                 cause(
-                    .storeDiscarded, "\(results) were given up: \(reason).",
-                    todo: "Find out what happened. Only results that no other node has are lost."))
+                    .storeDiscarded, "\(results) may be incomplete: \(reason).",
+                    todo:
+                        "Check the disk, and compare with the site. Only results that no other node has are lost."
+                ))
         }
         if let time = ledger.busySince.map({ now - $0 }), time > Self.slowTurnMin {
             causes.append(
                 cause(.diskSlow, "\(results) take \(Int(time / .milliseconds(1))) ms for a write."))
         }
-        if ledger.isTooLarge {
+        if ledger.isFull {
+            causes.append(
+                cause(
+                    .resultsTooLarge,
+                    "\(results) fill results-size and wait for the webhook, so orders are refused.")
+            )
+        } else if ledger.isTooLarge {
             causes.append(
                 cause(
                     .resultsTooLarge,

@@ -17,7 +17,8 @@ extension LocalNode {
                 .map(NodeAnswer.json)
                 ?? .refused(.invalid, "the range of a node's history must be live or 24h")
         case .history, .events, .costs, .policies, .scaling, .switchPolicy, .rollout,
-            .changeRollout, .audit, .matches, .webhooks, .testWebhook, .resendWebhook, .revenue,
+            .changeRollout, .audit, .matches, .webhooks, .testWebhook, .resendWebhook,
+            .giveUpWebhook, .revenue,
             .challenge:
             return .refused(.unavailable, "only a scaler has this information")
         }

@@ -40,7 +40,7 @@ struct GameService: Service {
         node.loops.add(loop)
         defer { node.loops.remove(loop) }
         let keeper = try await KeeperService(
-            folder: settings.storeFolder, ledger: try settings.makeLedger(log: log),
+            folder: settings.storeFolder, ledger: try settings.makeLedger(gossip: gossip, log: log),
             identity: settings.linkIdentity(.keeper, of: gossip),
             keyring: keyring, gossip: gossip, loop: loop, logger: log,
             observeWrite: { [counted = node.counted] in counted.storeWrites.record($0) })

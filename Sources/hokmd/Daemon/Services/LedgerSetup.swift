@@ -1,5 +1,6 @@
 import Admin
 import Core
+import Gossip
 import Ledger
 import Logging
 
@@ -8,7 +9,7 @@ extension Settings {
     var deliversResults: Bool { site.webhookURL != nil && stateDirectory != nil }
 
     /// The ledger of a node that has a state directory. It reads the secret file, which blocks.
-    func makeLedger(log: Logger) throws(Failure) -> LedgerService? {
+    func makeLedger(gossip: GossipService, log: Logger) throws(Failure) -> LedgerService? {
         guard let folder = stateDirectory?.text else { return nil }
         var options = LedgerService.Options(folder: folder, sizeMax: site.resultsSize.bytes)
         if let url = site.webhookURL, let file = site.webhookSecretFile {
@@ -21,7 +22,8 @@ extension Settings {
             options.site = address.description
             options.events = Set(site.webhookEvents + [.matchEnded])
         }
-        return LedgerService(node: NodeID(name: nodeName), options, logger: log)
+        options.announceFull = { isFull in gossip.update { $0.isLedgerFull = isFull } }
+        return LedgerService(node: gossip.snapshot.own.id, options, logger: log)
     }
 
     /// Checks the webhook's secret file; nil without one.

@@ -4,6 +4,7 @@ internal import Game
 internal import Link
 package import Logging
 internal import Sockets
+internal import Store
 internal import Synchronization
 
 /// Runs a node's ledger on a thread of its own, and posts its events to the site.
@@ -18,6 +19,8 @@ package final class LedgerService: Sendable {
         package var site: String?
         /// The events that the site wants; none without a webhook.
         package var events: Set<WebhookEvent> = []
+        /// Receives each change of `LedgerTotals.isFull`. It must not block.
+        package var announceFull: @Sendable (Bool) -> Void = { _ in }
 
         package init(folder: String, sizeMax: Int) {
             (self.folder, self.sizeMax) = (folder, sizeMax)
@@ -34,6 +37,7 @@ package final class LedgerService: Sendable {
 
     /// The old process of a handover closes the file within milliseconds.
     private static let lockRetryInterval: Milliseconds = 10
+    private static let lockReportedAfter = Duration.seconds(2)
 
     package let options: Options
     private let node: NodeID
@@ -81,7 +85,7 @@ package final class LedgerService: Sendable {
     ) async throws(LedgerFailure) -> Value {
         // Queries would pile up behind a disk that hangs.
         if let since = totals.busySince, since.duration(to: .now) > QueryLimits.answerTimeMax {
-            throw LedgerFailure("the disk does not answer")
+            throw LedgerFailure(totals.failure ?? "the disk does not answer")
         }
         let result: Result<Value, LedgerFailure> = await withCheckedContinuation { waiter in
             queue.async { [self] in
@@ -118,7 +122,10 @@ package final class LedgerService: Sendable {
         guard !isClosed else { return }
         let idleTime = worker.withLock { worker in
             if worker == nil { worker = LedgerWorker(node: node, options, logger: logger) }
-            guard worker != nil else { return Self.lockRetryInterval }
+            guard worker != nil else {
+                reportLock()
+                return Self.lockRetryInterval
+            }
             let (inbox, handle) = shared.withLock { shared in
                 shared.isTurnQueued = false
                 return (exchange(&shared.inbox, with: LedgerInbox()), shared.handle)
@@ -127,16 +134,28 @@ package final class LedgerService: Sendable {
             if !effects.isEmpty { handle(effects) }
             for case .deliver(let entry) in effects { deliver(entry) }
             worker?.maintain()
-            if let totals = worker?.totals { shared.withLock { $0.totals = totals } }
+            if let totals = worker?.totals {
+                let before = shared.withLock { exchange(&$0.totals, with: totals) }
+                if totals.isFull != before.isFull { options.announceFull(totals.isFull) }
+            }
             return worker?.idleTime ?? 0
         }
         timer.schedule(deadline: .now() + .milliseconds(Int(idleTime)))
     }
 
+    private func reportLock() {
+        let (totals, reason) = (totals, LedgerFailure(.locked).reason)
+        guard totals.failure == nil, let since = totals.busySince,
+            .now - since > Self.lockReportedAfter
+        else { return }
+        shared.withLock { $0.totals.failure = reason }
+        logger.error("results not written", metadata: ["reason": "\(reason)"])
+    }
+
     private func deliver(_ entry: LedgerEntry) {
         options.webhook?.send(id: entry.webhookID, body: entry.body) { [self, key = entry.key] in
             submit(.delivered(key: key, $0))
-            guard case .failed(let reason, _) = $0 else { return }
+            guard let reason = $0.failure else { return }
             let now = Instant.origin.advanced(by: began.duration(to: .now))
             guard let suppressed = failureLog.withLock({ $0.admit(reason, now: now) }) else {
                 return

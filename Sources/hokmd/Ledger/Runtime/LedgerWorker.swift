@@ -28,12 +28,16 @@ package struct LedgerTotals: Equatable, Sendable {
     package var acceptedRequests = 0
     package var failedRequests = 0
     package var lastDeliveryFailure: String?
+    /// For how long no request is sent, because the site has asked for a pause.
+    package var pausedSeconds: Int?
     package var pruned = 0
     /// Whether the file exceeds `bytesMax` although nothing more may be deleted.
     package var isTooLarge = false
+    /// Whether undelivered results fill the space, so that servers must refuse orders.
+    package var isFull = false
     /// Why the file can't be read or written.
     package var failure: String?
-    /// Why the file was given up, and when.
+    /// Why entries were lost, and when.
     package var discarded: String?
     package var discardedAt: ContinuousClock.Instant?
     /// When the running turn began.
@@ -51,29 +55,29 @@ struct LedgerWorker {
     let storage: StoredLedger
     private(set) var totals: LedgerTotals
     private var machine: LedgerMachine
+    private var upkeep: LedgerUpkeep
     private let webhook: WebhookSender?
     private let logger: Logger
     private var maintainedAt = ContinuousClock.now - maintenanceInterval
     private var isPruning = false
 
     private static let maintenanceInterval = Duration.seconds(1)
-    /// Only the sender notices that it gives an event up, which it does after three days.
-    private static let retriedSecondsMax: Int64 = 4 * 86_400
 
     /// Returns nil while another process has the file.
     init?(node: NodeID, _ options: LedgerService.Options, logger: Logger) {
         storage = StoredLedger(folder: options.folder, sizeMax: options.sizeMax)
         guard storage.open() else { return nil }
         machine = LedgerMachine(
-            node: node, storage: storage, events: options.events, now: SystemClock.milliseconds)
+            node: node, storage: storage, events: options.events, now: storage.now)
+        (upkeep, storage.hasWebhook) = (LedgerUpkeep(storage), options.webhook != nil)
         totals = LedgerTotals(folder: options.folder, bytesMax: options.sizeMax)
         (webhook, self.logger) = (options.webhook, logger)
     }
 
-    /// The time until the next turn without an input. It is short enough to follow a changed clock.
+    /// The time until the next turn without an input. It is short enough for the upkeep.
     var idleTime: Milliseconds {
         guard !isPruning else { return 0 }
-        return min(max(0, (machine.nextDeadline ?? .max) - SystemClock.milliseconds), 1_000)
+        return min(max(0, (machine.nextDeadline ?? .max) - storage.now), 1_000)
     }
 
     mutating func turn(_ inbox: LedgerInbox) -> [LedgerEffect] {
@@ -87,38 +91,40 @@ struct LedgerWorker {
                 totals.failedRequests += 1
             }
         }
-        return machine.turn(inputs, now: SystemClock.milliseconds)
+        return machine.turn(inputs, now: storage.now)
     }
 
     /// Does what follows a turn, but need not delay its effects.
     mutating func maintain() {
         let isDue = maintainedAt.duration(to: .now) >= Self.maintenanceInterval
+        let before = totals
+        if machine.hasPeerWithWebhook { storage.hasWebhook = true }
         if isDue {
             maintainedAt = .now
             webhook?.reloadSecrets()
+            try? upkeep.scrub()
         }
         // Near the limit, one second of results would be too much.
-        if isDue || isPruning || totals.bytes > totals.bytesMax / 2 { prune() }
-        storage.file.maintain()
-        let before = totals
-        totals.bytes = storage.file.bytes
+        if isDue || isPruning || totals.bytes > totals.bytesMax / 2 {
+            let count = try? upkeep.prune()
+            (totals.pruned, isPruning) = (totals.pruned + (count ?? 0), count != nil)
+        }
+        storage.file.maintain(syncsMark: isDue)
+        totals.bytes = storage.file.files.bytes
         totals.isTooLarge = !isPruning && totals.bytes > totals.bytesMax
+        if !isPruning, isDue || totals.isTooLarge != before.isTooLarge {
+            totals.isFull = machine.status.isKeeper && (try? upkeep.isFull()) == true
+        }
+        totals.pausedSeconds = machine.pause(at: storage.now).map { Int($0 + 999) / 1_000 }
         (totals.isCurrent, totals.isSender) = (machine.status.isCurrent, machine.isSender)
         (totals.failure, totals.secretProblem) = (machine.failure?.reason, webhook?.secretProblem)
         totals.lastDeliveryFailure = machine.lastDeliveryFailure
-        totals.discarded = storage.loss.map { LedgerFailure($0.problem).reason }
-        totals.discardedAt = storage.loss?.at
+        totals.discarded = storage.file.loss.map {
+            "\(LedgerFailure($0.problem).reason); \($0.detail)"
+        }
+        totals.discardedAt = storage.file.loss?.at
         if webhook != nil { totals.backlog = try? storage.backlog() }
         logChanges(since: before)
-    }
-
-    private mutating func prune() {
-        let now = SystemClock.seconds
-        let isStandby = machine.status.isCurrent && !machine.isSender
-        let retriedSince = webhook == nil ? now : isStandby ? now - Self.retriedSecondsMax : 0
-        let count = (try? storage.prune(now: now, retriedSince: retriedSince)) ?? 0
-        totals.pruned += count
-        isPruning = count > 0
     }
 
     private func logChanges(since before: LedgerTotals) {

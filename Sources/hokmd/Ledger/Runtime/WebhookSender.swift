@@ -58,9 +58,12 @@ package final class WebhookSender: Sendable {
         case .success(let response):
             guard !response.isSuccess else { return .accepted }
             let note = response.status / 100 == 3 ? "; redirects are not followed" : ""
-            return .failed(
-                reason: "the site answered \(response.status)\(note)",
-                retryAfter: response.retryAfter.map { $0.components.seconds * 1_000 })
+            let reason = "the site answered \(response.status)\(note)"
+            let wait = response.retryAfter.map { $0.components.seconds * 1_000 }
+            // 408 and 429 are about the site's load. Any other 4xx is about this request.
+            return response.status / 100 == 4 && ![408, 429].contains(response.status)
+                ? .refused(reason: reason, retryAfter: wait)
+                : .failed(reason: reason, retryAfter: wait)
         case .failure(let error):
             let isDown = (error as? HTTPClient.Fault)?.kind == .notConnected
             return .failed(reason: "\(isDown ? "cannot connect: " : "")\(error)", retryAfter: nil)

@@ -31,6 +31,8 @@ package struct NodeQuery: Hashable, Sendable {
         case revenue = 15
         /// The answer to an ACME challenge, from the balancer whose client has written it.
         case challenge = 16
+        /// Ends the delivery of stored events.
+        case giveUpWebhook = 17
     }
 
     package var topic: Topic
@@ -45,6 +47,7 @@ package struct NodeQuery: Hashable, Sendable {
     package var isLive: Bool { topic == .history && parameters["range"] == "live" }
 
     package var isForLedger: Bool {
-        [.matches, .webhooks, .testWebhook, .resendWebhook, .revenue].contains(topic)
+        [.matches, .webhooks, .testWebhook, .resendWebhook, .giveUpWebhook, .revenue].contains(
+            topic)
     }
 }

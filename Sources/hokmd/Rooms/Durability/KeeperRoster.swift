@@ -13,6 +13,7 @@ public struct KeeperRoster: Equatable, Sendable {
         let isSupported: Bool
         let hasDisk: Bool
         let deliversResults: Bool
+        let isLedgerFull: Bool
 
         var canLink: Bool { status.isPresent && isSupported }
 
@@ -40,7 +41,7 @@ public struct KeeperRoster: Equatable, Sendable {
             isServer: metadata.modes.contains(.server), isDraining: metadata.state == .draining,
             isSupported: metadata.supportsKeepers,
             hasDisk: metadata.disk != 0 && !VoterID(node: id, disk: metadata.disk).isVolatile,
-            deliversResults: metadata.deliversResults)
+            deliversResults: metadata.deliversResults, isLedgerFull: metadata.isLedgerFull)
     }
 
     /// The nodes that must be linked to the servers as keepers. Empty if no node has a disk.
@@ -72,6 +73,9 @@ public struct KeeperRoster: Equatable, Sendable {
         nodes.values.contains(where: \.deliversResults)
             || (ifUnknown && view.voters.members.contains { nodes[$0.node] == nil })
     }
+
+    /// Whether undelivered results fill the space of a keeper that runs.
+    var hasFullLedger: Bool { nodes.values.contains { $0.isLedgerFull && $0.canLink } }
 
     /// The servers that a keeper can link to. A new one is dialled before it has announced a view.
     func servers(in view: View) -> Set<NodeID> {

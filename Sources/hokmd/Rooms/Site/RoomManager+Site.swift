@@ -183,6 +183,10 @@ extension RoomManager {
         guard !isParked, isOwner(of: code), knowsAllCopies(of: code), let view = map.view else {
             return begin(query)
         }
+        guard !desk.roster.hasFullLedger else {
+            let reason = "results that the webhook has not accepted fill results-size"
+            return answer(query, .refused(reason + "; see hokmd webhooks status"))
+        }
         // The users are let in whatever the load, so the number of rooms needs a limit of its own.
         guard freeCapacity > 0, !isOverloaded, roomCount < settings.capacity else {
             return answer(query, .refused("the server for this match is full"))

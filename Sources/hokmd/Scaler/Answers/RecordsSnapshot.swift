@@ -21,7 +21,7 @@ struct RecordsSnapshot: Sendable {
         case .costs: CostsAnswer(snapshot: snapshot).answer(query.parameters)
         case .policies: .json(PoliciesAnswer(snapshot: snapshot).report.encodedJSON)
         case .scaling, .switchPolicy, .nodeHistory, .rollout, .changeRollout, .audit, .matches,
-            .webhooks, .testWebhook, .resendWebhook, .revenue, .challenge:
+            .webhooks, .testWebhook, .resendWebhook, .giveUpWebhook, .revenue, .challenge:
             .refused(.unsupported, "the scaler's records do not answer this query")
         }
     }

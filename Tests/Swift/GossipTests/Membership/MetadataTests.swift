@@ -20,8 +20,8 @@ import Testing
         var writer = WireWriter()
         metadata.encode(into: &writer)
         var newer = WireWriter()
-        // They follow the number of broken links.
-        newer.bytes(writer.bytes.dropFirst() + [0, 1, 2, 3])
+        // They follow the number of broken links and `isLedgerFull`.
+        newer.bytes(writer.bytes.dropFirst() + [0, 0, 1, 2, 3])
         var reader = WireReader(newer.bytes.span.bytes)
         #expect(try Metadata(from: &reader) == metadata)
     }

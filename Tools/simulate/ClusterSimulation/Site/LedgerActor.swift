@@ -56,11 +56,7 @@ final class LedgerActor {
         storage = MemoryLedger(identity: file.identity, contents: file.contents)
         machine = LedgerMachine(
             node: store.node.id, storage: storage, events: [.matchEnded, .matchStarted],
-            now: Self.wallClock(of: store.node, at: site.players.now))
-    }
-
-    private static func wallClock(of node: SimulatedNode, at moment: Instant) -> Milliseconds {
-        Milliseconds(node.clock.wallMicroseconds(at: moment) / 1_000)
+            now: site.players.now.milliseconds)
     }
 
     var nextDeadline: Instant { posts.reduce(commit?.endsAt ?? turnAt) { min($0, $1.at) } }
@@ -90,7 +86,7 @@ final class LedgerActor {
     }
 
     private func turn(_ now: Instant) -> [LedgerEffect] {
-        let (head, time) = (storage.head, Self.wallClock(of: file.node, at: site.players.now))
+        let (head, time) = (storage.head, site.players.now.milliseconds)
         storage.failure = store.isFull || file.node.disk.isBroken ? LedgerFailure("full") : nil
         let effects = machine.turn(inputs, now: time)
         site.players.reader?(

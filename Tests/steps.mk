@@ -29,6 +29,7 @@ SUITES_END_TO_END = $(or $(shell $(SWIFT_TESTS) --list-tests | sed -nE 's,$(END_
 	$(error the test program lists no end-to-end suite))
 # These steps measure pauses and rates of a whole cluster, which other steps distort on a slow machine.
 ALONE := docs/commands end-to-end/Failover end-to-end/FiguresTests
+BAD_DAYS := $(addprefix bad-days/,disks starts damage clocks deliveries)
 
 ifdef FILTER
 test: build-tests
@@ -44,7 +45,7 @@ build-tests: test-dependencies
 	@swift build --build-tests
 
 test-steps: build-tests
-	@$(MAKE) $(AT_ONCE) unit/computing unit/waiting first-use/make-run browser/basics example/site \
+	@$(MAKE) $(AT_ONCE) unit/computing unit/waiting first-use/make-run browser/basics example/site $(BAD_DAYS) \
 		$(filter-out $(ALONE),$(SUITES_END_TO_END:%=end-to-end/%)) $(ALONE)
 
 unit/computing: FORCE
@@ -53,6 +54,8 @@ unit/waiting: FORCE
 	$(STEP) --own-network $(SWIFT_TESTS) --skip '$(COMPUTING)|$(EXITING)|$(END_TO_END)'
 end-to-end/%: FORCE
 	$(STEP) --own-network $(SWIFT_TESTS) --filter '^EndToEnd\.EndToEnd/$*/'
+bad-days/%: FORCE
+	$(STEP) --own-network Tests/System/BadDays/run $*
 docs/commands: FORCE
 	$(STEP) --own-network Tests/System/Docs/run
 first-use/make-run: FORCE

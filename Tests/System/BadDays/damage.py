@@ -1,0 +1,139 @@
+"""Single bits that flip in stored files."""
+
+import contextlib
+import sqlite3
+
+from rooms import ask, expect_exact, open_rooms
+
+from support.waiting import wait
+
+
+def flip(file, offset):
+    content = bytearray(file.read_bytes())
+    content[offset] ^= 1
+    file.write_bytes(content)
+
+
+def flip_value(file, query):
+    """Flips a bit in the value that the query selects, and in the remains of it in unused space."""
+    with contextlib.closing(sqlite3.connect(file)) as database:
+        value = database.execute(query).fetchone()[0][:48]
+    content = file.read_bytes()
+    assert value in content
+    file.write_bytes(content.replace(value, value[:-1] + bytes([value[-1] ^ 1])))
+
+
+def pay_and_owe(world, node):
+    paid = node.finish("paid", 10)
+    node.wait_for_backlog(0)
+    world.site.answer_all(404)
+    return paid, node.finish("owed", 10)
+
+
+def test_a_flipped_bit_costs_one_result(world):
+    node = world.node().run()
+    paid, owed = pay_and_owe(world, node)
+    for column in "data", "webhook_id":
+        node.stop()
+        lost = paid.pop()
+        flip_value(node.state / "results.db", f"SELECT CAST({column} AS BLOB) FROM entries WHERE key = '{lost}'")
+        assert node.run().results() == {*paid, *owed}
+        node.wait_for_alarm(lost)
+    assert [node.order(match)[0] for match in paid] == [200] * len(paid)
+    world.site.answer_all(200)
+    world.site.wait_for(owed)
+
+
+def test_a_damaged_index_costs_no_result_and_each_former_file_stays(world):
+    node = world.node().run()
+    paid, owed = pay_and_owe(world, node)
+    file, former = node.state / "results.db", {}
+    for name in "results.db.old", "results.db.old.2":
+        node.stop()
+        with contextlib.closing(sqlite3.connect(file)) as database:
+            [page] = database.execute("SELECT rootpage FROM sqlite_schema WHERE name LIKE '%autoindex%'").fetchone()
+        flip(file, (page - 1) * 8192)
+        former[name] = file.read_bytes()
+        assert node.run().order(paid[0])[0] == 200
+        assert node.results() == {*paid, *owed}
+        node.wait_for_alarm("rebuilt with 20 entries")
+    assert {name: (node.state / name).read_bytes() for name in former} == former
+    world.site.answer_all(200)
+    world.site.wait_for(owed)
+
+
+def test_a_flipped_bit_costs_at_most_one_room(world):
+    node = world.node().run()
+    rooms = open_rooms(node)
+    # The header, the summary and a room.
+    for row, count in ("= -1", 6), ("= -2", 6), (">= 0", 5):
+        node.stop()
+        flip_value(node.state / "rooms.db", f"SELECT value FROM records WHERE key {row}")
+        node.run()
+        rooms = [room for room in rooms if ask(node, "watch", room=room.code)["type"] == "joined"]
+        assert len(rooms) == count
+        expect_exact(node, rooms)
+        node.wait_for_alarm(f"continues with {count} rooms")
+
+
+def test_other_nodes_replace_a_damaged_room_and_result(world):
+    nodes = [world.node({"durability": "move"}) for _ in range(3)]
+    world.run_cluster()
+    node = nodes[0]
+    paid, rooms = node.finish("paid", 5), open_rooms(node, 3)
+    node.wait_for_backlog(0)
+    for each in nodes:
+        each.kill()
+    flip_value(node.state / "results.db", "SELECT data FROM entries")
+    flip_value(node.state / "rooms.db", "SELECT value FROM records WHERE key >= 0")
+    world.run_cluster()
+    expect_exact(node, rooms)
+    node.wait_for_alarm("only the entry")
+    wait("the result is back", lambda: node.results() == set(paid))
+
+
+def test_a_damaged_log_raises_an_alarm(world):
+    node = world.node().run()
+    paid = node.finish("paid", 3)
+    node.stop()
+    node.run()
+    # In the header, in the first transaction, and in the middle.
+    for number, place in enumerate((lambda _: 20, lambda _: 100, lambda size: size // 2)):
+        node.finish(f"lost{number}", 6)
+        node.kill()
+        log = node.state / "results.db-wal"
+        flip(log, place(log.stat().st_size))
+        node.run().wait_for_alarm("committed data is missing from results.db")
+        assert node.results() >= set(paid)
+    node.finish("kept", 2)
+    node.kill()
+    node.run().results()
+    assert "discarded" not in node.process.text()
+
+
+def test_a_damaged_log_of_rooms_keeps_the_earlier_ones(world):
+    node = world.node().run()
+    rooms = open_rooms(node, 3)
+    log = node.state / "rooms.db-wal"
+
+    def crash_with_log():
+        """A checkpoint may have emptied the log just before the crash."""
+        node.stop()
+        ask(node.run(), "create", name="Bo")
+        node.kill()
+        return log.stat().st_size > 0 or not node.run()
+    wait("a crash leaves a log", crash_with_log)
+    flip(log, 100)
+    node.run().wait_for_alarm("committed data is missing from rooms.db")
+    expect_exact(node, rooms)
+
+
+def test_files_that_are_deleted_under_a_node_are_written_again(world):
+    node = world.node({"durability": "move"}).run()
+    paid, rooms = node.finish("paid", 3), open_rooms(node, 2)
+    for file in node.state.glob("r*s.db*"):
+        file.unlink()
+    paid += node.finish("later", 1)
+    node.kill()
+    assert node.run().results() == set(paid)
+    expect_exact(node, rooms)

@@ -113,7 +113,8 @@ struct Restorer {
     ) -> [StoredRoom] {
         deadline = nil
         guard let view = map.view, let own, map.contains(own) else { return [] }
-        let answers = inventories.values.filter {
+        // Two keepers may have different records of the same rank, so the order must be fixed.
+        let answers = inventories.sorted { $0.key.rawValue < $1.key.rawValue }.map(\.value).filter {
             $0.view == view.number && Lineage.areRelated($0.header.lineage, view.lineage)
         }
         for each in answers where each.header.horizon?.isNewer(than: horizon) == true {

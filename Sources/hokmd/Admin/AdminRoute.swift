@@ -148,7 +148,7 @@ package enum AdminAction: Hashable, Sendable {
 
 /// What a request asks for, with its validated parameters.
 enum AdminRoute: Hashable, Sendable {
-    case dashboard
+    case dashboard(isCompressed: Bool)
     case metrics
     case health
     case readiness
@@ -186,7 +186,7 @@ enum AdminRoute: Hashable, Sendable {
     ) throws(AdminRequestError) -> AdminRoute {
         func body() throws(AdminRequestError) -> ActionFields { try ActionFields(request) }
         switch path {
-        case .dashboard: return .dashboard
+        case .dashboard: return .dashboard(isCompressed: request.acceptsGzip)
         case .metrics: return .metrics
         case .health, .readiness: throw .method("GET, HEAD, OPTIONS")
         case .status: return .report(.status)

@@ -12,7 +12,7 @@ import Testing
 
     @Test(
         arguments: [
-            ("/", .dashboard), ("/metrics", .metrics), ("/healthz", .health),
+            ("/", .dashboard(isCompressed: false)), ("/metrics", .metrics), ("/healthz", .health),
             ("/readyz", .readiness),
             ("/v1/status", .report(.status)), ("/v1/members", .report(.members)),
             ("/v1/members?x=1", .report(.members)),

@@ -144,6 +144,17 @@ import Testing
         }
     }
 
+    @Test(arguments: [("br, gzip", true), ("identity", false), ("*, gzip;q=0", false)])
+    func `the dashboard is compressed if the client accepts gzip`(offer: String, isGzip: Bool)
+        async throws
+    {
+        try await withAdmin { _, port in
+            let answer = try await get("/", ["Accept-Encoding: \(offer)"], port: port)
+            #expect(answer.head.contains("Content-Encoding: gzip") == isGzip)
+            #expect(answer.body.hasPrefix("<!doctype html>") != isGzip)
+        }
+    }
+
     @Test func `with a token file, everything but the probes needs the token`() async throws {
         let folder = try TemporaryFolder()
         let file = folder.write("token", "0123456789abcdef\n")

@@ -3,6 +3,7 @@
 import contextlib
 import http.client
 import json
+import mimetypes
 import threading
 from collections.abc import Callable
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -17,13 +18,6 @@ Change = Callable[[str, Any], Any]
 
 def embedded_files() -> list[str]:
     return sorted(str(file.relative_to(SOURCES)) for file in SOURCES.rglob("[!.]*") if file.is_file())
-
-
-def source_page() -> bytes:
-    """The page with its modules as separate files."""
-    styles = "".join((SOURCES / name).read_text() for name in embedded_files() if name.endswith(".css"))
-    page = (SOURCES / "dashboard.html").read_text().replace("<style>", "<style>" + styles)
-    return page.replace('type="module"', 'type="module" src="/js/main.js"').encode()
 
 
 class Proxy(ThreadingHTTPServer):
@@ -57,10 +51,9 @@ class Forwarder(BaseHTTPRequestHandler):
     do_POST = do_GET
 
     def source(self) -> tuple[int, dict[str, str], bytes] | None:
-        if self.server.serves_sources and self.path == "/":
-            return 200, {"Content-Type": "text/html"}, source_page()
-        if self.server.serves_sources and self.path[1:] in embedded_files():
-            return 200, {"Content-Type": "text/javascript"}, (SOURCES / self.path[1:]).read_bytes()
+        name = self.path[1:] or "dashboard.html"
+        if self.server.serves_sources and name in embedded_files():
+            return 200, {"Content-Type": mimetypes.guess_type(name)[0]}, (SOURCES / name).read_bytes()
         return None
 
     def forward(self) -> tuple[int, dict[str, str], bytes]:

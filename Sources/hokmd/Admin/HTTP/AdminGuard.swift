@@ -40,7 +40,7 @@ struct AdminGuard: Sendable {
             return .refused(
                 AdminResponse(
                     401, error: "unauthorized", reason: "needs the admin port's token",
-                    headers: [AdminResponse.Header("WWW-Authenticate", "Bearer")]))
+                    headers: ["WWW-Authenticate": "Bearer"]))
         }
         guard let lack = Self.lack(of: owner.role, for: request) else { return .allowed(owner) }
         let reason = "this token has the role \(owner.role); \(lack)"

@@ -140,7 +140,7 @@ final class AdminHandler: ChannelInboundHandler {
             "Content-Type": response.contentType, "Content-Length": "\(response.body.count)",
             "Cache-Control": "no-store", "X-Content-Type-Options": "nosniff",
         ]
-        for header in response.headers { fields.add(name: header.name, value: header.value) }
+        fields.add(contentsOf: response.headers)
         if closes {
             fields.add(name: "Connection", value: "close")
         } else if head.version == .http1_0 {

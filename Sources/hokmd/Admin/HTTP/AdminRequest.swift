@@ -1,3 +1,4 @@
+internal import Gateway
 internal import Link
 internal import NIOHTTP1
 
@@ -61,6 +62,8 @@ struct AdminRequest: Equatable, Sendable {
     var isAboutMatches: Bool {
         path == AdminPath.matches.rawValue || path.hasPrefix(AdminPath.match.text(name: ""))
     }
+
+    var acceptsGzip: Bool { FileRequest.acceptsGzip(headers["accept-encoding"] ?? []) }
 
     /// The value of the header field; nil if the field is missing or repeated.
     func header(_ name: String) -> String? {
@@ -137,8 +140,7 @@ enum AdminRequestError: Error, Equatable, Sendable {
         case .notFound: AdminResponse(404, error: "not_found", reason: "no such path")
         case .method(let methods):
             AdminResponse(
-                405, error: "invalid", reason: "only \(methods)",
-                headers: [AdminResponse.Header("Allow", methods)])
+                405, error: "invalid", reason: "only \(methods)", headers: ["Allow": methods])
         case .invalid(let reason): AdminResponse(400, error: "invalid", reason: reason)
         }
     }

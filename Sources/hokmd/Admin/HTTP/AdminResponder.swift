@@ -78,7 +78,8 @@ struct AdminResponder: Sendable {
 
     private func answer(_ route: AdminRoute, to requester: Requester) async -> AdminResponse {
         switch route {
-        case .dashboard: return Dashboard.response
+        case .dashboard(let isCompressed):
+            return isCompressed ? Dashboard.compressed : Dashboard.plain
         case .metrics:
             return AdminResponse(
                 200, contentType: "text/plain; version=0.0.4; charset=utf-8", body: await metrics())

@@ -1,23 +1,14 @@
 internal import JSON
+internal import NIOHTTP1
 
 /// A complete HTTP response.
 struct AdminResponse: Equatable, Sendable {
     var status: Int
     var contentType: String
-    var headers: [Header] = []
+    var headers: HTTPHeaders = [:]
     var body: [UInt8]
 
-    struct Header: Equatable, Sendable {
-        var name: String
-        var value: String
-
-        init(_ name: String, _ value: String) {
-            self.name = name
-            self.value = value
-        }
-    }
-
-    init(_ status: Int, contentType: String, body: [UInt8], headers: [Header] = []) {
+    init(_ status: Int, contentType: String, body: [UInt8], headers: HTTPHeaders = [:]) {
         self.status = status
         self.contentType = contentType
         self.body = body
@@ -35,7 +26,7 @@ struct AdminResponse: Equatable, Sendable {
         self.init(status, contentType: "text/plain; charset=utf-8", body: Array("\(text)\n".utf8))
     }
 
-    init(_ status: Int, error: String, reason: String, headers: [Header] = []) {
+    init(_ status: Int, error: String, reason: String, headers: HTTPHeaders = [:]) {
         self.init(report: ErrorReport(error: error, reason: reason))
         (self.status, self.headers) = (status, headers)
     }
@@ -55,7 +46,7 @@ struct AdminResponse: Equatable, Sendable {
     /// The response, which tells a program when to repeat a request that may succeed later.
     var withRetryAfter: AdminResponse {
         var response = self
-        if status == 503 { response.headers.append(Header("Retry-After", "1")) }
+        if status == 503 { response.headers.add(name: "Retry-After", value: "1") }
         return response
     }
 

@@ -10,10 +10,10 @@ from relay import CLOSE, SILENCE, relay_to, response
 from selenium.webdriver import Chrome
 from server import Server
 
-# All responses of a visit, with their headers.
+# All responses of a visit, with their headers, compressed (docs/decisions/web-page.md).
 FIRST_VISIT_BYTES_MAX = 150_000
+# A later visit above this has downloaded the page again instead of using the cache.
 LATER_VISIT_BYTES_MAX = 30_000
-PAGE_BYTES_MAX = 100_000
 # The browser decides whether and when it requests these. The game does not wait for them.
 OPTIONAL = {"/worker.js", "/manifest.webmanifest", "/icon.svg", "/img/icon-192.png", "/img/icon-512.png",
             "/favicon.ico", BLANK}
@@ -23,7 +23,6 @@ def compressed(server: Server, driver: Chrome, draw: Random) -> str:
     """The compressed page is valid gzip, and equal to the plain one."""
     packed = server.get("/", {"Accept-Encoding": "gzip"})[2]
     expect(gzip.decompress(packed) == server.get("/")[2], "the two encodings differ")
-    expect(len(packed) <= PAGE_BYTES_MAX, f"the page has {len(packed)} bytes")
     return f"{len(packed)} bytes"
 
 

@@ -1,5 +1,6 @@
 """The page as the program serves it, and the requests that it sends."""
 
+import gzip
 import re
 import urllib.request
 
@@ -8,24 +9,36 @@ from proxy import SOURCES, embedded_files
 from selenium.webdriver import Chrome
 from tab import Tab
 
-BYTES_MAX = 120_000
+# What a browser downloads, compressed (docs/decisions/web-page.md).
+DOWNLOAD_BYTES_MAX = 150_000
 
 
-def the_page_is_small_and_has_every_source(cluster: Cluster, _: Chrome) -> None:
-    with urllib.request.urlopen(cluster.entry.url, timeout=PATIENCE) as answer:
-        page = answer.read()
-    files = [SOURCES / name for name in embedded_files()]
-    assert max(len(page), sum(file.stat().st_size for file in files)) <= BYTES_MAX
-    for file in set(files) - {SOURCES / "dashboard.html"}:
-        for line in file.read_text().splitlines():
-            if not re.fullmatch(r'import \{ \w+(?:, \w+)* \} from ".*";', line):
-                assert line.encode() in page, f"the program lacks this line of {file.name}: {line}"
+def download(url: str, encoding: str) -> bytes:
+    request = urllib.request.Request(url, headers={"Accept-Encoding": encoding})
+    with urllib.request.urlopen(request, timeout=PATIENCE) as answer:
+        return answer.read()
+
+
+def the_download_is_compressed_and_small(cluster: Cluster, _: Chrome) -> None:
+    packed = download(cluster.entry.url, "gzip, deflate, br")
+    assert gzip.decompress(packed) == download(cluster.entry.url, "identity")
+    assert len(packed) <= DOWNLOAD_BYTES_MAX, f"the page has {len(packed)} bytes"
+
+
+def the_page_has_every_source(cluster: Cluster, _: Chrome) -> None:
+    page = download(cluster.entry.url, "identity").decode()
+    for name in set(embedded_files()) - {"dashboard.html"}:
+        for line in (SOURCES / name).read_text().splitlines():
+            code = line.strip().removeprefix("export ")
+            if not code.startswith(("import ", "//", "/*", "*")):
+                assert code in page, f"the program lacks this line of {name}: {line}"
 
 
 def the_policy_forbids_other_code_and_markup(cluster: Cluster, driver: Chrome) -> None:
     with urllib.request.urlopen(cluster.entry.url, timeout=PATIENCE) as answer:
         policy = answer.headers["Content-Security-Policy"]
-    assert "unsafe" not in policy and len(re.findall(r"(?:script|style)-src 'sha256-[^ ]+';", policy)) == 2, policy
+    assert "unsafe" not in policy, policy
+    assert len(re.findall(r"(?:script|style)-src(?: 'sha256-[^ ]+')+(?:;|$)", policy)) == 2, policy
     with Tab(driver, cluster.entry.url) as tab:
         tab.shows("#bar", "Node b1")
         assert not tab.complaints()
@@ -47,4 +60,5 @@ def a_hidden_tab_asks_nothing(cluster: Cluster, driver: Chrome) -> None:
         wait("the visible page asks again", lambda: tab.run("return sent"))
 
 
-CHECKS = [the_page_is_small_and_has_every_source, the_policy_forbids_other_code_and_markup, a_hidden_tab_asks_nothing]
+CHECKS = [the_download_is_compressed_and_small, the_page_has_every_source, the_policy_forbids_other_code_and_markup,
+          a_hidden_tab_asks_nothing]

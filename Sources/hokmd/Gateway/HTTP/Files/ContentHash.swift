@@ -1,14 +1,14 @@
 internal import CSodium
 
 /// The SHA-256 hash of a file or of a part of the page.
-package struct ContentHash {
+struct ContentHash {
     private var digest = [UInt8](repeating: 0, count: Int(crypto_hash_sha256_BYTES))
 
     init(_ bytes: [UInt8]) {
         crypto_hash_sha256(&digest, bytes, UInt64(bytes.count))
     }
 
-    package init(_ text: String) {
+    init(_ text: String) {
         self.init(Array(text.utf8))
     }
 
@@ -18,7 +18,7 @@ package struct ContentHash {
     }
 
     /// The source expression with which a content security policy allows this inline content.
-    package var policySource: String {
+    var policySource: String {
         let variant = sodium_base64_VARIANT_ORIGINAL
         let size = sodium_base64_encoded_len(digest.count, variant)
         var text = [CChar](repeating: 0, count: size)

@@ -1,7 +1,7 @@
 import NIOHTTP1
 
 /// The parts of a request that decide how a file is sent.
-struct FileRequest {
+package struct FileRequest {
     /// The names under which the browser may have reached this server.
     let hosts: [String]
     /// The origin in the browser's address bar, or `nil` if the request has no valid host.
@@ -21,7 +21,7 @@ struct FileRequest {
             WebOrigin(isHTTPS ? .https : .http, authority: $0)
         }
         version = Routes.parameter("v", in: head.uri)
-        acceptsGzip = Self.acceptsGzip(head.headers[canonicalForm: "accept-encoding"])
+        acceptsGzip = Self.acceptsGzip(head.headers["accept-encoding"])
         cachedTags = head.headers[canonicalForm: "if-none-match"]
     }
 
@@ -30,8 +30,10 @@ struct FileRequest {
         cachedTags.contains { $0 == "*" || $0 == tag || $0 == "W/" + tag }
     }
 
-    /// RFC 9110 section 12.5.3. The weight 0 means "not acceptable".
-    private static func acceptsGzip(_ codings: [Substring]) -> Bool {
+    /// Reads the values of `Accept-Encoding`, where the weight 0 means "not acceptable" (RFC 9110
+    /// section 12.5.3).
+    package static func acceptsGzip(_ values: [String]) -> Bool {
+        let codings = values.flatMap { $0.split(separator: ",") }
         let offers = codings.map { $0.lowercased().split { $0 == ";" || $0.isWhitespace } }
         let offer = offers.first { $0.first == "gzip" } ?? offers.first { $0.first == "*" }
         guard let offer else { return false }

@@ -1,11 +1,11 @@
 internal import CZlib
-import NIOCore
+package import NIOCore
 
 /// The compressed end of a gzip stream (RFC 1952), to which each response adds its own beginning.
 ///
 /// The beginning is written as an uncompressed block (RFC 1951 section 3.2.4), so a request never
 /// runs the compressor.
-struct GzipTail: Sendable {
+package struct GzipTail: Sendable {
     /// The largest beginning in bytes: the size of one uncompressed block.
     static let headBytesMax = Int(UInt16.max)
 
@@ -14,7 +14,7 @@ struct GzipTail: Sendable {
     private let length: Int
 
     /// - Returns: `nil` if zlib cannot allocate its memory.
-    init?(_ bytes: [UInt8]) {
+    package init?(_ bytes: [UInt8]) {
         var size = compressBound(UInt(bytes.count))
         var stream = [UInt8](repeating: 0, count: Int(size))
         guard compress2(&stream, &size, bytes, UInt(bytes.count), Z_BEST_COMPRESSION) == Z_OK else {
@@ -27,7 +27,7 @@ struct GzipTail: Sendable {
     }
 
     /// Returns the gzip stream of `head` followed by this tail.
-    func stream(after head: [UInt8]) -> ByteBuffer {
+    package func stream(after head: [UInt8]) -> ByteBuffer {
         precondition(head.count <= Self.headBytesMax, "the head must fit into one block")
         var buffer = ByteBuffer()
         buffer.reserveCapacity(head.count + blocks.count + 23)

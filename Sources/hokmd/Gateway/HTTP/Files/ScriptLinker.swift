@@ -9,7 +9,7 @@
 ///     export const|class|function|async function name …
 ///
 /// It removes indentation and comment lines, so a template literal must not span lines.
-package struct ScriptLinker {
+struct ScriptLinker {
     private let sources: [String: [UInt8]]
     private var exports: [String: [Substring]] = [:]
     private var started: Set<String> = []
@@ -102,7 +102,7 @@ package struct ScriptLinker {
     }
 
     /// The path of the module that the module at `path` imports as `relative`.
-    package static func resolve(_ relative: Substring, from path: String) -> String {
+    private static func resolve(_ relative: Substring, from path: String) -> String {
         var parts = path.split(separator: "/").dropLast()
         for part in relative.split(separator: "/") where part != "." {
             parts = part == ".." ? parts.dropLast() : parts + [part]
@@ -111,10 +111,10 @@ package struct ScriptLinker {
     }
 }
 
-/// A source file of the web client that cannot be made part of the page.
-struct WebSourceError: Error, Equatable, CustomStringConvertible {
+/// A source file that cannot be made part of its page.
+package struct WebSourceError: Error, Equatable, CustomStringConvertible {
     let path: String
     let reason: String
 
-    var description: String { "\(path): \(reason)" }
+    package var description: String { "\(path): \(reason)" }
 }

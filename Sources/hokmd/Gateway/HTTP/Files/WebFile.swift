@@ -37,7 +37,7 @@ public struct WebFile: Sendable {
         self.init(contentType: "text/html; charset=utf-8", body: ByteBuffer(string: page.tail))
         head = page.head
         compressedBody = GzipTail(Array(page.tail.utf8))
-        directives = page.directives
+        directives = page.directives(alsoAllowing: ["'self'"])
         self.embedOrigins = embedOrigins
     }
 

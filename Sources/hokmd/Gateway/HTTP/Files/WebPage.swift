@@ -1,20 +1,20 @@
-/// The web client as one HTML document that contains its style sheets and scripts.
+/// A page as one HTML document that contains its style sheets and scripts.
 ///
 /// A browser gets all code in one response, so it cannot mix the files of two versions while
 /// balancers are upgraded. See docs/decisions/web-page.md.
-struct WebPage {
+package struct WebPage {
     /// Marks the one place in the template that gets the origin of each request.
     private static let originMark = "{origin}"
 
     /// The document before the origin, or `nil` if the template has no such place.
     private(set) var head: String?
     /// The rest of the document.
-    private(set) var tail = ""
+    package private(set) var tail = ""
     private var scripts: [String] = []
     private var styles: [String] = []
 
     /// Replaces each line of the template that refers to a style sheet or a module by its content.
-    init(template: String, sources: [String: [UInt8]]) throws(WebSourceError) {
+    package init(template: String, sources: [String: [UInt8]]) throws(WebSourceError) {
         for line in template.split(separator: "\n") {
             if let path = Self.path(in: line, after: #"<link rel="stylesheet" href=""#) {
                 guard let bytes = sources[path] else {
@@ -36,10 +36,10 @@ struct WebPage {
         }
     }
 
-    /// The directives of a content security policy that allow exactly the inline content.
-    var directives: [String] {
-        [["script-src 'self'"] + scripts, ["style-src 'self'"] + styles].map {
-            $0.joined(separator: " ")
+    /// The directives of a content security policy that allow the inline content and `others`.
+    package func directives(alsoAllowing others: [String] = []) -> [String] {
+        [("script-src", scripts), ("style-src", styles)].map { name, hashes in
+            ([name] + others + hashes).joined(separator: " ")
         }
     }
 

@@ -1,7 +1,7 @@
 /// The fixed limits and waiting times of the scaler, each with its reason. Operators set the others
 /// in the policy file and in `ScalerSettings`.
 package enum ScalerLimits {
-    /// The most instances in the ledger and in a shared state. It is twice the most that a policy's
+    /// The most instances in the roster and in a shared state. It is twice the most that a policy's
     /// `max` may be, since other instances may be on their way out.
     static let instancesMax = 20_000
     /// The most bytes of a shared state. 200 instances take about 40 KiB.

@@ -40,7 +40,7 @@ package struct ContinuityRun: Sendable {
             try? await network?.end()
             throw error
         }
-        var ledger = Ledger()
+        var tally = DisruptionTally()
         var runError: String?
         let clients = try await SimulatedClients(options, onSample: onSample)
         do {
@@ -51,14 +51,14 @@ package struct ContinuityRun: Sendable {
             try await clients.startPlaying()
             let storm = Storm(fleet, clients, seed: options.seed)
             for _ in 0..<rounds where !isStopped() {
-                try await round(storm, &ledger, onProgress)
+                try await round(storm, &tally, onProgress)
             }
         } catch let overdue as ConditionNotMet { runError = "\(overdue)" }
         let (statistics, late) = try await LoadRun.conclude(clients)
         var report = LoadReport(
             title: title, statistics: statistics, players: options.tables * options.players,
             time: .now() - start, processorTime: TimeAmount(SystemClock.processTime - processor))
-        report.disruptions = ledger.reports
+        report.disruptions = tally.reports
         report.runErrors = [runError, late].compactMap { $0 } + fleet.loggedErrors
         try await fleet.end()
         return report
@@ -66,28 +66,28 @@ package struct ContinuityRun: Sendable {
 
     /// Injects each fault once. Afterwards the cluster has as many servers as before.
     private func round(
-        _ storm: Storm, _ ledger: inout Ledger, _ onProgress: (String) -> Void
+        _ storm: Storm, _ tally: inout DisruptionTally, _ onProgress: (String) -> Void
     ) async throws {
         let kill = try await storm.killServer()
-        ledger.add("kill -9", kill.stalls)
+        tally.add("kill -9", kill.stalls)
         onProgress(
             "killed a server: agreed after \(kill.view.inMilliseconds), \(wait(kill.stalls))")
         let drain = try await storm.drainServer()
-        ledger.add("drain", drain.stalls)
+        tally.add("drain", drain.stalls)
         onProgress("drained a server in \(drain.time.inMilliseconds): \(wait(drain.stalls))")
         let join = try await storm.addServer()
-        ledger.add("join", join.stalls)
+        tally.add("join", join.stalls)
         onProgress("a server joined within \(join.time.inMilliseconds): \(wait(join.stalls))")
         for (name, scale) in [("scale out", Fleet.Scale.many), ("scale in", .few)] {
             let change = try await storm.scale(scale)
-            ledger.add(name, change.stalls)
+            tally.add(name, change.stalls)
             onProgress(
                 "\(name): the scaler has \(scale.servers) after \(change.time.inMilliseconds), "
                     + wait(change.stalls))
         }
         guard let network = storm.fleet.network else { return }
         let cut = try await storm.cutServer(network, for: Self.cutTime)
-        ledger.add("cut", cut.stalls)
+        tally.add("cut", cut.stalls)
         onProgress("cut a server off: agreed after \(cut.view.inMilliseconds), \(wait(cut.stalls))")
     }
 
@@ -96,7 +96,7 @@ package struct ContinuityRun: Sendable {
     }
 
     /// The interruptions by each kind of fault, in the order in which the kinds appeared.
-    private struct Ledger {
+    private struct DisruptionTally {
         private var kinds: [(name: String, count: Int, stalls: [TimeAmount])] = []
 
         mutating func add(_ name: String, _ stalls: [TimeAmount]) {

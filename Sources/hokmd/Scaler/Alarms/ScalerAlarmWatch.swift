@@ -1,7 +1,7 @@
 internal import Link
 import Policy
 
-/// Finds the causes of the scaler's alarms, in the last decision and in the ledger.
+/// Finds the causes of the scaler's alarms, in the last decision and in the roster.
 struct ScalerAlarmWatch: Sendable {
     private var register = AlarmRegister()
     private var collapse = CollapseWatch()
@@ -16,18 +16,18 @@ struct ScalerAlarmWatch: Sendable {
     /// - Parameter rollout: the running rollout, or else the last one.
     mutating func update(
         _ leadership: Leadership, _ decision: Decision?, _ rollout: Rollout?, _ goal: Goal,
-        _ ledger: Ledger, _ context: inout ScalerContext
+        _ roster: Roster, _ context: inout ScalerContext
     ) {
         let now = context.now
         var causes: [ScalerAlarm: String] = [:]
         if leadership.isActing {
-            causes = Self.causes(in: ledger, goal, context)
-            causes[.badRelease] = Self.badReleases(ledger.versions, rollout, at: now)
+            causes = Self.causes(in: roster, goal, context)
+            causes[.badRelease] = Self.badReleases(roster.versions, rollout, at: now)
             if goal.policy.mode != .off, let decision {
                 addCauses(of: decision, goal.policy, &causes)
             }
         }
-        if leadership.role != .watching, let since = ledger.inventory.unansweredSince,
+        if leadership.role != .watching, let since = roster.inventory.unansweredSince,
             now - since >= context.settings.listStaleAfter
         {
             causes[.provisionerSilent] =
@@ -56,7 +56,7 @@ struct ScalerAlarmWatch: Sendable {
         causes[.playersCollapsed] = policy.mode == .act ? outage : nil
     }
 
-    private static func causes(in ledger: Ledger, _ goal: Goal, _ context: ScalerContext)
+    private static func causes(in roster: Roster, _ goal: Goal, _ context: ScalerContext)
         -> [ScalerAlarm: String]
     {
         func names(of instances: [Instance]) -> String {
@@ -64,37 +64,37 @@ struct ScalerAlarmWatch: Sendable {
         }
         var causes: [ScalerAlarm: String] = [:]
         let (failures, target) = (goal.engine.failures, goal.engine.target ?? 0)
-        if failures >= 3, case let ready = goal.count(ledger).ready, ready < target {
-            let last = ledger.lastLaunchFailure
+        if failures >= 3, case let ready = goal.count(roster).ready, ready < target {
+            let last = roster.lastLaunchFailure
             causes[.launchesFail] =
                 "\(failures) launches in a row failed, and \(ready) of \(target) servers are ready."
                 + (last.isEmpty ? "" : " Reason of the last: \(last).")
         }
         // Only counts actions that are still needed.
-        let waiting = ledger.actions.blockedByAudit
+        let waiting = roster.actions.blockedByAudit
         if waiting > 0 {
             causes[.auditFails] =
                 "The audit log cannot be written, so \(counted(waiting, "action")) of the scaler "
                 + (waiting == 1 ? "waits." : "wait.")
         }
-        let foreign = ledger.inventory.foreignCount
+        let foreign = roster.inventory.foreignCount
         if foreign > 0 {
             causes[.foreignInstances] =
                 "The provisioner lists \(counted(foreign, "server")) that no scaler named, and the "
                 + "scaler leaves them alone."
         }
-        let stuck = ledger.instances.filter {
-            ledger.actions[.terminate, $0.id]?.action.attempt ?? 0 > 3
+        let stuck = roster.instances.filter {
+            roster.actions[.terminate, $0.id]?.action.attempt ?? 0 > 3
         }
         if !stuck.isEmpty {
             causes[.terminationsFail] = "Ended three times and still there: \(names(of: stuck))."
         }
         let limit = context.settings.drainAlarmAfter
-        let slow = ledger.instances.filter {
+        let slow = roster.instances.filter {
             $0.phase == .draining && context.now - $0.since >= limit
         }
         if !slow.isEmpty {
-            let rooms = slow.reduce(0) { $0 + (ledger.members[$1.id.name]?.rooms ?? 0) }
+            let rooms = slow.reduce(0) { $0 + (roster.members[$1.id.name]?.rooms ?? 0) }
             causes[.drainSlow] =
                 "Draining for more than \(Int(limit.inSeconds) / 60) minutes: "
                 + "\(names(of: slow)), with \(rooms) rooms left."

@@ -8,10 +8,10 @@ struct FailedServers: Equatable, Sendable {
     private var seenSince: [String: Moment] = [:]
 
     /// A server that remains a failed member is removed again later.
-    mutating func forgetDue(_ ledger: Ledger, _ context: inout ScalerContext) {
+    mutating func forgetDue(_ roster: Roster, _ context: inout ScalerContext) {
         let (before, now) = (seenSince, context.now)
         seenSince = [:]
-        for name in ledger.unmanaged.filter({ $0.state == .failed }).map(\.name).sorted()
+        for name in roster.unmanaged.filter({ $0.state == .failed }).map(\.name).sorted()
         where InstanceID(name).serial(prefix: context.settings.namePrefix) != nil {
             let since = before[name] ?? now
             let isDue = now - since >= ScalerLimits.failureShownFor

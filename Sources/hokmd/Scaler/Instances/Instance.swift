@@ -1,7 +1,7 @@
 package import Policy
 
 /// A server that a scaler of this cluster launched, or that the provisioner listed. The scaler
-/// keeps one entry for each in its ledger.
+/// keeps one entry for each in its roster.
 package struct Instance: Equatable, Sendable {
     package enum Phase: String, CaseIterable, Sendable {
         /// It was requested, and does not serve yet.
@@ -35,7 +35,7 @@ package struct Instance: Equatable, Sendable {
     package var hasDrained = false
     /// Whether it drained or left without an order of the scaler. It may be restarting.
     package var leavesByItself = false
-    /// Whether it was found in the provisioner's list and was missing in the ledger.
+    /// Whether it was found in the provisioner's list and was missing in the roster.
     package var isOrphan = false
     /// The provisioner's name for its version, such as an image's tag, if that is known.
     var release: String?

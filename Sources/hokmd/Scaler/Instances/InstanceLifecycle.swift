@@ -1,7 +1,7 @@
 import Policy
 
 /// Decides the next phase of one launched server, from what the cluster and the provisioner's
-/// lists show. `Ledger.update` applies the result.
+/// lists show. `Roster.update` applies the result.
 struct InstanceLifecycle {
     enum Transition: Equatable {
         case enter(Instance.Phase, reason: String)

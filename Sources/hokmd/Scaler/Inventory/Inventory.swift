@@ -5,7 +5,7 @@ package import Policy
 /// often an instance was missing from it.
 struct Inventory: Sendable {
     var listing: Listing?
-    /// In how many consecutive lists each instance of the ledger was missing.
+    /// In how many consecutive lists each instance of the roster was missing.
     var absences: [InstanceID: Int] = [:]
     /// Instances that this scaler has seen in a list at least once.
     var everListed: Set<InstanceID> = []

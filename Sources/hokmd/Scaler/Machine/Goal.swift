@@ -22,10 +22,10 @@ struct Goal {
     let external: ExternalServers
     private let versions: VersionHistory
 
-    init(_ engine: PolicyEngine, _ ledger: Ledger, isRollingOut: Bool, _ context: ScalerContext) {
-        (policy, self.engine, versions) = (engine.policy, engine.state, ledger.versions)
+    init(_ engine: PolicyEngine, _ roster: Roster, isRollingOut: Bool, _ context: ScalerContext) {
+        (policy, self.engine, versions) = (engine.policy, engine.state, roster.versions)
         self.isRollingOut = isRollingOut
-        external = Self.external(beside: ledger, usualShare: context.settings.launchedShare)
+        external = Self.external(beside: roster, usualShare: context.settings.launchedShare)
     }
 
     /// How many servers the scaler may run besides the external ones.
@@ -41,17 +41,17 @@ struct Goal {
 
     func isToStay(_ instance: Instance) -> Bool { !instance.isRetired && !isBad(instance.version) }
 
-    func count(_ ledger: Ledger) -> Count {
-        let ready = ledger.ready.filter(isToStay)
+    func count(_ roster: Roster) -> Count {
+        let ready = roster.ready.filter(isToStay)
         return Count(
             ready: ready.count,
-            serving: ready.count { ledger.members[$0.id.name]?.state == .ready },
-            starting: ledger.instances.count { $0.phase == .launching && isToStay($0) })
+            serving: ready.count { roster.members[$0.id.name]?.state == .ready },
+            starting: roster.instances.count { $0.phase == .launching && isToStay($0) })
     }
 
     /// A failed launch lowers the target, so it counts as a lack until another one succeeds.
-    func lacksServers(in ledger: Ledger) -> Bool {
-        engine.failures > 0 || count(ledger).serving < desired ?? .max
+    func lacksServers(in roster: Roster) -> Bool {
+        engine.failures > 0 || count(roster).serving < desired ?? .max
     }
 
     /// The external servers that serve players, as the policy counts them.
@@ -59,11 +59,11 @@ struct Goal {
     /// A node that is also a balancer or a scaler carries players like any other server. `min` and
     /// `max` do not include it: with `--mode all` and `min: 2`, two servers remain when that node
     /// fails.
-    private static func external(beside ledger: Ledger, usualShare: Double) -> ExternalServers {
-        let servers = ledger.unmanaged.filter { $0.state == .ready && $0.role != .standby }
+    private static func external(beside roster: Roster, usualShare: Double) -> ExternalServers {
+        let servers = roster.unmanaged.filter { $0.state == .ready && $0.role != .standby }
         guard !servers.isEmpty else { return .none }
         // The unit is the median share of the launched servers whose role does not change it.
-        let shares = ledger.instances.compactMap { ledger.members[$0.id.name] }
+        let shares = roster.instances.compactMap { roster.members[$0.id.name] }
             .filter { $0.role ?? .active == .active }.compactMap(\.share).filter { $0 > 0 }
         let usual = shares.isEmpty ? usualShare : shares.sorted()[shares.count / 2]
         // Sorted, since the rounding of a floating-point sum depends on the order.

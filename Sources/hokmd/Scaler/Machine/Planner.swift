@@ -44,11 +44,11 @@ struct Planner: Sendable {
 
     /// Returns the load for the decision that is due, and adds it to the history.
     mutating func measure(
-        _ cluster: ClusterState, _ goal: Goal, _ ledger: Ledger, _ context: inout ScalerContext
+        _ cluster: ClusterState, _ goal: Goal, _ roster: Roster, _ context: inout ScalerContext
     ) -> ClusterMetrics {
         let (now, staleAfter) = (context.now, goal.policy.guards.missing.staleAfter)
         nextDecisionAt = now + context.settings.decideEvery
-        let servers = goal.count(ledger)
+        let servers = goal.count(roster)
         let serving = cluster.servers.filter { $0.state == .ready }.map(\.name)
         collector.updateServing(serving, at: now)
         var metrics = collector.metrics(
@@ -61,7 +61,7 @@ struct Planner: Sendable {
         if acts { (metrics.ready, metrics.external) = (servers.ready, goal.external) }
         filter.smooth(&metrics, isRollingOut: goal.isRollingOut)
         if let minute = history.observe(metrics, at: now) { context.effects.append(.keep(minute)) }
-        sizer.update(collector, goal.policy, ledger, context)
+        sizer.update(collector, goal.policy, roster, context)
         metrics.serverLimit = sizer.limit
         guard goal.isRollingOut, acts, let desired = goal.desired else { return metrics }
         return RolloutLoadFilter.removing(surplus: servers.ready - desired, from: metrics)
@@ -80,12 +80,12 @@ struct Planner: Sendable {
 
     /// Counts a launch whose server became ready.
     mutating func countStart(
-        of instance: Instance, _ goal: Goal, _ ledger: Ledger, _ context: inout ScalerContext
+        of instance: Instance, _ goal: Goal, _ roster: Roster, _ context: inout ScalerContext
     ) {
         guard !goal.isBad(instance.version) else {
             // The server will be removed, and another launch would bring the same version.
             if !context.settings.choosesVersion {
-                countFailure(of: instance, goal, ledger, &context)
+                countFailure(of: instance, goal, roster, &context)
             }
             return
         }
@@ -95,12 +95,12 @@ struct Planner: Sendable {
 
     /// Counts a failed launch. Instances that were launched together count as one failure.
     mutating func countFailure(
-        of instance: Instance, _ goal: Goal, _ ledger: Ledger, _ context: inout ScalerContext
+        of instance: Instance, _ goal: Goal, _ roster: Roster, _ context: inout ScalerContext
     ) {
         context.counters.launchesFailed += 1
         guard failedAt.map({ instance.launchedAt > $0 }) ?? true else { return }
         engine.launchFailed(
-            present: goal.count(ledger).planned, external: goal.external.withinLimits,
+            present: goal.count(roster).planned, external: goal.external.withinLimits,
             at: context.now)
         failedAt = context.now
     }

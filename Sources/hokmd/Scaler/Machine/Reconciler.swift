@@ -1,6 +1,6 @@
 import Policy
 
-/// Adds launches to the ledger and drains servers, until as many run as the goal asks for.
+/// Adds launches to the roster and drains servers, until as many run as the goal asks for.
 struct Reconciler {
     let goal: Goal
     /// The version that launches request; nil for the provisioner's default.
@@ -8,82 +8,82 @@ struct Reconciler {
     /// The text of the decision that set the target.
     let reason: String
 
-    func scale(_ ledger: inout Ledger, _ context: inout ScalerContext) {
+    func scale(_ roster: inout Roster, _ context: inout ScalerContext) {
         guard let desired = goal.desired else { return }
-        let missing = desired - goal.count(ledger).planned
-        guard missing <= 0 else { return launch(missing, &ledger, &context) }
-        ledger.dropReplacements()
+        let missing = desired - goal.count(roster).planned
+        guard missing <= 0 else { return launch(missing, &roster, &context) }
+        roster.dropReplacements()
         guard missing < 0 else { return }
         // Launches that were not sent to the provisioner yet are dropped first.
-        for instance in ledger.instances.reversed()
+        for instance in roster.instances.reversed()
         where instance.phase == .launching && !instance.isRequested {
-            if goal.count(ledger).planned > desired { ledger.remove(instance.id, &context) }
+            if goal.count(roster).planned > desired { roster.remove(instance.id, &context) }
         }
         // Only servers that are seen to serve count here, not those that are starting or merely
         // remembered. A server is drained only when enough others serve.
-        let spare = goal.count(ledger).serving - desired
-        drain(spare, among: ledger.ready.filter(goal.isToStay), reason, &ledger, &context)
+        let spare = goal.count(roster).serving - desired
+        drain(spare, among: roster.ready.filter(goal.isToStay), reason, &roster, &context)
     }
 
     /// Launches and drains the servers of both versions of a rollout.
-    func follow(_ step: RolloutStep, _ ledger: inout Ledger, _ context: inout ScalerContext) {
+    func follow(_ step: RolloutStep, _ roster: inout Roster, _ context: inout ScalerContext) {
         guard goal.desired != nil else { return }
         let order = step.rollout.order
         let reason =
             "\(step.rollout.phase.movesForward ? "rollout" : "rollback") of \(order.version)"
-        ledger.dropReplacements()
-        launch(step.wantedOld - step.old.planned.count, reason: reason, &ledger, &context)
+        roster.dropReplacements()
+        launch(step.wantedOld - step.old.planned.count, reason: reason, &roster, &context)
         let missing = min(
             step.wantedNew - step.new.planned.count, goal.policy.limits.maxUp - step.new.starting)
-        launch(missing, reason: reason, for: order, &ledger, &context)
+        launch(missing, reason: reason, for: order, &roster, &context)
         for (set, wanted) in [(step.old, step.wantedOld), (step.new, step.wantedNew)] {
             let starting = set.planned.filter { $0.phase == .launching }
             for instance in starting.suffix(max(set.planned.count - wanted, 0)) {
                 if instance.isRequested {
-                    ledger.cancelLaunch(instance, reason, goal.policy, &context)
+                    roster.cancelLaunch(instance, reason, goal.policy, &context)
                 } else {
-                    ledger.remove(instance.id, &context)
+                    roster.remove(instance.id, &context)
                 }
             }
-            let spare = min(set.serving.count - wanted, goal.count(ledger).serving - step.desired)
-            drain(spare, among: set.serving, reason, &ledger, &context)
+            let spare = min(set.serving.count - wanted, goal.count(roster).serving - step.desired)
+            drain(spare, among: set.serving, reason, &roster, &context)
         }
     }
 
     /// Drains servers of a version that a rollout has removed. They were unreachable at its end, or
     /// their launch was late. Also drains those whose machine the engine is emptying.
-    func drainRetired(_ ledger: inout Ledger, _ context: inout ScalerContext) {
+    func drainRetired(_ roster: inout Roster, _ context: inout ScalerContext) {
         guard let desired = goal.desired else { return }
-        let retired = ledger.ready.filter(\.isRetired)
-        let spare = goal.count(ledger).serving + retired.count - desired
+        let retired = roster.ready.filter(\.isRetired)
+        let spare = goal.count(roster).serving + retired.count - desired
         let leaving = retired.filter {
-            ledger.inventory.listing?.instances[$0.id]?.mustLeave == true
+            roster.inventory.listing?.instances[$0.id]?.mustLeave == true
         }
         guard leaving.isEmpty else {
-            return drain(spare, among: leaving, "its machine is being drained", &ledger, &context)
+            return drain(spare, among: leaving, "its machine is being drained", &roster, &context)
         }
-        drain(spare, among: retired, "a rollout has replaced its version", &ledger, &context)
+        drain(spare, among: retired, "a rollout has replaced its version", &roster, &context)
     }
 
     /// - Parameter rollout: the rollout whose new version to launch.
     private func launch(
         _ missing: Int, reason: String? = nil, for rollout: Rollout.Order? = nil,
-        _ ledger: inout Ledger, _ context: inout ScalerContext
+        _ roster: inout Roster, _ context: inout ScalerContext
     ) {
         if rollout == nil, let until = goal.engine.retryAt, until > context.now { return }
         // Limits the total, in case instances remain although they were ended. A rollout may need
         // a second full set.
         let sets = goal.isRollingOut ? 3 : 2
         let most = min(sets * goal.policy.limits.max, ScalerLimits.instancesMax)
-        for _ in 0..<max(min(missing, most - ledger.instances.count), 0) {
-            let text = reason ?? ledger.takeReplacement() ?? self.reason
+        for _ in 0..<max(min(missing, most - roster.instances.count), 0) {
+            let text = reason ?? roster.takeReplacement() ?? self.reason
             var instance = Instance(
-                id: ledger.nextID(context), launchedAt: context.now,
-                version: rollout == nil ? fallbackVersion(ledger.versions, context) : nil,
+                id: roster.nextID(context), launchedAt: context.now,
+                version: rollout == nil ? fallbackVersion(roster.versions, context) : nil,
                 reason: text)
             if instance.version == nil { instance.release = rollout?.version ?? release }
             instance.rollout = rollout?.id
-            ledger.insert(instance, &context)
+            roster.insert(instance, &context)
         }
     }
 
@@ -100,11 +100,11 @@ struct Reconciler {
     }
 
     private func drain(
-        _ count: Int, among servers: [Instance], _ reason: String, _ ledger: inout Ledger,
+        _ count: Int, among servers: [Instance], _ reason: String, _ roster: inout Roster,
         _ context: inout ScalerContext
     ) {
         // A server that the provisioner does not list could not be ended after its drain.
-        let listed = servers.filter { ledger.inventory.absences[$0.id] == nil }
-        ledger.drain(count, among: listed, reason, goal.policy, &context)
+        let listed = servers.filter { roster.inventory.absences[$0.id] == nil }
+        roster.drain(count, among: listed, reason, goal.policy, &context)
     }
 }

@@ -19,7 +19,7 @@ package struct ScalerMachine: Sendable {
     var leadership: Leadership
     private(set) var selection: PolicySelection
     var planner: Planner
-    var ledger: Ledger
+    var roster: Roster
     private(set) var rollouts = RolloutDriver()
     var orders = RolloutOrders()
     var alarms = ScalerAlarmWatch()
@@ -37,7 +37,7 @@ package struct ScalerMachine: Sendable {
         leadership = Leadership(context)
         selection = PolicySelection(file: policy)
         planner = Planner(policy, context)
-        ledger = Ledger(at: now)
+        roster = Roster(at: now)
         shared = ScalerState(at: now, engine: planner.engine.state)
     }
 
@@ -45,12 +45,12 @@ package struct ScalerMachine: Sendable {
     var policy: ScalingPolicy { planner.engine.policy }
     var engine: PolicyEngine { planner.engine }
     var history: History { planner.history }
-    var goal: Goal { Goal(engine, ledger, isRollingOut: rollouts.active != nil, context) }
-    var servers: Goal.Count { goal.count(ledger) }
+    var goal: Goal { Goal(engine, roster, isRollingOut: rollouts.active != nil, context) }
+    var servers: Goal.Count { goal.count(roster) }
 
     /// The players that the policy plans for each ready server.
     var seatsPerServer: Double {
-        let ready = ledger.members.values.count { $0.state == .ready }
+        let ready = roster.members.values.count { $0.state == .ready }
         return policy.capacity.size(learned: planner.sizer.limit).seats(among: Double(ready))
     }
 
@@ -62,9 +62,9 @@ package struct ScalerMachine: Sendable {
     package var report: ScalerReport {
         ScalerReport(
             isActing: isActing, acting: leadership.activeName(in: cluster), mode: policy.mode,
-            target: planner.target, instances: ledger.lines, decisions: planner.decisions.recorded,
+            target: planner.target, instances: roster.lines, decisions: planner.decisions.recorded,
             raisedAlarms: alarms.raised, counters: context.counters,
-            rollout: rollouts.status(goal, ledger, context))
+            rollout: rollouts.status(goal, roster, context))
     }
 
     // MARK: Inputs
@@ -89,9 +89,9 @@ package struct ScalerMachine: Sendable {
     }
 
     package mutating func update(_ cluster: ClusterState) {
-        let cluster = rollouts.allowingForRoleChanges(cluster, ledger)
+        let cluster = rollouts.allowingForRoleChanges(cluster, roster)
         self.cluster = cluster
-        ledger.setMembers(cluster.servers)
+        roster.setMembers(cluster.servers)
         planner.collector.keep(Set(cluster.servers.filter(\.state.isPresent).map(\.name)))
     }
 
@@ -110,23 +110,23 @@ package struct ScalerMachine: Sendable {
     }
 
     package mutating func handleAuditResult(_ action: ScalerAction.ID, _ isWritten: Bool) {
-        ledger.actions.handleAuditResult(action, isWritten, &context)
+        roster.actions.handleAuditResult(action, isWritten, &context)
     }
 
     package mutating func handleAnswer(to action: ScalerAction.ID, _ answer: ScalerAction.Answer) {
-        ledger.actions.handleAnswer(to: action, answer, &context)
+        roster.actions.handleAnswer(to: action, answer, &context)
     }
 
     /// Handles the answer to `.list`: all instances that the provisioner has, including those that
     /// no scaler launched.
     package mutating func handleList(_ instances: [ListedInstance], request: UInt64) {
-        guard ledger.inventory.store(instances, request: request, &context), let cluster
+        guard roster.inventory.store(instances, request: request, &context), let cluster
         else { return }
-        ledger.inventory.reportEnded(among: cluster.missing, serial: ledger.serial, &context)
+        roster.inventory.reportEnded(among: cluster.missing, serial: roster.serial, &context)
     }
 
     package mutating func handleListFailure(request: UInt64) {
-        ledger.inventory.fail(request, &context)
+        roster.inventory.fail(request, &context)
     }
 
     /// - Parameter failure: why the synthetic match failed; nil if it passed.
@@ -144,10 +144,10 @@ package struct ScalerMachine: Sendable {
         -> NodeAnswer
     {
         guard parameters["action"] != nil else {
-            return .json(rollouts.report(goal, ledger, context).encodedJSON)
+            return .json(rollouts.report(goal, roster, context).encodedJSON)
         }
         guard isActing else { return Self.notActing }
-        return orders.carryOut(parameters, refusal: refusal, &rollouts, goal, &ledger, &context)
+        return orders.carryOut(parameters, refusal: refusal, &rollouts, goal, &roster, &context)
     }
 
     // MARK: Steps
@@ -161,45 +161,45 @@ package struct ScalerMachine: Sendable {
         updateLeadership()
         // The majority may be missing because launched servers have ended; see `EndedServers`.
         let lacksMajority = cluster.map { !$0.seesMajority && !$0.missing.isEmpty } ?? false
-        if leadership.role != .watching || lacksMajority { ledger.inventory.requestIfDue(&context) }
-        if isActing { updateLedger() }
+        if leadership.role != .watching || lacksMajority { roster.inventory.requestIfDue(&context) }
+        if isActing { updateRoster() }
         if now >= nextDeadline, let cluster { decide(in: cluster) }
         if isActing {
-            if rollouts.active == nil { ReleaseGuard.evaluate(&planner, &ledger, &context) }
-            orders.followNamedVersion(&rollouts, goal, &ledger, &context)
+            if rollouts.active == nil { ReleaseGuard.evaluate(&planner, &roster, &context) }
+            orders.followNamedVersion(&rollouts, goal, &roster, &context)
         }
         if isActing, policy.mode == .act {
             // Needs no provisioner, so rooms leave a bad version even while it does not answer.
-            rollouts.advance(goal, &ledger, &context)
-            if ledger.inventory.isFresh(context) { reconcile() }
-            failedServers.forgetDue(ledger, &context)
+            rollouts.advance(goal, &roster, &context)
+            if roster.inventory.isFresh(context) { reconcile() }
+            failedServers.forgetDue(roster, &context)
         }
         alarms.update(
-            leadership, planner.decisions.latest, rollouts.record.latest, goal, ledger, &context)
+            leadership, planner.decisions.latest, rollouts.record.latest, goal, roster, &context)
         share()
         defer { context.effects.removeAll() }
         return context.effects
     }
 
     /// Updates the launched servers, and passes what happened to them to the other parts.
-    private mutating func updateLedger() {
-        let adopted = ledger.compareWithProvisioner(policy, rollouts.record, &context)
+    private mutating func updateRoster() {
+        let adopted = roster.compareWithProvisioner(policy, rollouts.record, &context)
         planner.engine.adjustTarget(adopted)
         let mayLackMembers = leadership.mayLackMembers(context)
         // From the last to the first, because some are removed.
-        for index in ledger.instances.indices.reversed() {
-            switch ledger.update(
+        for index in roster.instances.indices.reversed() {
+            switch roster.update(
                 at: index, mayLackMembers: mayLackMembers, policy, rollouts.active, &context)
             {
             case nil: break
             case .becameReady(let instance):
-                planner.countStart(of: instance, goal, ledger, &context)
+                planner.countStart(of: instance, goal, roster, &context)
             case .launchFailed(let instance, let reason):
                 // A rollout's bad version must not delay launches of the old one.
                 if rollouts.active?.isNew(instance) == true {
-                    rollouts.countFailedLaunch(reason, goal, &ledger, &context)
+                    rollouts.countFailedLaunch(reason, goal, &roster, &context)
                 } else {
-                    planner.countFailure(of: instance, goal, ledger, &context)
+                    planner.countFailure(of: instance, goal, roster, &context)
                 }
             case .crashed(let instance): rollouts.countCrash(of: instance)
             case .released: planner.engine.adjustTarget(-1)
@@ -211,8 +211,8 @@ package struct ScalerMachine: Sendable {
     /// others only train their forecast.
     private mutating func decide(in cluster: ClusterState) {
         let (goal, servers) = (goal, servers)
-        let metrics = planner.measure(cluster, goal, ledger, &context)
-        rollouts.measure(planner.collector, goal, ledger, context)
+        let metrics = planner.measure(cluster, goal, roster, &context)
+        rollouts.measure(planner.collector, goal, roster, context)
         if isActing {
             planner.decide(metrics, present: servers.planned, &context)
         } else {
@@ -221,14 +221,14 @@ package struct ScalerMachine: Sendable {
     }
 
     private mutating func reconcile() {
-        if let step = rollouts.step(goal, ledger, context) {
-            reconciler.follow(step, &ledger, &context)
+        if let step = rollouts.step(goal, roster, context) {
+            reconciler.follow(step, &roster, &context)
         } else {
-            ReleaseGuard.rollBack(&planner, &ledger, &context)
-            reconciler.scale(&ledger, &context)
+            ReleaseGuard.rollBack(&planner, &roster, &context)
+            reconciler.scale(&roster, &context)
         }
-        reconciler.drainRetired(&ledger, &context)
-        ledger.advanceActions(&context)
+        reconciler.drainRetired(&roster, &context)
+        roster.advanceActions(&context)
     }
 
     private var reconciler: Reconciler {
@@ -241,16 +241,16 @@ package struct ScalerMachine: Sendable {
     var state: ScalerState {
         get {
             var state = shared
-            (state.instances, state.serial) = (ledger.instances, ledger.serial)
+            (state.instances, state.serial) = (roster.instances, roster.serial)
             (state.starts, state.failedAt) = (planner.starts, planner.failedAt)
-            (state.versions, state.rollouts) = (ledger.versions, rollouts.record)
+            (state.versions, state.rollouts) = (roster.versions, rollouts.record)
             state.capacity = planner.sizer.learner.measurements
             state.override = selection.override
             return state
         }
         set {
             shared = newValue
-            ledger.restore(newValue)
+            roster.restore(newValue)
             planner.restore(newValue)
             rollouts.restore(newValue)
             selection.override = newValue.override
@@ -266,7 +266,7 @@ package struct ScalerMachine: Sendable {
         state.engine.retryAt = nil
         state.failedAt = state.instances.map(\.launchedAt).max() ?? state.failedAt
         adopt(state)
-        ledger.assumeLaunchedHaveServed()
+        roster.assumeLaunchedHaveServed()
     }
 
     /// Handles a state that another scaler shared.
@@ -295,16 +295,16 @@ package struct ScalerMachine: Sendable {
     }
 
     private mutating func updateLeadership() {
-        switch leadership.update(in: cluster, hasList: ledger.inventory.listing != nil, at: now) {
+        switch leadership.update(in: cluster, hasList: roster.inventory.listing != nil, at: now) {
         case nil: break
         case .watching: stopActing()
         case .preparing:
-            ledger.inventory.listing = nil
-            ledger.inventory.request(&context)
+            roster.inventory.listing = nil
+            roster.inventory.request(&context)
         case .acting:
             planner.startActing(at: now)
             rollouts.startActing()
-            ledger.startActing(at: now)
+            roster.startActing(at: now)
             context.counters.takeOvers += 1
             context.mustShare = true
         }
@@ -312,7 +312,7 @@ package struct ScalerMachine: Sendable {
 
     private mutating func stopActing() {
         leadership.role = .watching
-        ledger.stopActing(&context)
+        roster.stopActing(&context)
         planner.stopActing()
     }
 
@@ -331,7 +331,7 @@ package struct ScalerMachine: Sendable {
         guard gap > .zero else { return clampTimesToNow() }
         mapTimes { $0 + gap }
         planner.shiftWaits(by: gap)
-        if isActing { ledger.assumeLaunchedHaveServed() }
+        if isActing { roster.assumeLaunchedHaveServed() }
         stopActing()
     }
 
@@ -344,8 +344,8 @@ package struct ScalerMachine: Sendable {
     private mutating func mapTimes(_ map: (Moment) -> Moment) {
         state.mapTimes(map)
         leadership.mapTimes(map, context)
-        ledger.inventory.mapTimes(map, context)
-        ledger.actions.mapTimes(map)
+        roster.inventory.mapTimes(map, context)
+        roster.actions.mapTimes(map)
         planner.mapTimes(map, context)
         alarms.mapTimes(map)
         failedServers.mapTimes(map)

@@ -46,7 +46,7 @@ package struct ScalerCounters: Equatable, Sendable {
     package var rolloutsRolledBack = 0
     /// How often this scaler became the active one.
     package var takeOvers = 0
-    /// Instances that the provisioner listed and the ledger lacked.
+    /// Instances that the provisioner listed and the roster lacked.
     package var orphans = 0
     /// Inputs that were ignored: an answer to an action or a request that is no longer open.
     package var inputsIgnored = 0

@@ -21,12 +21,12 @@ struct ServerSizer: Sendable {
 
     /// Must be called before each decision.
     mutating func update(
-        _ collector: MetricCollector, _ policy: ScalingPolicy, _ ledger: Ledger,
+        _ collector: MetricCollector, _ policy: ScalingPolicy, _ roster: Roster,
         _ context: ScalerContext
     ) {
         guard policy.capacity.playersPerInstance == nil else { return limit = nil }
         let inherited = context.settings.launchedShare / Double(NodeReport.Load.usualWeight)
-        let servers = Self.models(in: ledger, capacity: policy.mode == .act ? inherited : nil)
+        let servers = Self.models(in: roster, capacity: policy.mode == .act ? inherited : nil)
         let oldest = context.now - policy.guards.missing.staleAfter
         learner.observe { resource in
             servers.reduce(into: [:]) { samples, server in
@@ -43,10 +43,10 @@ struct ServerSizer: Sendable {
     /// The ready servers that are most like the next launched one.
     ///
     /// - Parameter capacity: that of the next launched server; nil if the scaler launches none.
-    private static func models(in ledger: Ledger, capacity: Double?) -> [ClusterState.Server] {
-        let launched = ledger.instances.compactMap { ledger.members[$0.id.name] }
+    private static func models(in roster: Roster, capacity: Double?) -> [ClusterState.Server] {
+        let launched = roster.instances.compactMap { roster.members[$0.id.name] }
         // `Goal` already counts a server of another capacity as a multiple of a launched one.
-        let others = ledger.unmanaged.filter { capacity == nil || $0.capacity == capacity }
+        let others = roster.unmanaged.filter { capacity == nil || $0.capacity == capacity }
         let groups: [[ClusterState.Server]] = [launched, others.filter { !$0.isCombined }, others]
         return groups.map { $0.filter { $0.state == .ready } }.first { !$0.isEmpty } ?? []
     }

@@ -244,7 +244,7 @@ package struct ScalerNode {
             var request = LaunchRequest(
                 instance, version: action.version, labels: ["cluster": configuration.cluster],
                 join: cluster().joinAddresses.map(\.description))
-            if let entry = machine.ledger[instance.name] {
+            if let entry = machine.roster[instance.name] {
                 request.isVersionRequired = entry.release != nil
                 if machine.rollouts.startsOnStandby(entry) { request.options["standby"] = "true" }
             }

@@ -45,7 +45,7 @@ struct FigureMeter: Sendable {
         let elapsed = min(max(second.at - (measuredAt ?? second.at), .zero), ScalerLimits.gapMax)
         measuredAt = second.at
         connections = connections.filter { second.at - $0.value.at <= Self.reportAgeMax }
-        let servers = machine.ledger.members.values
+        let servers = machine.roster.members.values
         let present = Set(servers.filter(\.state.isPresent).map { NodeID(name: $0.name) })
         capacities = capacities.filter { present.contains($0.key) }
         let planned = machine.seatsPerServer

@@ -12,41 +12,41 @@ struct RolloutDriver: Sendable {
     var active: Rollout? { record.active }
 
     /// Nil unless a rollout runs.
-    func step(_ goal: Goal, _ ledger: Ledger, _ context: ScalerContext) -> RolloutStep? {
-        active.map { step(of: $0, goal, ledger, at: context.now) }
+    func step(_ goal: Goal, _ roster: Roster, _ context: ScalerContext) -> RolloutStep? {
+        active.map { step(of: $0, goal, roster, at: context.now) }
     }
 
-    private func step(of rollout: Rollout, _ goal: Goal, _ ledger: Ledger, at now: Moment)
+    private func step(of rollout: Rollout, _ goal: Goal, _ roster: Roster, at now: Moment)
         -> RolloutStep
     {
-        let instances = ledger.instances.filter { !$0.isRetired }
+        let instances = roster.instances.filter { !$0.isRetired }
         func isNew(_ instance: Instance) -> Bool {
             rollout.phase == .completed || rollout.isNew(instance)
         }
         return RolloutStep(
             rollout: rollout, policy: goal.rolloutPolicy,
             desired: goal.desired ?? goal.range.lowerBound,
-            new: ServerSet(instances.filter(isNew), members: ledger.members),
-            old: ServerSet(instances.filter { !isNew($0) }, members: ledger.members),
+            new: ServerSet(instances.filter(isNew), members: roster.members),
+            old: ServerSet(instances.filter { !isNew($0) }, members: roster.members),
             comparison: rollout.phase.isActive ? comparison : VersionComparison(), checks: checks,
             now: now)
     }
 
     /// The running rollout, or else the last one.
-    func status(_ goal: Goal, _ ledger: Ledger, _ context: ScalerContext) -> RolloutStatus? {
+    func status(_ goal: Goal, _ roster: Roster, _ context: ScalerContext) -> RolloutStatus? {
         guard let rollout = record.latest else { return nil }
         let mode = goal.policy.mode
         return RolloutStatus(
-            step(of: rollout, goal, ledger, at: context.now),
+            step(of: rollout, goal, roster, at: context.now),
             obstacle: mode == .act
                 ? nil : "The rollout waits: the scaler's mode is \(mode.rawValue).")
     }
 
-    func report(_ goal: Goal, _ ledger: Ledger, _ context: ScalerContext) -> RolloutReport {
-        let unmanaged = ledger.unmanaged.filter(\.state.isPresent).map(\.name).sorted()
+    func report(_ goal: Goal, _ roster: Roster, _ context: ScalerContext) -> RolloutReport {
+        let unmanaged = roster.unmanaged.filter(\.state.isPresent).map(\.name).sorted()
         return RolloutReport(
             version: record.version, strategy: goal.rolloutPolicy.strategy.rawValue,
-            rollout: status(goal, ledger, context)?.report(unmanaged: unmanaged))
+            rollout: status(goal, roster, context)?.report(unmanaged: unmanaged))
     }
 
     mutating func restore(_ state: ScalerState) { record = state.rollouts }
@@ -66,7 +66,7 @@ struct RolloutDriver: Sendable {
 
     /// Called once for each decision. Between rollouts it measures the next one's baseline.
     mutating func measure(
-        _ collector: MetricCollector, _ goal: Goal, _ ledger: Ledger, _ context: ScalerContext
+        _ collector: MetricCollector, _ goal: Goal, _ roster: Roster, _ context: ScalerContext
     ) {
         ordered = []
         let interval = context.settings.decideEvery
@@ -74,8 +74,8 @@ struct RolloutDriver: Sendable {
         func samples(of servers: [Instance]) -> [TrafficSample] {
             servers.compactMap { TrafficSample(of: $0.id, collector, notBefore: oldest, interval) }
         }
-        guard let step = step(goal, ledger, context) else {
-            return comparison.add(new: [], old: samples(of: ledger.ready), observed: .zero)
+        guard let step = step(goal, roster, context) else {
+            return comparison.add(new: [], old: samples(of: roster.ready), observed: .zero)
         }
         let new = samples(of: step.new.serving)
         let isObserved = new.count == step.new.serving.count && step.areRolesInEffect
@@ -102,7 +102,7 @@ struct RolloutDriver: Sendable {
 
     /// Counts a new server that did not become ready.
     mutating func countFailedLaunch(
-        _ reason: String, _ goal: Goal, _ ledger: inout Ledger, _ context: inout ScalerContext
+        _ reason: String, _ goal: Goal, _ roster: inout Roster, _ context: inout ScalerContext
     ) {
         context.counters.launchesFailed += 1
         record.latest?.losses.newLaunches += 1
@@ -110,7 +110,7 @@ struct RolloutDriver: Sendable {
             rollout.losses.newLaunches >= ScalerLimits.releaseFailures
         else { return }
         let failure = "\(rollout.losses.newLaunches) new servers did not start (\(reason))"
-        stop(failure, goal, &ledger, &context)
+        stop(failure, goal, &roster, &context)
     }
 
     private mutating func discardFindings() {
@@ -122,31 +122,31 @@ struct RolloutDriver: Sendable {
     /// Starts a rollout. A running one MUST be holding or rolling back, and ends here.
     mutating func begin(
         _ version: String, _ strategy: RolloutPolicy.Strategy, by: String?, _ goal: Goal,
-        _ ledger: inout Ledger, _ context: inout ScalerContext
+        _ roster: inout Roster, _ context: inout ScalerContext
     ) {
         let baseline = comparison.old + comparison.new
-        if active?.phase == .holding { move(to: .completed, goal, &ledger, &context) }
+        if active?.phase == .holding { move(to: .completed, goal, &roster, &context) }
         if active != nil { record.latest?.phase = .rolledBack }
         let order = Rollout.Order(
             id: (record.latest?.order.id ?? 0) + 1, version: version,
-            from: commonestVersion(except: version, ledger, context), strategy: strategy, by: by,
+            from: commonestVersion(except: version, roster, context), strategy: strategy, by: by,
             at: context.now)
-        ledger.assignRollouts { $0.runs(version) ? order.id : nil }
+        roster.assignRollouts { $0.runs(version) ? order.id : nil }
         // The `badRelease` guard rests during a rollout.
-        for instance in ledger.instances { ledger.weigh(instance.id, 1, &context) }
+        for instance in roster.instances { roster.weigh(instance.id, 1, &context) }
         (record.latest, record.version) = (Rollout(order, baseline: baseline), order.from)
         discardFindings()
         context.counters.rolloutsStarted += 1
-        publish(goal, ledger, &context)
+        publish(goal, roster, &context)
     }
 
     /// The version that most servers run, by a name that the provisioner can launch.
     private func commonestVersion(
-        except version: String, _ ledger: Ledger, _ context: ScalerContext
+        except version: String, _ roster: Roster, _ context: ScalerContext
     )
         -> String?
     {
-        let names = ledger.ready.filter { !$0.isRetired && !ledger.versions.has($0.version, .bad) }
+        let names = roster.ready.filter { !$0.isRetired && !roster.versions.has($0.version, .bad) }
             .compactMap { $0.release ?? (context.settings.choosesVersion ? $0.version : nil) }
         let counts = Dictionary(names.map { ($0, 1) }, uniquingKeysWith: +)
         let ranked: [String?] = counts.sorted { ($0.value, $0.key) > ($1.value, $1.key) }.map(\.key)
@@ -154,28 +154,28 @@ struct RolloutDriver: Sendable {
             .compactMap { $0 }.first { $0 != version }
     }
 
-    mutating func advance(_ goal: Goal, _ ledger: inout Ledger, _ context: inout ScalerContext) {
-        if let step = step(goal, ledger, context) {
+    mutating func advance(_ goal: Goal, _ roster: inout Roster, _ context: inout ScalerContext) {
+        if let step = step(goal, roster, context) {
             let rollout = step.rollout
             if let failure = step.failure {
-                stop(failure, goal, &ledger, &context)
+                stop(failure, goal, &roster, &context)
             } else if let next = step.nextPhase {
                 if next == .starting { record.latest?.step += 1 }
                 if next == .observing, rollout.share != nil {
                     record.latest?.share = step.stepShare
                 }
-                move(to: next, goal, &ledger, &context)
+                move(to: next, goal, &roster, &context)
             } else if rollout.phase == .checking, !rollout.isPaused, step.areRolesInEffect {
                 let due = checks.begin(among: step.new.serving.map(\.id), at: context.now)
                 context.effects += due.map { .rollout(.check($0)) }
             }
         }
-        assignRoles(goal, ledger, &context)
+        assignRoles(goal, roster, &context)
     }
 
     /// Pauses or resumes the running rollout. One that had failed is judged anew.
     mutating func setPaused(
-        _ isPaused: Bool, _ goal: Goal, _ ledger: Ledger, _ context: inout ScalerContext
+        _ isPaused: Bool, _ goal: Goal, _ roster: Roster, _ context: inout ScalerContext
     ) {
         guard var rollout = active, rollout.isPaused != isPaused else { return }
         if rollout.failure != nil {
@@ -184,23 +184,23 @@ struct RolloutDriver: Sendable {
         }
         rollout.isPaused = isPaused
         record.latest = rollout
-        publish(goal, ledger, &context)
+        publish(goal, roster, &context)
     }
 
     private mutating func stop(
-        _ failure: String, _ goal: Goal, _ ledger: inout Ledger, _ context: inout ScalerContext
+        _ failure: String, _ goal: Goal, _ roster: inout Roster, _ context: inout ScalerContext
     ) {
         record.latest?.failure = Instance.bounded(failure)
         guard goal.rolloutPolicy.tolerance.reaction == .pause else {
-            return move(to: .rollingBack, goal, &ledger, &context)
+            return move(to: .rollingBack, goal, &roster, &context)
         }
         record.latest?.isPaused = true
-        publish(goal, ledger, &context)
+        publish(goal, roster, &context)
     }
 
     /// Moves the latest rollout to another phase.
     mutating func move(
-        to phase: Rollout.Phase, _ goal: Goal, _ ledger: inout Ledger,
+        to phase: Rollout.Phase, _ goal: Goal, _ roster: inout Roster,
         _ context: inout ScalerContext
     ) {
         guard var rollout = record.latest else { return }
@@ -209,12 +209,12 @@ struct RolloutDriver: Sendable {
         comparison.beginStep()
         record.latest = rollout
         record.version = phase == .completed ? rollout.order.version : rollout.order.from
-        if !phase.isActive { end(rollout, &ledger, &context) }
-        publish(goal, ledger, &context)
+        if !phase.isActive { end(rollout, &roster, &context) }
+        publish(goal, roster, &context)
     }
 
     private mutating func end(
-        _ rollout: Rollout, _ ledger: inout Ledger, _ context: inout ScalerContext
+        _ rollout: Rollout, _ roster: inout Roster, _ context: inout ScalerContext
     ) {
         let isCompleted = rollout.phase == .completed
         if isCompleted {
@@ -224,14 +224,14 @@ struct RolloutDriver: Sendable {
             // The figures of a bad version must not become the next rollout's baseline.
             discardFindings()
         }
-        ledger.retire { rollout.isNew($0) != isCompleted }
-        let running = ledger.ready.filter { !$0.isRetired }.compactMap(\.version)
-        ledger.versions.restart(trusting: running, keepsBad: !isCompleted, at: context.now)
+        roster.retire { rollout.isNew($0) != isCompleted }
+        let running = roster.ready.filter { !$0.isRetired }.compactMap(\.version)
+        roster.versions.restart(trusting: running, keepsBad: !isCompleted, at: context.now)
     }
 
-    private mutating func publish(_ goal: Goal, _ ledger: Ledger, _ context: inout ScalerContext) {
+    private mutating func publish(_ goal: Goal, _ roster: Roster, _ context: inout ScalerContext) {
         (ordered, context.mustShare) = ([], true)
-        guard let status = status(goal, ledger, context) else { return }
+        guard let status = status(goal, roster, context) else { return }
         context.effects.append(.rollout(.changed(status)))
     }
 
@@ -239,11 +239,11 @@ struct RolloutDriver: Sendable {
 
     /// Gossip, the view and the load reports show a new role in any order. In between, a ready server
     /// would seem to have restarted, which counts as a crash, or to drain.
-    func allowingForRoleChanges(_ cluster: ClusterState, _ ledger: Ledger) -> ClusterState {
+    func allowingForRoleChanges(_ cluster: ClusterState, _ roster: Roster) -> ClusterState {
         guard record.latest != nil else { return cluster }
         var result = cluster
         for (place, var server) in cluster.servers.enumerated()
-        where server.isViewAtOdds && ledger[server.name]?.phase == .ready {
+        where server.isViewAtOdds && roster[server.name]?.phase == .ready {
             (server.state, server.isInView, server.isRoleInEffect) = (.ready, true, false)
             result.servers[place] = server
         }
@@ -258,15 +258,15 @@ struct RolloutDriver: Sendable {
 
     /// Also runs between rollouts: a server that was launched on standby restarts on standby.
     private mutating func assignRoles(
-        _ goal: Goal, _ ledger: Ledger, _ context: inout ScalerContext
+        _ goal: Goal, _ roster: Roster, _ context: inout ScalerContext
     ) {
         // After its start the scaler may see only one side, which would then get all rooms.
-        guard ledger.ready.allSatisfy({ ledger.members[$0.id.name] != nil }) else { return }
-        let roles = step(goal, ledger, context)?.roles
-        for instance in ledger.ready {
+        guard roster.ready.allSatisfy({ roster.members[$0.id.name] != nil }) else { return }
+        let roles = step(goal, roster, context)?.roles
+        for instance in roster.ready {
             let isNew = active?.isNew(instance) ?? false
             let role = instance.isRetired ? .standby : (isNew ? roles?.new : roles?.old) ?? .active
-            guard ledger.members[instance.id.name]?.role ?? .active != role,
+            guard roster.members[instance.id.name]?.role ?? .active != role,
                 ordered.insert(instance.id).inserted
             else { continue }
             context.effects.append(.rollout(.assign(role, to: instance.id)))

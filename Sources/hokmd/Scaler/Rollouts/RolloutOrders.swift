@@ -16,7 +16,7 @@ struct RolloutOrders: Sendable {
     /// - Parameter refusal: returns why the provisioner can't launch a version.
     func carryOut(
         _ parameters: [String: String], refusal: (String) -> String?,
-        _ rollouts: inout RolloutDriver, _ goal: Goal, _ ledger: inout Ledger,
+        _ rollouts: inout RolloutDriver, _ goal: Goal, _ roster: inout Roster,
         _ context: inout ScalerContext
     ) -> NodeAnswer {
         let (action, mode) = (parameters["action"], goal.policy.mode)
@@ -35,18 +35,18 @@ struct RolloutOrders: Sendable {
                 return .refused(.invalid, "the strategy must be rolling, canary or blue-green")
             }
             if let reason = refusal(version) { return .refused(.unsupported, reason) }
-            if let reason = conflict(with: version, rollouts.active, goal, ledger) {
+            if let reason = conflict(with: version, rollouts.active, goal, roster) {
                 return .refused(.conflict, reason)
             }
             let by = parameters["by"].map(Instance.bounded)
-            rollouts.begin(version, strategy, by: by, goal, &ledger, &context)
+            rollouts.begin(version, strategy, by: by, goal, &roster, &context)
             done = "the \(name) release of \(version) has started"
         case "pause", "resume":
             guard let rollout = rollouts.active, rollout.phase.movesForward else {
                 return .refused(.conflict, "no rollout is moving forward")
             }
             let pauses = action == "pause"
-            rollouts.setPaused(pauses, goal, ledger, &context)
+            rollouts.setPaused(pauses, goal, roster, &context)
             done = "the rollout of \(rollout.order.version) \(pauses ? "is paused" : "continues")"
         case "undo":
             guard let rollout = rollouts.record.latest, rollout.phase != .rolledBack else {
@@ -57,10 +57,10 @@ struct RolloutOrders: Sendable {
                     return .refused(.conflict, "the version has changed since the last rollout")
                 }
                 // Includes the servers that were launched since.
-                ledger.assignRollouts { $0.isRetired ? $0.rollout : rollout.order.id }
+                roster.assignRollouts { $0.isRetired ? $0.rollout : rollout.order.id }
             }
             if rollout.phase != .rollingBack {
-                rollouts.move(to: .rollingBack, goal, &ledger, &context)
+                rollouts.move(to: .rollingBack, goal, &roster, &context)
             }
             done = "\(rollout.order.version) is being rolled back"
         default: return .refused(.invalid, "the action must be start, pause, resume or undo")
@@ -69,7 +69,7 @@ struct RolloutOrders: Sendable {
     }
 
     /// Why an operator may not start a rollout of this version now; nil if the operator may.
-    private func conflict(with version: String, _ running: Rollout?, _ goal: Goal, _ ledger: Ledger)
+    private func conflict(with version: String, _ running: Rollout?, _ goal: Goal, _ roster: Roster)
         -> String?
     {
         // If the old version does not start any more, a rollback might never end.
@@ -77,15 +77,15 @@ struct RolloutOrders: Sendable {
         if let running, running.phase != .holding {
             return "the rollout of \(running.order.version) has not ended: wait for it, or undo it"
         }
-        let servers = staying(in: ledger, running)
+        let servers = staying(in: roster, running)
         guard !servers.isEmpty, servers.allSatisfy({ $0.runs(version) }) else { return nil }
         return "all launched servers already run \(version)"
     }
 
     /// The servers that are ready or starting, without the old set of a blue-green release that has
     /// passed.
-    private func staying(in ledger: Ledger, _ running: Rollout?) -> [Instance] {
-        ledger.instances.filter { $0.isPlanned && !$0.isRetired && running?.isNew($0) != false }
+    private func staying(in roster: Roster, _ running: Rollout?) -> [Instance] {
+        roster.instances.filter { $0.isPlanned && !$0.isRetired && running?.isNew($0) != false }
     }
 
     // MARK: Changed versions
@@ -93,7 +93,7 @@ struct RolloutOrders: Sendable {
     /// Starts a rollout if the policy file names another version than before, or else the
     /// provisioner does.
     mutating func followNamedVersion(
-        _ rollouts: inout RolloutDriver, _ goal: Goal, _ ledger: inout Ledger,
+        _ rollouts: inout RolloutDriver, _ goal: Goal, _ roster: inout Roster,
         _ context: inout ScalerContext
     ) {
         let (record, file) = (rollouts.record, goal.policy.rollout?.version)
@@ -101,11 +101,11 @@ struct RolloutOrders: Sendable {
         guard file != record.fileVersion || standard != record.defaultVersion else { return }
         let isNewDefault = record.defaultVersion != nil && standard != record.defaultVersion
         if let file, file != record.fileVersion {
-            guard follow(file, by: "the policy file", &rollouts, goal, &ledger, &context)
+            guard follow(file, by: "the policy file", &rollouts, goal, &roster, &context)
             else { return }
         } else if file == nil, isNewDefault, let standard {
             if goal.policy.rollout != nil, RolloutPolicy.isVersion(standard) {
-                guard follow(standard, by: "the provisioner", &rollouts, goal, &ledger, &context)
+                guard follow(standard, by: "the provisioner", &rollouts, goal, &roster, &context)
                 else { return }
             } else {
                 guard record.active == nil else { return }
@@ -119,9 +119,9 @@ struct RolloutOrders: Sendable {
     /// - Returns: false if the version has to wait.
     private mutating func follow(
         _ version: String, by source: String, _ rollouts: inout RolloutDriver, _ goal: Goal,
-        _ ledger: inout Ledger, _ context: inout ScalerContext
+        _ roster: inout Roster, _ context: inout ScalerContext
     ) -> Bool {
-        if rollouts.active == nil, staying(in: ledger, nil).allSatisfy({ $0.runs(version) }) {
+        if rollouts.active == nil, staying(in: roster, nil).allSatisfy({ $0.runs(version) }) {
             rollouts.request(version: version)
             return true
         }
@@ -136,11 +136,11 @@ struct RolloutOrders: Sendable {
             guard running.phase.movesForward else { return false }
             if running.order.version == version { return true }
             guard running.phase == .holding, running.order.from != version else {
-                rollouts.move(to: .rollingBack, goal, &ledger, &context)
+                rollouts.move(to: .rollingBack, goal, &roster, &context)
                 return false
             }
         }
-        rollouts.begin(version, goal.rolloutPolicy.strategy, by: source, goal, &ledger, &context)
+        rollouts.begin(version, goal.rolloutPolicy.strategy, by: source, goal, &roster, &context)
         return true
     }
 }

@@ -299,7 +299,7 @@ final class ScalerLoop {
 
     private func list(_ request: UInt64) {
         let acts = node.machine.isActing && node.machine.policy.mode == .act
-        let lacksServers = node.machine.goal.lacksServers(in: node.machine.ledger)
+        let lacksServers = node.machine.goal.lacksServers(in: node.machine.roster)
         Task { [provisioner, post] in
             do {
                 let instances = try await provisioner.list()

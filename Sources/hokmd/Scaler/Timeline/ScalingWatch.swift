@@ -1,6 +1,6 @@
 internal import Policy
 
-/// Records the results of scalings, failed launches and rollbacks from the active scaler's ledger.
+/// Records the results of scalings, failed launches and rollbacks from the active scaler's roster.
 ///
 /// It compares numbers of servers with the target of each scaling. So it also completes the
 /// scalings that another scaler began.
@@ -13,7 +13,7 @@ struct ScalingWatch: Sendable {
     static let launchFailure = "launch:"
 
     mutating func observe(_ machine: ScalerMachine, in timeline: inout Timeline) {
-        let leaving = machine.ledger.instances.filter {
+        let leaving = machine.roster.instances.filter {
             $0.phase == .draining && !$0.leavesByItself
         }
         var newlyDraining = leaving.map(\.id).filter { !draining.contains($0) }
@@ -21,8 +21,8 @@ struct ScalingWatch: Sendable {
         (draining, launchesFailed) = (Set(leaving.map(\.id)), failures.upperBound)
         guard machine.isActing else { return }
         let reason =
-            machine.ledger.lastLaunchFailure.isEmpty
-            ? "bad version" : machine.ledger.lastLaunchFailure
+            machine.roster.lastLaunchFailure.isEmpty
+            ? "bad version" : machine.roster.lastLaunchFailure
         for number in failures {
             timeline.add(
                 TimelineEvent(
@@ -41,7 +41,7 @@ struct ScalingWatch: Sendable {
             guard var change = event.change else { continue }
             if change.state == .draining, !newlyDraining.isEmpty {
                 change.roomsMoved = newlyDraining.reduce(change.roomsMoved ?? 0) {
-                    $0 + (machine.ledger.members[$1.name]?.rooms ?? 0)
+                    $0 + (machine.roster.members[$1.name]?.rooms ?? 0)
                 }
                 newlyDraining = []
             }
@@ -56,7 +56,7 @@ struct ScalingWatch: Sendable {
     private mutating func recordRollBack(of machine: ScalerMachine, in timeline: inout Timeline) {
         guard rollBacks < machine.context.counters.rollBacks else { return }
         rollBacks = machine.context.counters.rollBacks
-        guard let bad = machine.ledger.versions.recentRollBacks(at: machine.now).last else {
+        guard let bad = machine.roster.versions.recentRollBacks(at: machine.now).last else {
             return
         }
         let text = "\(bad.version) was rolled back: \(bad.reason)"
@@ -72,7 +72,7 @@ struct ScalingWatch: Sendable {
             if hasFailure { return .failed }
             return max(target, machine.servers.planned) < change.to ? .superseded : .starting
         }
-        let leaving = machine.ledger.instances.count {
+        let leaving = machine.roster.instances.count {
             $0.phase == .draining || $0.phase == .stopping
         }
         if machine.servers.planned + leaving <= change.to { return .gone }

@@ -5,26 +5,26 @@ import Policy
 enum ReleaseGuard {
     /// Decides for each watched version whether it is trusted or given up.
     static func evaluate(
-        _ planner: inout Planner, _ ledger: inout Ledger, _ context: inout ScalerContext
+        _ planner: inout Planner, _ roster: inout Roster, _ context: inout ScalerContext
     ) {
         let (policy, now) = (planner.engine.policy, context.now)
         guard let limits = policy.guards.release else { return }
-        for (index, var record) in ledger.versions.records.enumerated()
+        for (index, var record) in roster.versions.records.enumerated()
         where record.standing == .watched {
             let version = record.version
-            let own = ledger.ready.filter { $0.version == version }
-            let trusted = ledger.ready.filter { ledger.versions.has($0.version, .trusted) }
+            let own = roster.ready.filter { $0.version == version }
+            let trusted = roster.ready.filter { roster.versions.has($0.version, .trusted) }
             record.evaluate(
                 errorRate: errorRate(of: own, planner, at: now),
                 usual: errorRate(of: trusted, planner, at: now), by: limits, at: now)
-            ledger.versions.records[index] = record
+            roster.versions.records[index] = record
             if record.standing != .watched { context.mustShare = true }
             guard record.standing == .bad else { continue }
             context.counters.rollBacks += 1
             let why = "whose version \(version) was rolled back"
-            for instance in ledger.instances where instance.version == version && instance.isPlanned
+            for instance in roster.instances where instance.version == version && instance.isPlanned
             {
-                ledger.planReplacement(of: instance.id, why, policy)
+                roster.planReplacement(of: instance.id, why, policy)
             }
             // The failures of the bad version must not delay launches of the former one.
             if context.settings.choosesVersion { planner.engine.launchSucceeded() }
@@ -49,36 +49,36 @@ enum ReleaseGuard {
     /// Moves players away from bad versions. Their servers get no new rooms while other servers are
     /// ready, and are drained as their replacements become ready, so that enough servers remain.
     static func rollBack(
-        _ planner: inout Planner, _ ledger: inout Ledger, _ context: inout ScalerContext
+        _ planner: inout Planner, _ roster: inout Roster, _ context: inout ScalerContext
     ) {
-        for (index, record) in ledger.versions.records.enumerated() where record.standing == .bad {
-            guard ledger.auditRollBack(of: record, &context) else { continue }
-            let goal = Goal(planner.engine, ledger, isRollingOut: false, context)
-            let bad = ledger.instances.filter { $0.version == record.version }
+        for (index, record) in roster.versions.records.enumerated() where record.standing == .bad {
+            guard roster.auditRollBack(of: record, &context) else { continue }
+            let goal = Goal(planner.engine, roster, isRollingOut: false, context)
+            let bad = roster.instances.filter { $0.version == record.version }
             // If the provisioner still launches the bad version, the time for which the former one
             // is used starts again.
             if bad.contains(where: { $0.launchedAt > record.since }) {
-                ledger.versions.records[index].since = context.now
+                roster.versions.records[index].since = context.now
             }
             let reason = "version \(record.version) was rolled back"
             for instance in bad where instance.phase == .launching {
                 if context.settings.choosesVersion {
-                    ledger.cancelLaunch(instance, reason, goal.policy, &context)
+                    roster.cancelLaunch(instance, reason, goal.policy, &context)
                     continue
                 }
                 // If the former version can't be requested, the next launch may bring the bad one
                 // again. So this one counts as a failure.
-                ledger.failLaunch(instance, reason, goal.policy, nil, &context)
-                if !instance.isOrphan { planner.countFailure(of: instance, goal, ledger, &context) }
+                roster.failLaunch(instance, reason, goal.policy, nil, &context)
+                if !instance.isOrphan { planner.countFailure(of: instance, goal, roster, &context) }
             }
             let serving = bad.filter { $0.phase == .ready }
-            let hasOthers = ledger.members.values.contains {
+            let hasOthers = roster.members.values.contains {
                 $0.state == .ready && !goal.isBad($0.version)
             }
-            for instance in serving { ledger.weigh(instance.id, hasOthers ? 0 : 1, &context) }
+            for instance in serving { roster.weigh(instance.id, hasOthers ? 0 : 1, &context) }
             let target = planner.engine.state.target ?? goal.range.lowerBound
-            let spare = goal.count(ledger).serving + serving.count - target
-            ledger.drain(
+            let spare = goal.count(roster).serving + serving.count - target
+            roster.drain(
                 spare, among: serving, "\(reason): \(record.reason)", goal.policy, &context)
         }
     }

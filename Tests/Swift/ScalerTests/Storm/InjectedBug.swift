@@ -53,13 +53,13 @@ enum InjectedBug: CaseIterable {
         case .listNotAwaited:
             if case .preparing = machine.leadership.role {
                 machine.state.instances.removeAll()
-                machine.ledger.inventory.listing = Listing(requestedAt: machine.now, instances: [:])
+                machine.roster.inventory.listing = Listing(requestedAt: machine.now, instances: [:])
                 machine.leadership.role = .acting(since: machine.now)
             }
         case .minimumIgnored:
-            let ready = machine.ledger.ready
+            let ready = machine.roster.ready
             if ready.count == machine.policy.limits.min, machine.isActing, stage.chance(20) {
-                machine.ledger.enter(ready[0].id, .draining, "by mistake", &machine.context)
+                machine.roster.enter(ready[0].id, .draining, "by mistake", &machine.context)
             }
         case .failedKept:
             machine.state.instances.removeAll { $0.phase == .stopping && !$0.hasJoined }

@@ -171,7 +171,7 @@ struct Oracle {
         expect(serving.count == 3, "\(serving.map(\.name).sorted()) serve", now)
         expect(
             managed.count == serving.count,
-            "\(managed.map { "\($0.name) \($0.phase)" }.sorted()) run, ledger \(node.machine.report.instances.map { "\($0.id) \($0.state)" })",
+            "\(managed.map { "\($0.name) \($0.phase)" }.sorted()) run, roster \(node.machine.report.instances.map { "\($0.id) \($0.state)" })",
             now)
         let rollouts = node.machine.state.rollouts
         expect(rollouts.active == nil, node.machine.report.rollout?.text ?? "", now)

@@ -130,11 +130,11 @@ final class ScalingOracle {
             return node.isUp && node.lifecycle == .staying
                 && world.viewCheck.latest?.server(node.id)?.state == .serving
         }
-        let ledger = scaler.machine.report.instances.map { "\($0.id) \($0.state.rawValue)" }
+        let roster = scaler.machine.report.instances.map { "\($0.id) \($0.state.rawValue)" }
         expect(
             serving.count == wanted && present.count { !lost.contains($0) } == wanted,
             "of \(present.map { cloud.describe($0, in: world) }) serve \(serving), "
-                + "the ledger has \(ledger)")
+                + "the roster has \(roster)")
         expect(scaler.machine.report.alarms.isEmpty, "alarms \(scaler.machine.report.alarms)")
     }
 }

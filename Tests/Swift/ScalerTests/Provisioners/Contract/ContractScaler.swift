@@ -44,7 +44,7 @@ struct ContractScaler {
         #expect(drained.last == both[0])
     }
 
-    /// Runs until so many servers are ready, and the scaler's ledger has exactly those that run.
+    /// Runs until so many servers are ready, and the scaler's roster has exactly those that run.
     ///
     /// - Parameter gone: a server that must have ended by then.
     /// - Returns: their names, oldest first.
@@ -64,7 +64,7 @@ struct ContractScaler {
             }
         }
         try #require(
-            isSettled, "running: \(running), ledger: \(fixture.phases), errors: \(errors.suffix(3))"
+            isSettled, "running: \(running), roster: \(fixture.phases), errors: \(errors.suffix(3))"
         )
         return running
     }

@@ -120,7 +120,7 @@ import Testing
         var fixture = ScalerFixture(try testPolicy())
         func lacksServers(after seconds: Int) -> Bool {
             fixture.run(seconds)
-            return fixture.machine.goal.lacksServers(in: fixture.machine.ledger)
+            return fixture.machine.goal.lacksServers(in: fixture.machine.roster)
         }
         #expect(!lacksServers(after: 10))
         (fixture.becomesReady, fixture.players) = (false, 120)

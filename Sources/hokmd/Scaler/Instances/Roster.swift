@@ -5,7 +5,7 @@ import Policy
 ///
 /// It keeps each entry up to date with the cluster and the provisioner's list, and requests the
 /// action that the entry's phase needs. It does not decide how many servers run.
-struct Ledger: Sendable {
+struct Roster: Sendable {
     /// A change of one server that concerns other parts of the scaler. A server that was only found
     /// at the provisioner counts as no launch.
     enum Event {
@@ -187,7 +187,7 @@ struct Ledger: Sendable {
         return rollouts.active == nil ? adopted : 0
     }
 
-    /// The entry for a listed instance that the ledger lacks.
+    /// The entry for a listed instance that the roster lacks.
     private func orphan(_ listed: ListedInstance, _ policy: ScalingPolicy, at now: Moment)
         -> Instance
     {

@@ -39,8 +39,6 @@ struct AuditChain {
         self.key = key
     }
 
-    var hasPendingGaps: Bool { !pendingGaps.isEmpty }
-
     /// Adds a gap that the next lines will record.
     mutating func add(_ gap: Gap) { pendingGaps.append(gap) }
 

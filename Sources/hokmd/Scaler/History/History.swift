@@ -1,3 +1,4 @@
+internal import Core
 package import Policy
 
 /// The load metrics of each second of the last hour. It also computes the means of each minute,
@@ -115,10 +116,7 @@ private struct OpenMinute: Equatable, Sendable {
 
 extension Moment {
     /// Minutes since 1970, rounded down.
-    var minute: Int64 {
-        let (quotient, rest) = seconds.quotientAndRemainder(dividingBy: 60)
-        return rest < 0 ? quotient - 1 : quotient
-    }
+    var minute: Int64 { floorDivide(seconds, 60) }
 }
 
 /// The load metrics of one minute, as means over its seconds.

@@ -6,12 +6,13 @@ import YAML
 /// Measures the speed of the policy engine, and how well each policy scales on recorded traces.
 struct PolicyBenchmark: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "policy", abstract: "Measures the policy engine and compares policies.")
+        commandName: "policy", abstract: "Measures the policy engine and compares policies.",
+        discussion: ScalingTable.origin)
 
     @Argument(help: "The policy file.")
     var path: String = "config/policy.yaml"
 
-    @Argument(help: "A folder of traces to run every policy on. The project contains none.")
+    @Argument(help: "The folder with the traces to run every policy on.")
     var traces: String?
 
     @Argument(help: "A document that gets the table of results between its two marks.")
@@ -25,8 +26,11 @@ struct PolicyBenchmark: ParsableCommand {
         // The traces are scaled to a peak that needs 14 servers of this size.
         policy.capacity.playersPerInstance = policy.capacity.playersPerInstance ?? 150
         Timings(policy: policy).report()
-        guard let traces else { return }
-        let table = ScalingTable(policy: policy, folder: traces).text
+        guard let traces else {
+            throw ValidationError(
+                "no policies were compared: name a folder of traces. \(ScalingTable.origin)")
+        }
+        let table = try ScalingTable(policy: policy, folder: traces).text()
         print(table)
         if let document { try write(table, into: document) }
     }

@@ -1,9 +1,16 @@
+import ArgumentParser
 import Policy
 
 /// Simulates every policy on every trace, and formats the results as the table in the manual.
 struct ScalingTable {
     let policy: ScalingPolicy
     let folder: String
+
+    static let origin = """
+        The traces are not part of hokmd. They come from the GitHub repositories \
+        ys-lin14/osrs-player-count-scraper, nimamahmoudi/worldcup98-dataset and numenta/NAB. \
+        See docs/benchmarks.md#scaling-policies-on-real-traces for credits and downloads.
+        """
 
     private static let peak = 2100.0
     private static let warmUp = Duration.seconds(14 * 86_400)
@@ -29,19 +36,15 @@ struct ScalingTable {
         }
     }
 
-    var text: String {
+    /// Reads all traces first, so that a missing one fails before the simulations begin.
+    func text() throws -> String {
+        let traces = try Self.runs.map { try readTrace(of: $0) }
         var lines = [
             "| trace | start | policy | days | minutes short | in 40 days | over | actions a day "
                 + "| direction changes a day |",
             "|---|---|---|---|---|---|---|---|---|",
         ]
-        for run in Self.runs {
-            guard let bytes = readFile("\(folder)/\(run.file).csv"),
-                let trace = try? Trace(file: bytes)
-            else {
-                print("\(folder)/\(run.file).csv cannot be read")
-                continue
-            }
+        for (run, trace) in zip(Self.runs, traces) {
             let scaled = trace.scaled(toPeak: Self.peak)
             let isLong = trace.end - trace.start > Self.warmUp + Self.warmUp
             for name in Self.policies {
@@ -52,6 +55,14 @@ struct ScalingTable {
             }
         }
         return lines.joined(separator: "\n") + "\n"
+    }
+
+    private func readTrace(of run: Run) throws -> Trace {
+        let path = "\(folder)/\(run.file).csv"
+        guard let bytes = readFile(path), let trace = try? Trace(file: bytes) else {
+            throw ValidationError("\(path) is missing or is not a trace. \(Self.origin)")
+        }
+        return trace
     }
 
     private func row(_ run: Run, _ name: String, _ trace: Trace, warmUp: Duration) -> String {

@@ -1,3 +1,4 @@
+internal import Core
 package import JSON
 
 /// A table that compares the results of several policies, for a terminal or a documentation page.
@@ -53,9 +54,7 @@ package func fixed(_ value: Double, _ digits: Int) -> String {
     let whole = Int(abs(scaled))
     let sign = scaled < 0 ? "-" : ""
     guard digits > 0 else { return "\(sign)\(whole)" }
-    let rest = String(whole % scale)
-    return "\(sign)\(whole / scale)."
-        + String(repeating: "0", count: digits - rest.utf8.count) + rest
+    return "\(sign)\(whole / scale).\((whole % scale).zeroPadded(to: digits))"
 }
 
 extension BacktestResult {

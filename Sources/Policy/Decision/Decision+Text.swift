@@ -129,11 +129,9 @@ struct DecisionText {
 
     // MARK: Words
 
-    private func servers(_ count: Int) -> String { count == 1 ? "1 server" : "\(count) servers" }
+    private func servers(_ count: Int) -> String { counted(Double(count), "server") }
 
-    private func others(_ count: Int) -> String {
-        count == 1 ? "1 other server" : "\(count) other servers"
-    }
+    private func others(_ count: Int) -> String { counted(Double(count), "other server") }
 
     private var beside: String { external.count > 0 ? " beside \(others(external.count))" : "" }
 }

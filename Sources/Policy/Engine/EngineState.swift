@@ -37,11 +37,6 @@ package struct EngineState: Equatable, Sendable {
         package var since: Moment?
         /// When the rule last changed the number of instances.
         package var fired: Moment?
-
-        package init(since: Moment? = nil, fired: Moment? = nil) {
-            self.since = since
-            self.fired = fired
-        }
     }
 
     package init(ruleCount: Int) {

@@ -18,9 +18,8 @@ struct PolicyEvaluator {
     /// The number of instances that the decision starts from: the desired number, whether all of
     /// them run yet or not.
     private var current: Int { outcome.current }
-    private var external: ExternalServers { input.metrics.external }
     /// How many instances the scaler itself may run.
-    private var range: ClosedRange<Int> { policy.limits.launched(beside: external.withinLimits) }
+    private var range: ClosedRange<Int> { outcome.range }
 
     /// How long changes are delayed. Each kind of policy has its own values.
     private struct Damping {
@@ -269,9 +268,7 @@ struct PolicyEvaluator {
     private mutating func applyBudget(_ desired: Int) -> Int {
         guard let cost = policy.cost, let budget = cost.budgetPerDay else { return desired }
         let least = range.lowerBound
-        if Double(least) * cost.blendedPrice * 24 > budget {
-            outcome.alerts.append(.budgetBelowMinimum)
-        }
+        if outcome.leastCostPerDay > budget { outcome.alerts.append(.budgetBelowMinimum) }
         let left = budget - state.spent
         if left <= 0 { outcome.alerts.append(.overBudget) }
         var affordable = desired

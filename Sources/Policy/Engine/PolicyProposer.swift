@@ -78,12 +78,8 @@ struct PolicyProposer {
     /// Returns the largest number that the emergency rules ask for, or 0. These rules apply under
     /// every policy.
     mutating func emergencies() -> Int {
-        var largest = 0
-        for number in plan.emergencies {
-            guard let desired = evaluate(number) else { continue }
-            largest = max(largest, desired)
-        }
-        return largest
+        let numbers = plan.emergencies
+        return numbers.compactMap { evaluate($0) }.reduce(0, max)
     }
 
     /// Returns the number of instances that a rule asks for.

@@ -4,11 +4,6 @@ package struct StabilizationWindow: Equatable, Sendable {
     package struct Entry: Equatable, Sendable {
         package let at: Moment
         package let value: Double
-
-        package init(at: Moment, value: Double) {
-            self.at = at
-            self.value = value
-        }
     }
 
     package private(set) var entries: [Entry]

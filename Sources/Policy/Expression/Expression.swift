@@ -48,11 +48,6 @@ package struct Reading: Hashable, Sendable {
     /// Whether enough servers reported every metric, so that the cluster may shrink on the basis of
     /// this value.
     package var isComplete: Bool { coverage == .complete }
-
-    package init(value: Double?, coverage: Coverage) {
-        self.value = value
-        self.coverage = coverage
-    }
 }
 
 extension Expression {

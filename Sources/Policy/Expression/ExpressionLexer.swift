@@ -63,12 +63,7 @@ struct ExpressionLexer {
 
     private mutating func number() throws(ExpressionError) -> Token {
         let start = position
-        var text = ""
-        while position < scalars.count, Self.isDigit(scalars[position]) || scalars[position] == "."
-        {
-            text.unicodeScalars.append(scalars[position])
-            position += 1
-        }
+        let text = take { Self.isDigit($0) || $0 == "." }
         guard let value = Double(text), value.isFinite, text.last != "." else {
             throw ExpressionError(offset: start, reason: "'\(text)' is not a number")
         }
@@ -95,15 +90,12 @@ struct ExpressionLexer {
         return ""
     }
 
-    private mutating func word() -> String {
-        var text = ""
-        while position < scalars.count,
-            Self.isLetter(scalars[position]) || Self.isDigit(scalars[position])
-        {
-            text.unicodeScalars.append(scalars[position])
-            position += 1
-        }
-        return text
+    private mutating func word() -> String { take { Self.isLetter($0) || Self.isDigit($0) } }
+
+    private mutating func take(while isPart: (Unicode.Scalar) -> Bool) -> String {
+        let part = scalars[position...].prefix(while: isPart)
+        position += part.count
+        return String(String.UnicodeScalarView(part))
     }
 
     private static func isDigit(_ scalar: Unicode.Scalar) -> Bool {

@@ -62,11 +62,7 @@ struct BodyDecoder {
     ) throws(YAMLError) -> Thresholds {
         _ = try node.mapping(allowedKeys: ["cooldown", "rules"])
         _ = try node["cooldown"]?.mapping(allowedKeys: ["up", "down"])
-        let rulesNode = try node.required("rules")
-        let nodes = try rulesNode.sequence()
-        guard (1...PolicyLimits.rulesMax).contains(nodes.count) else {
-            throw YAMLError(at: rulesNode.mark, "expected 1 to \(PolicyLimits.rulesMax) rules")
-        }
+        let nodes = try list(node.required("rules"), of: "rules", max: PolicyLimits.rulesMax)
         var rules: [Rule] = []
         for node in nodes { rules.append(try rule(node, path: path)) }
         return Thresholds(
@@ -104,11 +100,7 @@ struct BodyDecoder {
     private func target(_ node: YAMLNode) throws(YAMLError) -> TargetTracking {
         _ = try node.mapping(allowedKeys: ["targets", "tolerance", "stabilise"])
         _ = try node["stabilise"]?.mapping(allowedKeys: ["up", "down"])
-        let list = try node.required("targets")
-        let nodes = try list.sequence()
-        guard (1...PolicyLimits.rulesMax).contains(nodes.count) else {
-            throw YAMLError(at: list.mark, "expected 1 to \(PolicyLimits.rulesMax) targets")
-        }
+        let nodes = try list(node.required("targets"), of: "targets", max: PolicyLimits.rulesMax)
         var targets: [TargetTracking.Target] = []
         for node in nodes {
             _ = try node.mapping(allowedKeys: ["metric", "value"])
@@ -145,10 +137,7 @@ struct BodyDecoder {
     }
 
     private mutating func chain(_ node: YAMLNode, path: String) throws(YAMLError) -> [ChainLink] {
-        let nodes = try node.sequence()
-        guard (1...PolicyLimits.chainMax).contains(nodes.count) else {
-            throw YAMLError(at: node.mark, "expected 1 to \(PolicyLimits.chainMax) links")
-        }
+        let nodes = try list(node, of: "links", max: PolicyLimits.chainMax)
         var links: [ChainLink] = []
         for node in nodes {
             _ = try node.mapping(allowedKeys: ["id", "schedule", "use"])
@@ -269,5 +258,13 @@ struct BodyDecoder {
             throw YAMLError(at: node.mark, "it ends before it begins")
         }
         return .between(moments[0], moments[1])
+    }
+
+    private func list(_ node: YAMLNode, of noun: String, max: Int) throws(YAMLError) -> [YAMLNode] {
+        let nodes = try node.sequence()
+        guard (1...max).contains(nodes.count) else {
+            throw YAMLError(at: node.mark, "expected 1 to \(max) \(noun)")
+        }
+        return nodes
     }
 }

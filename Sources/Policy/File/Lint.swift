@@ -2,45 +2,46 @@ package import YAML
 
 /// Finds settings of a policy that are valid but probably do not have the intended effect.
 struct Lint {
-    let policy: ScalingPolicy
-    let root: YAMLNode
+    private let policy: ScalingPolicy
+    private let root: YAMLNode
+    private(set) var warnings: [PolicyWarning] = []
 
-    var warnings: [PolicyWarning] {
-        var found: [PolicyWarning] = []
+    init(policy: ScalingPolicy, root: YAMLNode) {
+        self.policy = policy
+        self.root = root
         for named in policy.policies {
-            found += warnings(of: named.body, at: named.mark, node: root["policies"]?[named.name])
+            check(named.body, at: named.mark, node: root["policies"]?[named.name])
         }
         // A rule that can't act does no harm. Its warnings appear once the file selects its policy.
         let idle = Set(policy.idleRules.map(\.mark))
-        found.removeAll { !$0.isFatal && idle.contains($0.mark) }
-        return found + budget + zones + starts
-    }
-
-    private var starts: [PolicyWarning] {
-        let limit = policy.guards.failed.readyWithin
-        guard let start = policy.capacity.startTime, start >= limit else { return [] }
-        return [
-            PolicyWarning(
-                mark: root["capacity"]?["startTime"]?.mark ?? root.mark,
-                reason: "servers start in \(start.text), but are stopped if they are not ready "
-                    + "after \(limit.text): raise guards.failedAction.readyWithin")
-        ]
-    }
-
-    private var zones: [PolicyWarning] {
-        policy.missingZones.map { zone in
-            PolicyWarning(
-                mark: zone.mark, reason: "\(zone.reason), or policy \(zone.policy) cannot be used")
+        warnings.removeAll { !$0.isFatal && idle.contains($0.mark) }
+        checkBudget()
+        for zone in policy.missingZones {
+            warn(at: zone.mark, "\(zone.reason), or policy \(zone.policy) cannot be used")
         }
+        checkStartTime()
     }
 
-    private func warnings(of body: PolicyBody, at mark: Mark, node: YAMLNode?) -> [PolicyWarning] {
+    private mutating func warn(at mark: Mark, _ reason: String, isFatal: Bool = false) {
+        warnings.append(PolicyWarning(mark: mark, reason: reason, isFatal: isFatal))
+    }
+
+    private mutating func checkStartTime() {
+        let limit = policy.guards.failed.readyWithin
+        guard let start = policy.capacity.startTime, start >= limit else { return }
+        warn(
+            at: root["capacity"]?["startTime"]?.mark ?? root.mark,
+            "servers start in \(start.text), but are stopped if they are not ready "
+                + "after \(limit.text): raise guards.failedAction.readyWithin")
+    }
+
+    private mutating func check(_ body: PolicyBody, at mark: Mark, node: YAMLNode?) {
         switch body {
-        case .thresholds(let thresholds): rules(thresholds, at: node?["cooldown"]?.mark ?? mark)
-        case .target(let target): targets(target, at: node?["targets"]?.mark ?? mark)
-        case .predictive(let predictive): predictions(predictive, at: mark, node: node)
-        case .chain(let links): chain(links, at: mark)
-        case .buffer, .fixed, .named: []
+        case .thresholds(let thresholds): check(thresholds, at: node?["cooldown"]?.mark ?? mark)
+        case .target(let target): check(target, at: node?["targets"]?.mark ?? mark)
+        case .predictive(let predictive): check(predictive, at: mark, node: node)
+        case .chain(let links): check(links, at: mark)
+        case .buffer, .fixed, .named: break
         }
     }
 
@@ -48,24 +49,21 @@ struct Lint {
         policy.capacity.startTime ?? Capacity.unlearnedStartTime
     }
 
-    private func rules(_ thresholds: Thresholds, at cooldown: Mark) -> [PolicyWarning] {
-        var found: [PolicyWarning] = []
+    private mutating func check(_ thresholds: Thresholds, at cooldown: Mark) {
         if thresholds.cooldownUp < startTime {
-            found.append(
-                PolicyWarning(
-                    mark: cooldown,
-                    reason: "cooldown up \(thresholds.cooldownUp.text) is shorter than the start "
-                        + "time \(startTime.text): rules fire again before new servers are ready"))
+            warn(
+                at: cooldown,
+                "cooldown up \(thresholds.cooldownUp.text) is shorter than the start "
+                    + "time \(startTime.text): rules fire again before new servers are ready")
         }
         for rule in thresholds.rules {
-            found += amounts(rule)
+            check(rule)
             if rule.change > 0, rule.condition.isUpward, rule.condition.left.isAbsolute {
-                found.append(
-                    PolicyWarning(
-                        mark: rule.mark,
-                        reason: "\(rule.name): more instances do not lower "
-                            + "\(quoted(rule.condition.text)), so it ratchets to the maximum while "
-                            + "it holds; divide by instances"))
+                warn(
+                    at: rule.mark,
+                    "\(rule.name): more instances do not lower "
+                        + "\(quoted(rule.condition.text)), so it ratchets to the maximum while "
+                        + "it holds; divide by instances")
             }
         }
         for up in thresholds.rules where up.change > 0 && up.condition.isUpward {
@@ -73,92 +71,74 @@ struct Lint {
             where down.change < 0 && !down.condition.isUpward
                 && down.condition.left == up.condition.left
             {
-                found += pair(up, down)
+                check(up, down)
             }
         }
-        return found
     }
 
-    private func amounts(_ rule: Rule) -> [PolicyWarning] {
+    private mutating func check(_ rule: Rule) {
         guard (rule.change > 0) == rule.condition.isUpward else {
-            return [
-                PolicyWarning(
-                    mark: rule.mark,
-                    reason: "\(rule.name): goes \(rule.change > 0 ? "up" : "down") where "
-                        + "\(quoted(rule.condition.text)): the wrong way round?")
-            ]
+            return warn(
+                at: rule.mark,
+                "\(rule.name): goes \(rule.change > 0 ? "up" : "down") where "
+                    + "\(quoted(rule.condition.text)): the wrong way round?")
         }
         let limit = rule.change > 0 ? policy.limits.maxUp : policy.limits.maxDown
-        guard abs(rule.change) > limit else { return [] }
-        return [
-            PolicyWarning(
-                mark: rule.mark,
-                reason: "\(rule.name): \(abs(rule.change)) at once, but the limit is \(limit)")
-        ]
+        guard abs(rule.change) > limit else { return }
+        warn(
+            at: rule.mark,
+            "\(rule.name): \(abs(rule.change)) at once, but the limit is \(limit)")
     }
 
     /// Compares two rules for the same metric, one for scale-out and one for scale-in.
-    private func pair(_ up: Rule, _ down: Rule) -> [PolicyWarning] {
+    private mutating func check(_ up: Rule, _ down: Rule) {
         guard let high = up.condition.right.constant, let low = down.condition.right.constant,
             high > 0
-        else { return [] }
+        else { return }
         let names = "\(up.name) and \(down.name)"
         if low >= high {
-            return [
-                PolicyWarning(
-                    mark: down.mark,
-                    reason: "\(names): down below \(number(low)) is not under up above "
-                        + "\(number(high)): guaranteed flapping", isFatal: true)
-            ]
+            return warn(
+                at: down.mark,
+                "\(names): down below \(number(low)) is not under up above "
+                    + "\(number(high)): guaranteed flapping", isFatal: true)
         }
-        guard up.condition.left.isShared else { return [] }
+        guard up.condition.left.isShared else { return }
         let few = Double(max(1, policy.limits.min))
         let after = high * few / (few + Double(up.change))
         if low > after {
-            return [
-                PolicyWarning(
-                    mark: down.mark,
-                    reason: "\(names): going up from \(Int(few)) instances leaves "
-                        + "\(number(after)), which is below \(number(low)): flapping")
-            ]
+            return warn(
+                at: down.mark,
+                "\(names): going up from \(Int(few)) instances leaves "
+                    + "\(number(after)), which is below \(number(low)): flapping")
         }
-        guard low < high / 2 else { return [] }
-        return [
-            PolicyWarning(
-                mark: down.mark,
-                reason: "\(names): after a peak no instance goes before the load falls to "
-                    + "\(percent(low / high)) of it: this ratchets towards the maximum")
-        ]
+        guard low < high / 2 else { return }
+        warn(
+            at: down.mark,
+            "\(names): after a peak no instance goes before the load falls to "
+                + "\(percent(low / high)) of it: this ratchets towards the maximum")
     }
 
-    private func targets(_ target: TargetTracking, at mark: Mark) -> [PolicyWarning] {
-        guard let players = policy.capacity.playersPerInstance else { return [] }
+    private mutating func check(_ target: TargetTracking, at mark: Mark) {
+        guard let players = policy.capacity.playersPerInstance else { return }
         let perInstance = Expression.arithmetic(.over, .metric(.players, .sum), .instances)
-        return target.targets.compactMap { one in
-            guard one.metric == perInstance, one.value > players else {
-                return nil
-            }
-            return PolicyWarning(
-                mark: mark,
-                reason: "a target of \(number(one.value)) players is above the "
+        for one in target.targets where one.metric == perInstance && one.value > players {
+            warn(
+                at: mark,
+                "a target of \(number(one.value)) players is above the "
                     + "\(number(players)) that an instance holds")
         }
     }
 
-    private func predictions(
-        _ predictive: Predictive, at mark: Mark, node: YAMLNode?
-    ) -> [PolicyWarning] {
-        var found: [PolicyWarning] = []
+    private mutating func check(_ predictive: Predictive, at mark: Mark, node: YAMLNode?) {
         let context = EvaluationContext(
             metrics: ClusterMetrics(ready: 1), startTimeSeconds: startTime.inSeconds, quorum: 1)
         if let lead = predictive.leadOut.reading(in: context).value,
             lead < startTime.inSeconds
         {
-            found.append(
-                PolicyWarning(
-                    mark: node?["lead"]?.mark ?? mark,
-                    reason: "lead out \(number(lead))s is shorter than the start time "
-                        + "\(startTime.text): new instances come too late"))
+            warn(
+                at: node?["lead"]?.mark ?? mark,
+                "lead out \(number(lead))s is shorter than the start time "
+                    + "\(startTime.text): new instances come too late")
         }
         var floor = predictive.floor
         if case .named(let name) = floor {
@@ -169,69 +149,48 @@ struct Lint {
             context.whole = 1000
             let free = buffer.free.reading(in: context).value ?? 0
             if free > 1000 * (predictive.cushion + 0.05) {
-                found.append(
-                    PolicyWarning(
-                        mark: node?["floor"]?.mark ?? mark,
-                        reason: "the floor alone keeps \(percent(free / 1000)) free, so the "
-                            + "forecast hardly ever decides"))
+                warn(
+                    at: node?["floor"]?.mark ?? mark,
+                    "the floor alone keeps \(percent(free / 1000)) free, so the "
+                        + "forecast hardly ever decides")
             }
         }
-        return found
     }
 
-    private func chain(_ links: [ChainLink], at mark: Mark) -> [PolicyWarning] {
+    private mutating func check(_ links: [ChainLink], at mark: Mark) {
         guard let first = links.firstIndex(where: { $0.schedule == nil }), first + 1 < links.count
-        else { return [] }
-        return [
-            PolicyWarning(
-                mark: mark,
-                reason: "link \(links[first].id) is always in force, so \(links[first + 1].id) "
-                    + "never is")
-        ]
+        else { return }
+        warn(
+            at: mark,
+            "link \(links[first].id) is always in force, so \(links[first + 1].id) "
+                + "never is")
     }
 
-    private var budget: [PolicyWarning] {
-        guard let cost = policy.cost, let budget = cost.budgetPerDay else { return [] }
+    private mutating func checkBudget() {
+        guard let cost = policy.cost, let budget = cost.budgetPerDay else { return }
         let least = Double(policy.limits.min) * cost.blendedPrice * 24
-        guard least > budget else { return [] }
-        return [
-            PolicyWarning(
-                mark: root["cost"]?["budgetPerDay"]?.mark ?? root.mark,
-                reason: "the minimum number of instances alone costs \(number(least)) a day")
-        ]
+        guard least > budget else { return }
+        warn(
+            at: root["cost"]?["budgetPerDay"]?.mark ?? root.mark,
+            "the minimum number of instances alone costs \(number(least)) a day")
     }
 }
 
 extension Expression {
     /// Whether the value is a total that does not fall when instances are added.
     var isAbsolute: Bool {
-        let isDivided = contains {
-            switch $0 {
-            case .instances: true
-            case .metric(let metric, let aggregate):
-                metric == .queueLength || metric == .errors
-                    || aggregate != .sum && aggregate != .rate
-            case .startTime, .capacity, .number, .share, .time, .speed, .negative, .arithmetic,
-                .largest,
-                .smallest:
-                false
-            }
+        !contains {
+            guard case .metric(let metric, let aggregate) = $0 else { return $0 == .instances }
+            return metric == .queueLength || metric == .errors
+                || aggregate != .sum && aggregate != .rate
         }
-        return !isDivided
     }
 
     /// Whether the value is shared among the instances, so that it falls when instances are added.
     var isShared: Bool {
         contains {
-            switch $0 {
-            case .instances: true
-            case .metric(let metric, let aggregate):
-                aggregate == .average && metric != .responseTime
-            case .startTime, .capacity, .number, .share, .time, .speed, .negative, .arithmetic,
-                .largest,
-                .smallest:
-                false
-            }
+            guard case .metric(let metric, let aggregate) = $0 else { return $0 == .instances }
+            return aggregate == .average && metric != .responseTime
         }
     }
 }
@@ -249,12 +208,6 @@ package struct PolicyWarning: Hashable, Sendable, CustomStringConvertible {
     package let reason: String
     /// Whether the problem is so serious that the file is refused.
     let isFatal: Bool
-
-    init(mark: Mark, reason: String, isFatal: Bool = false) {
-        self.mark = mark
-        self.reason = reason
-        self.isFatal = isFatal
-    }
 
     package var description: String { "\(mark): warning: \(reason)" }
 }

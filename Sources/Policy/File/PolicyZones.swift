@@ -68,20 +68,16 @@ struct PolicyZones {
 extension YAMLNode {
     /// Returns the values of all `timezone` keys within this node.
     fileprivate func timeZones() -> [YAMLNode] {
-        var found: [YAMLNode] = []
         switch content {
-        case .scalar: break
-        case .sequence(let elements):
-            for element in elements { found += element.timeZones() }
+        case .scalar: return []
+        case .sequence(let elements): return elements.flatMap { $0.timeZones() }
         case .mapping(let entries):
-            for entry in entries {
+            return entries.flatMap { entry -> [YAMLNode] in
                 if entry.key == "timezone", case .scalar = entry.value.content {
-                    found.append(entry.value)
-                } else {
-                    found += entry.value.timeZones()
+                    return [entry.value]
                 }
+                return entry.value.timeZones()
             }
         }
-        return found
     }
 }

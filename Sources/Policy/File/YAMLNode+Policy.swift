@@ -93,7 +93,7 @@ extension YAMLNode {
     }
 }
 
-func isNameByte(_ byte: UInt8) -> Bool {
+package func isNameByte(_ byte: UInt8) -> Bool {
     switch byte {
     case 0x30...0x39, 0x41...0x5A, 0x61...0x7A: true
     default: "-_.".utf8.contains(byte)

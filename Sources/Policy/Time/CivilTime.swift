@@ -7,21 +7,12 @@ package struct CivilTime: Hashable, Sendable {
     package var month: Int
     /// 1…31.
     package var day: Int
-    package var hour: Int
-    package var minute: Int
-    package var second: Int
+    package var hour = 0
+    package var minute = 0
+    package var second = 0
+}
 
-    package init(
-        year: Int, month: Int, day: Int, hour: Int = 0, minute: Int = 0, second: Int = 0
-    ) {
-        self.year = year
-        self.month = month
-        self.day = day
-        self.hour = hour
-        self.minute = minute
-        self.second = second
-    }
-
+extension CivilTime {
     /// Creates a local time from the seconds since 1970-01-01 00:00 in the same local time.
     package init(wallSeconds: Int64) {
         let days = floorDivide(wallSeconds, 86_400)
@@ -33,11 +24,6 @@ package struct CivilTime: Hashable, Sendable {
     package var wallSeconds: Int64 {
         Int64(Gregorian.dayNumber(year: year, month: month, day: day)) * 86_400
             + Int64(hour * 3600 + minute * 60 + second)
-    }
-
-    /// The day of the week; 0 is Sunday.
-    package var weekday: Int {
-        Gregorian.weekday(ofDay: Gregorian.dayNumber(year: year, month: month, day: day))
     }
 }
 

@@ -53,8 +53,7 @@ package struct Cron: Equatable, Sendable {
 
     /// Returns the latest start at or before `moment` and after `moment - span`.
     package func lastStart(before moment: Moment, within span: Duration, zone: Zone) -> Moment? {
-        let today = zone.civil(at: moment)
-        let dayNumber = Gregorian.dayNumber(year: today.year, month: today.month, day: today.day)
+        let dayNumber = Int(floorDivide(zone.civil(at: moment).wallSeconds, 86_400))
         let earliest = moment - span
         // A clock change can move a start by some hours, so search one more day.
         let daysBack = Int(span.wholeMilliseconds / 86_400_000) + 2

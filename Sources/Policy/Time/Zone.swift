@@ -65,8 +65,7 @@ package struct Zone: Equatable, Sendable {
         // No zone differs from UTC by a whole day, so these are the offsets before and after any
         // change.
         let before = offset(at: Moment(seconds: wall - 86_400))
-        let after = offset(at: Moment(seconds: wall + 86_400))
-        for candidate in [before, after] {
+        for candidate in [before, offsetAfter(wall)] {
             let moment = Moment(seconds: wall - Int64(candidate))
             if offset(at: moment) == candidate { return moment }
         }

@@ -32,12 +32,13 @@ struct AlarmRegister: Equatable, Sendable {
         var changes: [(alarm: ScalerAlarm, isRaised: Bool)] = []
         for alarm in ScalerAlarm.allCases {
             if let text = causes[alarm] {
-                record(text, of: alarm, at: now)
-                guard let entry = entries[alarm], !entry.isRaised,
-                    now - entry.since >= alarm.raisedAfter
-                else { continue }
-                entries[alarm]?.isRaised = true
-                changes.append((alarm, true))
+                var entry = entries[alarm] ?? Entry(since: now, seenAt: now, text: text)
+                (entry.seenAt, entry.text) = (now, text)
+                if !entry.isRaised, now - entry.since >= alarm.raisedAfter {
+                    entry.isRaised = true
+                    changes.append((alarm, true))
+                }
+                entries[alarm] = entry
             } else if let entry = entries[alarm] {
                 let isOver =
                     !entry.isRaised || !isActing || now - entry.seenAt >= alarm.endsAfter
@@ -47,12 +48,6 @@ struct AlarmRegister: Equatable, Sendable {
             }
         }
         return changes
-    }
-
-    private mutating func record(_ text: String, of alarm: ScalerAlarm, at now: Moment) {
-        var entry = entries[alarm] ?? Entry(since: now, seenAt: now, text: text)
-        (entry.seenAt, entry.text) = (now, text)
-        entries[alarm] = entry
     }
 
     mutating func mapTimes(_ map: (Moment) -> Moment) {

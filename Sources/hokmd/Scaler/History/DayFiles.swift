@@ -39,18 +39,10 @@ struct DayFiles: Sendable {
         ) -> (records: [Record], damaged: Int) {
             guard !bytes.isEmpty else { return ([], 0) }
             guard bytes.starts(with: header) else { return ([], 1) }
-            var records: [Record] = []
-            var damaged = 0
-            var place = header.count
-            while place + recordBytes <= bytes.count {
-                if let record = record(bytes[place..<place + recordBytes]) {
-                    records.append(record)
-                } else {
-                    damaged += 1
-                }
-                place += recordBytes
-            }
-            return (records, damaged)
+            let places = stride(
+                from: header.count, through: bytes.count - recordBytes, by: recordBytes)
+            let records = places.compactMap { record(bytes[$0..<$0 + recordBytes]) }
+            return (records, (bytes.count - header.count) / recordBytes - records.count)
         }
     }
 
@@ -70,20 +62,20 @@ struct DayFiles: Sendable {
         day: Moment, faults: inout [Fault], _ record: (ArraySlice<UInt8>) -> Record?
     ) -> [Record] {
         let path = path(of: day)
-        do throws(Fault) {
-            let bytes = try read(path)
-            if let format = layout.newerFormat(of: bytes) {
-                throw Fault(path: path, reason: "it has format \(format) of a newer release")
-            }
-            let (records, damaged) = layout.decode(bytes, record)
-            if damaged > 0 {
-                faults.append(Fault(path: path, reason: "\(damaged) minutes are damaged"))
-            }
-            return records
-        } catch {
-            faults.append(error)
+        let bytes: [UInt8]
+        do { bytes = try File.readIfPresent(path, bytesMax: layout.bytesMax) ?? [] } catch {
+            faults.append(Fault(path: path, reason: error.text))
             return []
         }
+        if let format = layout.newerFormat(of: bytes) {
+            faults.append(Fault(path: path, reason: "it has format \(format) of a newer release"))
+            return []
+        }
+        let (records, damaged) = layout.decode(bytes, record)
+        if damaged > 0 {
+            faults.append(Fault(path: path, reason: "\(damaged) minutes are damaged"))
+        }
+        return records
     }
 
     /// Appends after the last complete record. With the first record of a day, it deletes expired files.
@@ -128,13 +120,6 @@ struct DayFiles: Sendable {
     }
 
     private func path(of day: Moment) -> String { "\(directory)/\(layout.prefix)\(day.date)" }
-
-    private func read(_ path: String) throws(Fault) -> [UInt8] {
-        do { return try File.read(path, bytesMax: layout.bytesMax) } catch {
-            guard error.number == ENOENT else { throw Fault(path: path, reason: error.text) }
-            return []
-        }
-    }
 
     /// The days that have a file, in ascending order.
     func days() -> [Moment] {

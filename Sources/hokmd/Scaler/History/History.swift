@@ -59,14 +59,12 @@ private struct OpenMinute: Equatable, Sendable {
     private struct Part: Equatable, Sendable {
         /// The number of seconds with at least one report.
         var reportedSeconds = 0.0
-        var (fresh, expected, sum, smallest, largest, p95) = (0.0, 0.0, 0.0, 0.0, 0.0, 0.0)
-
-        static func == (one: Part, other: Part) -> Bool {
-            one.reportedSeconds == other.reportedSeconds && one.fresh == other.fresh
-                && one.expected == other.expected && one.sum == other.sum
-                && one.smallest == other.smallest && one.largest == other.largest
-                && one.p95 == other.p95
-        }
+        var fresh = 0.0
+        var expected = 0.0
+        var sum = 0.0
+        var smallest = 0.0
+        var largest = 0.0
+        var p95 = 0.0
     }
 
     init(minute: Int64) {

@@ -10,7 +10,6 @@ import Policy
 ///                      | 95th percentile, 4
 ///     CRC-32 of the record, 4
 package enum HistorySegment {
-    static let headerBytes = 8
     static let metricBytes = 20
     static let recordBytes = 20 + Metric.allCases.count * metricBytes + 4
     static let layout = DayFiles.Layout(
@@ -45,9 +44,9 @@ package enum HistorySegment {
     }
 
     static func record(_ bytes: ArraySlice<UInt8>) -> MinuteRecord? {
-        let body = bytes.dropLast(4)
+        var checksum = ByteReader(bytes: bytes.suffix(4))
         var reader = ByteReader(bytes: bytes)
-        guard CRC32.checksum(body) == bytes.suffix(4).littleEndian else { return nil }
+        guard UInt64(CRC32.checksum(bytes.dropLast(4))) == checksum.next(4) else { return nil }
         let minute = Int64(bitPattern: UInt64(reader.next(8)))
         // Accepts times up to the year 9999.
         guard (0...4_223_371_679).contains(minute) else { return nil }
@@ -83,10 +82,6 @@ extension [UInt8] {
     fileprivate mutating func append(_ value: some FixedWidthInteger) {
         Swift.withUnsafeBytes(of: value.littleEndian) { append(contentsOf: $0) }
     }
-}
-
-extension ArraySlice<UInt8> {
-    fileprivate var littleEndian: UInt32 { reversed().reduce(0) { $0 << 8 | UInt32($1) } }
 }
 
 /// The CRC-32 of IEEE 802.3, in its reflected form with the polynomial EDB88320.

@@ -27,7 +27,10 @@ package struct HistoryStore: Sendable {
     /// Reads all minutes of the last five weeks up to now.
     package func load(upTo now: Moment) -> Contents {
         var contents = Contents()
-        contents.faults = read(upTo: now) { contents.minutes += $0 }
+        for day in files.days(at: now) {
+            let minutes = read(day: day, upTo: now, faults: &contents.faults)
+            contents.minutes += minutes
+        }
         return contents
     }
 
@@ -37,17 +40,8 @@ package struct HistoryStore: Sendable {
         return load(upTo: min(now, lastDay + .seconds(86_400)))
     }
 
-    /// Reads the minutes of one day at a time, oldest first, which needs less memory than `load`.
     /// If a minute was stored twice, for instance after the clock was set back, the later record
     /// counts.
-    ///
-    /// - Returns: the files that could not be read.
-    package func read(upTo now: Moment, _ body: ([MinuteRecord]) -> Void) -> [Fault] {
-        var faults: [Fault] = []
-        for day in files.days(at: now) { body(read(day: day, upTo: now, faults: &faults)) }
-        return faults
-    }
-
     func read(day: Moment, upTo now: Moment, faults: inout [Fault]) -> [MinuteRecord] {
         var byMinute: [Int64: MinuteRecord] = [:]
         for record in files.read(day: day, faults: &faults, HistorySegment.record)

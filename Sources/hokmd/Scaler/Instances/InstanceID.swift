@@ -1,3 +1,5 @@
+internal import Policy
+
 /// The name of a launched server. The provisioner uses it as the key that makes a launch
 /// idempotent, and the cluster uses it as the node's name. No name is used twice.
 package struct InstanceID: Hashable, Comparable, Sendable, CustomStringConvertible {
@@ -33,14 +35,6 @@ package struct InstanceID: Hashable, Comparable, Sendable, CustomStringConvertib
     /// of a command.
     var isPlain: Bool {
         (1...63).contains(name.utf8.count) && !"-.".utf8.contains(name.utf8.first ?? 0)
-            && name.utf8.allSatisfy { byte in
-                switch byte {
-                case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-                    UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "-"), UInt8(ascii: "_"),
-                    UInt8(ascii: "."):
-                    true
-                default: false
-                }
-            }
+            && name.utf8.allSatisfy(isNameByte)
     }
 }

@@ -13,7 +13,7 @@ extension ScalerState {
         if rollouts != RolloutRecord() { extras.append(("rollouts", rollouts.json)) }
         if !capacity.isEmpty { extras.append(("capacity", .array(capacity.map(\.json)))) }
         if !events.isEmpty { extras.append(("events", .array(events.map(\.json)))) }
-        return (extras.isEmpty ? json : json.adding(extras)).bytes
+        return json.adding(extras).bytes
     }
 
     /// The events that were encoded with a state.
@@ -32,18 +32,18 @@ extension ScalerState {
     }
 
     private var json: JSONValue {
-        .object([
-            .init("format", .int(Int64(Self.format))),
+        [
+            "format": .whole(Self.format),
             // Written as text, because many JSON parsers read numbers as doubles.
-            .init("revision", .string("\(revision)")),
-            .init("at", .int(at.milliseconds)),
-            .init("serial", .string("\(serial)")),
-            .init("engine", engine.json),
-            .init("instances", .array(instances.map(\.json))),
-            .init("starts", .array(starts.map { .int($0.wholeMilliseconds) })),
-            .init("failedAt", failedAt.map { .int($0.milliseconds) } ?? .null),
-            .init("versions", .array(versions.records.map(\.json))),
-        ])
+            "revision": .string("\(revision)"),
+            "at": .int(at.milliseconds),
+            "serial": .string("\(serial)"),
+            "engine": engine.json,
+            "instances": .array(instances.map(\.json)),
+            "starts": .array(starts.map { .int($0.wholeMilliseconds) }),
+            "failedAt": failedAt.map { .int($0.milliseconds) } ?? .null,
+            "versions": .array(versions.records.map(\.json)),
+        ]
     }
 
     private init?(json: JSONValue) {
@@ -87,16 +87,17 @@ extension Instance {
             ("release", .text(release)), ("rollout", .count(rollout)),
             ("isRetired", isRetired ? true : .null),
         ]
-        return JSONValue.object([
-            .init("id", .string(id.name)), .init("phase", .string(phase.rawValue)),
-            .init("since", .int(since.milliseconds)), .init("reason", .string(reason)),
-            .init("launchedAt", .int(launchedAt.milliseconds)),
-            .init("version", version.map(JSONValue.string) ?? .null),
-            .init("isAsked", .bool(isRequested)), .init("hasJoined", .bool(hasJoined)),
-            .init("wasInView", .bool(wasInView)), .init("isTold", .bool(hasDrained)),
-            .init("isOrphan", .bool(isOrphan)),
-            .init("leavesByItself", .bool(leavesByItself)),
-        ]).adding(optional.filter { !$0.1.isNull })
+        let json: JSONValue = [
+            "id": .string(id.name), "phase": .string(phase.rawValue),
+            "since": .int(since.milliseconds), "reason": .string(reason),
+            "launchedAt": .int(launchedAt.milliseconds),
+            "version": .text(version),
+            "isAsked": .bool(isRequested), "hasJoined": .bool(hasJoined),
+            "wasInView": .bool(wasInView), "isTold": .bool(hasDrained),
+            "isOrphan": .bool(isOrphan),
+            "leavesByItself": .bool(leavesByItself),
+        ]
+        return json.adding(optional.filter { !$0.1.isNull })
     }
 
     fileprivate init?(json: JSONValue) {
@@ -123,14 +124,14 @@ extension Instance {
 
 extension VersionRecord {
     fileprivate var json: JSONValue {
-        .object([
-            .init("version", .string(version)), .init("standing", .string(standing.rawValue)),
-            .init("since", .int(since.milliseconds)),
-            .init("readySince", readySince.map { .int($0.milliseconds) } ?? .null),
-            .init("successes", .int(Int64(successes))), .init("failures", .int(Int64(failures))),
-            .init("erringSince", errorsHighSince.map { .int($0.milliseconds) } ?? .null),
-            .init("reason", .string(reason)),
-        ])
+        [
+            "version": .string(version), "standing": .string(standing.rawValue),
+            "since": .int(since.milliseconds),
+            "readySince": readySince.map { .int($0.milliseconds) } ?? .null,
+            "successes": .whole(successes), "failures": .whole(failures),
+            "erringSince": errorsHighSince.map { .int($0.milliseconds) } ?? .null,
+            "reason": .string(reason),
+        ]
     }
 
     fileprivate init?(json: JSONValue) {

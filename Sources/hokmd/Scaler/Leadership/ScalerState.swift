@@ -22,11 +22,6 @@ package struct ScalerState: Equatable, Sendable {
     var override: PolicyOverride?
     var rollouts = RolloutRecord()
 
-    package init(at: Moment, engine: EngineState) {
-        self.at = at
-        self.engine = engine
-    }
-
     /// Converts the times of instances, versions and failed launches.
     mutating func mapTimes(_ map: (Moment) -> Moment) {
         for index in instances.indices { instances[index].mapTimes(map) }

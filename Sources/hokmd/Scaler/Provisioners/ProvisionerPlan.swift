@@ -50,10 +50,10 @@ package enum ProvisionerPlan: Equatable, Sendable {
         case .process(let process): makeProcess(process)
         case .command(let script): CommandProvisioner(script, cluster: context.cluster)
         case .systemd(let units): SystemdProvisioner(units)
-        case .docker(let engine): engine.makeProvisioner(in: context)
-        case .kubernetes(let engine): engine.makeProvisioner(in: context)
-        case .nomad(let engine): engine.makeProvisioner(in: context)
-        case .ecs(let engine): engine.makeProvisioner(in: context)
+        case .docker(let engine): DockerProvisioner(engine, in: context)
+        case .kubernetes(let engine): KubernetesProvisioner(engine, in: context)
+        case .nomad(let engine): NomadProvisioner(engine, in: context)
+        case .ecs(let engine): ECSProvisioner(engine, in: context)
         }
     }
 
@@ -65,11 +65,15 @@ package enum ProvisionerPlan: Equatable, Sendable {
         // Listing the processes of this machine costs very little.
         case .process: settings.listEvery = .seconds(1)
         case .command: settings.choosesVersion = true
-        case .systemd: break
-        case .docker(let engine): engine.adjust(&settings)
-        case .kubernetes(let engine): engine.adjust(&settings)
-        case .nomad(let engine): engine.adjust(&settings)
-        case .ecs(let engine): engine.adjust(&settings)
+        case .systemd, .nomad: break
+        case .docker(let engine):
+            settings.choosesVersion = engine.image.version != nil
+            // A list takes the engine about a millisecond.
+            settings.listEvery = .seconds(2)
+        // An image's tag need not be the version that its server reports.
+        case .kubernetes: settings.choosesVersion = false
+        // Fargate may take half a minute from StopTask until it reports that the container exited.
+        case .ecs: settings.outcomeWithin = max(settings.outcomeWithin, .seconds(60))
         }
         return settings
     }
@@ -107,12 +111,13 @@ package enum ProvisionerPlan: Equatable, Sendable {
         case .command(let script): script.timeMax * 2 + .seconds(5)
         case .systemd(let units): units.timeMax + .seconds(5)
         case .docker(let engine): engine.answersWithin
-        case .kubernetes(let engine): engine.answersWithin
-        case .nomad(let engine): engine.answersWithin
-        case .ecs(let engine): engine.answersWithin
+        case .kubernetes(let engine): engine.timeMax + .seconds(5)
+        case .nomad(let engine): engine.timeMax + .seconds(5)
+        case .ecs(let engine): engine.timeMax + .seconds(5)
         }
     }
 
+    /// Uses no file, network or environment, so that `hokmd policy check` works on any machine.
     package init(_ choice: ProvisionerChoice) throws(YAMLError) {
         let node = choice.settings
         switch choice.type {
@@ -151,20 +156,18 @@ package enum ProvisionerPlan: Equatable, Sendable {
                 units.timeMax = try node["timeout"]?.timeLimit() ?? units.timeMax
             }
             self = .systemd(units)
-        case .docker: self = .docker(try Self.engine(choice))
-        case .kubernetes: self = .kubernetes(try Self.engine(choice))
-        case .nomad: self = .nomad(try Self.engine(choice))
-        case .ecs: self = .ecs(try Self.engine(choice))
+        case .docker: self = .docker(try DockerSettings(Self.settings(of: choice)))
+        case .kubernetes: self = .kubernetes(try KubernetesSettings(Self.settings(of: choice)))
+        case .nomad: self = .nomad(try NomadSettings(Self.settings(of: choice)))
+        case .ecs: self = .ecs(try ECSSettings(Self.settings(of: choice)))
         }
     }
 
-    private static func engine<Engine: EngineSettings>(
-        _ choice: ProvisionerChoice
-    ) throws(YAMLError) -> Engine {
+    private static func settings(of choice: ProvisionerChoice) throws(YAMLError) -> YAMLNode {
         guard let node = choice.settings else {
             throw error(choice, "the \(choice.type.rawValue) provisioner needs its settings")
         }
-        return try Engine(node)
+        return node
     }
 
     private static func error(_ choice: ProvisionerChoice, _ reason: String) -> YAMLError {

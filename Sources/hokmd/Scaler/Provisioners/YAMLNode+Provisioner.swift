@@ -7,9 +7,7 @@ extension YAMLNode {
     /// Reads one word or a list of words.
     func words() throws(YAMLError) -> [String] {
         guard case .sequence(let elements) = content else { return [try string()] }
-        var words: [String] = []
-        for element in elements { words.append(try element.string()) }
-        return words
+        return try elements.map { element throws(YAMLError) in try element.string() }
     }
 
     /// Reads a mapping whose values are texts.

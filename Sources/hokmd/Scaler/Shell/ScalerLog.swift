@@ -13,13 +13,13 @@ struct ScalerLog {
             log.log(
                 level: decision.target != decision.current ? .info : .debug, "decision",
                 metadata: ["decision": "\(decision.line)"])
-        case .actionStarted(let action): log.notice("scaling", metadata: action.metadata)
+        case .actionStarted(let action):
+            log.notice("scaling", metadata: Self.metadata(action.fields))
         case .actionEnded(let action, let outcome, let place): write(outcome, of: action, at: place)
         case .rollout(let status):
             log.log(
                 level: status.hasFailed ? .warning : .notice, "rollout",
-                metadata: Logger.Metadata(status.fields.map { ($0, "\($1)") }) { first, _ in first }
-            )
+                metadata: Self.metadata(status.fields))
             ports.auditEvent("rollout", status.fields)
         case .rolloutSkipped(let version):
             log.notice(
@@ -51,12 +51,12 @@ struct ScalerLog {
     }
 
     private func write(_ alarm: ScalerAlarm, isRaised: Bool, text: String?) {
-        var fields = [("alarm", alarm.rawValue), ("name", alarm.metricName)]
+        var fields: ScalerPorts.Fields = [("alarm", alarm.rawValue), ("name", alarm.metricName)]
         if let text { fields.append(("text", text)) }
         log.log(
             level: !isRaised ? .notice : alarm.isCritical ? .error : .warning,
             isRaised ? "alarm" : "alarm over",
-            metadata: Logger.Metadata(fields.map { ($0, "\($1)") }) { first, _ in first })
+            metadata: Self.metadata(fields))
         ports.auditEvent(isRaised ? "scaler alarm" : "scaler alarm over", fields)
     }
 
@@ -79,6 +79,10 @@ struct ScalerLog {
         ports.auditEvent("scaling ended", fields)
         ports.count(action, outcome)
     }
+
+    private static func metadata(_ fields: ScalerPorts.Fields) -> Logger.Metadata {
+        Logger.Metadata(fields.map { ($0.key, "\($0.value)") }) { first, _ in first }
+    }
 }
 
 /// The fields of an action in the log and in the audit log.
@@ -86,9 +90,5 @@ extension ScalerAction {
     var fields: ScalerPorts.Fields {
         [("action", "\(id)"), ("attempt", "\(attempt)"), ("reason", reason)]
             + (version.map { [("version", $0)] } ?? [])
-    }
-
-    var metadata: Logger.Metadata {
-        Logger.Metadata(fields.map { ($0.key, "\($0.value)") }) { first, _ in first }
     }
 }

@@ -2,7 +2,7 @@ internal import HTTPClient
 package import YAML
 
 /// The settings of the `docker` provisioner; docs/provisioners.md describes them.
-package struct DockerSettings: EngineSettings {
+package struct DockerSettings: Equatable, Sendable {
     /// The engine's address; nil for `DOCKER_HOST` or the usual socket.
     var host: HTTPEndpoint?
     var tls: ClientTLS
@@ -79,16 +79,6 @@ package struct DockerSettings: EngineSettings {
     package var answersWithin: Duration {
         let pulls = pullTimeMax.map { ($0 + timeMax) * 2 } ?? .zero
         return timeMax + max(pulls, template.stopTimeMax + timeMax * 2) + .seconds(5)
-    }
-
-    package func adjust(_ settings: inout ScalerSettings) {
-        settings.choosesVersion = image.version != nil
-        // A list takes the engine about a millisecond.
-        settings.listEvery = .seconds(2)
-    }
-
-    package func makeProvisioner(in context: ProvisionerContext) -> any Provisioner {
-        DockerProvisioner(self, in: context)
     }
 
     /// Returns `host`, or else the engine that the `docker` command would use.

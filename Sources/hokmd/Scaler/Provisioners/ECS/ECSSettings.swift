@@ -2,7 +2,7 @@ internal import HTTPClient
 package import YAML
 
 /// The settings of the `ecs` provisioner.
-package struct ECSSettings: EngineSettings {
+package struct ECSSettings: Equatable, Sendable {
     /// The name or ARN of the ECS cluster.
     var cluster: String
     /// A family, `FAMILY:REVISION` or an ARN.
@@ -51,17 +51,6 @@ package struct ECSSettings: EngineSettings {
         }
         endpoint = try node["endpoint"]?.endpoint()
         timeMax = try node["timeout"]?.timeLimit() ?? timeMax
-    }
-
-    package var answersWithin: Duration { timeMax + .seconds(5) }
-
-    package func adjust(_ settings: inout ScalerSettings) {
-        // Fargate may take half a minute from StopTask until it reports that the container exited.
-        settings.outcomeWithin = max(settings.outcomeWithin, .seconds(60))
-    }
-
-    package func makeProvisioner(in context: ProvisionerContext) -> any Provisioner {
-        ECSProvisioner(self, in: context)
     }
 
     /// A region becomes part of the host name that signed requests are sent to.

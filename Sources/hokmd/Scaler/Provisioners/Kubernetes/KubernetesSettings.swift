@@ -2,7 +2,7 @@ internal import HTTPClient
 package import YAML
 
 /// The settings of the `kubernetes` provisioner.
-package struct KubernetesSettings: EngineSettings {
+package struct KubernetesSettings: Equatable, Sendable {
     /// The Deployment whose pods are the servers.
     var deployment: String
     /// Nil for the namespace of the scaler's own pod.
@@ -35,17 +35,6 @@ package struct KubernetesSettings: EngineSettings {
         tokenFile = try node["tokenFile"]?.string() ?? tokenFile
         authorityFile = try node["caFile"]?.string() ?? authorityFile
         timeMax = try node["timeout"]?.timeLimit() ?? timeMax
-    }
-
-    package var answersWithin: Duration { timeMax + .seconds(5) }
-
-    package func adjust(_ settings: inout ScalerSettings) {
-        // An image's tag need not be the version that its server reports.
-        settings.choosesVersion = false
-    }
-
-    package func makeProvisioner(in context: ProvisionerContext) -> any Provisioner {
-        KubernetesProvisioner(self, in: context)
     }
 
     /// Reads a DNS subdomain name (RFC 1123), as Kubernetes requires it for objects.

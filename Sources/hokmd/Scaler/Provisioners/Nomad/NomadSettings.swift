@@ -3,7 +3,7 @@ package import YAML
 
 /// The settings of the `nomad` provisioner. For those that are nil, the variables of Nomad's own
 /// command apply.
-package struct NomadSettings: EngineSettings {
+package struct NomadSettings: Equatable, Sendable {
     /// The parameterized job that runs one server.
     var job = "hokmd-server"
     var endpoint: HTTPEndpoint?
@@ -24,14 +24,6 @@ package struct NomadSettings: EngineSettings {
         tokenFile = try node["tokenFile"]?.string()
         spreads = try node["spread"]?.bool() ?? spreads
         timeMax = try node["timeout"]?.timeLimit() ?? timeMax
-    }
-
-    package var answersWithin: Duration { timeMax + .seconds(5) }
-
-    package func adjust(_ settings: inout ScalerSettings) {}
-
-    package func makeProvisioner(in context: ProvisionerContext) -> any Provisioner {
-        NomadProvisioner(self, in: context)
     }
 
     private static func name(_ node: YAMLNode) throws(YAMLError) -> String {

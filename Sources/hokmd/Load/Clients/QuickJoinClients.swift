@@ -6,37 +6,35 @@ internal import Sockets
 /// client that gets a seat keeps it and does not play. The methods may be called from any thread.
 package final class QuickJoinClients: Sendable {
     private let loop = PlayerSocket.sharedLoop
-    private let state: NIOLoopBound<State>
-
     /// Used only on the event loop.
-    private final class State {
-        var sockets: [PlayerSocket] = []
-    }
+    private let sockets: NIOLoopBoundBox<[PlayerSocket]>
 
     private let endpoint: Endpoint
     private static let connectTimeMax = TimeAmount.seconds(10)
 
     package init(_ endpoint: Endpoint) async throws {
         self.endpoint = endpoint
-        state = try await loop.submit { [loop] in NIOLoopBound(State(), eventLoop: loop) }.get()
+        sockets = try await loop.submit { [loop] in
+            NIOLoopBoundBox([PlayerSocket](), eventLoop: loop)
+        }.get()
     }
 
     /// Connects this many more clients.
     package func add(_ count: Int) {
         loop.execute { [self] in
             for _ in 0..<count {
-                let number = state.value.sockets.count
-                state.value.sockets.append(connect(number))
+                let socket = connect(sockets.value.count)
+                sockets.value.append(socket)
             }
         }
     }
 
     private func connect(_ number: Int) -> PlayerSocket {
-        let state = state
+        let sockets = sockets
         return PlayerSocket.connect(to: endpoint, within: Self.connectTimeMax, on: loop) {
             incoming in
             guard case .open = incoming else { return }
-            state.value.sockets[number].send([
+            sockets.value[number].send([
                 "type": "quick", "id": 1, "name": .string("seeker \(number)"),
             ])
         }
@@ -44,12 +42,12 @@ package final class QuickJoinClients: Sendable {
 
     /// Makes all clients give up their seats and disconnect.
     package func leave() {
-        loop.execute { [state] in
-            for socket in state.value.sockets {
+        loop.execute { [sockets] in
+            for socket in sockets.value {
                 socket.send(["type": "leave"])
                 socket.drop()
             }
-            state.value.sockets = []
+            sockets.value = []
         }
     }
 }

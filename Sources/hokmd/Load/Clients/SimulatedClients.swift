@@ -59,7 +59,7 @@ package final class SimulatedClients: Sendable {
     /// Sets where players connect from now on. A lost connection counts as a problem only while its
     /// endpoint is in this list. So remove an endpoint before you stop its balancer.
     package func setEndpoints(_ endpoints: [Endpoint]) async throws {
-        try await loop.submit { [pool] in pool.value.endpoints = endpoints }.get()
+        try await withPool { $0.endpoints = endpoints }
     }
 
     /// The same with the endpoints of these nodes.
@@ -69,14 +69,14 @@ package final class SimulatedClients: Sendable {
 
     /// Opens tables until there are this many. Does nothing if there are more.
     package func grow(to tables: Int) async throws {
-        try await loop.submit { [pool] in pool.value.open(tables) }.get()
+        try await withPool { $0.open(tables) }
     }
 
     /// Opens all tables, and returns when every player has made a move.
     package func startPlaying(within time: TimeAmount = .seconds(60)) async throws {
-        try await loop.submit { [pool] in pool.value.open(pool.value.options.tables) }.get()
+        try await withPool { $0.open($0.options.tables) }
         try await until("a move by every player", within: time) {
-            try await loop.submit { [pool] in pool.value.tables.allSatisfy(\.isPlaying) }.get()
+            try await withPool { $0.tables.allSatisfy(\.isPlaying) }
         }
     }
 
@@ -88,23 +88,21 @@ package final class SimulatedClients: Sendable {
 
     /// Keeps the players from moving by themselves, or lets them play on.
     package func hold(_ isHeld: Bool) async throws {
-        try await loop.submit { [pool] in
-            pool.value.isHeld = isHeld
-            for table in pool.value.tables { table.scheduleMoves() }
-        }.get()
+        try await withPool { pool in
+            pool.isHeld = isHeld
+            for table in pool.tables { table.scheduleMoves() }
+        }
     }
 
     /// Makes one move at each table of players who are held.
     package func moveOnce() async throws {
-        try await loop.submit { [pool] in
-            for table in pool.value.tables { table.moveNow() }
-        }.get()
+        try await withPool { pool in
+            for table in pool.tables { table.moveNow() }
+        }
     }
 
     package var statistics: ClientStatistics {
-        get async throws {
-            try await loop.submit { [pool] in pool.value.currentStatistics() }.get()
-        }
+        get async throws { try await withPool { $0.currentStatistics() } }
     }
 
     /// Waits until the server has answered a new move at every table, except those whose room
@@ -113,15 +111,15 @@ package final class SimulatedClients: Sendable {
         let start = NIODeadline.now()
         do {
             try await until("a move at every table", within: time) {
-                try await loop.submit { [pool] in
-                    pool.value.tables.allSatisfy { $0.isEnded || $0.lastAnswered > start }
-                }.get()
+                try await withPool { pool in
+                    pool.tables.allSatisfy { $0.isEnded || $0.lastAnswered > start }
+                }
             }
         } catch is ConditionNotMet {
-            let stuck = try await loop.submit { [pool] in
-                pool.value.tables.filter { !$0.isEnded && $0.lastAnswered <= start }
+            let stuck = try await withPool { pool in
+                pool.tables.filter { !$0.isEnded && $0.lastAnswered <= start }
                     .map(\.description)
-            }.get()
+            }
             throw ConditionNotMet(what: "a move at \(stuck.count) tables: \(stuck.prefix(5))")
         }
     }
@@ -129,34 +127,32 @@ package final class SimulatedClients: Sendable {
     /// Closes all tables at which a player never got a seat. Tables that have just opened get time
     /// to fill, unless the server refuses a player. No new match starts after this.
     package func closeUnseatedTables() async throws {
-        let refusals = try await loop.submit { [pool] in
-            pool.value.isOver = true
-            return pool.value.statistics.refusals
-        }.get()
+        let refusals = try await withPool { pool in
+            pool.isOver = true
+            return pool.statistics.refusals
+        }
         do {
             try await until("the last seats", within: Self.lastSeatsMax) {
-                try await loop.submit { [pool] in
-                    pool.value.tables.allSatisfy(\.isSeated)
-                        || pool.value.statistics.refusals != refusals
-                }.get()
+                try await withPool { pool in
+                    pool.tables.allSatisfy(\.isSeated)
+                        || pool.statistics.refusals != refusals
+                }
             }
         } catch is ConditionNotMet {
             // The players without a seat are counted below.
         }
-        try await loop.submit { [pool] in
-            let pool = pool.value
+        try await withPool { pool in
             for table in pool.tables { pool.statistics.unseated += table.closeIfUnseated() }
-        }.get()
+        }
     }
 
     /// Ends all matches at once. Players who are connected leave their rooms. Must not follow
     /// `finish`.
     package func abort() async throws -> ClientStatistics {
-        let statistics = try await loop.submit { [pool] in
-            let pool = pool.value
+        let statistics = try await withPool { pool in
             defer { for table in pool.tables { table.conclude() } }
             return pool.currentStatistics()
-        }.get()
+        }
         try await loop.shutdownGracefully()
         return statistics
     }
@@ -166,36 +162,35 @@ package final class SimulatedClients: Sendable {
     /// The players stop moving and reconnect with their tokens. The referee compares the state that
     /// they get with the earlier events. Then every request must have got its reply.
     package func finish(within time: TimeAmount = .seconds(30)) async throws -> ClientStatistics {
-        try await loop.submit { [pool] in pool.value.isOver = true }.get()
+        try await withPool { $0.isOver = true }
         try await waitUntilIdle("the last replies", within: time)
         try await rejoinAll(within: time)
         try await waitUntilIdle("the last states", within: time)
         do {
             try await until("the last frames", within: Self.lastFramesMax) {
-                try await loop.submit { [pool] in pool.value.tables.allSatisfy(\.isShown) }.get()
+                try await withPool { $0.tables.allSatisfy(\.isShown) }
             }
         } catch is ConditionNotMet {
             // `conclude` reports each player who did not get a frame as a fault.
         }
-        let statistics = try await loop.submit { [pool] in
-            let pool = pool.value
+        let statistics = try await withPool { pool in
             for table in pool.tables { table.conclude() }
             return pool.currentStatistics()
-        }.get()
+        }
         try await loop.shutdownGracefully()
         return statistics
     }
 
     private func rejoinAll(within time: TimeAmount) async throws {
-        let count = try await loop.submit { [pool] in pool.value.tables.count }.get()
+        let count = try await withPool { $0.tables.count }
         for start in stride(from: 0, to: count, by: Self.rejoiningTablesMax) {
             try await waitUntilIdle(
                 "the last states", from: max(0, start - Self.rejoiningTablesMax), within: time)
-            try await loop.submit { [pool] in
-                for table in pool.value.tables.dropFirst(start).prefix(Self.rejoiningTablesMax) {
+            try await withPool { pool in
+                for table in pool.tables.dropFirst(start).prefix(Self.rejoiningTablesMax) {
                     table.rejoinAll()
                 }
-            }.get()
+            }
         }
     }
 
@@ -204,18 +199,22 @@ package final class SimulatedClients: Sendable {
     {
         do {
             try await until(what, within: time) {
-                try await loop.submit { [pool] in
-                    pool.value.tables.dropFirst(first).allSatisfy(\.isIdle)
-                }.get()
+                try await withPool { $0.tables.dropFirst(first).allSatisfy(\.isIdle) }
             }
         } catch is ConditionNotMet {
-            let busy = try await loop.submit { [pool] in
-                let busy = pool.value.tables.filter { !$0.isIdle }
+            let busy = try await withPool { pool in
+                let busy = pool.tables.filter { !$0.isIdle }
                 for table in busy { table.endIfUnreachable() }
                 return busy.map(\.description)
-            }.get()
+            }
             throw ConditionNotMet(what: "\(what): \(busy.prefix(5))")
         }
+    }
+
+    private func withPool<Value: Sendable>(
+        _ body: @escaping @Sendable (TablePool) -> Value
+    ) async throws -> Value {
+        try await loop.submit { [pool] in body(pool.value) }.get()
     }
 }
 

@@ -91,12 +91,8 @@ package final class Node: Sendable {
 
     /// Waits until the process has ended.
     package func ended(within time: TimeAmount = .seconds(60)) async throws -> ProcessEnding {
-        var ending: ProcessEnding?
-        try await until("the end of \(name)", within: time) {
-            ending = child.ending
-            return ending != nil
-        }
-        guard let ending else { throw ConditionNotMet(what: "the end of \(name)") }
+        try await until("the end of \(name)", within: time) { !isRunning }
+        guard let ending = child.ending else { throw ConditionNotMet(what: "the end of \(name)") }
         return ending
     }
 
@@ -110,12 +106,6 @@ extension String {
     /// Whether the string contains another one, compared byte by byte. `contains` of the standard
     /// library would link its regular expressions into the program, which adds a megabyte.
     package func hasPart(_ part: String) -> Bool {
-        let (whole, wanted) = (utf8, part.utf8)
-        var rest = whole[...]
-        while rest.count >= wanted.count {
-            if rest.starts(with: wanted) { return true }
-            rest = rest.dropFirst()
-        }
-        return false
+        part.isEmpty || utf8.indices.contains { utf8[$0...].starts(with: part.utf8) }
     }
 }

@@ -58,9 +58,7 @@ package final class Storm {
 
     /// Kills a random server and starts a new one.
     package func killServer() async throws -> Disruption {
-        guard let victim = fleet.servers.randomElement(using: &generator) else {
-            throw ConditionNotMet(what: "a server to kill")
-        }
+        let victim = try randomServer(to: "kill")
         let failover = try await causeFailover(of: victim) { victim.kill() }
         _ = try await victim.ended()
         try await fleet.start(.server)
@@ -73,9 +71,7 @@ package final class Storm {
     ///
     /// - Returns: how long that took, and the longest wait for each room that was interrupted.
     package func drainServer() async throws -> (time: TimeAmount, stalls: [TimeAmount]) {
-        guard let leaver = fleet.servers.randomElement(using: &generator) else {
-            throw ConditionNotMet(what: "a server to drain")
-        }
+        let leaver = try randomServer(to: "drain")
         let start = NIODeadline.now()
         leaver.terminate()
         let ending = try await leaver.ended()
@@ -116,9 +112,7 @@ package final class Storm {
     package func cutServer(_ network: VirtualNetwork, for nodeTime: TimeAmount) async throws
         -> Disruption
     {
-        guard let victim = fleet.servers.randomElement(using: &generator) else {
-            throw ConditionNotMet(what: "a server to cut off")
-        }
+        let victim = try randomServer(to: "cut off")
         let time = fleet.amount(nodeTime)
         let others = fleet.running.filter { $0 !== victim }
         let start = NIODeadline.now()
@@ -151,5 +145,12 @@ package final class Storm {
         from start: NIODeadline, to end: NIODeadline, least: TimeAmount = .milliseconds(100)
     ) async throws -> [TimeAmount] {
         try await clients.statistics.stalls(from: start, to: end, least: least)
+    }
+
+    private func randomServer(to purpose: String) throws -> Node {
+        guard let server = fleet.servers.randomElement(using: &generator) else {
+            throw ConditionNotMet(what: "a server to \(purpose)")
+        }
+        return server
     }
 }

@@ -41,20 +41,10 @@ package final class VirtualNetwork {
         throw ConditionNotMet(what: "a free subnet in 10.99.0.0/16")
     }
 
-    /// Whether this machine allows to create such a network.
-    package static var isAllowed: Bool {
-        get async {
-            guard geteuid() == 0, let network = try? await VirtualNetwork() else { return false }
-            let isAllowed = (try? await network.namespace(of: "n")) != nil
-            try? await network.end()
-            return isAllowed
-        }
-    }
-
     private var bridge: String { "\(tag)br" }
 
     /// The namespace of a node. It is created on the first call.
-    func namespace(of node: String) async throws -> Namespace {
+    package func namespace(of node: String) async throws -> Namespace {
         if let namespace = namespaces[node] { return namespace }
         let space = "\(tag)\(node)"
         let host = "\(subnet).\(namespaces.count + 1)"

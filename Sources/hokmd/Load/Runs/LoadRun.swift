@@ -70,9 +70,9 @@ package struct LoadRun: Sendable {
         }
         let (statistics, runError) = try await Self.conclude(clients)
         var report = LoadReport(
-            title: title, statistics: statistics, players: statistics.tables * options.players,
+            title: title, statistics: statistics,
+            players: options.share.tables(of: tables(for: players)) * options.players,
             time: .now() - start, processorTime: TimeAmount(SystemClock.processTime - processor))
-        report.players = options.share.tables(of: tables(for: players)) * options.players
         report.runErrors = runError.map { [$0] } ?? []
         return report
     }

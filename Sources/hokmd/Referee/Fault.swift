@@ -105,3 +105,9 @@ struct Finding: Equatable {
         self.detail = detail
     }
 }
+
+extension [Finding] {
+    mutating func add(_ requirement: Fault.Requirement, _ detail: String) {
+        append(Finding(requirement, detail))
+    }
+}

@@ -32,7 +32,7 @@ struct HeldCards {
     /// Reports a change whose events are missing. Called before each public event.
     mutating func checkComplete(_ findings: inout [Finding]) {
         guard let change else { return }
-        findings.append(Finding(.dealing, "no cards came after \(change)"))
+        findings.add(.dealing, "no cards came after \(change)")
         (self.change, isBurnDue) = (nil, false)
     }
 
@@ -41,13 +41,13 @@ struct HeldCards {
     mutating func applyOffer(_ event: JSONValue, _ findings: inout [Finding]) {
         offer = event.card("card")
         if let offer, hasSeen(offer) {
-            findings.append(Finding(.stock, "\(offer) left the stock before"))
+            findings.add(.stock, "\(offer) left the stock before")
         }
     }
 
     mutating func applyBurned(_ event: JSONValue, _ findings: inout [Finding]) {
         guard isBurnDue, let card = event.card("card") else {
-            return findings.append(Finding(.privateCards, "not due: \(event)"))
+            return findings.add(.privateCards, "not due: \(event)")
         }
         let isRight =
             switch change {
@@ -55,7 +55,7 @@ struct HeldCards {
             case .draw(keeps: false): card == offer
             default: cards.contains(card)
             }
-        if !isRight { findings.append(Finding(.stock, "the wrong card is burned: \(event)")) }
+        if !isRight { findings.add(.stock, "the wrong card is burned: \(event)") }
         remove(card)
         burned.append(card)
         isBurnDue = false
@@ -64,7 +64,7 @@ struct HeldCards {
     mutating func applyCards(_ sent: [RefereeCard], _ findings: inout [Finding]) {
         defer { (cards, offer, change, isBurnDue) = (sent, nil, nil, false) }
         guard let change else {
-            return findings.append(Finding(.dealing, "cards that are not due: \(sent)"))
+            return findings.add(.dealing, "cards that are not due: \(sent)")
         }
         let new = sent.filter { !cards.contains($0) }
         let isRight =
@@ -75,10 +75,10 @@ struct HeldCards {
             }
         if !isRight || isBurnDue {
             let requirement: Fault.Requirement = if case .deal = change { .dealing } else { .stock }
-            findings.append(Finding(requirement, "\(sent) after \(change) with \(cards)"))
+            findings.add(requirement, "\(sent) after \(change) with \(cards)")
         }
         let lost = cards.filter { !sent.contains($0) }
-        if !lost.isEmpty { findings.append(Finding(.privateCards, "\(lost) disappeared")) }
+        if !lost.isEmpty { findings.add(.privateCards, "\(lost) disappeared") }
     }
 
     /// Whether the viewer holds the card or has burned it, so that it cannot be anywhere else.

@@ -56,12 +56,9 @@ extension MatchReferee {
         guard let log = histories[viewers[index].history].log, frame.version > log.floor else {
             return false
         }
-        var next = viewers[index].next
-        var missed: [Int] = []
-        while next < log.entries.count, log.entries[next].version < frame.version {
-            missed.append(log.entries[next].version)
-            next += 1
-        }
+        let missed = log.entries.dropFirst(viewers[index].next)
+            .prefix(while: { $0.version < frame.version }).map(\.version)
+        let next = viewers[index].next + missed.count
         if !missed.isEmpty {
             report(.missedFrame, "versions \(missed)", index, version: frame.version)
         }
@@ -90,7 +87,7 @@ extension MatchReferee {
         if let other = histories[1 - history].log,
             histories[history].log?.agrees(with: other, after: before) == false
         {
-            findings.append(Finding(.differingEvents, "the levels differ up to \(frame.events)"))
+            findings.add(.differingEvents, "the levels differ up to \(frame.events)")
         }
         report(findings, index, version: frame.version)
         viewers[index].next = histories[history].log?.entries.count ?? 0

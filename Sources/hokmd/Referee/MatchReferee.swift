@@ -50,12 +50,12 @@ public struct MatchReferee: Sendable {
 
     /// The viewer has a new connection.
     public mutating func connected(_ viewer: Int) {
-        viewers[viewer].connect()
+        viewers[viewer].resetConnection(isConnected: true)
     }
 
     /// The viewer's connection ended. The caller must have passed on all its messages before.
     public mutating func disconnected(_ viewer: Int) {
-        viewers[viewer].disconnect()
+        viewers[viewer].resetConnection(isConnected: false)
         restartIfNoReferenceIsLeft(in: viewers[viewer].history)
     }
 

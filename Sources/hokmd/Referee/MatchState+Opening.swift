@@ -6,15 +6,15 @@ extension MatchState {
     mutating func applyTrump(_ event: JSONValue, _ findings: inout [Finding]) {
         guard checkMove(event, .trump, &findings) != nil else { return }
         opening.trump = event.suit("suit")
-        if opening.trump == nil { findings.append(Finding(.malformed, "no suit in \(event)")) }
+        if opening.trump == nil { findings.add(.malformed, "no suit in \(event)") }
         completeDeal()
     }
 
     mutating func applyNoTrump(_ event: JSONValue, _ findings: inout [Finding]) {
         guard checkMove(event, .trump, &findings) != nil else { return }
-        if !rules.allowsNoTrump { findings.append(Finding(.houseRule, "not allowed: \(event)")) }
+        if !rules.allowsNoTrump { findings.add(.houseRule, "not allowed: \(event)") }
         opening.call = event.call("call")
-        if opening.call == nil { findings.append(Finding(.malformed, "no call in \(event)")) }
+        if opening.call == nil { findings.add(.malformed, "no call in \(event)") }
         opening.ply += 1
         completeDeal()
     }
@@ -29,7 +29,7 @@ extension MatchState {
     mutating func applyRedeal(_ event: JSONValue, _ findings: inout [Finding]) {
         guard checkMove(event, .trump, &findings) != nil else { return }
         if opening.isRedealt || !rules.mayRedeal(event.cards("cards") ?? []) {
-            findings.append(Finding(.houseRule, "no right to a new deal: \(event)"))
+            findings.add(.houseRule, "no right to a new deal: \(event)")
         }
         opening.isRedealt = true
         opening.ply += 1
@@ -48,13 +48,13 @@ extension MatchState {
     mutating func applyDrew(_ event: JSONValue, _ findings: inout [Finding]) {
         guard let seat = checkMove(event, .draw, &findings) else { return }
         if event["kept"]?.bool == nil {
-            findings.append(Finding(.malformed, "no kept in \(event)"))
+            findings.add(.malformed, "no kept in \(event)")
         }
         counts[seat] += 1
         opening.ply += 1
         opening.stock -= 2
         if event.number("stock") != opening.stock {
-            findings.append(Finding(.stock, "\(event), expected a stock of \(opening.stock)"))
+            findings.add(.stock, "\(event), expected a stock of \(opening.stock)")
         }
         turn = opening.stock > 0 ? rules.seat(after: seat) : hakem
         due = .turn(opening.stock > 0 ? .draw : .play)

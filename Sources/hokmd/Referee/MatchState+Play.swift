@@ -5,23 +5,23 @@ import JSON
 extension MatchState {
     mutating func applyHakem(_ event: JSONValue, _ findings: inout [Finding]) {
         guard let seat = event.seat("seat", rules), let draw = event.placed("draw") else {
-            findings.append(Finding(.malformed, "no seat or draw in \(event)"))
+            findings.add(.malformed, "no seat or draw in \(event)")
             return
         }
         switch due {
         case .start:
             if chart.seats.contains(nil) {
-                findings.append(Finding(.seating, "the match starts with an empty seat"))
+                findings.add(.seating, "the match starts with an empty seat")
             }
             checkDraw(draw, for: seat, &findings)
         case .hakem:
             let stays = hakem.map { rules.team(of: $0) == lastWinner } ?? false
             let expected = hakem.map { stays ? $0 : rules.seat(after: $0) }
             if let expected, seat != expected {
-                findings.append(Finding(.hakemRotation, "hakem is \(seat), not \(expected)"))
+                findings.add(.hakemRotation, "hakem is \(seat), not \(expected)")
             }
             if !draw.isEmpty {
-                findings.append(Finding(.hakemDraw, "a draw in a later hand: \(event)"))
+                findings.add(.hakemDraw, "a draw in a later hand: \(event)")
             }
         default: reportUnexpected(event, &findings)
         }
@@ -31,7 +31,7 @@ extension MatchState {
 
     private func checkDraw(_ draw: [PlacedCard], for seat: Int, _ findings: inout [Finding]) {
         guard let last = draw.last else {
-            findings.append(Finding(.hakemDraw, "no card was drawn"))
+            findings.add(.hakemDraw, "no card was drawn")
             return
         }
         let isInTurn = zip(draw, draw.dropFirst()).allSatisfy {
@@ -41,7 +41,7 @@ extension MatchState {
         let isOnePack = Set(draw.map(\.card).filter(rules.isInPack)).count == draw.count
         guard isInTurn, endsAtFirstAce, isOnePack, last.seat == seat else {
             let cards = draw.map { "\($0.seat):\($0.card)" }
-            findings.append(Finding(.hakemDraw, "\(cards) makes \(seat) hakem"))
+            findings.add(.hakemDraw, "\(cards) makes \(seat) hakem")
             return
         }
     }
@@ -49,19 +49,18 @@ extension MatchState {
     mutating func applyDeal(_ event: JSONValue, _ findings: inout [Finding]) {
         if due != .deal { reportUnexpected(event, &findings) }
         guard let number = event.number("hand") else {
-            findings.append(Finding(.malformed, "no hand in \(event)"))
+            findings.add(.malformed, "no hand in \(event)")
             return
         }
         // The protocol does not say whether hands count from 0 or from 1.
         let isNext = hand.map { number == $0 + 1 } ?? (0...1).contains(number)
         if !isNext {
-            findings.append(
-                Finding(.handNumber, "\(number) follows \(hand.map(String.init) ?? "nothing")"))
+            findings.add(.handNumber, "\(number) follows \(hand.map(String.init) ?? "nothing")")
         }
         // Repeating the last hand's commitment would not commit to the new deal.
         let sent = event["commitment"]?.string
-        if !isHex(sent, bytes: 16...64) || sent == commitment {
-            findings.append(Finding(.commitment, "\(event)"))
+        if !isSeedOrDigest(sent) || sent == commitment {
+            findings.add(.commitment, "\(event)")
         }
         commitment = sent
         hand = number
@@ -73,7 +72,7 @@ extension MatchState {
 
     mutating func applyTurn(_ event: JSONValue, _ findings: inout [Finding]) {
         guard let seat = event.seat("seat", rules), let action = TurnAction(in: event) else {
-            findings.append(Finding(.malformed, "no seat or action in \(event)"))
+            findings.add(.malformed, "no seat or action in \(event)")
             return
         }
         switch due {
@@ -85,14 +84,14 @@ extension MatchState {
                 && (event.number("ply") ?? (action == .trump ? 0 : -1)) == ply
             if !isRight {
                 let expected = "\(dueAction) by \(turn ?? -1), hand \(hand ?? -1), ply \(ply)"
-                findings.append(Finding(.turn, "\(event), expected \(expected)"))
+                findings.add(.turn, "\(event), expected \(expected)")
             }
         default: reportUnexpected(event, &findings)
         }
         if let left = event["deadline_ms"], !left.isNull,
             !(0...300_000).contains(left.int ?? -1)
         {
-            findings.append(Finding(.deadline, "\(event)"))
+            findings.add(.deadline, "\(event)")
         }
         turn = seat
         due = .move(action)
@@ -104,13 +103,13 @@ extension MatchState {
     func checkMove(_ event: JSONValue, _ action: TurnAction, _ findings: inout [Finding]) -> Int? {
         if due != .move(action) { reportUnexpected(event, &findings) }
         guard let seat = event.seat("seat", rules) else {
-            findings.append(Finding(.malformed, "no seat in \(event)"))
+            findings.add(.malformed, "no seat in \(event)")
             return nil
         }
         if action == .trump, seat != hakem {
-            findings.append(Finding(.trump, "named by \(seat), the hakem is \(hakem ?? -1)"))
+            findings.add(.trump, "named by \(seat), the hakem is \(hakem ?? -1)")
         } else if action != .trump, seat != turn {
-            findings.append(Finding(.turn, "\(event), the turn is \(turn ?? -1)"))
+            findings.add(.turn, "\(event), the turn is \(turn ?? -1)")
         }
         return seat
     }
@@ -118,19 +117,17 @@ extension MatchState {
     mutating func applyPlayed(_ event: JSONValue, _ findings: inout [Finding]) {
         guard let seat = checkMove(event, .play, &findings) else { return }
         guard let card = event.card("card") else {
-            findings.append(Finding(.malformed, "no card in \(event)"))
+            findings.add(.malformed, "no card in \(event)")
             return
         }
         if !rules.isInPack(card) {
-            findings.append(Finding(.notInHand, "\(card) is not in the pack"))
+            findings.add(.notInHand, "\(card) is not in the pack")
         }
         if !playedCards.insert(card).inserted {
-            findings.append(Finding(.cardTwice, "\(card) was played before in this hand"))
+            findings.add(.cardTwice, "\(card) was played before in this hand")
         }
         if voids[seat].contains(card.suit) {
-            findings.append(
-                Finding(.followSuit, "\(seat) plays \(card), and did not follow that suit before")
-            )
+            findings.add(.followSuit, "\(seat) plays \(card), and did not follow that suit before")
         }
         if let led = trick.first?.card.suit, led != card.suit { voids[seat].insert(led) }
         trick.append(PlacedCard(seat: seat, card: card))
@@ -143,19 +140,18 @@ extension MatchState {
         if due != .trick { reportUnexpected(event, &findings) }
         guard let winner = event.seat("winner", rules), let sent = event.perTeam("tricks", rules)
         else {
-            findings.append(Finding(.malformed, "no winner or tricks in \(event)"))
+            findings.add(.malformed, "no winner or tricks in \(event)")
             return
         }
         if let expected = trickWinner(trick, trump: opening.trump, call: opening.call),
             winner != expected
         {
             let cards = trick.map { "\($0.seat):\($0.card)" }
-            findings.append(
-                Finding(.trickWinner, "seat \(winner) won \(cards), expected \(expected)"))
+            findings.add(.trickWinner, "seat \(winner) won \(cards), expected \(expected)")
         }
         tricks[rules.team(of: winner)] += 1
         if sent != tricks {
-            findings.append(Finding(.trickCount, "tricks are \(sent), expected \(tricks)"))
+            findings.add(.trickCount, "tricks are \(sent), expected \(tricks)")
         }
         tricks = sent
         trick = []
@@ -169,7 +165,7 @@ extension MatchState {
             let points = event.number("points"), let kot = event["kot"]?.string,
             let sent = event.perTeam("score", rules)
         else {
-            findings.append(Finding(.malformed, "no winner, points, kot or score in \(event)"))
+            findings.add(.malformed, "no winner, points, kot or score in \(event)")
             return
         }
         let isKot = tricks.count { $0 > 0 } == 1
@@ -178,12 +174,11 @@ extension MatchState {
         var sum = score
         sum[winner] += expected.0
         if rules.winner(with: tricks) != winner || (points, kot) != expected || sent != sum {
-            findings.append(
-                Finding(
-                    .handResult, "\(event) after \(tricks) with \(score), hakem \(hakem ?? -1)"))
+            findings.add(
+                .handResult, "\(event) after \(tricks) with \(score), hakem \(hakem ?? -1)")
         }
-        if !isHex(event["reveal"]?["seed"]?.string, bytes: 16...64) {
-            findings.append(Finding(.reveal, "no seed in \(event)"))
+        if !isSeedOrDigest(event["reveal"]?["seed"]?.string) {
+            findings.add(.reveal, "no seed in \(event)")
         }
         score = sent
         lastWinner = winner
@@ -195,27 +190,25 @@ extension MatchState {
             score.indices.contains(winner)
         {
             (score[winner], due) = (target, .match)
-            if !isHex(event["reveal"]?["seed"]?.string, bytes: 16...64) {
-                findings.append(Finding(.reveal, "no seed in \(event)"))
+            if !isSeedOrDigest(event["reveal"]?["seed"]?.string) {
+                findings.add(.reveal, "no seed in \(event)")
             }
         }
         if due != .match { reportUnexpected(event, &findings) }
         let winner = score.firstIndex { $0 >= target }
         if winner == nil || event["winner"]?.int != winner || event.perTeam("score", rules) != score
         {
-            findings.append(Finding(.matchResult, "\(event) with \(score) of \(target)"))
+            findings.add(.matchResult, "\(event) with \(score) of \(target)")
         }
         due = .over
     }
 
     func reportUnexpected(_ event: JSONValue, _ findings: inout [Finding]) {
-        findings.append(Finding(.eventOrder, "expected \(due.name), got \(event)"))
+        findings.add(.eventOrder, "expected \(due.name), got \(event)")
     }
 
-    private func isHex(_ text: String?, bytes: ClosedRange<Int>) -> Bool {
-        guard let text, text.utf8.count % 2 == 0, bytes.contains(text.utf8.count / 2) else {
-            return false
-        }
-        return text.allSatisfy(\.isHexDigit)
+    private func isSeedOrDigest(_ text: String?) -> Bool {
+        guard let text, text.utf8.count % 2 == 0 else { return false }
+        return (16...64).contains(text.utf8.count / 2) && text.allSatisfy(\.isHexDigit)
     }
 }

@@ -67,8 +67,7 @@ struct MatchState {
         for event in events { apply(event, &findings) }
         if let finding = chart.endFrame() { findings.append(finding) }
         if !due.isStable {
-            findings.append(
-                Finding(.eventOrder, "expected \(due.name), but the frame ends"))
+            findings.add(.eventOrder, "expected \(due.name), but the frame ends")
         }
         return findings
     }
@@ -96,7 +95,7 @@ struct MatchState {
             rules = RefereeRules(options: event["options"])
             target = event["options"]?.number("target") ?? target
             returnToWaiting()
-        case nil: findings.append(Finding(.malformed, "an event has no type: \(event)"))
+        case nil: findings.add(.malformed, "an event has no type: \(event)")
         default: break
         }
     }
@@ -110,7 +109,7 @@ struct MatchState {
     private func checkChat(_ event: JSONValue, field: String, _ findings: inout [Finding]) {
         if !due.isStable { reportUnexpected(event, &findings) }
         if event.seat("seat", rules) == nil || event[field]?.string?.isEmpty != false {
-            findings.append(Finding(.malformed, "no seat or \(field) in \(event)"))
+            findings.add(.malformed, "no seat or \(field) in \(event)")
         }
     }
 }

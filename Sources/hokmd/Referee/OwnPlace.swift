@@ -32,15 +32,14 @@ struct OwnPlace {
         guard let seat, chart.isHosted || chart.hasStandIns else { return }
         if holdsCards, chart.phase == .running {
             if let shown, shown.match == chart.match, shown.seat != seat {
-                findings.append(Finding(.twoHands, "seats \(shown.seat) and \(seat)"))
+                findings.add(.twoHands, "seats \(shown.seat) and \(seat)")
             }
             shown = (chart.match, seat)
         }
         name = name ?? chart[seat]?.name
         if chart[seat]?.isBot != false || chart[seat]?.name != name {
             let holder = chart[seat]?.name ?? "no player"
-            findings.append(
-                Finding(.ownSeat, "\(name ?? "a spectator") got seat \(seat) of \(holder)"))
+            findings.add(.ownSeat, "\(name ?? "a spectator") got seat \(seat) of \(holder)")
         }
     }
 }

@@ -19,7 +19,7 @@ struct PlayedHands {
             case "deal":
                 let commitment = event["commitment"] ?? .null
                 if hands.contains(where: { $0.commitment == commitment }) {
-                    findings.append(Finding(.commitment, "an earlier hand had \(event)"))
+                    findings.add(.commitment, "an earlier hand had \(event)")
                 }
                 hands = hands.suffix(Self.handsMax) + [(commitment, nil)]
                 running = TreeDigest()

@@ -55,10 +55,10 @@ struct SeatView {
         (dealt, lacksCards) = (nil, false)
         held = HeldCards(cards(in: state, &findings), offer: state.card("offer"))
         if seat == nil, !cards.isEmpty {
-            findings.append(Finding(.privateCards, "a spectator got \(cards)"))
+            findings.add(.privateCards, "a spectator got \(cards)")
         }
         if let seat, let count = state["counts"]?[seat]?.int, count != cards.count {
-            findings.append(Finding(.stateDiffers, "\(cards.count) cards, and a count of \(count)"))
+            findings.add(.stateDiffers, "\(cards.count) cards, and a count of \(count)")
         }
         turn = nil
         if let match = MatchState(state: state), case .move(let action) = match.due {
@@ -120,7 +120,7 @@ struct SeatView {
 
     private mutating func applyPrivate(_ event: JSONValue, _ findings: inout [Finding]) {
         guard seat != nil else {
-            return findings.append(Finding(.privateCards, "a spectator got \(event)"))
+            return findings.add(.privateCards, "a spectator got \(event)")
         }
         switch event["type"]?.string {
         case "offer": held.applyOffer(event, &findings)
@@ -142,7 +142,7 @@ struct SeatView {
 
     private mutating func applyOwnRedeal(_ event: JSONValue, _ findings: inout [Finding]) {
         if Set(event.cards("cards") ?? []) != Set(cards) {
-            findings.append(Finding(.houseRule, "\(event), but the hakem held \(cards)"))
+            findings.add(.houseRule, "\(event), but the hakem held \(cards)")
         }
         (held, isRedealt) = (HeldCards(), true)
         held.expect(.deal(RefereeRules.firstCards))
@@ -157,9 +157,9 @@ struct SeatView {
     /// Checks that the viewer has got the top of the stock exactly if it must decide about it.
     private func checkOffer(_ findings: inout [Finding]) {
         if let offer = held.offer, ownAction != .draw {
-            findings.append(Finding(.privateCards, "\(offer) is offered out of turn"))
+            findings.add(.privateCards, "\(offer) is offered out of turn")
         } else if held.offer == nil, ownAction == .draw {
-            findings.append(Finding(.stock, "a turn to draw without an offer"))
+            findings.add(.stock, "a turn to draw without an offer")
         }
     }
 
@@ -167,14 +167,13 @@ struct SeatView {
         guard let player = event.seat("seat"), let card = event.card("card") else { return }
         if player == seat {
             if !cards.contains(card) {
-                findings.append(Finding(.notInHand, "\(card) is not one of \(cards)"))
+                findings.add(.notInHand, "\(card) is not one of \(cards)")
             } else if breaksSuit(card) {
-                findings.append(Finding(.followSuit, "\(card) is played from \(cards)"))
+                findings.add(.followSuit, "\(card) is played from \(cards)")
             }
             ownPlayed[0].append(card)
         } else if held.hasSeen(card) {
-            findings.append(
-                Finding(.notInHand, "\(player) plays \(card), which this viewer holds or burned"))
+            findings.add(.notInHand, "\(player) plays \(card), which this viewer holds or burned")
         }
         held.remove(card)
         trick.append(PlacedCard(seat: player, card: card))
@@ -183,11 +182,11 @@ struct SeatView {
 
     private func cards(in value: JSONValue, _ findings: inout [Finding]) -> [RefereeCard] {
         guard let cards = value.cards("cards") else {
-            findings.append(Finding(.malformed, "cards: \(value["cards"] ?? nil)"))
+            findings.add(.malformed, "cards: \(value["cards"] ?? nil)")
             return []
         }
         if !cards.allSatisfy(rules.isInPack) {
-            findings.append(Finding(.dealing, "not all of \(cards) are in the pack"))
+            findings.add(.dealing, "not all of \(cards) are in the pack")
         }
         return cards
     }

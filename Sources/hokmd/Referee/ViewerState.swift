@@ -47,17 +47,8 @@ struct ViewerState {
         for id in requests.keys { requests[id]?.lacksHost = false }
     }
 
-    mutating func connect() {
-        isConnected = true
-        resetConnection()
-    }
-
-    mutating func disconnect() {
-        isConnected = false
-        resetConnection()
-    }
-
-    private mutating func resetConnection() {
+    mutating func resetConnection(isConnected: Bool) {
+        self.isConnected = isConnected
         isJoined = false
         isAhead = false
         backlog = []

@@ -34,7 +34,7 @@ extension NodeAnswer {
             writer.bytes(bytes)
         case .refused(let refusal, let reason):
             writer.byte(refusal.rawValue)
-            writer.text(DigestText.cut(reason))
+            writer.digestText(reason)
         }
         return writer.bytes
     }
@@ -45,7 +45,7 @@ extension NodeAnswer {
         if tag == Self.jsonTag {
             self = .json(try reader.bytes(max: QueryLimits.answerBytesMax))
         } else {
-            let reason = try reader.text(maxBytes: DigestText.bytesMax)
+            let reason = try reader.digestText()
             self = .refused(Refusal(rawValue: tag) ?? .unavailable, reason)
         }
     }

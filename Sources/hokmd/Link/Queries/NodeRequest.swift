@@ -28,8 +28,8 @@ package enum NodeRequest: Equatable, Sendable {
             for event in events {
                 writer.byte(event.kind.rawValue)
                 writer.fixed(event.milliseconds)
-                writer.text(DigestText.cut(event.key))
-                writer.text(DigestText.cut(event.node))
+                writer.digestText(event.key)
+                writer.digestText(event.node)
                 Self.write(event.fields, to: &writer)
             }
         case .match(let bytes):
@@ -68,8 +68,8 @@ package enum NodeRequest: Equatable, Sendable {
     private static func event(from reader: inout WireReader) throws(WireError) -> NodeEvent? {
         let kind = NodeEvent.Kind(rawValue: try reader.byte())
         let time: Int64 = try reader.fixed()
-        let key = try reader.text(maxBytes: DigestText.bytesMax)
-        let node = try reader.text(maxBytes: DigestText.bytesMax)
+        let key = try reader.digestText()
+        let node = try reader.digestText()
         let fields = try fields(from: &reader)
         guard let kind, DigestText.times.contains(time) else { return nil }
         return NodeEvent(key: key, milliseconds: time, kind: kind, node: node, fields: fields)
@@ -79,8 +79,8 @@ package enum NodeRequest: Equatable, Sendable {
         let sorted = fields.sorted { $0.key < $1.key }.prefix(QueryLimits.fieldsMax)
         writer.count(sorted.count)
         for (name, value) in sorted {
-            writer.text(DigestText.cut(name))
-            writer.text(DigestText.cut(value))
+            writer.digestText(name)
+            writer.digestText(value)
         }
     }
 
@@ -89,8 +89,8 @@ package enum NodeRequest: Equatable, Sendable {
     {
         var fields: [String: String] = [:]
         for _ in 0..<(try reader.count(max: QueryLimits.fieldsMax)) {
-            let name = try reader.text(maxBytes: DigestText.bytesMax)
-            fields[name] = try reader.text(maxBytes: DigestText.bytesMax)
+            let name = try reader.digestText()
+            fields[name] = try reader.digestText()
         }
         return fields
     }

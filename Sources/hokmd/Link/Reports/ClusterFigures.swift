@@ -93,15 +93,15 @@ public struct ClusterFigures: Equatable, Sendable {
         today.encode(to: &writer)
         writer.byte(cost == nil ? 0 : 1)
         if let cost {
-            writer.text(DigestText.cut(cost.currency))
+            writer.digestText(cost.currency)
             for amount in [cost.today, cost.forecast, cost.budget, cost.revenuePerMatch] {
                 writer.amount(amount)
             }
         }
         writer.byte(override == nil ? 0 : 1)
         if let override {
-            writer.text(DigestText.cut(override.policy))
-            writer.text(DigestText.cut(override.by ?? ""))
+            writer.digestText(override.policy)
+            writer.digestText(override.by ?? "")
             writer.time(override.since)
             writer.time(override.until ?? 0)
         }
@@ -110,7 +110,7 @@ public struct ClusterFigures: Equatable, Sendable {
             steering.mode, steering.fallback?.policy, steering.fallback?.reason,
             steering.seatsReason,
         ] {
-            writer.text(DigestText.cut(text ?? ""))
+            writer.digestText(text ?? "")
         }
     }
 
@@ -123,26 +123,26 @@ public struct ClusterFigures: Equatable, Sendable {
         today = try ActivityCounts(from: &reader)
         if try reader.count(max: 1) == 1 {
             cost = Cost(
-                currency: try reader.text(maxBytes: DigestText.bytesMax),
+                currency: try reader.digestText(),
                 today: try reader.amount() ?? 0, forecast: try reader.amount(),
                 budget: try reader.amount(), revenuePerMatch: try reader.amount())
         }
         if try reader.count(max: 1) == 1 {
-            let policy = try reader.text(maxBytes: DigestText.bytesMax)
-            let by = try reader.text(maxBytes: DigestText.bytesMax)
+            let policy = try reader.digestText()
+            let by = try reader.digestText()
             let (since, until) = (try reader.time(), try reader.time())
             override = Override(
                 policy: policy, by: by.isEmpty ? nil : by, since: since,
                 until: until == 0 ? nil : until)
         }
         guard reader.remaining > 0 else { return }
-        let mode = try reader.text(maxBytes: DigestText.bytesMax)
-        let policy = try reader.text(maxBytes: DigestText.bytesMax)
-        let reason = try reader.text(maxBytes: DigestText.bytesMax)
+        let mode = try reader.digestText()
+        let policy = try reader.digestText()
+        let reason = try reader.digestText()
         steering = Steering(
             mode: mode, fallback: policy.isEmpty ? nil : .init(policy: policy, reason: reason))
         guard reader.remaining > 0 else { return }
-        let seatsReason = try reader.text(maxBytes: DigestText.bytesMax)
+        let seatsReason = try reader.digestText()
         steering?.seatsReason = seatsReason.isEmpty ? nil : seatsReason
     }
 }

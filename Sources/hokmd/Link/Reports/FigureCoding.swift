@@ -11,6 +11,8 @@ private enum FigureCoding {
 }
 
 extension WireWriter {
+    mutating func digestText(_ value: String) { text(DigestText.cut(value)) }
+
     mutating func figure(_ value: Int) { count(min(max(value, 0), FigureCoding.figureMax)) }
 
     /// - Parameter milliseconds: since 1970.
@@ -26,6 +28,11 @@ extension WireWriter {
 }
 
 extension WireReader {
+    @_lifetime(self: copy self)
+    mutating func digestText() throws(WireError) -> String {
+        try text(maxBytes: DigestText.bytesMax)
+    }
+
     @_lifetime(self: copy self)
     mutating func figure() throws(WireError) -> Int { try count(max: FigureCoding.figureMax) }
 

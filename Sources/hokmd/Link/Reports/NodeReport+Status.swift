@@ -125,15 +125,15 @@ public struct AlarmDigest: Equatable, Sendable {
     }
 
     func encode(to writer: inout WireWriter) {
-        writer.text(DigestText.cut(name))
+        writer.digestText(name)
         writer.byte(isCritical ? 1 : 0)
-        writer.text(DigestText.cut(text))
+        writer.digestText(text)
     }
 
     @_lifetime(reader: copy reader)
     init(from reader: inout WireReader) throws(WireError) {
-        name = try reader.text(maxBytes: DigestText.bytesMax)
+        name = try reader.digestText()
         isCritical = try reader.count(max: 1) == 1
-        text = try reader.text(maxBytes: DigestText.bytesMax)
+        text = try reader.digestText()
     }
 }

@@ -42,8 +42,8 @@ public struct ScalerDigest: Equatable, Sendable {
             guard let decision else { continue }
             writer.fixed(decision.milliseconds)
             writer.fixed(Int32(clamping: decision.change))
-            writer.text(DigestText.cut(decision.rule ?? ""))
-            writer.text(DigestText.cut(decision.reason))
+            writer.digestText(decision.rule ?? "")
+            writer.digestText(decision.reason)
         }
     }
 
@@ -59,10 +59,10 @@ public struct ScalerDigest: Equatable, Sendable {
         guard try reader.count(max: 1) == 1 else { return nil }
         let (milliseconds, change) = (try reader.fixed(Int64.self), try reader.fixed(Int32.self))
         guard DigestText.times.contains(milliseconds) else { throw .badValue }
-        let rule = try reader.text(maxBytes: DigestText.bytesMax)
+        let rule = try reader.digestText()
         return Decision(
             milliseconds: milliseconds, change: Int(change), rule: rule.isEmpty ? nil : rule,
-            reason: try reader.text(maxBytes: DigestText.bytesMax))
+            reason: try reader.digestText())
     }
 }
 
@@ -84,19 +84,19 @@ public struct PolicyDigest: Equatable, Sendable {
     }
 
     func encode(to writer: inout WireWriter) {
-        writer.text(DigestText.cut(name))
-        writer.text(DigestText.cut(file))
+        writer.digestText(name)
+        writer.digestText(file)
         writer.fixed(milliseconds)
-        writer.text(DigestText.cut(refusal ?? ""))
+        writer.digestText(refusal ?? "")
     }
 
     @_lifetime(reader: copy reader)
     init(from reader: inout WireReader) throws(WireError) {
-        name = try reader.text(maxBytes: DigestText.bytesMax)
-        file = try reader.text(maxBytes: DigestText.bytesMax)
+        name = try reader.digestText()
+        file = try reader.digestText()
         milliseconds = try reader.fixed()
         guard DigestText.times.contains(milliseconds) else { throw .badValue }
-        let refusal = try reader.text(maxBytes: DigestText.bytesMax)
+        let refusal = try reader.digestText()
         self.refusal = refusal.isEmpty ? nil : refusal
     }
 }

@@ -1,39 +1,39 @@
 # How the cluster scales. Check a change with: hokmd policy check FILE
-# Try it on a day of yours with: hokmd policy backtest --policy FILE --trace players.csv
+# Try it on your own recorded load with: hokmd policy backtest --policy FILE --trace players.csv
 # A running scaler takes a valid edit within a second; an invalid one changes nothing.
 # Editors that know JSON schemas: # yaml-language-server: $schema=policy.schema.json
 apiVersion: hokmd/v1
 kind: ScalingPolicy
 
-# THE SWITCH: thresholds, target, buffer, predictive, or any name under `policies`.
+# The policy in use: thresholds, target, buffer, predictive, or any name under `policies`.
 policy: predictive
 
-# act: decide and do. dry-run: decide, record, do nothing. off: leave everything as it is.
+# act: carry out the decisions. dry-run: only record them. off: keep the number of servers.
 mode: act
 
-# At least and at most so many servers, whoever started them, beside nodes of --mode all; at most so many
-# more or fewer by one decision.
+# min and max limit the number of servers, including those started by hand, but not nodes of
+# --mode all. maxUp and maxDown limit how many servers one decision adds or removes.
 limits: {min: 2, max: 20, maxUp: 3, maxDown: 2}
 
 # playersPerInstance: a number, or auto. auto learns how many players a server carries at 75% of its CPU
 # and memory, at most its `capacity`, and plans one server more for a failure. `hokmd status` shows it.
-# startTime: from launch to ready; auto learns it (p95 of real starts, 45s until there were some).
+# startTime: from launch to ready; auto learns it (p95 of real starts, 45s until some were measured).
 capacity: {playersPerInstance: auto, startTime: auto}
 
 # onBudget: hold (no more instances once the day's budget is spent), cap (never more than the rest
-# of the day can pay for), alert (only say so). A day begins at midnight UTC. `min` is always kept.
+# of the day can pay for), alert (only raise an alarm). A day begins at midnight UTC. `min` is always kept.
 # For reports only: currency (such as EUR), revenuePerMatch, fixedPerHour (of balancers and scalers),
 # revenueField (the member of an ordered match's ref that has its revenue, such as fee).
 cost: {pricePerInstanceHour: 0.048, spotPrice: 0.016, spotShare: 0.5, budgetPerDay: 20, onBudget: hold}
 
 guards:
-  # A crash of the game is no reason to shrink: the herd comes back.
+  # After a sudden drop in players the scaler removes no server, because the players may return.
   collapse: {drop: 25%, within: 10m, freezeScaleIn: 45m}
-  # So many changes of direction, then: widen (twice the band, hold and cooldown) or freeze.
+  # After `budget` changes of direction: widen (double the band, hold and cooldown) or freeze.
   flap: {budget: 6, per: 1h, then: widen}
-  # A figure that is missing is not zero: it may let the cluster grow, never shrink.
+  # A missing metric does not count as zero. Meanwhile the cluster may grow, but does not shrink.
   missingMetrics: {staleAfter: 30s, quorum: 60%, then: holdIn}
-  # Instances that are not ready in time are taken back; then wait, longer each time, and retry.
+  # The scaler stops a server that is not ready in time, and retries after a growing delay.
   # That time is `readyWithin`: 60s by default, 10m with docker, kubernetes, ecs and nomad.
   failedAction: {then: rollback, backoff: 1m..15m}
   # A version whose first servers do not become ready, or that fails more of its requests (and twice
@@ -46,8 +46,8 @@ guards:
 # avg, max, min, sum, p95 are over the servers; rate is a second over all of them, and for errors
 # their share of requests. Units: %, ms, s, m, h, d, /s, /min, /h. Operators: + - * /.
 policies:
-  # Rules with a hold time. The largest wish wins: no instance goes while any rule wants more, and
-  # only if all the rules that go down hold.
+  # Rules with a hold time. The rule that asks for the most servers decides. The scaler removes a
+  # server only if no `up` rule holds and all `down` rules hold.
   # Rules that ignore the cooldown are emergencies: they act under every policy.
   # The others are the classic thresholds for small servers, and act only with `policy: thresholds`.
   thresholds:
@@ -62,42 +62,42 @@ policies:
     - {name: idle-cpu, when: avg(cpu) < 20%, for: 10m, do: down 1}
     - {name: idle-players, when: players / instances < 20, for: 15m, do: down 2}
 
-  # Keeps figures at their targets; the largest wish wins.
+  # Keeps metrics at their targets. The target that needs the most servers decides.
   target:
     targets: [{metric: players / instances / capacity, value: 0.75}, {metric: avg(cpu), value: 75%}]
     tolerance: 10%
     stabilise: {up: 0s, down: 5m}
 
-  # Keeps room for so many more players. In `free` a share is of what `of` says.
+  # Keeps `free` seats available. A percentage in `free` refers to the value of `of`.
   buffer: {of: players, free: max(20%, 60), hold: 15m}
 
-  # Looks ahead. The forecast is a learned mix of the models, plus the error that it stays under
-  # in `quantile` of all cases, over the largest demand within the lead time.
+  # Plans for the largest demand expected within the lead time. The forecast is a learned mix of
+  # the models, plus a margin that covers its error in `quantile` of all cases.
   predictive:
     forecast:
       metric: players
       models: [persist, trend, holtWinters, daily, weekly]
       history: 28d
-      # How sure to be that instances are there in time, and that one that goes is not missed soon.
+      # The probability that servers are ready in time, and that a removed one is not needed soon.
       quantile: 0.9993
       quantileIn: 0.995
-      # It speaks only after so much history and while its mean error is within this share. On its
-      # first day it takes its errors for up to twice as large as they were.
+      # The forecast is used once it has `speaksAfter` of history, and while its mean error is
+      # within `errorMax`. On the first day its margin is up to twice as large.
       speaksAfter: 2h
       errorMax: 25%
-    # `start` is the start time. Out: how far to look for what is needed. In: for what is spared.
+    # How far to look ahead to add servers (out) and to remove them (in). `start` is the start time.
     lead: {out: start, in: 20m}
-    # On top of the forecast.
+    # Extra capacity, as a share of the forecast.
     cushion: 0%
-    # So much less than would fill one instance fewer before one goes, and for so long. The band
-    # is on top of the margin that quantileIn gives.
+    # A server is removed only if the others could carry the forecast plus `band` for the time
+    # `hold`. The band is added to the margin of quantileIn.
     band: 0%
     hold: 1m
-    # No instance goes within this of one that came.
+    # After adding a server, the scaler removes none for this time.
     settle: 35m
-    # Never below what this wants.
+    # The scaler keeps at least as many servers as this policy asks for.
     floor: {buffer: {of: players, free: max(2%, 20)}}
-    # Decides while the forecast does not speak.
+    # This policy decides while the forecast is not usable.
     fallback: buffer
 
   # The first link whose schedule holds decides. `between` is in UTC.

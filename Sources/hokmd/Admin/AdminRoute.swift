@@ -214,8 +214,7 @@ enum AdminRoute: Hashable, Sendable {
         case .forget: return .perform(.forget(node: try body().required("node")))
         case .recover: return .perform(.recover(lost: try body().names("lost")))
         case .invite:
-            let time = try body().line("expires", "a time", bytesMax: AdminLimits.parameterBytesMax)
-            return .perform(.invite(expires: time))
+            return .perform(.invite(expires: try body().line("expires", "a time")))
         case .addKey: return .perform(.addKey(try body().required("key")))
         case .useKey: return .perform(.useKey(id: try body().required("id")))
         case .removeKey:

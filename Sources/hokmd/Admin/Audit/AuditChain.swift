@@ -5,15 +5,6 @@
 /// that could not be written are counted. The next successful write begins with an entry that
 /// records them.
 struct AuditChain {
-    /// The last entry that is known to be in the file.
-    struct Head: Equatable, Sendable {
-        /// 0 before the first entry.
-        var sequence: UInt64
-        var mac: AuditMAC
-
-        static let start = Head(sequence: 0, mac: .none)
-    }
-
     /// A gap or an interruption that the log must record.
     enum Gap: Equatable, Sendable {
         /// Entries could not be written.
@@ -26,13 +17,14 @@ struct AuditChain {
         case displaced(AuditFileChange, after: UInt64)
     }
 
-    private(set) var head: Head
+    /// The last entry that is known to be in the file.
+    private(set) var head: AuditHead
     private(set) var pendingGaps: [Gap]
     private let node: String
     private let key: AuditKey
-    private var pending: Head?
+    private var pending: AuditHead?
 
-    init(head: Head, pendingGaps: [Gap] = [], node: String, key: AuditKey) {
+    init(head: AuditHead, pendingGaps: [Gap] = [], node: String, key: AuditKey) {
         self.head = head
         self.pendingGaps = pendingGaps
         self.node = node
@@ -51,7 +43,7 @@ struct AuditChain {
                 event, sequence: next.sequence + 1, time: time, node: node, after: next.mac,
                 key: key)
             bytes += entry.line
-            next = Head(sequence: entry.sequence, mac: entry.mac)
+            next = AuditHead(sequence: entry.sequence, mac: entry.mac)
         }
         pending = next
         return bytes
@@ -109,6 +101,7 @@ extension AuditChain.Gap {
 
 /// The number and the MAC of the last entry that a node has written. It is stored beside the log.
 package struct AuditHead: Equatable, Sendable {
+    /// 0 before the first entry.
     package var sequence: UInt64
     package var mac: AuditMAC
 

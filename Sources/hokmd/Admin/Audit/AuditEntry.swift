@@ -89,4 +89,6 @@ package struct AuditEvent: Equatable, Sendable {
     package static func == (one: AuditEvent, other: AuditEvent) -> Bool {
         one.name == other.name && one.fields.elementsEqual(other.fields) { $0 == $1 }
     }
+
+    func field(_ key: String) -> String? { fields.first { $0.key == key }?.value }
 }

@@ -64,15 +64,11 @@ package struct AuditFiles {
     }
 
     /// The number of the first readable entry. It determines the file's position among the others.
-    package static func firstSequence(in bytes: some Sequence<UInt8>) -> UInt64? {
-        var line: [UInt8] = []
-        for byte in bytes {
-            guard byte == 0x0A else {
-                line.append(byte)
-                continue
-            }
-            if let sequence = sequence(of: line) { return sequence }
-            line.removeAll(keepingCapacity: true)
+    package static func firstSequence(in bytes: [UInt8]) -> UInt64? {
+        var rest = bytes[...]
+        while let end = rest.firstIndex(of: 0x0A) {
+            if let number = sequence(of: Array(rest[..<end])) { return number }
+            rest = rest[(end + 1)...]
         }
         return nil
     }

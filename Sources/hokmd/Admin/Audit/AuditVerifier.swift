@@ -47,7 +47,6 @@ package struct AuditVerifier {
     package private(set) var findings: [Finding] = []
     /// What the first entry records about the file before it.
     private var displacedAtFirst: Finding?
-    package private(set) var entriesCount = 0
     /// The lowest and the highest entry number.
     package private(set) var first: UInt64?
     package private(set) var last: UInt64?
@@ -126,11 +125,10 @@ package struct AuditVerifier {
             findings.append(.gap(sequence: entry.sequence, text: text))
         }
         if entry.event.name == Self.pruned,
-            let through = entry.event.fields.first(where: { $0.key == "through" })?.value
+            let through = entry.event.field("through")
         {
             prunedThrough = max(prunedThrough, UInt64(through) ?? 0)
         }
-        entriesCount += 1
         last = max(entry.sequence, last ?? 0)
         previous = entry.mac
         macs[entry.sequence] = entry.mac
@@ -138,10 +136,9 @@ package struct AuditVerifier {
 
     private static func displacement(by entry: AuditEntry) -> Finding? {
         guard entry.event.name == AuditChain.Gap.continued else { return nil }
-        func field(_ key: String) -> String? {
-            entry.event.fields.first { $0.key == key }?.value
-        }
-        guard let after = field("after").flatMap({ UInt64($0) }), let change = field("file") else {
+        guard let after = entry.event.field("after").flatMap({ UInt64($0) }),
+            let change = entry.event.field("file")
+        else {
             return nil
         }
         return .displaced(after: after, change: change, time: entry.time)
@@ -149,7 +146,7 @@ package struct AuditVerifier {
 
     private mutating func acceptTornLine(_ entry: AuditEntry) {
         guard entry.event.name == AuditChain.Gap.eventName,
-            let bytes = entry.event.fields.first(where: { $0.key == "bytes" })?.value,
+            let bytes = entry.event.field("bytes"),
             let index = broken.firstIndex(where: { "\($0.bytes)" == bytes })
         else { return }
         broken.remove(at: index)

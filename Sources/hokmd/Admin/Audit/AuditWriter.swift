@@ -18,13 +18,13 @@ struct AuditWriter<Storage: AuditStorage> {
         _ storage: Storage, contents: [UInt8], head: AuditHead?, bytesMax: Int,
         filesMax: Int = .max, node: String, key: AuditKey
     ) {
-        var end = AuditChain.Head.start
+        var end = AuditHead(sequence: 0, mac: .none)
         var pendingGaps: [AuditChain.Gap] = []
         var lines = contents.split(separator: 0x0A, omittingEmptySubsequences: false)
         let torn = lines.popLast().map(\.count) ?? 0
         while let line = lines.popLast() {
             if let entry = AuditEntry(line: line, key: key) {
-                end = AuditChain.Head(sequence: entry.sequence, mac: entry.mac)
+                end = AuditHead(sequence: entry.sequence, mac: entry.mac)
                 break
             }
             // Skips complete lines that are not entries: the verifier reports them.
@@ -32,7 +32,7 @@ struct AuditWriter<Storage: AuditStorage> {
         if torn > 0 { pendingGaps.append(.torn(bytes: torn)) }
         if let head, head.sequence > end.sequence {
             pendingGaps.append(.cut(from: end.sequence + 1, through: head.sequence))
-            end = AuditChain.Head(sequence: head.sequence, mac: head.mac)
+            end = head
         }
         self.storage = storage
         self.bytesMax = bytesMax
@@ -45,7 +45,7 @@ struct AuditWriter<Storage: AuditStorage> {
     private var mustEndLine: Bool
 
     /// The last entry that was written.
-    var head: AuditHead { AuditHead(sequence: chain.head.sequence, mac: chain.head.mac) }
+    var head: AuditHead { chain.head }
 
     /// Writes an event and the gaps before it.
     ///

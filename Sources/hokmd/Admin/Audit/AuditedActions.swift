@@ -7,7 +7,7 @@ final class AuditedActions: Sendable {
     /// Nil if the node has no audit log. Actions are then only in the daemon's log.
     private let audit: (any AuditSink)?
     private let log: Logger
-    private let throttle = RefusalThrottle()
+    private let throttle = Mutex(RefusalThrottle())
     private let logins = Mutex(LoginThrottle())
 
     init(audit: (any AuditSink)?, log: Logger) {
@@ -48,7 +48,7 @@ final class AuditedActions: Sendable {
 
     /// Records a request that the admin port refused.
     func refused(_ status: Int, path: String, of requester: Requester) {
-        guard let suppressed = throttle.next(at: .now) else { return }
+        guard let suppressed = throttle.withLock({ $0.next(at: .now) }) else { return }
         var fields = [(key: "status", value: "\(status)"), ("path", String(path.prefix(100)))]
         fields += requester.fields
         fields.append(("suppressed", "\(suppressed)"))
@@ -75,29 +75,21 @@ final class AuditedActions: Sendable {
 
 /// Limits the log to one refused request per second, so that a client can't fill the disk with
 /// them.
-private final class RefusalThrottle: Sendable {
-    private struct State {
-        var last: ContinuousClock.Instant?
-        var suppressed = 0
-    }
-
+private struct RefusalThrottle {
     private static let interval = Duration.seconds(1)
-    private let state = Mutex(State())
+    private var last: ContinuousClock.Instant?
+    private var suppressed = 0
 
     /// How many refusals were skipped since the last recorded one; nil if this one is to be skipped
     /// too.
-    func next(at time: ContinuousClock.Instant) -> Int? {
-        state.withLock { state in
-            guard state.last.map({ time - $0 >= Self.interval }) ?? true else {
-                state.suppressed += 1
-                return nil
-            }
-            defer {
-                state.last = time
-                state.suppressed = 0
-            }
-            return state.suppressed
+    mutating func next(at time: ContinuousClock.Instant) -> Int? {
+        if let last, time - last < Self.interval {
+            suppressed += 1
+            return nil
         }
+        last = time
+        defer { suppressed = 0 }
+        return suppressed
     }
 }
 

@@ -45,7 +45,7 @@ struct ActionFields {
     ///
     /// - Parameter what: what the text is, for the error.
     func line(
-        _ key: StaticString, _ what: String, bytesMax: Int
+        _ key: StaticString, _ what: String, bytesMax: Int = AdminLimits.parameterBytesMax
     ) throws(AdminRequestError) -> String? {
         guard let text = try optional(key) else { return nil }
         guard text.utf8.count <= bytesMax,
@@ -75,27 +75,27 @@ struct ActionFields {
         guard value.members?.contains(where: { $0.key == "policy" }) == true else {
             throw .invalid("needs \"policy\": a name, or null to go back to the file")
         }
-        let policy = try line("policy", "a policy's name", bytesMax: AdminLimits.parameterBytesMax)
-        let until = try line("until", "a time", bytesMax: AdminLimits.parameterBytesMax)
+        let policy = try line("policy", "a policy's name")
+        let until = try line("until", "a time")
         guard policy != nil || until == nil else { throw .invalid("\"until\" needs a policy") }
         return .switchPolicy(policy, until: until)
     }
 
     func resending() throws(AdminRequestError) -> AdminAction {
         .resendWebhook(
-            id: try line("id", "an ID", bytesMax: AdminLimits.parameterBytesMax),
-            since: try line("since", "a time", bytesMax: AdminLimits.parameterBytesMax))
+            id: try line("id", "an ID"),
+            since: try line("since", "a time"))
     }
 
     func givingUp() throws(AdminRequestError) -> AdminAction {
         .giveUpWebhook(
-            id: try line("id", "an ID", bytesMax: AdminLimits.parameterBytesMax),
-            before: try line("before", "a time", bytesMax: AdminLimits.parameterBytesMax))
+            id: try line("id", "an ID"),
+            before: try line("before", "a time"))
     }
 
     func rollout(_ verb: AdminAction.RolloutVerb) throws(AdminRequestError) -> AdminAction {
         let version = try line("version", "a version", bytesMax: AdminLimits.versionBytesMax)
-        let strategy = try line("strategy", "a strategy", bytesMax: AdminLimits.parameterBytesMax)
+        let strategy = try line("strategy", "a strategy")
         guard verb != .start || version != nil else { throw .invalid("needs \"version\"") }
         // An undo must not seem to go back to a chosen version.
         guard verb == .start || version == nil && strategy == nil else {

@@ -6,23 +6,13 @@ internal import NIOHTTP1
 internal import NIOPosix
 
 /// The admin port: an HTTP/1.1 server on event loops that process no players' messages.
-package final class AdminServer: Sendable {
+package struct AdminServer: Sendable {
     /// The address, with the port that the kernel chose if the configuration has port 0.
     package let address: SocketAddress
     /// The listening socket, until `stop`.
     package let descriptor: CInt
     private let channel: any Channel
     private let connections: AdminConnections
-
-    private init(
-        address: SocketAddress, descriptor: CInt, channel: any Channel,
-        connections: AdminConnections
-    ) {
-        self.address = address
-        self.descriptor = descriptor
-        self.channel = channel
-        self.connections = connections
-    }
 
     /// Starts to listen. Throws `ListenError` or `AdminStartError`.
     ///
@@ -106,12 +96,7 @@ package final class AdminServer: Sendable {
         let deadline = AdminDeadline(requestTimeMax: configuration.requestTimeMax)
         try pipeline.addHandler(deadline)
         if let secure = configuration.secure { try pipeline.addHandlers(secure(channel)) }
-        var limits = NIOHTTPDecoderLimitConfiguration()
-        limits.maxHeaderFieldSize = AdminLimits.headBytesMax
-        limits.maxHeaderListSize = AdminLimits.headBytesMax
-        try pipeline.configureHTTPServerPipeline(
-            withErrorHandling: true, withEncoderConfiguration: .init(),
-            withDecoderLimitConfiguration: limits)
+        try pipeline.addHTTPHandlers()
         let encoder = try pipeline.handler(type: HTTPResponseEncoder.self)
         try pipeline.addHandler(DateHandler(), position: .after(encoder))
         try pipeline.addHandler(
@@ -139,5 +124,16 @@ package enum AdminStartError: Error, Equatable, CustomStringConvertible {
             "the admin port may not listen on \(address) without \(lacks.joined(separator: " and ")); use 127.0.0.1"
         case .token(let error): error.description
         }
+    }
+}
+
+extension ChannelPipeline.SynchronousOperations {
+    func addHTTPHandlers() throws {
+        var limits = NIOHTTPDecoderLimitConfiguration()
+        limits.maxHeaderFieldSize = AdminLimits.headBytesMax
+        limits.maxHeaderListSize = AdminLimits.headBytesMax
+        try configureHTTPServerPipeline(
+            withErrorHandling: true, withEncoderConfiguration: .init(),
+            withDecoderLimitConfiguration: limits)
     }
 }

@@ -33,13 +33,8 @@ package struct RedirectServer: Sendable {
                     connections.add(channel, from: channel.remoteAddress?.ipAddress ?? "?")
                     let deadline = AdminDeadline(requestTimeMax: Self.requestTimeMax)
                     let pipeline = channel.pipeline.syncOperations
-                    var limits = NIOHTTPDecoderLimitConfiguration()
-                    limits.maxHeaderFieldSize = AdminLimits.headBytesMax
-                    limits.maxHeaderListSize = AdminLimits.headBytesMax
                     try pipeline.addHandler(deadline)
-                    try pipeline.configureHTTPServerPipeline(
-                        withErrorHandling: true, withEncoderConfiguration: .init(),
-                        withDecoderLimitConfiguration: limits)
+                    try pipeline.addHTTPHandlers()
                     try pipeline.addHandler(RedirectHandler(target, challenges, deadline))
                 }
             }

@@ -26,7 +26,14 @@ package final class GaugeCell: Sendable {
     }
 
     package func add(_ number: Double) {
-        bits.add(number)
+        var old = bits.load(ordering: .relaxed)
+        while true {
+            let new = (Double(bitPattern: old) + number).bitPattern
+            let (exchanged, original) = bits.weakCompareExchange(
+                expected: old, desired: new, ordering: .relaxed)
+            if exchanged { return }
+            old = original
+        }
     }
 
     /// Returns the value and sets it to zero.
@@ -46,7 +53,7 @@ package final class HistogramCell: Sendable {
     /// Ascending. A value is counted at the first bound that is not below it.
     package let bounds: [Double]
     private let counters: InlineArray<24, Atomic<UInt64>>
-    private let sumBits = Atomic<UInt64>(0)
+    private let sum = GaugeCell()
 
     package init(bounds: [Double] = HistogramCell.secondsBounds) {
         precondition(
@@ -66,49 +73,34 @@ package final class HistogramCell: Sendable {
         guard !value.isNaN else { return }
         let slot = bounds.firstIndex { value <= $0 } ?? bounds.count
         counters[slot].wrappingAdd(1, ordering: .relaxed)
-        sumBits.add(value)
+        sum.add(value)
     }
 
     package func record(_ duration: Duration) {
         record(duration / .seconds(1))
     }
 
-    /// The samples: cumulative buckets, the sum and the count. The count is that of the last
-    /// bucket, so that the two agree even while other threads record values.
-    func samples(labels: [MetricFamily.Label]) -> [MetricFamily.Sample] {
-        Self.samples(
-            bounds: bounds, counts: counts,
-            sum: Double(bitPattern: sumBits.load(ordering: .relaxed)), labels: labels)
+    func family(_ name: String, _ help: String) -> MetricFamily {
+        MetricFamily(
+            name, .histogram, help,
+            samples: Self.samples(bounds: bounds, counts: counts, sum: sum.value))
     }
 
-    static func samples(
-        bounds: [Double], counts: [UInt64], sum total: Double, labels: [MetricFamily.Label] = []
-    ) -> [MetricFamily.Sample] {
+    /// The samples: cumulative buckets, the sum and the count. The count is that of the last
+    /// bucket, so that the two agree even while other threads record values.
+    static func samples(bounds: [Double], counts: [UInt64], sum total: Double)
+        -> [MetricFamily.Sample]
+    {
         var samples: [MetricFamily.Sample] = []
         var sum: UInt64 = 0
         for slot in 0...bounds.count {
             sum += counts[slot]
             let bound = slot < bounds.count ? bounds[slot] : .infinity
             let label = MetricFamily.Label("le", Exposition.number(bound))
-            samples.append(
-                MetricFamily.Sample(Double(sum), labels: labels + [label], suffix: "_bucket"))
+            samples.append(MetricFamily.Sample(Double(sum), labels: [label], suffix: "_bucket"))
         }
-        samples.append(MetricFamily.Sample(total, labels: labels, suffix: "_sum"))
-        samples.append(MetricFamily.Sample(Double(sum), labels: labels, suffix: "_count"))
+        samples.append(MetricFamily.Sample(total, suffix: "_sum"))
+        samples.append(MetricFamily.Sample(Double(sum), suffix: "_count"))
         return samples
-    }
-}
-
-extension Atomic<UInt64> {
-    /// Atomically adds to the `Double` whose bit pattern this is.
-    fileprivate borrowing func add(_ number: Double) {
-        var old = load(ordering: .relaxed)
-        while true {
-            let new = (Double(bitPattern: old) + number).bitPattern
-            let (exchanged, original) = weakCompareExchange(
-                expected: old, desired: new, ordering: .relaxed)
-            if exchanged { return }
-            old = original
-        }
     }
 }

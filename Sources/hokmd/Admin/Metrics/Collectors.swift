@@ -12,34 +12,43 @@ package enum Collectors {
             Double(loops.reduce(0) { $0 + $1[event] })
         }
         let refusals = GatewayCounters.Event.allCases.filter { $0.kind == .refusal }
+        let events: [(GatewayCounters.Event, String, String)] = [
+            (
+                .connections, "gateway_connections_accepted",
+                "Connections to the player port that were accepted."
+            ),
+            (
+                .lost, "gateway_connections_lost",
+                "Connections that ended without a WebSocket close frame."
+            ),
+            (.requests, "gateway_requests", "HTTP requests at the player port."),
+            (.upgrades, "gateway_upgrades", "Connections upgraded to WebSocket."),
+            (.messages, "gateway_messages", "Messages from players."),
+            (
+                .lossNotices, "gateway_loss_notices",
+                "Players who were told that their room is lost with both of its servers."
+            ),
+            (
+                .serverErrors, "gateway_server_errors",
+                "Requests for a seat and connections that ended because servers were full or missing."
+            ),
+            (.errorsSent, "gateway_errors", "Error messages sent to players."),
+            (.namesReported, "gateway_names_reported", "Names that players reported."),
+            (.visitors, "visitors", "Browsers, once a day each."),
+            (.visitorsNew, "visitors_new", "Browsers on their first visit."),
+        ]
+        let totals = events.map { event, name, help in
+            MetricFamily("hokmd_\(name)_total", .counter, help, total(event))
+        }
         return [
             MetricFamily(
                 "hokmd_gateway_connections", .gauge, "Open connections to the player port.",
                 Double(connections)),
             MetricFamily(
-                "hokmd_gateway_connections_accepted_total", .counter,
-                "Connections to the player port that were accepted.", total(.connections)),
-            MetricFamily(
-                "hokmd_gateway_connections_lost_total", .counter,
-                "Connections that ended without a WebSocket close frame.", total(.lost)),
-            MetricFamily(
-                "hokmd_gateway_requests_total", .counter, "HTTP requests at the player port.",
-                total(.requests)),
-            MetricFamily(
-                "hokmd_gateway_upgrades_total", .counter,
-                "Connections upgraded to WebSocket.", total(.upgrades)),
-            MetricFamily(
-                "hokmd_gateway_messages_total", .counter, "Messages from players.",
-                total(.messages)),
-            MetricFamily(
-                "hokmd_gateway_loss_notices_total", .counter,
-                "Players who were told that their room is lost with both of its servers.",
-                total(.lossNotices)),
-            MetricFamily(
                 "hokmd_gateway_refusals_total", .counter,
                 "Connections and messages that the player port refused, by reason.", by: "reason",
                 refusals.map { ($0.name, total($0)) }),
-        ] + UsageCollectors.players(loops)
+        ] + totals + UsageCollectors.players(loops)
     }
 
     /// Metrics of this node's rooms and of their replication.

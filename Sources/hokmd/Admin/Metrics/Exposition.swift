@@ -7,40 +7,31 @@ enum Exposition {
     static func text(of families: [MetricFamily]) -> [UInt8] {
         var merged: [String: MetricFamily] = [:]
         for family in families {
-            if let present = merged[family.name] {
-                guard present.kind == family.kind else { continue }
-                merged[family.name]?.samples += family.samples
-            } else {
+            if merged[family.name] == nil {
                 merged[family.name] = family
+            } else if merged[family.name]?.kind == family.kind {
+                merged[family.name]?.samples += family.samples
             }
         }
         var text: [UInt8] = []
         text.reserveCapacity(16 << 10)
-        for name in merged.keys.sorted() {
-            guard let family = merged[name], !family.samples.isEmpty else { continue }
+        for family in merged.values.sorted(by: { $0.name < $1.name }) where !family.samples.isEmpty
+        {
             append(family, to: &text)
         }
         return text
     }
 
     private static func append(_ family: MetricFamily, to text: inout [UInt8]) {
-        text += "# HELP \(family.name) ".utf8
-        append(escaping: family.help, quotes: false, to: &text)
-        text += "\n# TYPE \(family.name) \(family.kind.rawValue)\n".utf8
+        text += "# HELP \(family.name) \(escaped(family.help, quotes: false))\n".utf8
+        text += "# TYPE \(family.name) \(family.kind.rawValue)\n".utf8
         var written: Set<Series> = []
         for sample in family.samples {
-            guard written.insert(Series(sample)).inserted else { continue }
+            let series = Series(suffix: sample.suffix, labels: sample.labels)
+            guard written.insert(series).inserted else { continue }
             text += "\(family.name)\(sample.suffix)".utf8
-            if !sample.labels.isEmpty {
-                text.append(UInt8(ascii: "{"))
-                for (index, label) in sample.labels.enumerated() {
-                    if index > 0 { text.append(UInt8(ascii: ",")) }
-                    text += "\(label.name)=\"".utf8
-                    append(escaping: label.value, quotes: true, to: &text)
-                    text.append(UInt8(ascii: "\""))
-                }
-                text.append(UInt8(ascii: "}"))
-            }
+            let labels = sample.labels.map { "\($0.name)=\"\(escaped($0.value, quotes: true))\"" }
+            if !labels.isEmpty { text += "{\(labels.joined(separator: ","))}".utf8 }
             text += " \(number(sample.value))\n".utf8
         }
     }
@@ -48,22 +39,19 @@ enum Exposition {
     private struct Series: Hashable {
         var suffix: String
         var labels: [MetricFamily.Label]
-
-        init(_ sample: MetricFamily.Sample) {
-            suffix = sample.suffix
-            labels = sample.labels
-        }
     }
 
-    private static func append(escaping text: String, quotes: Bool, to bytes: inout [UInt8]) {
-        for byte in text.utf8 {
-            switch byte {
-            case UInt8(ascii: "\\"): bytes += "\\\\".utf8
-            case UInt8(ascii: "\n"): bytes += "\\n".utf8
-            case UInt8(ascii: "\"") where quotes: bytes += "\\\"".utf8
-            default: bytes.append(byte)
+    private static func escaped(_ text: String, quotes: Bool) -> String {
+        var result = ""
+        for scalar in text.unicodeScalars {
+            switch scalar {
+            case "\\": result += "\\\\"
+            case "\n": result += "\\n"
+            case "\"" where quotes: result += "\\\""
+            default: result.unicodeScalars.append(scalar)
             }
         }
+        return result
     }
 
     /// A number in the syntax that Go parses. Whole numbers have no fraction, so that they stay

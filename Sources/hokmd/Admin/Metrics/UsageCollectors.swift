@@ -29,21 +29,6 @@ package enum UsageCollectors {
                 by: "outcome",
                 [("in_time", total(.answeredInTime)), ("missed", total(.answersMissed))]),
             MetricFamily(
-                "hokmd_gateway_server_errors_total", .counter,
-                "Requests for a seat and connections that ended because servers were full or missing.",
-                total(.serverErrors)),
-            MetricFamily(
-                "hokmd_gateway_errors_total", .counter, "Error messages sent to players.",
-                total(.errorsSent)),
-            MetricFamily(
-                "hokmd_gateway_names_reported_total", .counter, "Names that players reported.",
-                total(.namesReported)),
-            MetricFamily(
-                "hokmd_visitors_total", .counter, "Browsers, once a day each.", total(.visitors)),
-            MetricFamily(
-                "hokmd_visitors_new_total", .counter, "Browsers on their first visit.",
-                total(.visitorsNew)),
-            MetricFamily(
                 "hokmd_visitors_returned_total", .counter,
                 "Visitors whose previous visit was at most this long ago.", by: "within",
                 [("1d", total(.visitorsBackIn1Day)), ("7d", total(.visitorsBackIn7Days))]),

@@ -60,13 +60,9 @@ extension Failure {
             if case .incompatible = error { end(Failure(.badConfiguration, error.description)) }
             end(Failure(.unavailable, error.description))
         }
-        if let error = error as? AdminStartError {
-            end(Failure(.badConfiguration, error.description))
+        if error is AdminStartError || error is AuditKey.FileError || error is AuditFault {
+            end(Failure(.badConfiguration, "\(error)"))
         }
-        if let error = error as? AuditKey.FileError {
-            end(Failure(.badConfiguration, error.description))
-        }
-        if let error = error as? AuditFault { end(Failure(.badConfiguration, error.description)) }
         let code = Hokmd.exitCode(for: error)
         if code.isSuccess {
             print(Hokmd.fullMessage(for: error))
@@ -91,4 +87,15 @@ extension Failure {
         fflush(nil)
         write(STDERR_FILENO, bytes, bytes.count)
     }
+}
+
+/// Turns any error of `body` into a `Failure` with this exit code and the same text.
+func failing<Value>(as code: Failure.Code, _ body: () throws -> Value) throws(Failure) -> Value {
+    do { return try body() } catch { throw Failure(code, Failure.reason(of: error)) }
+}
+
+/// Refuses an option whose value is outside its range.
+func requireOption(_ flag: String, _ value: Int, in range: ClosedRange<Int>) throws {
+    guard !range.contains(value) else { return }
+    throw ValidationError("\(flag) must be from \(range.lowerBound) to \(range.upperBound)")
 }

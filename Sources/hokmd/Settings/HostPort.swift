@@ -23,9 +23,9 @@ struct HostPort: SettingValue, Equatable {
         guard let colon = text.lastIndex(of: ":") else {
             throw InvalidValue(text, expected: "HOST:PORT")
         }
-        let digits = text[text.index(after: colon)...].utf8
-        guard (1...5).contains(digits.count), digits.allSatisfy({ (0x30...0x39).contains($0) }),
-            let port = Int(String(text[text.index(after: colon)...])), port <= 65_535
+        let digits = text[colon...].dropFirst()
+        guard digits.count <= 5, digits.utf8.allSatisfy({ (0x30...0x39).contains($0) }),
+            let port = Int(digits), port <= 65_535
         else { throw InvalidValue(text, expected: "HOST:PORT, with a port from 0 to 65535,") }
         var host = text[..<colon]
         if host.hasPrefix("["), host.hasSuffix("]") {

@@ -29,10 +29,9 @@ extension Int: SettingValue {
     static var placeholder: String { "N" }
 
     init(text: String) throws(InvalidValue) {
-        let digits = text.utf8.first == UInt8(ascii: "-") ? text.utf8.dropFirst() : text.utf8[...]
-        guard !digits.isEmpty, digits.allSatisfy({ (0x30...0x39).contains($0) }),
-            let value = Int(text)
-        else { throw InvalidValue(text, expected: "a whole number") }
+        guard !text.hasPrefix("+"), let value = Int(text) else {
+            throw InvalidValue(text, expected: "a whole number")
+        }
         self = value
     }
 

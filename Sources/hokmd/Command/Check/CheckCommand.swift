@@ -55,7 +55,7 @@ struct CheckCommand: AsyncParsableCommand {
     }
 
     static func lines(_ findings: [CheckFinding], _ style: TerminalStyle) -> [String] {
-        var table = TextTable([.init("CHECK"), .init("OUTCOME"), .init("WHAT")])
+        var table = TextTable(["CHECK", "OUTCOME", "WHAT"])
         for finding in findings {
             table.rows.append([
                 .init(finding.subject), .init(finding.outcome.rawValue, finding.outcome.style),
@@ -72,24 +72,14 @@ struct CheckCommand: AsyncParsableCommand {
     }
 
     static func json(_ findings: [CheckFinding]) -> String {
-        var writer = JSONWriter(reserving: 1024)
-        writer.beginObject()
-        writer.key("ok")
-        writer.bool(!findings.contains { $0.outcome == .error })
-        writer.key("checks")
-        writer.beginArray()
-        for finding in findings {
-            writer.beginObject()
-            writer.key("check")
-            writer.string(finding.subject)
-            writer.key("outcome")
-            writer.string(finding.outcome.rawValue)
-            writer.key("text")
-            writer.string(finding.text)
-            writer.endObject()
+        let checks = findings.map { finding -> JSONValue in
+            [
+                "check": .string(finding.subject), "outcome": .string(finding.outcome.rawValue),
+                "text": .string(finding.text),
+            ]
         }
-        writer.endArray()
-        writer.endObject()
-        return String(decoding: writer.bytes, as: UTF8.self)
+        let isOK = !findings.contains { $0.outcome == .error }
+        let report: JSONValue = ["ok": .bool(isOK), "checks": .array(checks)]
+        return report.description
     }
 }

@@ -26,4 +26,11 @@ struct CheckFinding: Equatable {
         self.outcome = outcome
         self.text = text
     }
+
+    /// An error if `check` throws; otherwise `ok`, with the text that it returns.
+    static func of(_ subject: String, check: () throws -> String) -> CheckFinding {
+        do { return CheckFinding(subject, .ok, try check()) } catch {
+            return CheckFinding(subject, .error, Failure.reason(of: error))
+        }
+    }
 }

@@ -23,9 +23,7 @@ struct FilesCheck {
             throw Failure(.badConfiguration, "\(wrong.subject): \(wrong.text)")
         }
         guard let files = try settings.certificate() else { return }
-        do throws(TLSError) {
-            _ = try files.validity()
-        } catch { throw Failure(.badConfiguration, error.description) }
+        _ = try failing(as: .badConfiguration) { try files.validity() }
     }
 
     private var reloadedFiles: [CheckFinding] {
@@ -47,13 +45,11 @@ struct FilesCheck {
             return CheckFinding(
                 subject, .warning, "none: gossip and link are on loopback only\(consequence)")
         }
-        do throws(Failure) {
+        return .of(subject) {
             let keyring = try KeyFile.read(path)
             let ids = keyring.keys.map { Key.text(of: $0.id) }
-            return CheckFinding(
-                subject, .ok,
-                "\(path): \(Quantities.counted(ids.count, "key")), encrypting with \(ids[0])")
-        } catch { return CheckFinding(subject, .error, error.reason) }
+            return "\(path): \(Quantities.counted(ids.count, "key")), encrypting with \(ids[0])"
+        }
     }
 
     private var stateDirectory: CheckFinding {
@@ -77,11 +73,7 @@ struct FilesCheck {
 
     private var policy: [CheckFinding] {
         guard settings.mode.hasScaler, let path = settings.policy?.text else { return [] }
-        let subject = "policy"
-        do throws(Failure) {
-            let policy = try settings.scalingPolicy()
-            return [CheckFinding(subject, .ok, "\(path): \(policy.active)")]
-        } catch { return [CheckFinding(subject, .error, error.reason)] }
+        return [.of("policy") { try "\(path): \(settings.scalingPolicy().active)" }]
     }
 
     private var auditLog: [CheckFinding] {
@@ -186,12 +178,10 @@ struct FilesCheck {
     ) -> CheckFinding {
         var status = stat()
         guard stat(path, &status) == 0 else {
-            guard errno == ENOENT, isCreated else {
-                return CheckFinding(subject, .error, "\(path): \(SystemError.last)")
-            }
+            let error = SystemError.last
             let above = parent(of: path)
-            guard above != path else {
-                return CheckFinding(subject, .error, "\(path): \(SystemError.last)")
+            guard error.number == ENOENT, isCreated, above != path else {
+                return CheckFinding(subject, .error, "\(path): \(error)")
             }
             let place = writable(above, subject, spareFile: spareFile, isCreated: true)
             return place.outcome == .ok

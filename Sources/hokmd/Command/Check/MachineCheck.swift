@@ -130,10 +130,8 @@ struct MachineCheck {
     /// Checks how many players' connections the kernel queues until the node accepts them.
     private var acceptQueue: [CheckFinding] {
         // Some sandboxes hide the file.
-        guard settings.playersAddress != nil,
-            let bytes = try? TextFile.read("/proc/sys/net/core/somaxconn"),
-            let allowed = Int(String(decoding: bytes, as: UTF8.self).filter { !$0.isWhitespace })
-        else { return [] }
+        let digits = TextFile.content("/proc/sys/net/core/somaxconn").filter { !$0.isWhitespace }
+        guard settings.playersAddress != nil, let allowed = Int(digits) else { return [] }
         return [Self.acceptQueue(allowed: allowed)]
     }
 

@@ -47,9 +47,7 @@ struct DevelopmentKey {
 
     private func shared(proposing proposed: Key?) throws(Failure) -> Keyring {
         if let keyring = try present() { return keyring }
-        guard let key = proposed ?? Key.generate() else {
-            throw Failure(.failed, "there is no locked memory for keys")
-        }
+        let key = if let proposed { proposed } else { try KeyFile.newKey() }
         // Creates the file under another name first. Otherwise a node that starts at the same time
         // could read half a key. The name is random, since a crash may have left a draft behind, and
         // in containers each node has the same process id.

@@ -34,6 +34,11 @@ enum KeyFile {
         }
     }
 
+    static func newKey() throws(Failure) -> Key {
+        if let key = Key.generate() { return key }
+        throw Failure(.failed, "there is no locked memory for keys")
+    }
+
     /// Larger than any file with keys and comments.
     private static let bytesMax = 64 << 10
 

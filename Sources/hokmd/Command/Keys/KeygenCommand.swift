@@ -16,20 +16,11 @@ struct KeygenCommand: ParsableCommand {
     var json = false
 
     func run() throws {
-        guard let key = Key.generate() else {
-            throw Failure(.failed, "there is no locked memory for keys")
-        }
+        let key = try KeyFile.newKey()
         guard let out else {
-            print(
-                json
-                    ? JSONValue.object([.init("key", .string(key.base64))]).description : key.base64
-            )
-            return
+            let report: JSONValue = ["key": .string(key.base64)]
+            return print(json ? report.description : key.base64)
         }
-        do {
-            try KeyFile.create(out, Keyring(primary: key))
-        } catch {
-            throw Failure(.failed, error.reason)
-        }
+        try failing(as: .failed) { try KeyFile.create(out, Keyring(primary: key)) }
     }
 }

@@ -71,9 +71,7 @@ struct LoadBurstCommand: AsyncParsableCommand {
     @OptionGroup var crowd: CrowdOptions
 
     func validate() throws {
-        guard (1...PlayersArgument.playersMax).contains(size) else {
-            throw ValidationError("--size must be from 1 to \(PlayersArgument.playersMax)")
-        }
+        try requireOption("--size", size, in: 1...PlayersArgument.playersMax)
     }
 
     func run() async throws {

@@ -37,12 +37,8 @@ struct LoadContinuityCommand: AsyncParsableCommand {
     @OptionGroup var report: ReportOptions
 
     func validate() throws {
-        guard (1...2_000).contains(players) else {
-            throw ValidationError("--players must be from 1 to 2000")
-        }
-        guard (1...1_000).contains(rounds) else {
-            throw ValidationError("--rounds must be from 1 to 1000")
-        }
+        try requireOption("--players", players, in: 1...2_000)
+        try requireOption("--rounds", rounds, in: 1...1_000)
     }
 
     func run() async throws {

@@ -105,9 +105,7 @@ struct ReportOptions: ParsableArguments {
                     .joined(separator: "\n"))
         if let plot {
             let chart = LoadPlot(title: report.title, samples: report.statistics.samples)
-            do throws(SettingsError) {
-                try TextFile.write(chart.svg, to: plot)
-            } catch { throw Failure(.failed, Failure(error).reason) }
+            try TextFile.write(chart.svg, to: plot)
         }
         guard failures.isEmpty else {
             throw Failure(.failed, "failed: " + failures.joined(separator: "; "))

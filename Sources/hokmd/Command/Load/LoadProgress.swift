@@ -19,21 +19,16 @@ struct LoadProgress: Sendable {
         if sample.refusals > 0 { words.append("refused \(sample.refusals)") }
         words.append("problems \(sample.problems)")
         let line = words.joined(separator: "  ")
-        put(isTerminal ? "\r\(line)\u{1B}[K" : "\(line)\n")
+        writeToStandardError(isTerminal ? "\r\(line)\u{1B}[K" : "\(line)\n")
     }
 
     /// Prints a line that stays visible.
     func printLine(_ line: String) {
-        put(isTerminal ? "\r\(line)\u{1B}[K\n" : "\(line)\n")
+        writeToStandardError(isTerminal ? "\r\(line)\u{1B}[K\n" : "\(line)\n")
     }
 
     /// Clears the progress line before the report is printed.
     func end() {
-        if isTerminal { put("\r\u{1B}[K") }
-    }
-
-    private func put(_ text: String) {
-        let bytes = Array(text.utf8)
-        _ = write(STDERR_FILENO, bytes, bytes.count)
+        if isTerminal { writeToStandardError("\r\u{1B}[K") }
     }
 }

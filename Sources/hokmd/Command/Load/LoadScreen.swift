@@ -43,11 +43,8 @@ struct LoadScreen {
     }
 
     private func latencies(_ latencies: Latencies) -> TextTable {
-        var table = TextTable([
-            .init("TIME FROM … TO …"), .init("COUNT", number: true), .init("P50", number: true),
-            .init("P90", number: true), .init("P99", number: true), .init("P99.9", number: true),
-            .init("MAX", number: true),
-        ])
+        var table = TextTable(
+            ["TIME FROM … TO …"], numbers: ["COUNT", "P50", "P90", "P99", "P99.9", "MAX"])
         for (name, latency) in [
             ("dialling to WebSocket", latencies.connect), ("asking to seat", latencies.join),
             ("move to event", latencies.event),
@@ -62,10 +59,8 @@ struct LoadScreen {
     }
 
     private var faults: TextTable {
-        var table = TextTable([
-            .init("FAULT"), .init("COUNT", number: true), .init("ROOMS THAT WAITED", number: true),
-            .init("P50", number: true), .init("P99", number: true), .init("MAX", number: true),
-        ])
+        var table = TextTable(
+            ["FAULT"], numbers: ["COUNT", "ROOMS THAT WAITED", "P50", "P99", "MAX"])
         for fault in report.disruptions {
             let times = [fault.stalls.share(0.5), fault.stalls.share(0.99), fault.stalls.max]
             table.rows.append(

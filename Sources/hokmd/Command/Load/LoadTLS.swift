@@ -18,10 +18,7 @@ enum LoadTLS {
 
     /// - Parameter insecure: whether to accept any certificate.
     static func secure(host: String, insecure: Bool) throws(Failure) -> Endpoint.Secure {
-        let context: TLSContext
-        do throws(TLSError) {
-            context = try .client(verifies: !insecure)
-        } catch { throw Failure(.failed, error.description) }
+        let context = try failing(as: .failed) { try TLSContext.client(verifies: !insecure) }
         let loops = Loops()
         return { try TLSHandler(context, loop: loops.loop(of: $0), serverName: host) }
     }

@@ -65,32 +65,21 @@ struct LoadTriggersCommand: AsyncParsableCommand {
     @OptionGroup var options: OperatorOptions
 
     func validate() throws {
-        guard (1...100_000).contains(most) else {
-            throw ValidationError("--most must be from 1 to 100000")
-        }
-        guard servers.map({ (1...1_000).contains($0) }) ?? true else {
-            throw ValidationError("--servers must be from 1 to 1000")
-        }
-        guard (4...100_000).contains(capacity) else {
-            throw ValidationError("--capacity must be from 4 to 100000")
-        }
+        try requireOption("--most", most, in: 1...100_000)
+        if let servers { try requireOption("--servers", servers, in: 1...1_000) }
+        try requireOption("--capacity", capacity, in: 4...100_000)
         guard !own || servers ?? 2 <= Self.ownServersMax else {
             throw ValidationError("--own takes at most \(Self.ownServersMax) servers")
         }
     }
 
     func run() async throws {
-        let written: ScalingPolicy
-        do throws(Failure) {
-            written = try PolicyFile.read(self.policy)
-        } catch { throw Failure(.failed, error.reason) }
+        let written = try failing(as: .failed) { try PolicyFile.read(self.policy) }
         // The policy of a running cluster is not ours to switch.
         let policy = own || plan ? TriggerPlan.policy(in: written, having: rule) : written
         try checkRules(of: policy)
         guard !plan else {
-            let plan = steps(policy, servers: servers ?? policy.limits.min)
-            let rows = plan.map { ($0, Optional<TriggerOutcome>.none) }
-            return printRows(rows)
+            return printRows(steps(policy, servers: servers ?? policy.limits.min).map { ($0, nil) })
         }
         _ = DescriptorLimit.raise(to: most * 2 + 256)
         guard own else {
@@ -106,15 +95,15 @@ struct LoadTriggersCommand: AsyncParsableCommand {
             ChildProcess.killAll()
             throw Failure(.failed, "the test cluster failed: \(error)")
         }
-        let outcome: Result<Void, any Error>
         do {
             let client = AdminClient(address: cluster.admin, token: nil)
             if policy.active != written.active { try await Self.select(policy.active, at: client) }
             try await drive(policy, at: cluster.endpoint, client, cluster)
-            outcome = .success(())
-        } catch { outcome = .failure(error) }
+        } catch {
+            try await cluster.end()
+            throw error
+        }
         try await cluster.end()
-        try outcome.get()
     }
 
     private func checkRules(of policy: ScalingPolicy) throws(Failure) {
@@ -203,9 +192,7 @@ struct LoadTriggersCommand: AsyncParsableCommand {
 
     private static func text(_ rows: [Row]) -> String {
         guard !rows.isEmpty else { return "no rules: the policy in force has none" }
-        var table = TextTable([
-            .init("RULE"), .init("WHEN"), .init("FOR"), .init("DO"), .init("LOAD"), .init("SEEN"),
-        ])
+        var table = TextTable(["RULE", "WHEN", "FOR", "DO", "LOAD", "SEEN"])
         for (step, outcome) in rows {
             let change = step.change > 0 ? "up \(step.change)" : "down \(-step.change)"
             table.rows.append([

@@ -48,21 +48,17 @@ struct TriggerPlan: Equatable {
     init(
         _ policy: ScalingPolicy, servers: Int, playersAtATable: Int, most: Int, isOurs: Bool = false
     ) {
-        var steps: [Step] = []
-        for rule in Self.rules(of: policy) {
-            steps.append(
-                Step(
-                    rule: rule.name, condition: rule.condition, capacity: policy.capacity,
-                    hold: rule.hold,
-                    change: rule.change,
-                    load: Self.load(
-                        for: rule, servers: max(1, servers),
-                        capacity: policy.capacity,
-                        playersAtATable: playersAtATable, most: most, isOurs: isOurs)))
+        let steps = Self.rules(of: policy).map { rule in
+            Step(
+                rule: rule.name, condition: rule.condition, capacity: policy.capacity,
+                hold: rule.hold,
+                change: rule.change,
+                load: Self.load(
+                    for: rule, servers: max(1, servers),
+                    capacity: policy.capacity,
+                    playersAtATable: playersAtATable, most: most, isOurs: isOurs))
         }
-        self.steps = steps.enumerated().sorted { one, other in
-            (Self.rank(one.element), one.offset) < (Self.rank(other.element), other.offset)
-        }.map(\.element)
+        self.steps = steps.sorted { Self.rank($0) < Self.rank($1) }
     }
 
     /// The rules of the active policy, and the emergency rules of all policies.

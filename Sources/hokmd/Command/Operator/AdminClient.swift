@@ -47,14 +47,17 @@ struct AdminClient {
         return answer.text
     }
 
-    /// The reason why the node can't do its work; nil if it is ready.
-    func notReadyReason() throws(Failure) -> String? {
-        let answer = try request("GET", AdminPath.readiness.rawValue)
+    /// The reason why the node can't do its work or does not answer; nil if it is ready.
+    func notReadyReason() -> String? {
+        let answer: HTTPClient.Response
+        do throws(Failure) {
+            answer = try request("GET", AdminPath.readiness.rawValue)
+        } catch { return error.reason }
         let line = String(decoding: answer.body.prefix { $0 != 0x0A }, as: UTF8.self)
         switch (answer.status, line) {
         case (200, "ready"): return nil
         case (503, _): return line
-        default: throw notAnAdminPort
+        default: return notAnAdminPort.reason
         }
     }
 

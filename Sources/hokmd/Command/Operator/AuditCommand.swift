@@ -41,10 +41,7 @@ struct AuditCommand: ParsableCommand {
             let named = files.filter { !AuditFiles.isCompanion($0) }
             guard let last = named.last else { throw ValidationError("name a log, not its key") }
             let log = AuditFiles(named.first { access("\($0).key", F_OK) == 0 } ?? last)
-            let key: AuditKey
-            do throws(AuditKey.FileError) {
-                key = try AuditKey(file: keyFile ?? "\(log.path).key")
-            } catch { throw Failure(.failed, error.description) }
+            let key = try failing(as: .failed) { try AuditKey(file: keyFile ?? "\(log.path).key") }
             // Reads the head before the files, because a running node continues to write.
             let end = head.flatMap { AuditHead(text: $0) } ?? log.head
             var verifier = AuditVerifier(key: key)

@@ -11,11 +11,6 @@ struct AuditListing {
     /// Lines that are no entries.
     private(set) var skippedCount = 0
 
-    init(filter: AuditFilter, isJSON: Bool) {
-        self.filter = filter
-        self.isJSON = isJSON
-    }
-
     /// One line for each entry of a file that the filter includes.
     mutating func lines(of bytes: [UInt8]) -> [String] {
         // A crash can leave half a character, which must cost only its line.

@@ -14,9 +14,7 @@ struct CostCommand: ParsableCommand {
     @OptionGroup var options: OperatorOptions
 
     func validate() throws {
-        guard (1...400).contains(days) else {
-            throw ValidationError("--days must be from 1 to 400")
-        }
+        try requireOption("--days", days, in: 1...400)
     }
 
     func run() throws {
@@ -73,8 +71,7 @@ struct CostScreen {
     }
 
     private var days: [String] {
-        var table = TextTable(
-            [.init("DAY")] + ["COST", "PLAYER-HOURS", "MATCHES"].map { .init($0, number: true) })
+        var table = TextTable(["DAY"], numbers: ["COST", "PLAYER-HOURS", "MATCHES"])
         for day in costs.days {
             let texts = [
                 day.day, money(day.cost), whole(day.playerHours), "\(day.matchesCompleted)",
@@ -86,8 +83,7 @@ struct CostScreen {
 
     private var policies: [String] {
         let titles = ["7 DAYS", "MINUTES SHORT", "WAITED", "SCALINGS", "SERVERS NOW"]
-        var table = TextTable(
-            [.init("POLICY")] + titles.map { .init($0, number: true) } + [.init("")])
+        var table = TextTable(["POLICY"], numbers: titles, then: [""])
         for policy in comparison.policies {
             var texts = [policy.name, money(policy.cost), whole(policy.shortMinutes)]
             texts += [policy.playersWaited, policy.scalings, policy.wantedNow].map {

@@ -28,10 +28,7 @@ struct KeysCommand: ParsableCommand {
         @OptionGroup var options: OperatorOptions
 
         func run() throws {
-            let bytes: [UInt8]
-            do throws(SettingsError) {
-                bytes = try TextFile.readText(file)
-            } catch { throw Failure(.badUsage, error.description) }
+            let bytes = try failing(as: .badUsage) { try TextFile.readText(file) }
             guard let key = KeysCommand.firstKey(in: bytes) else {
                 throw Failure(.badUsage, "\(file): the file contains no key")
             }
@@ -51,7 +48,7 @@ struct KeysCommand: ParsableCommand {
 
     static func lines(_ report: KeysReport, _ style: TerminalStyle) -> [String] {
         guard !report.keys.isEmpty else { return ["no keys"] }
-        var table = TextTable([.init("KEY"), .init("USE")])
+        var table = TextTable(["KEY", "USE"])
         for key in report.keys {
             table.rows.append([
                 .init(key.id), key.primary ? .init("seals", .good) : .init("accepted"),
@@ -109,19 +106,14 @@ extension KeysCommand {
                 that they can't return to their seats, and bots play their turns.
 
                 """
-            prompt(effect)
+            writeToStandardError(effect)
             guard isatty(STDIN_FILENO) == 1 else {
                 throw Failure(.failed, "nothing was done: confirm with --yes")
             }
-            prompt("Remove it now? [y/N] ")
+            writeToStandardError("Remove it now? [y/N] ")
             guard ["y", "yes"].contains(readLine()?.lowercased() ?? "") else {
                 throw Failure(.failed, "nothing was done")
             }
-        }
-
-        private func prompt(_ text: String) {
-            let bytes = Array(text.utf8)
-            write(STDERR_FILENO, bytes, bytes.count)
         }
     }
 }

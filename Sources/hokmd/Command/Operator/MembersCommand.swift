@@ -11,10 +11,8 @@ struct MembersCommand: ParsableCommand {
 
     static func lines(_ report: MembersReport, _ style: TerminalStyle) -> [String] {
         var table = TextTable(
-            MemberCells.columns + [
-                .init("GOSSIP"), .init("LINK"), .init("PLAYERS"), .init("ADMIN"),
-                .init("ROOMS", number: true), .init("CONNECTIONS", number: true),
-            ])
+            MemberCells.columns + ["GOSSIP", "LINK", "PLAYERS", "ADMIN"],
+            numbers: ["ROOMS", "CONNECTIONS"])
         for member in report.members {
             let first = MemberCells.cells(
                 member.node == report.ownName ? "\(member.node) *" : member.node, member.status,
@@ -32,9 +30,7 @@ struct MembersCommand: ParsableCommand {
 
 /// The first columns of the tables of `hokmd members` and `hokmd status`.
 enum MemberCells {
-    static let columns = ["NODE", "STATUS", "STATE", "MODES", "ZONE", "VERSION"].map {
-        TextTable.Column($0)
-    }
+    static let columns = ["NODE", "STATUS", "STATE", "MODES", "ZONE", "VERSION"]
 
     static func cells(
         _ name: String, _ status: ReportedStatus, state: String, modes: [String], zone: String,

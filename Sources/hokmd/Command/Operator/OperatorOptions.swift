@@ -84,8 +84,7 @@ struct OperatorOptions: ParsableArguments {
     /// The settings in the file that `HOKMD_CONFIG` names, so that a command in a node's container
     /// finds that node. They are the defaults if another node is selected or the file is unusable.
     private func nodeSettings() -> Settings {
-        guard admin == nil else { return Settings() }
-        guard let settings = Self.configured(),
+        guard admin == nil, let settings = Self.configured(),
             [nil, settings.admin.text].contains(Self.variable("HOKMD_ADMIN"))
         else {
             return Settings()
@@ -96,10 +95,7 @@ struct OperatorOptions: ParsableArguments {
     private func token(of node: Settings, isAction: Bool) throws(Failure) -> String? {
         let file = tokenFile ?? Self.variable("HOKMD_ADMIN_TOKEN_FILE") ?? node.adminTokenFile?.text
         guard let file else { return nil }
-        let tokens: TokenFile
-        do throws(TokenFile.FileError) {
-            tokens = try TokenFile(path: file)
-        } catch { throw Failure(.badUsage, error.description) }
+        let tokens = try failing(as: .badUsage) { try TokenFile(path: file) }
         let name = operatorName ?? Self.variable("SUDO_USER") ?? Self.variable("USER")
         if let line = tokens.line(of: name) ?? tokens.line(of: nil) { return line.bearer }
         if let operatorName { throw Failure(.badUsage, "\(file) has no token of \(operatorName)") }

@@ -38,7 +38,7 @@ struct RolloutScreen {
 
     private func comparison(_ rollout: RolloutReport.Progress) -> TextTable {
         let titles = ["SERVERS", "STARTING", "ROOMS", "REQUESTS", "ERRORS", "CRASHES", "RESPONSE"]
-        var table = TextTable([.init("VERSION")] + titles.map { .init($0, number: true) })
+        var table = TextTable(["VERSION"], numbers: titles)
         for (version, side) in [
             (rollout.from ?? "default", rollout.old), (rollout.version, rollout.new),
         ] {

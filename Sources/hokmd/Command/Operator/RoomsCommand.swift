@@ -15,9 +15,7 @@ struct RoomsCommand: ParsableCommand {
     @OptionGroup var options: OperatorOptions
 
     func validate() throws {
-        guard (1...10_000).contains(limit) else {
-            throw ValidationError("--limit must be from 1 to 10000")
-        }
+        try requireOption("--limit", limit, in: 1...10_000)
         if let code, RoomCode(code) == nil {
             throw ValidationError("'\(code)' is not a room code of six letters and digits")
         }
@@ -42,12 +40,9 @@ struct RoomsCommand: ParsableCommand {
             style.text("\(Quantities.counted($0.rooms, "room")) on \($0.node): ask there", .faint)
         }
         guard !rooms.isEmpty else { return others.isEmpty ? ["no rooms"] : others }
-        var table = TextTable([
-            .init("ROOM"), .init("PHASE"), .init("OWNER"), .init("COPY"),
-            .init("EPOCH", number: true), .init("VERSION", number: true),
-            .init("PLAYERS", number: true), .init("BOTS", number: true),
-            .init("SPECTATORS", number: true), .init("PAUSED"),
-        ])
+        var table = TextTable(
+            ["ROOM", "PHASE", "OWNER", "COPY"],
+            numbers: ["EPOCH", "VERSION", "PLAYERS", "BOTS", "SPECTATORS"], then: ["PAUSED"])
         for room in rooms {
             let copies = room.successors.joined(separator: " ")
             table.rows.append([

@@ -20,15 +20,12 @@ struct StatusCommand: ParsableCommand {
     /// failed health check.
     private func checkReadiness() throws(Failure) {
         let client = AdminClient(address: try options.address(), token: nil)
-        let reason: String?
-        do throws(Failure) {
-            reason = try client.notReadyReason()
-        } catch { reason = error.reason }
+        let reason = client.notReadyReason()
         if options.json {
             let report: JSONValue = [
                 "ready": .bool(reason == nil), "reason": reason.map { .string($0) } ?? .null,
             ]
-            print(String(decoding: report.bytes, as: UTF8.self))
+            print(report.description)
         }
         if let reason { throw Failure(.failed, "not ready: \(reason)") }
         if !options.json { print("ready") }

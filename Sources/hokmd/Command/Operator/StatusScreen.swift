@@ -130,10 +130,7 @@ struct StatusScreen {
 
     private var nodes: [String] {
         var table = TextTable(
-            MemberCells.columns
-                + ["ROOMS", "PLAYERS", "CONNECTIONS", "CPU", "MEMORY"].map {
-                    .init($0, number: true)
-                })
+            MemberCells.columns, numbers: ["ROOMS", "PLAYERS", "CONNECTIONS", "CPU", "MEMORY"])
         for node in status.nodes {
             let figures: [String?] = [
                 "\(node.rooms)", "\(node.players)", "\(node.connections)",

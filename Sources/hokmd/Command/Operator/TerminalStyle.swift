@@ -47,3 +47,5 @@ struct TerminalStyle {
         return clean
     }
 }
+
+func writeToStandardError(_ text: String) { _ = write(STDERR_FILENO, text, text.utf8.count) }

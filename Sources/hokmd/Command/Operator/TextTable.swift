@@ -1,15 +1,5 @@
 /// A text table with aligned columns, two spaces apart.
 struct TextTable {
-    struct Column {
-        var title: String
-        var isNumber = false
-
-        init(_ title: String, number isNumber: Bool = false) {
-            self.title = title
-            self.isNumber = isNumber
-        }
-    }
-
     struct Cell {
         var text: String
         var style: TextStyle
@@ -20,16 +10,19 @@ struct TextTable {
         }
     }
 
-    var columns: [Column]
+    private let columns: [String]
+    private let numberColumns: Range<Int>
     var rows: [[Cell]] = []
 
-    init(_ columns: [Column]) {
-        self.columns = columns
+    /// Takes the titles of the columns, in order. Those of `numbers` are aligned to the right.
+    init(_ first: [String], numbers: [String] = [], then last: [String] = []) {
+        columns = first + numbers + last
+        numberColumns = first.count..<(first.count + numbers.count)
     }
 
     /// The lines of the table, without trailing spaces.
     func lines(_ style: TerminalStyle) -> [String] {
-        let titles = columns.map { Cell($0.title, .heading) }
+        let titles = columns.map { Cell($0, .heading) }
         let all = [titles] + rows
         let widths = columns.indices.map { index in
             all.map { $0.indices.contains(index) ? TerminalStyle.clean($0[index].text).count : 0 }
@@ -40,7 +33,7 @@ struct TextTable {
             var gap = 0
             for (index, cell) in row.enumerated() where index < columns.count {
                 let missing = widths[index] - TerminalStyle.clean(cell.text).count
-                let before = columns[index].isNumber ? missing : 0
+                let before = numberColumns.contains(index) ? missing : 0
                 if !cell.text.isEmpty {
                     line += String(repeating: " ", count: gap + before)
                     line += style.text(cell.text, cell.style)

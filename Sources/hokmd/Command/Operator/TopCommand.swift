@@ -14,9 +14,7 @@ struct TopCommand: ParsableCommand {
     @OptionGroup var options: OperatorOptions
 
     func validate() throws {
-        guard (1...3600).contains(interval) else {
-            throw ValidationError("--interval must be from 1 to 3600")
-        }
+        try requireOption("--interval", interval, in: 1...3600)
         guard count.map({ $0 > 0 }) ?? true else {
             throw ValidationError("--count must be at least 1")
         }

@@ -78,10 +78,9 @@ struct WebhooksCommand: ParsableCommand {
 
     static func lines(_ report: WebhooksReport, _ style: TerminalStyle) -> [String] {
         guard !report.keepers.isEmpty else { return ["no node with a state-dir runs"] }
-        var table = TextTable([
-            .init("NODE"), .init("ROLE"), .init("SITE"), .init("UNDELIVERED", number: true),
-            .init("OLDEST", number: true), .init("STORED", number: true), .init("PROBLEM"),
-        ])
+        var table = TextTable(
+            ["NODE", "ROLE", "SITE"], numbers: ["UNDELIVERED", "OLDEST", "STORED"],
+            then: ["PROBLEM"])
         for keeper in report.keepers {
             table.rows.append([
                 .init(keeper.node), .init(keeper.role), .init(keeper.site ?? "-"),

@@ -176,10 +176,10 @@ struct PolicyBacktestCommand: ParsableCommand {
             // One picture per file. If there are several policies, a number is added to each file
             // name.
             for (index, svg) in plots.enumerated() {
-                try write(svg, to: plots.count == 1 ? path : numbered(path, index + 1))
+                try TextFile.write(svg, to: plots.count == 1 ? path : numbered(path, index + 1))
             }
         }
-        if let decisions { try write(records, to: decisions) }
+        if let decisions { try TextFile.write(records, to: decisions) }
         print(options.json ? JSONValue.array(results).description : table.text)
     }
 
@@ -197,19 +197,14 @@ struct PolicyBacktestCommand: ParsableCommand {
     private func policies() throws -> [(name: String, policy: ScalingPolicy)] {
         var policies: [(name: String, policy: ScalingPolicy)] = []
         for file in policy {
-            var read: ScalingPolicy
-            do throws(Failure) {
-                read = try PolicyFile.read(file)
-            } catch { throw Failure(.failed, error.reason) }
+            var read = try failing(as: .failed) { try PolicyFile.read(file) }
             let prefix = policy.count > 1 ? "\(file): " : ""
             for name in `switch`.isEmpty ? [read.active] : `switch` {
                 read = read.choosing(name) ?? read
                 guard read.policies.contains(where: { $0.name == name }) else {
                     throw Failure(.badUsage, "\(file) has no policy '\(name)'")
                 }
-                do throws(YAMLError) {
-                    try read.requireZones(of: name)
-                } catch { throw Failure(.failed, error.description) }
+                try failing(as: .failed) { try read.requireZones(of: name) }
                 read.active = name
                 policies.append((prefix + name, read))
             }
@@ -218,10 +213,9 @@ struct PolicyBacktestCommand: ParsableCommand {
     }
 
     private func readTrace(_ trace: String) throws -> Trace {
-        let bytes: [UInt8]
-        do throws(SettingsError) {
-            bytes = try TextFile.read(trace, bytesMax: Self.traceBytesMax + 1)
-        } catch { throw Failure(.failed, Failure(error).reason) }
+        let bytes = try failing(as: .failed) {
+            try TextFile.read(trace, bytesMax: Self.traceBytesMax + 1)
+        }
         guard bytes.count <= Self.traceBytesMax else {
             throw Failure(.failed, "\(trace): more than \(Self.traceBytesMax) bytes")
         }
@@ -233,16 +227,7 @@ struct PolicyBacktestCommand: ParsableCommand {
         } catch { throw Failure(.failed, "\(trace):\(error)") }
     }
 
-    private func note(_ text: String) {
-        let line = Array("hokmd: \(text)\n".utf8)
-        _ = Glibc.write(STDERR_FILENO, line, line.count)
-    }
-
-    private func write(_ text: String, to path: String) throws {
-        do throws(SettingsError) {
-            try TextFile.write(text, to: path)
-        } catch { throw Failure(.failed, Failure(error).reason) }
-    }
+    private func note(_ text: String) { writeToStandardError("hokmd: \(text)\n") }
 
     private func numbered(_ path: String, _ number: Int) -> String {
         guard let dot = path.lastIndex(of: "."), !path[dot...].contains("/") else {

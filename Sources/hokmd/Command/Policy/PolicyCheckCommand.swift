@@ -42,7 +42,7 @@ struct PolicyCheckCommand: ParsableCommand {
         let idle = policy.idleRules.map(\.id).joined(separator: ", ")
         if !idle.isEmpty { print("\(file): idle under policy \(policy.active): \(idle)") }
         let count = policy.warnings.count
-        let warnings = count == 0 ? "" : ", \(count) warning\(count == 1 ? "" : "s")"
+        let warnings = count == 0 ? "" : ", \(Quantities.counted(count, "warning"))"
         print("\(file): ok\(warnings); policy \(policy.active), mode \(policy.mode.rawValue)")
     }
 

@@ -27,20 +27,16 @@ struct PolicyRecordCommand: ParsableCommand {
             try stateDir.map { folder throws(Failure) in try Self.trace(in: folder) }
             ?? options.client().getText(.scalingTrace)
         guard let out else { return print(text, terminator: "") }
-        do throws(SettingsError) {
-            try TextFile.write(text, to: out)
-        } catch { throw Failure(.failed, Failure(error).reason) }
+        try TextFile.write(text, to: out)
         // Does not count the header line.
         print("\(out): \(max(0, text.utf8.count { $0 == 0x0A } - 1)) minutes")
     }
 
     private static func trace(in folder: String) throws(Failure) -> String {
         let contents = HistoryStore(directory: "\(folder)/history").loadNewest(upTo: .now)
-        if contents.minutes.isEmpty, let fault = contents.faults.first {
-            throw Failure(.failed, fault.description)
-        }
         guard !contents.minutes.isEmpty else {
-            throw Failure(.failed, "\(folder): contains no recorded minutes")
+            let fault = contents.faults.first?.description
+            throw Failure(.failed, fault ?? "\(folder): contains no recorded minutes")
         }
         return contents.minutes.csv
     }

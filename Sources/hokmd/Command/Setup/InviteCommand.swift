@@ -39,9 +39,7 @@ struct InviteCommand: ParsableCommand {
         let kept = old.settings.stateDirectory.flatMap {
             try? KeyFile.read(Keyring.developmentFile(in: $0.text))
         }
-        guard let keyring = kept ?? Key.generate().map({ Keyring(primary: $0) }) else {
-            throw Failure(.failed, "there is no locked memory for keys")
-        }
+        let keyring = if let kept { kept } else { Keyring(primary: try KeyFile.newKey()) }
         try old.store(keyring)
         Failure.printError("the service restarts with a key, \(old.keyPath)")
         try PackageService.whileStopped { () throws(Failure) in

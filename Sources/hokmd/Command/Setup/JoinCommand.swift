@@ -139,9 +139,7 @@ struct JoinCommand: ParsableCommand {
         let client = AdminClient(address: settings.admin, token: nil)
         let end = ContinuousClock.now + Self.readyTimeMax
         while true {
-            let reason: String?
-            do { reason = try client.notReadyReason() } catch { reason = error.reason }
-            guard let reason else { return }
+            guard let reason = client.notReadyReason() else { return }
             guard ContinuousClock.now < end else {
                 throw Failure(
                     .unavailable,

@@ -66,7 +66,6 @@ struct PortOwner: CustomStringConvertible {
     }
 
     private static func lines(_ file: String) -> [Substring] {
-        let bytes = (try? File.read("/proc/\(file)", bytesMax: bytesMax)) ?? []
-        return String(decoding: bytes, as: UTF8.self).split(separator: "\n")
+        TextFile.content("/proc/\(file)", bytesMax: bytesMax).split(separator: "\n")
     }
 }

@@ -7,12 +7,12 @@ enum TextFile {
     /// states the limit.
     private static let bytesMax = YAMLLimits().bytesMax + 1
 
-    static func write(_ text: String, to path: String) throws(SettingsError) {
+    static func write(_ text: String, to path: String) throws(Failure) {
         do throws(SystemError) {
             let file = try File(path, .writeOnly, [.create, .truncate], mode: 0o644)
             defer { file.close() }
             try file.write(Array(text.utf8))
-        } catch { throw .unreadable(file: path, reason: error.description) }
+        } catch { throw Failure(.failed, "\(path): \(error)") }
     }
 
     static func read(_ path: String) throws(SettingsError) -> [UInt8] {
@@ -26,6 +26,11 @@ enum TextFile {
         do { return try File.readText(path, bytesMax: bytesMax) } catch {
             throw .unreadable(file: path, reason: error.description)
         }
+    }
+
+    /// The start of a file as text; empty if it can't be read.
+    static func content(_ path: String, bytesMax: Int = 64 << 10) -> String {
+        String(decoding: (try? File.read(path, bytesMax: bytesMax)) ?? [], as: UTF8.self)
     }
 
     /// Reads at most `bytesMax` bytes of the file.

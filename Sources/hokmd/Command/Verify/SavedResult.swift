@@ -4,9 +4,7 @@ import JSON
 /// A match's result as a site has saved it. Reading it checks its seeds against their commitments,
 /// and its score and winner against its hands.
 struct SavedResult: CustomStringConvertible {
-    struct Fault: Error, Equatable, CustomStringConvertible {
-        let description: String
-    }
+    typealias Fault = SavedEvents.Fault
 
     private let id: String
     private let reason: String

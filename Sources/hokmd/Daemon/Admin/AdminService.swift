@@ -134,7 +134,7 @@ actor AdminService: Service {
         log.info("listening", metadata: ["admin": "\(address.text)"])
         audit?.note(AuditEvent("started", [("version", Hokmd.version)]))
         let delivering = Task { await cluster.courier.run() }
-        let auditor = audit.map(ClusterAuditor.init)
+        let auditor = audit.map { ClusterAuditor(audit: $0) }
         let subscription = gossip.subscribe { auditor?.record($0) }
         let measuring = try await NodeSampler.start(
             node, gossip: gossip, alarms: source.alarms,
@@ -156,10 +156,6 @@ actor AdminService: Service {
 /// Records changes of the cluster in the audit log.
 private struct ClusterAuditor: Sendable {
     let audit: AuditLog
-
-    init(_ audit: AuditLog) {
-        self.audit = audit
-    }
 
     func record(_ update: ClusterUpdate) {
         for event in update.events {

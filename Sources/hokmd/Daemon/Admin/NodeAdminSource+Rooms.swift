@@ -8,7 +8,8 @@ import Rooms
 extension NodeAdminSource {
     func rooms(limit: Int) async -> RoomsReport {
         await refreshOwnLoad()
-        let (snapshot, listings) = (gossip.snapshot, await listings())
+        let snapshot = gossip.snapshot
+        let listings = (try? await node.game?.rooms?.listing().get()) ?? []
         let others = snapshot.present.filter { $0.id != snapshot.own.id }
         let elsewhere = others.map {
             RoomsReport.Elsewhere(node: $0.name, rooms: node.reports.load(of: $0.id)?.rooms ?? 0)
@@ -53,9 +54,5 @@ extension NodeAdminSource {
             successors: Array(holders.dropFirst()), epoch: room.epoch, version: room.version,
             phase: phase, players: room.players, bots: room.bots, spectators: room.spectators,
             paused: room.isPaused ? "its successor is out of reach" : nil)
-    }
-
-    func listings() async -> [RoomListing] {
-        (try? await node.game?.rooms?.listing().get()) ?? []
     }
 }

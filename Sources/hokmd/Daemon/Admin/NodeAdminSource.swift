@@ -191,7 +191,7 @@ struct NodeAdminSource: AdminSource {
     private var addresses: StatusReport.Addresses {
         let own = gossip.snapshot.own
         return StatusReport.Addresses(
-            players: node.game?.playerPort?.address.text, gossip: own.address.description,
+            players: node.game?.players?.address.text, gossip: own.address.description,
             link: own.linkAddress?.description, admin: node.admin?.text)
     }
 }

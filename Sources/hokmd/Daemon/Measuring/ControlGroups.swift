@@ -69,8 +69,7 @@ struct ControlGroups {
     }
 
     private static func lines(_ path: String) -> [Substring] {
-        guard let bytes = try? TextFile.read(path, bytesMax: 1 << 20) else { return [] }
-        return String(decoding: bytes, as: UTF8.self).split(separator: "\n")
+        TextFile.content(path, bytesMax: 1 << 20).split(separator: "\n")
     }
 }
 

@@ -41,10 +41,9 @@ enum MachineMetrics {
     static var threadTimes: [String: UInt64] {
         var times: [String: UInt64] = [:]
         for thread in (try? Folder.names(in: "/proc/self/task")) ?? [] {
-            guard
-                let first = text("/proc/self/task/\(thread)/schedstat")?.split(separator: " ").first
-            else { continue }
-            times[thread] = UInt64(first)
+            let fields = TextFile.content("/proc/self/task/\(thread)/schedstat").split(
+                separator: " ")
+            if let first = fields.first { times[thread] = UInt64(first) }
         }
         return times
     }
@@ -57,14 +56,10 @@ enum MachineMetrics {
     }
 
     /// The start of the kernel's random boot ID; nil in the service's sandbox, which hides it.
-    static let bootID = text("/proc/sys/kernel/random/boot_id").flatMap {
-        UInt64($0.filter(\.isHexDigit).prefix(16), radix: 16)
-    }
+    static let bootID = UInt64(
+        TextFile.content("/proc/sys/kernel/random/boot_id").filter(\.isHexDigit).prefix(16),
+        radix: 16)
 
     /// The number of cores that this process may run on.
     static var cores: Double { Double(max(1, hokmd_cores())) }
-
-    private static func text(_ path: String) -> String? {
-        (try? TextFile.read(path, bytesMax: 64 << 10)).map { String(decoding: $0, as: UTF8.self) }
-    }
 }

@@ -17,11 +17,7 @@ final class LocalNode: Sendable {
         var players: PlayersRuntime?
         var keeper: KeeperService?
 
-        var playerPort: (listener: PlayerListener, address: HostPort)? {
-            players.map { ($0.listener, $0.address) }
-        }
-
-        var listener: PlayerListener? { playerPort?.listener }
+        var listener: PlayerListener? { players?.listener }
     }
 
     enum Phase: Sendable {

@@ -45,23 +45,20 @@ struct MachineFile {
     }
 
     private var stored: [String] {
-        Self.text(folder + "/machine").split(separator: "\n").map(String.init)
+        TextFile.content(folder + "/machine").split(separator: "\n").map(String.init)
     }
 
     private var traits: [String] {
         // Virtual interfaces have no device, and get new addresses at each boot.
         let cards = ((try? Folder.names(in: "/sys/class/net")) ?? []).map { "/sys/class/net/\($0)" }
             .filter {
-                access($0 + "/device", F_OK) == 0 && Self.text($0 + "/addr_assign_type") == "0\n"
+                access($0 + "/device", F_OK) == 0
+                    && TextFile.content($0 + "/addr_assign_type") == "0\n"
             }
-            .map { Self.text($0 + "/address") }
+            .map { TextFile.content($0 + "/address") }
         let lock = (try? File.identity(folder + "/lock")) ?? 0
-        return (["\(lock)", Self.text("/etc/machine-id")] + cards.sorted()).map {
+        return (["\(lock)", TextFile.content("/etc/machine-id")] + cards.sorted()).map {
             String(ShortHash.number(of: Array("hokmd \($0)".utf8)), radix: 16)
         }
-    }
-
-    private static func text(_ path: String) -> String {
-        String(decoding: (try? File.read(path, bytesMax: 64 << 10)) ?? [], as: UTF8.self)
     }
 }

@@ -34,10 +34,10 @@ final class AuthKeysFile: Sendable {
 
     /// Checks the file without using it.
     static func finding(for path: String) -> CheckFinding {
-        do throws(SettingsError) {
+        .of("auth keys") {
             let keys = try parse(try read(path).get(), of: path)
-            return CheckFinding("auth keys", .ok, "\(path): \(summary(keys))")
-        } catch { return CheckFinding("auth keys", .error, error.description) }
+            return "\(path): \(summary(keys))"
+        }
     }
 
     /// Reads the file, which blocks. If it is missing or invalid, the previous keys stay in use and

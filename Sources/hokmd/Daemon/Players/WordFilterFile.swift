@@ -25,10 +25,10 @@ final class WordFilterFile: Sendable {
 
     /// Checks the file without using it.
     static func finding(for path: String) -> CheckFinding {
-        do throws(SettingsError) {
+        .of("word filter") {
             let filter = try parse(try read(path).get(), of: path)
-            return CheckFinding("word filter", .ok, "\(path): \(filter.count) entries")
-        } catch { return CheckFinding("word filter", .error, error.description) }
+            return "\(path): \(filter.count) entries"
+        }
     }
 
     /// Reads the file, which blocks. If it is missing or invalid, the previous list stays in use.

@@ -47,7 +47,7 @@ final class EventCourier: Sendable {
     }
 
     private func observe(_ events: [ClusterEvent], in snapshot: ClusterSnapshot) {
-        let time = SystemClock.nanoseconds / 1_000_000
+        let time = SystemClock.milliseconds
         observer.withLock { $0.observe(events, in: snapshot, at: time) }
         wakeUps.continuation.yield()
     }

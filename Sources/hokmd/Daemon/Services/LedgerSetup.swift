@@ -34,10 +34,10 @@ extension Settings {
             return CheckFinding(
                 subject, .ok, "not needed: only nodes with a state-dir send webhooks")
         }
-        do throws(WebhookSecrets.FileError) {
+        return .of(subject) {
             _ = try WebhookSecrets(path: path)
-            return CheckFinding(subject, .ok, path)
-        } catch { return CheckFinding(subject, .error, error.description) }
+            return path
+        }
     }
 }
 

@@ -110,7 +110,8 @@ final class ScalerRuntime: Service {
         do {
             try TextFile.write(settings.inheritedText, to: "\(folder)/hokmd-inherited")
         } catch {
-            log.warning("servers inherit no options", metadata: ["reason": "\(error)"])
+            log.warning(
+                "servers inherit no options", metadata: ["reason": "\(Failure.reason(of: error))"])
         }
     }
 

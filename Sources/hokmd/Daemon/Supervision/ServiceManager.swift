@@ -4,15 +4,10 @@ import Glibc
 /// receives them as datagrams (sd_notify(3)), which need no library.
 struct ServiceManager: Sendable {
     /// A path, or an abstract socket name after `@`.
-    private let address: String
+    let address: String
     /// The manager ends the process if it receives no heartbeat for this long; nil if it expects
     /// none.
-    let watchdog: Duration?
-
-    init(address: String, watchdog: Duration? = nil) {
-        self.address = address
-        self.watchdog = watchdog
-    }
+    var watchdog: Duration?
 
     /// The service manager that the environment names; nil if there is none. This removes the
     /// variables from the environment, so that child processes can't send messages in this

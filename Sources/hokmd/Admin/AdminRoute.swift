@@ -77,7 +77,7 @@ package enum AdminAction: Hashable, Sendable {
         case start, pause, resume, undo
     }
 
-    /// Moves a node's rooms and players to other nodes, so that it can be stopped. Nil means the
+    /// Moves a server's rooms to other servers, so that it can be stopped. Nil means the
     /// node that receives the request.
     case drain(node: String?)
     /// Shows a line of text to every player in a room.

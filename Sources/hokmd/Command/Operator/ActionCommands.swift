@@ -1,14 +1,14 @@
 import Admin
 import ArgumentParser
 
-/// `hokmd drain`: moves all rooms and players away from a node.
+/// `hokmd drain`: moves all rooms away from a server.
 struct DrainCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "drain",
-        abstract: "Moves a node's rooms and players away, so that it can be stopped.",
+        abstract: "Moves a server's rooms to the other servers, so that it can be stopped.",
         discussion: "Returns once the drain has begun; `hokmd status` shows its progress.")
 
-    @Argument(help: "The nodes to drain; by default the one at --admin.")
+    @Argument(help: "The servers to drain; by default the one at --admin.")
     var node: [String] = []
     @OptionGroup var options: OperatorOptions
 

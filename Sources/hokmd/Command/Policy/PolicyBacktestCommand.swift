@@ -10,13 +10,13 @@ import YAML
 struct PolicyBacktestCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "backtest",
-        abstract: "Tells what policies would have done with a trace or the scaler's history.",
+        abstract: "Simulates policies on a trace or the scaler's history.",
         discussion: """
             The trace is a table with columns `time` and `players`, as `hokmd policy record`, Excel \
             and Grafana write it, or Prometheus' answer to a range query. Times without an offset \
-            are in UTC. Between the lines players come and go at random, as single ones do. \
-            `over` is instance-hours above what a scaler would have paid that knew the future; a \
-            direction change is an action against the last one within half an hour.
+            are in UTC. Between two samples, players join and leave at random. `over` is the \
+            instance-hours beyond those of a scaler with a perfect forecast. A direction change \
+            is an action that reverses the previous one within half an hour.
 
             A table may have commas, semicolons or tabs, quotation marks and further columns. \
             Times are in the column `time`, `timestamp` or `date`: as in `2026-03-12 20:00`, \
@@ -59,7 +59,7 @@ struct PolicyBacktestCommand: ParsableCommand {
 
     @Option(
         name: .long, parsing: .upToNextOption,
-        help: "Try these policies of each file, instead of the one that it switches on.")
+        help: "Try these policies of each file, instead of the one that it selects.")
     var `switch`: [String] = []
 
     @Option(help: "Players that an instance holds, instead of the file's.")
@@ -77,10 +77,10 @@ struct PolicyBacktestCommand: ParsableCommand {
     @Option(help: "Do not count the first days, in which the forecast learns.")
     var warmUpDays = 0.0
 
-    @Option(help: "The seed of the players' coming and going; 0 leaves the trace as it is.")
+    @Option(help: "The seed for random joins and leaves; 0 leaves the trace as it is.")
     var seed: UInt64 = 1
 
-    @Option(help: "Draw load, room and decisions into this file (SVG).")
+    @Option(help: "Draw load, capacity and decisions into this file (SVG).")
     var plot: String?
 
     @Option(help: "Write each decision that changes something into this file, a JSON value a line.")

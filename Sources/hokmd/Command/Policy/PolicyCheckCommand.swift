@@ -6,10 +6,10 @@ import Policy
 struct PolicyCheckCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "check",
-        abstract: "Says what is wrong with a policy file.",
+        abstract: "Checks a policy file for errors.",
         discussion: """
-            An error is one line with the file, line and column, and the code 1. Warnings are about \
-            what is allowed and probably not meant; with them the code is 0. Rules that never act \
+            An error names the file, line and column, and gives exit code 1. Warnings mark valid \
+            settings that are probably mistakes, and give exit code 0. Rules that never act \
             under the selected policy are listed as idle, and get no warnings.
             """)
 

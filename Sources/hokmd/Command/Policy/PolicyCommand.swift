@@ -5,7 +5,7 @@ import Policy
 struct PolicyCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "policy",
-        abstract: "Checks scaling policies, tries them out and switches them.",
+        abstract: "Checks, backtests and switches scaling policies.",
         subcommands: [
             PolicyCheckCommand.self, PolicyBacktestCommand.self, PolicyRecordCommand.self,
             PolicySwitchCommand.self,
@@ -15,7 +15,7 @@ struct PolicyCommand: ParsableCommand {
 /// `hokmd policy switch`: puts another policy in force, without changing the policy file.
 struct PolicySwitchCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "switch", abstract: "Lets another policy decide in a running cluster.",
+        commandName: "switch", abstract: "Selects another policy in a running cluster.",
         discussion: """
             The policy file is not changed. The switch ends at --until, with --back, or with the next \
             valid edit of the file.

@@ -7,17 +7,16 @@ import Scaler
 struct PolicyRecordCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "record",
-        abstract:
-            "Writes what a scaler has measured as a trace: a line a minute, up to five weeks.",
+        abstract: "Exports up to five weeks of a scaler's recorded load as a trace.",
         discussion: """
-            It asks the scaler's admin port, or reads the state directory of one that does not run. \
+            Reads from the admin port or a stopped scaler's state directory, one line a minute. \
             Then: hokmd policy backtest --policy FILE --trace OUT
             """)
 
-    @Option(help: "The file to write; else it is printed.")
+    @Option(help: "The file to write; by default standard output.")
     var out: String?
 
-    @Option(help: "Read this state directory instead of asking.")
+    @Option(help: "Read this state directory instead of the admin port.")
     var stateDir: String?
 
     @OptionGroup var options: OperatorOptions

@@ -1,24 +1,20 @@
 """The folder, the site and the nodes of one test."""
 
-import base64
 import contextlib
-import json
 import os
-import secrets
 import socket
 import struct
 import subprocess
 import sys
 import tempfile
-import threading
-from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-from support.keys import make_cluster_key, write_secret
+from support.keys import make_cluster_key
 from support.nodes import BareNode, agree
 from support.paths import BINARY
 from support.tokens import Signer, write_keys
 from support.waiting import PATIENCE, wait
+from support.webhook import Site, make_webhook_secret
 
 IN_NAMESPACES = "BAD_DAYS_IN_NAMESPACES"
 DAY = 86_400
@@ -26,41 +22,6 @@ DAY = 86_400
 
 class NeedsNamespaces(Exception):
     """The test can't run on this machine."""
-
-
-class Site(ThreadingHTTPServer):
-    """A webhook. `answer` gives the status for the ID of a match, and `accepted` has the IDs that got 200."""
-
-    request_queue_size = 64
-
-    class Handler(BaseHTTPRequestHandler):
-        def do_POST(self):
-            match = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["data"].get("id")
-            status, headers = self.server.answer(match), self.server.extra_headers
-            self.server.requests.append(match)
-            if status == 200 and match:
-                self.server.accepted.add(match)
-            with contextlib.suppress(ConnectionError):
-                self.send_response(status)
-                for name, value in {"Content-Length": "0", **headers}.items():
-                    self.send_header(name, value)
-                self.end_headers()
-
-        def log_message(self, *_):
-            pass
-
-    def __init__(self):
-        super().__init__(("127.0.0.1", 0), self.Handler)
-        self.requests, self.accepted = [], set()
-        self.answer_all(200)
-        threading.Thread(target=self.serve_forever, daemon=True).start()
-
-    def answer_all(self, status, headers=None):
-        self.extra_headers, self.answer = headers or {}, lambda _: status
-
-    def wait_for(self, matches):
-        wait("the site has the results", lambda: set(matches) <= self.accepted,
-             details=lambda: sorted(set(matches) - self.accepted))
 
 
 class SiteNode(BareNode):
@@ -160,7 +121,7 @@ class World:
         cleanup.callback(self.site.shutdown)
         make_cluster_key(BINARY, folder)
         write_keys(folder / "keys.json", [Signer("HS256")])
-        write_secret(folder / "webhook.secret", "whsec_" + base64.b64encode(secrets.token_bytes(32)).decode())
+        make_webhook_secret(folder)
 
     def node(self, settings=None):
         self.nodes.append(SiteNode(self, f"a{len(self.nodes) + 1}", settings or {}))

@@ -12,6 +12,7 @@ A script puts Tests/System on its path, and imports the modules that it needs:
     load        many players, from `hokmd load`
     keys        cluster keys and certificates
     tokens      a site's keys and tokens, on the library PyJWT
+    webhook     a site that receives results
     releases    the packages of earlier releases
 
 Only `player` and `tokens` need more than Python's standard library.

@@ -23,3 +23,15 @@ def compatible(program: str, packages: Sequence[str]) -> list[str]:
     return [package for package in packages
             if numbers(subprocess.check_output(["dpkg-deb", "--field", package, "Version"], text=True))
             in ([major, minor], [major, minor - 1])]
+
+
+def previous(program: str, packages: Sequence[str]) -> list[str]:
+    """The compatible packages, for a test that needs one."""
+    return expected(compatible(program, packages), "the previous release")
+
+
+def expected(packages: list[str], what: str) -> list[str]:
+    """Returns the packages. If there are none, it prints the line by which Tests/step detects a skipped test."""
+    if not packages:
+        print(f"skipped: there is no package of {what}", flush=True)
+    return packages

@@ -30,7 +30,7 @@ import Testing
 
     @Test func `a read-only folder opens empty, and is used once it is writable`() async {
         await #expect(processExitsWith: .success) {
-            if getuid() == 0, setuid(65_534) != 0 { return }
+            try #require(getuid() != 0 || setuid(65_534) == 0, "root can write to every folder")
             let disk = try Disk()
             chmod(disk.path, 0o500)
             let contents = try disk.run { session in

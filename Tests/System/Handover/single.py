@@ -68,7 +68,8 @@ def check_preloaded(program: str, folder: str) -> str:
 def check_refusals(program: str, folder: str) -> str:
     isolated = ["unshare", "--pid", "--kill-child"]
     if os.geteuid() != 0 or subprocess.run([*isolated, "true"], check=False).returncode != 0:
-        return "not root: the refusals of process 1 and of another user were not checked"
+        print("skipped: two refusals need root and namespaces", flush=True)
+        return "the refusals of process 1 and of another user were not checked"
     first = Single(program, folder, isolated)
     done = subprocess.run(
         ["nsenter", f"--pid=/proc/{first.process.pid}/ns/pid_for_children", program, "upgrade", "--name", first.name],

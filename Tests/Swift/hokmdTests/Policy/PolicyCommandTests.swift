@@ -28,9 +28,11 @@ import Testing
         try command.run()
     }
 
-    @Test func `the shipped policy is good, with the time zones of this machine`() throws {
-        // Without tzdata the zone that it names is not there.
-        guard access("/usr/share/zoneinfo/Asia/Tehran", R_OK) == 0 else { return }
+    /// The shipped policy names this zone.
+    private static let hasZone = access("/usr/share/zoneinfo/Asia/Tehran", R_OK) == 0
+
+    @Test(.enabled(if: hasZone, "needs tzdata"))
+    func `the shipped policy is good, with the time zones of this machine`() throws {
         try run("check", Self.shipped)
     }
 
@@ -68,8 +70,8 @@ import Testing
         }
     }
 
-    @Test func `a backtest draws a picture for each policy and keeps the decisions`() throws {
-        guard access("/usr/share/zoneinfo/Asia/Tehran", R_OK) == 0 else { return }
+    @Test(.enabled(if: hasZone, "needs tzdata"))
+    func `a backtest draws a picture for each policy and keeps the decisions`() throws {
         try inFolder { folder in
             let lines = (0..<60).map { "\($0 * 60),\(300 + 20 * $0)" }
             try TextFile.write(lines.joined(separator: "\n"), to: "\(folder)/trace.csv")

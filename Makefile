@@ -52,12 +52,12 @@ debug: dependencies
 
 include Tests/steps.mk
 
-# The seeds that CI runs, and then three core-minutes of fresh ones (90 s on two cores).
+# Every mode of the simulator: the seeds that CI runs, and then fresh ones. A failure stops no other mode.
 simulate: dependencies
 	$(BUILD_RELEASE) $(SIMULATE)
-	Tests/System/Simulation/gossip $(SIMULATOR) $(SIMULATE_SECONDS)
+	@STEP_SECONDS_MAX=$$((4800 + 10 * $(SIMULATE_SECONDS))) $(MAKE) $(AT_ONCE) simulation/clusters simulation/gossip
 
-# The same for clusters with rooms, gateways and players, on one core.
+# Only the modes with rooms, gateways and players.
 simulate-clusters: dependencies
 	$(BUILD_RELEASE) $(SIMULATE)
 	Tests/System/Simulation/clusters $(SIMULATOR) $(SIMULATE_SECONDS)

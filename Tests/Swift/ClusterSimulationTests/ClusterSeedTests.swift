@@ -7,10 +7,10 @@ import Testing
 
 /// Tests of simulated clusters with rooms, gateways and players.
 @Suite struct ClusterSeedTests {
-    /// The seeds are the same each time. `make simulate-clusters` runs new ones.
+    /// The seeds are the same each time. Tests/System/Simulation/clusters runs more.
     @Test func `clusters with players keep every invariant`() {
         let first = TestSeed.given ?? 1
-        for seed in first..<first + 6 {
+        for seed in first..<first + 2 {
             var run = ClusterRun(seed: seed, minutes: 0.5)
             let outcome = run.simulate()
             #expect(outcome.violation == nil, "SEED=\(seed)")

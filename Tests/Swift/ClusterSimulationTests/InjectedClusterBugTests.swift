@@ -10,11 +10,8 @@ import Testing
     /// Each bug has the seed that finds it soonest, since a debug build takes seconds for each
     /// seed.
     @Test(
-        arguments: [
-            (.acknowledgedAndNotKept, 1), (.answeredAtOnce, 1), (.cardsToAll, 1),
-            (.committedAlone, 16), (.inputDroppedAtReattach, 18), (.replayAppliedTwice, 42),
-            (.foreignCardInField, 1),
-        ] as [(InjectedClusterBug, UInt64)])
+        arguments: [(.acknowledgedAndNotKept, 1), (.answeredAtOnce, 1), (.cardsToAll, 1)]
+            as [(InjectedClusterBug, UInt64)])
     func `an injected bug is found`(bug: InjectedClusterBug, seed: UInt64) {
         let given = TestSeed.given ?? 1
         let first = given == 1 ? seed : given

@@ -1,17 +1,19 @@
 import JSON
 import Referee
+import TestSupport
 import Testing
 
 extension EndToEnd {
     @Suite struct MatchesTests {
         @Test(.tags(.slow))
-        func `a hundred matches to seven at once have no fault`() async throws {
+        func `many matches to seven at once have no fault`() async throws {
             print("seed \(seed)")
+            let matches = Rounds.share(of: 100)
             try await withServer { server in
                 let port = server.port
                 let results = try await withThrowingTaskGroup(of: (Int, [Fault], [Int]).self) {
                     tasks in
-                    for number in 0..<100 {
+                    for number in 0..<matches {
                         tasks.addTask {
                             var party = Party(port: port, seed: seed &+ UInt64(number))
                             try await party.sitDown(options: ["turn_seconds": 0])
@@ -21,7 +23,7 @@ extension EndToEnd {
                     }
                     return try await tasks.reduce(into: []) { $0.append($1) }
                 }
-                #expect(results.count == 100)
+                #expect(results.count == matches)
                 for (number, faults, score) in results {
                     #expect(faults == [], "match \(number) of seed \(seed)")
                     #expect(score.contains { $0 >= 7 })

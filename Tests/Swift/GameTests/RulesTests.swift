@@ -1,4 +1,5 @@
 import Core
+import TestSupport
 import Testing
 
 @testable import Game
@@ -36,7 +37,7 @@ import Testing
         return cards[strengths.firstIndex(of: strengths.max()!)!].seat
     }
 
-    @Test(arguments: 1...40 as ClosedRange<UInt64>)
+    @Test(arguments: 1...Rounds.share(of: UInt64(40)))
     func `every trick, score and hakem agrees with a simple second implementation`(
         seed: UInt64
     ) throws {

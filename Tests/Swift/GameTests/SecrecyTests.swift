@@ -1,6 +1,7 @@
 import Core
 import Glibc
 import PlayerProtocol
+import TestSupport
 import Testing
 
 @testable import Game
@@ -19,7 +20,7 @@ import Testing
         return found
     }
 
-    @Test(arguments: 1...25 as ClosedRange<UInt64>)
+    @Test(arguments: 1...Rounds.share(of: UInt64(25)))
     func `no message shows a hidden card of another player or the seed of the current hand`(
         seed: UInt64
     ) throws {

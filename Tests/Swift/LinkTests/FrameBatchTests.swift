@@ -2,12 +2,13 @@ import Core
 import Game
 import Link
 import PlayerProtocol
+import TestSupport
 import Testing
 
 @Suite struct FrameBatchTests {
     @Test func `whatever is written reads back the same`() throws {
         var draw = FrameDraw(seed: frameSeed)
-        for round in 0..<2_000 {
+        for round in 0..<Rounds.share(of: 2_000) {
             let view = draw.word()
             try check(many(&draw) { $0.gatewayFrame() }, view, round)
             try check(many(&draw) { $0.roomFrame() }, view, round)
@@ -16,7 +17,7 @@ import Testing
 
     @Test func `a batch that ends too early is refused, unless it ends with a frame`() throws {
         var draw = FrameDraw(seed: frameSeed)
-        for round in 0..<300 {
+        for round in 0..<Rounds.share(of: 300) {
             let frames = many(&draw) { $0.roomFrame() }
             let bytes = try #require(FrameBatch.encode(frames, view: 7).first)
             var whole: [FrameBatch<RoomFrame>] = []
@@ -36,7 +37,7 @@ import Testing
 
     @Test func `mutated bytes never trap, and an accepted batch has one encoding`() throws {
         var draw = FrameDraw(seed: frameSeed)
-        for round in 0..<4_000 {
+        for round in 0..<Rounds.share(of: 4_000) {
             var bytes = FrameBatch.encode(many(&draw) { $0.gatewayFrame() }, view: 300)[0]
             mutate(&bytes, &draw)
             check(taken: try? FrameBatch<GatewayFrame>(decoding: bytes.span.bytes), bytes, round)

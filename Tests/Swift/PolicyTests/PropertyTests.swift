@@ -1,5 +1,6 @@
 import Core
 import JSON
+import TestSupport
 import Testing
 
 @testable import Policy
@@ -80,7 +81,7 @@ import Testing
 
     @Test func `every decision keeps the limits, can be made again, and explains itself`() throws {
         var generator = SplitMix64(seed: seed)
-        for _ in 0..<25 {
+        for _ in 0..<Rounds.share(of: 25) {
             let policy = try policy(collapse: true, using: &generator)
             var engine = PolicyEngine(policy)
             var (now, ready) = (monday, policy.limits.min)
@@ -135,7 +136,7 @@ import Testing
 
     @Test func `more load never means fewer instances`() throws {
         var generator = SplitMix64(seed: seed)
-        for _ in 0..<50 {
+        for _ in 0..<Rounds.share(of: 50) {
             // The collapse guard keeps instances when the load drops, so it is switched off here.
             let policy = try policy(collapse: false, using: &generator)
             var engine = PolicyEngine(policy)

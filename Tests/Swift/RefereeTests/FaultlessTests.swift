@@ -1,5 +1,6 @@
 import Core
 import JSON
+import TestSupport
 import Testing
 
 @testable import Referee
@@ -7,7 +8,7 @@ import Testing
 @Suite struct FaultlessTests {
     @Test func `a match by the rules has no faults`() {
         var words: Set<String> = []
-        for seed in UInt64(1)...20 {
+        for seed in UInt64(1)...20 where Rounds.areAll || words.count < 3 {
             let steps = transcript(seed: seed)
             #expect(faults(in: steps) == [], "seed \(seed)")
             for step in steps {
@@ -23,7 +24,7 @@ import Testing
     @Test func `the order of messages between viewers does not matter`() {
         print("seed \(seed)")
         var generator = SplitMix64(seed: seed)
-        for round in 0..<12 {
+        for round in 0..<Rounds.share(of: 12) {
             // The order of each viewer's messages stays; the order between viewers is random.
             var queues = [[Step]](repeating: [], count: 5)
             for step in transcript(seed: UInt64(round)) {

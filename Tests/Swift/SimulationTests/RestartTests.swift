@@ -7,10 +7,11 @@ import Testing
 
 /// Tests of clusters that are stopped in order and started again.
 @Suite struct RestartTests {
+    /// `hokmd-simulate --restarts` runs more seeds.
     @Test func `a cluster comes back after any order of stopping and starting`() {
         let first = TestSeed.given ?? 1
         // In seed 363, a server without a disk gets a vote while it leaves.
-        for seed in [363] + Array(first..<first + 40) {
+        for seed in [363] + Array(first..<first + 4) {
             var restart = Restart(seed: seed)
             let violation = restart.run()
             #expect(violation == nil, "SEED=\(seed)\n\(history(seed))")

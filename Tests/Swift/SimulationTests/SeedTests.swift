@@ -5,10 +5,11 @@ import Testing
 
 @testable import Simulation
 
-/// Runs a fixed number of new seeds, and every seed that ever failed.
+/// Runs a fixed number of new seeds, and the small clusters among the seeds that ever failed.
+/// Tests/System/Simulation/gossip runs all of these.
 @Suite struct SeedTests {
     /// The seeds that once found a fault, with the largest cluster and the simulated minutes of
-    /// their runs. They are the lines of the file `failed-seeds` beside this one.
+    /// their runs. They are the lines of Tests/Fixtures/FailedSeeds/gossip.
     private static var failed: [(seed: UInt64, nodes: Int, minutes: Double)] {
         guard let file = fopen("\(Checkout.fixtures)/FailedSeeds/gossip", "r") else { return [] }
         defer { fclose(file) }
@@ -42,7 +43,7 @@ import Testing
         }
     }
 
-    @Test(arguments: failed)
+    @Test(arguments: failed.filter { $0.nodes <= 12 })
     func `a seed that failed once fails no more`(seed: UInt64, nodes: Int, minutes: Double) {
         let outcome = outcome(seed, nodes: nodes, minutes: minutes)
         #expect(outcome.violation == nil, "seed \(seed)")

@@ -1,6 +1,7 @@
 import Core
 import FaultInjection
 import Glibc
+import TestSupport
 import Testing
 import YAML
 
@@ -28,7 +29,7 @@ import YAML
         var generator = SplitMix64(seed: seed)
         var accepted = 0
         var refused = 0
-        for _ in 0..<20_000 {
+        for _ in 0..<Rounds.share(of: 20_000) {
             var bytes = Array((Self.samples.randomElement(using: &generator) ?? "").utf8)
             for _ in 0..<Int.random(in: 1...6, using: &generator) {
                 Self.mutate(&bytes, using: &generator)
@@ -48,7 +49,9 @@ import YAML
                 #expect(!error.reason.isEmpty && !error.reason.utf8.contains(0x0A), "SEED=\(seed)")
             }
         }
-        #expect(accepted > 1000 && refused > 1000, "SEED=\(seed): \(accepted), \(refused)")
+        #expect(
+            min(accepted, refused) > Rounds.share(of: 1000), "SEED=\(seed): \(accepted), \(refused)"
+        )
     }
 
     @Test func `every prefix of a file is read or refused`() {

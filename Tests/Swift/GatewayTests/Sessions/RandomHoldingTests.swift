@@ -4,6 +4,7 @@ import Game
 import Gossip
 import Link
 import PlayerProtocol
+import TestSupport
 import Testing
 
 @testable import Gateway
@@ -13,7 +14,7 @@ import Testing
     @Test func `every input counts once, every event comes once, every message has one reply`() {
         let seed = testSeed()
         var faults = 0
-        for round in 0..<150 {
+        for round in 0..<Rounds.share(of: 150) {
             var run = FailoverRun(seed: seed &+ UInt64(round))
             run.execute()
             faults += run.faults
@@ -22,7 +23,7 @@ import Testing
             }
             if !run.findings.isEmpty { return }
         }
-        #expect(faults > 1_000, "too little went wrong for this to mean anything")
+        #expect(faults > Rounds.share(of: 1_000), "too little went wrong for this to mean anything")
     }
 }
 

@@ -1,4 +1,5 @@
 import Core
+import TestSupport
 import Testing
 
 @testable import Gossip
@@ -26,7 +27,7 @@ import Testing
     @Test(arguments: [3, 4, 5])
     func `a view number has one document despite losses, duplicates and crashes`(count: Int) {
         var reached: UInt64 = 0
-        for seed: UInt64 in 0..<120 {
+        for seed: UInt64 in 0..<Rounds.share(of: 120) {
             let cluster = storm(count: count, seed: seed)
             #expect(cluster.faults.isEmpty, "seed \(seed): \(cluster.faults)")
             reached = max(reached, cluster.documents.keys.max() ?? 0)
@@ -35,7 +36,7 @@ import Testing
     }
 
     @Test func `without faults all nodes agree on a view that lists every server`() throws {
-        for seed: UInt64 in 0..<20 {
+        for seed: UInt64 in 0..<Rounds.share(of: 20) {
             var cluster = ViewCluster(count: 5, seed: seed)
             cluster.run(for: .seconds(10))
             let last = try #require(cluster.documents.keys.max())
@@ -61,7 +62,7 @@ import Testing
     @Test(arguments: 3...5)
     func `voters that detect a failure one after the other remove the server in 350 ms`(count: Int)
     {
-        for seed: UInt64 in 0..<100 {
+        for seed: UInt64 in 0..<Rounds.share(of: 100) {
             var cluster = ViewCluster(count: count, seed: seed)
             cluster.run(for: .seconds(10))
             (cluster.lossPercent, cluster.delayMax) = (0, .milliseconds(2))
@@ -75,7 +76,7 @@ import Testing
     }
 
     @Test func `no voter keeps the casting vote for long`() throws {
-        for seed: UInt64 in 0..<50 {
+        for seed: UInt64 in 0..<Rounds.share(of: 50) {
             var cluster = ViewCluster(count: 3, seed: seed)
             (cluster.lossPercent, cluster.delayMax) = (0, .milliseconds(2))
             var since: [UInt64: Int] = [:]

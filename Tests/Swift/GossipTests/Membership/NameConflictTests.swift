@@ -1,4 +1,5 @@
 import Core
+import TestSupport
 import Testing
 
 @testable import Gossip
@@ -37,7 +38,7 @@ import Testing
 
     /// Regression: the node that was cut off together with the replaced one spread an instance of
     /// it that was newer than the replacement.
-    @Test(arguments: 1...20 as ClosedRange<UInt64>)
+    @Test(arguments: 1...Rounds.share(of: UInt64(20)))
     func `a replaced node that was cut off with another does not stop its replacement`(
         seed: UInt64
     ) {
@@ -56,7 +57,7 @@ import Testing
         #expect(network.nodes[2].machine.table[name]?.member.address == Network.address(5))
     }
 
-    @Test(arguments: 1...5 as ClosedRange<UInt64>)
+    @Test(arguments: 1...Rounds.share(of: UInt64(5)))
     func `a node that restarts at another address is not stopped by its former instance`(
         seed: UInt64
     ) throws {

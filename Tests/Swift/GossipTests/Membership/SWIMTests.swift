@@ -1,4 +1,5 @@
 import Core
+import TestSupport
 import Testing
 
 @testable import Gossip
@@ -11,7 +12,7 @@ import Testing
         return network
     }
 
-    @Test(arguments: 1...5 as ClosedRange<UInt64>)
+    @Test(arguments: 1...Rounds.share(of: UInt64(5)))
     func `ten nodes that start at once find each other within a second`(seed: UInt64) {
         var network = cluster(of: 10, seed: seed)
         network.run(for: .seconds(1))
@@ -19,7 +20,7 @@ import Testing
         #expect(Set(network.nodes.map(\.machine.table.hash)).count == 1)
     }
 
-    @Test(arguments: 1...5 as ClosedRange<UInt64>)
+    @Test(arguments: 1...Rounds.share(of: UInt64(5)))
     func `with a third of the packets lost they find each other within fifteen seconds`(
         seed: UInt64
     ) {
@@ -34,7 +35,7 @@ import Testing
         }
     }
 
-    @Test(arguments: 1...5 as ClosedRange<UInt64>)
+    @Test(arguments: 1...Rounds.share(of: UInt64(5)))
     func `only the crashed node is failed, on all members within three seconds`(
         seed: UInt64
     ) {
@@ -60,7 +61,7 @@ import Testing
 
     /// Regression: the other nodes found the member failed at its old address, received its packets
     /// from the new one, and so on forever.
-    @Test(arguments: 1...5 as ClosedRange<UInt64>)
+    @Test(arguments: 1...Rounds.share(of: UInt64(5)))
     func `a node whose address changes is found at the new one before it is held failed`(
         seed: UInt64
     ) {
@@ -85,7 +86,7 @@ import Testing
     }
 
     /// Regression: the nodes of one machine lost each other when the machine got another address.
-    @Test(arguments: 1...5 as ClosedRange<UInt64>)
+    @Test(arguments: 1...Rounds.share(of: UInt64(5)))
     func `nodes of one machine find each other at its new address`(seed: UInt64) {
         var network = cluster(of: 3, seed: seed)
         network.run(for: .seconds(2))
@@ -109,7 +110,7 @@ import Testing
 
     /// Regression: the second node was admitted after it had proved its address. Then both nodes
     /// kept adopting a newer instance than the other's, and the view changed each time.
-    @Test(arguments: 1...5 as ClosedRange<UInt64>)
+    @Test(arguments: 1...Rounds.share(of: UInt64(5)))
     func `a second node with a live member's name changes nothing until that one is gone`(
         seed: UInt64
     ) {
@@ -133,7 +134,7 @@ import Testing
         }
     }
 
-    @Test(arguments: 1...5 as ClosedRange<UInt64>)
+    @Test(arguments: 1...Rounds.share(of: UInt64(5)))
     func `a leave is known to all in 300 ms and never becomes a failure`(seed: UInt64) {
         var network = cluster(of: 8, seed: seed)
         network.run(for: .seconds(2))

@@ -2,6 +2,7 @@ import Core
 import FaultInjection
 import Policy
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Scaler
@@ -10,7 +11,7 @@ import Testing
 /// scalers die or are cut off, and players come and go. A time without faults follows, after which
 /// everything must be in order.
 @Suite struct StormTests {
-    @Test(arguments: 0..<24)
+    @Test(arguments: 0..<Rounds.share(of: 24))
     func `enough servers serve and no room is ended, whatever faults happen`(run: Int) throws {
         var storm = try Storm(seed: testSeed &+ UInt64(run) &* 7_919)
         storm.execute()
@@ -31,6 +32,7 @@ import Testing
             storm.execute()
             #expect(storm.stage.oracle.faults == [], "SEED=\(seed)")
             counts.merge(storm.stage.oracle.counts, uniquingKeysWith: +)
+            if !Rounds.areAll, counts["completed"] != nil, counts["rolled-back"] != nil { break }
         }
         #expect(counts["completed"] != nil && counts["rolled-back"] != nil)
     }

@@ -1,0 +1,12 @@
+internal import Glibc
+
+/// How often a random test repeats. A debug build is slow, so the default is a tenth of the rounds.
+package enum Rounds {
+    /// Whether the environment has `ROUNDS=all`, as it does in CI.
+    package static let areAll = getenv("ROUNDS").map { String(cString: $0) } == "all"
+
+    /// This run's share of a number of rounds, or of a count that grows with the rounds.
+    package static func share<Count: BinaryInteger>(of all: Count) -> Count {
+        areAll ? all : (all + 9) / 10
+    }
+}

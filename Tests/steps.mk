@@ -5,9 +5,9 @@
 # Four steps that wait and one that computes keep two cores busy.
 JOBS ?= 5
 AT_ONCE = --no-print-directory --jobs=$(JOBS) --keep-going --output-sync=target
-STEP = @Tests/step $@ $(if $(filter $@,$(ALONE)),--alone)
+STEP = @Tests/step $@ $(if $(filter $@,$(ALONE)),--alone) $(if $(filter $@,$(CALM)),--calm)
 
-# Packages of earlier releases, for the tests of upgrades; without any, these are left out.
+# Packages of earlier releases, for the tests of upgrades. A release without one is built from its commit.
 RELEASED_PACKAGES ?= $(wildcard ../*/released/*/hokmd_*.deb)
 
 .PHONY: test build-tests test-steps browser-tests conformance example check-docs upgrades optimised ci FORCE
@@ -28,7 +28,11 @@ END_TO_END := ^EndToEnd\.EndToEnd/([A-Za-z]+)/
 SUITES_END_TO_END = $(or $(shell $(SWIFT_TESTS) --list-tests | sed -nE 's,$(END_TO_END).*,\1,p' | sort -u),\
 	$(error the test program lists no end-to-end suite))
 # These steps measure pauses and rates of a whole cluster, which other steps distort on a slow machine.
-ALONE := docs/commands end-to-end/Failover end-to-end/FiguresTests
+# The calm ones need less than a core together, so they run beside each other.
+CALM := docs/commands end-to-end/FiguresTests
+ALONE := end-to-end/Failover
+# The longest suites start early, so that none of them runs by itself at the end.
+LONG := $(addprefix end-to-end/,GarbageTests LoadTests FullStops Partitions BrokenPaths LargeFiles SurroundingsTests)
 BAD_DAYS := $(addprefix bad-days/,disks starts damage clocks deliveries)
 
 ifdef FILTER
@@ -36,18 +40,25 @@ test: build-tests
 	@$(SWIFT_TESTS) --filter "$$FILTER" || \
 		{ code=$$?; [ $$code != 69 ] || echo "make test: no test matches FILTER=$$FILTER" >&2; exit $$code; }
 else
-test: lint
-	@$(MAKE) --no-print-directory test-steps
-	@echo 'All tests have passed.'
+test: test-dependencies
+	@$(MAKE) --no-print-directory --jobs=3 -o test-dependencies build-tests lint/sources site-packages
+	@$(MAKE) --no-print-directory -o build-tests test-steps
+	@echo 'No test has failed.'
 endif
 
 build-tests: test-dependencies
 	@swift build --build-tests
 
-test-steps: build-tests
-	@$(MAKE) $(AT_ONCE) unit/computing unit/waiting first-use/make-run browser/basics example/site $(BAD_DAYS) \
-		$(filter-out $(ALONE),$(SUITES_END_TO_END:%=end-to-end/%)) $(ALONE)
+# Make would start a step with an unfinished prerequisite after all others, so the packages come first.
+test-steps: build-tests site-packages
+	@$(MAKE) $(AT_ONCE) -o site-packages unit/computing unit/waiting first-use/make-run browser/basics $(BAD_DAYS) \
+		$(LONG) example/site harness/scripts \
+		$(filter-out $(LONG) $(CALM) $(ALONE),$(SUITES_END_TO_END:%=end-to-end/%)) $(CALM) $(ALONE)
 
+lint/sources: FORCE
+	$(STEP) --idle $(MAKE) -o test-dependencies lint
+harness/scripts: FORCE
+	$(STEP) Tests/System/Harness/run
 unit/computing: FORCE
 	$(STEP) --idle $(SWIFT_TESTS) --filter '$(COMPUTING)|$(EXITING)' --skip '$(END_TO_END)'
 unit/waiting: FORCE
@@ -70,15 +81,15 @@ browser/basics: FORCE
 
 # MARK: Long tests of the debug program
 
-BROWSER := browser/client browser/dashboard
+BROWSER = browser/dashboard $(addprefix browser/,$(or $(shell Tests/System/Browser/run --list-groups),\
+	$(error the browser tests list no group)))
 CONFORMANCE := conformance/autobahn conformance/tls conformance/proxies conformance/prometheus conformance/interfaces
 
-browser-tests: test-dependencies debug
-	@$(MAKE) $(AT_ONCE) $(BROWSER)
-# On a slow machine, all scenarios together come near the usual limit of a step.
-browser/client: export STEP_SECONDS_MAX ?= 1800
-browser/client: site-packages FORCE
-	$(STEP) Tests/System/Browser/run
+# Each browser keeps most of a core busy.
+browser-tests: test-dependencies debug site-packages
+	@$(MAKE) $(AT_ONCE) --jobs=2 -o site-packages $(BROWSER)
+browser/%: site-packages FORCE
+	$(STEP) Tests/System/Browser/run $*
 browser/dashboard: FORCE
 	$(STEP) Tests/System/Dashboard/run
 
@@ -102,21 +113,23 @@ check-docs: test-dependencies debug
 	Tests/System/Docs/run
 
 # What docs/upgrading.md promises for each earlier release; then rollouts and restarts.
-UPGRADES := $(addprefix upgrade/,releases admin rollouts incompatible handover rolling placement)
+UPGRADES := $(addprefix upgrade/,releases mixed admin rollouts incompatible handover rolling placement)
 UPGRADED = $(or $(BINARY),.build/debug/hokmd)
-upgrades: test-dependencies $(if $(BINARY),,debug)
-	@$(MAKE) $(AT_ONCE) $(UPGRADES)
-upgrade/releases: FORCE
-	$(if $(RELEASED_PACKAGES),$(STEP) --own-network Tests/System/Upgrade/run $(UPGRADED) $(RELEASED_PACKAGES),\
-		@echo 'upgrades: no package of an earlier release in RELEASED_PACKAGES, nothing was tested')
-upgrade/admin upgrade/incompatible upgrade/placement: FORCE
-	$(STEP) --own-network Tests/System/Upgrade/$(@F) $(UPGRADED) $(RELEASED_PACKAGES)
-upgrade/rolling: FORCE
-	$(STEP) --own-network Tests/System/Upgrade/rolling --players 16 $(UPGRADED) $(RELEASED_PACKAGES)
+RELEASES = $$(cat .build/released/list)
+upgrades: test-dependencies released-packages $(if $(BINARY),,debug)
+	@$(MAKE) $(AT_ONCE) -o released-packages $(UPGRADES)
+released-packages: FORCE
+	@mkdir -p .build/released && Tests/System/Upgrade/packages $(RELEASED_PACKAGES) >.build/released/list
+upgrade/releases: released-packages FORCE
+	$(STEP) --own-network Tests/System/Upgrade/run $(UPGRADED) $(RELEASES)
+upgrade/admin upgrade/incompatible upgrade/mixed upgrade/placement: released-packages FORCE
+	$(STEP) --own-network Tests/System/Upgrade/$(@F) $(UPGRADED) $(RELEASES)
+upgrade/rolling: released-packages FORCE
+	$(STEP) --own-network Tests/System/Upgrade/rolling --players 16 $(UPGRADED) $(RELEASES)
 upgrade/rollouts: FORCE
 	$(STEP) --own-network Tests/System/Upgrade/rollouts $(UPGRADED)
-upgrade/handover: FORCE
-	$(STEP) --own-network Tests/System/Handover/run $(UPGRADED) $(RELEASED_PACKAGES)
+upgrade/handover: released-packages FORCE
+	$(STEP) --own-network Tests/System/Handover/run $(UPGRADED) $(RELEASES)
 
 # MARK: The stages of .ci/run
 
@@ -142,15 +155,14 @@ ci-debug:
 	@$(MAKE) $(AT_ONCE) --jobs=2 fuzz/fixed-inputs lint/api lint/faults $(CONFORMANCE) example
 
 # Fixed seeds and counts, so that the result depends neither on the commit's name nor on the machine's speed.
-ci-optimised:
-	@BINARY=$(abspath $(PROGRAM)) $(MAKE) $(AT_ONCE) --jobs=6 engines/brief package/bookworm simulation/clusters \
-		simulation/gossip $(UPGRADES) end-to-end/Partitions cost/budgets crowd/overload end-to-end/Failover
+ci-optimised: released-packages
+	@BINARY=$(abspath $(PROGRAM)) $(MAKE) $(AT_ONCE) --jobs=6 -o released-packages SIMULATE_SECONDS=0 \
+		engines/brief package/bookworm simulation/clusters simulation/gossip $(UPGRADES) \
+		end-to-end/Partitions cost/budgets crowd/overload end-to-end/Failover
 crowd/overload: FORCE
 	$(STEP) --own-network Tests/System/Crowd/run $(PROGRAM)
-simulation/gossip: FORCE
-	$(STEP) --idle Tests/System/Simulation/gossip $(SIMULATOR) 0
-simulation/clusters: FORCE
-	$(STEP) --idle Tests/System/Simulation/clusters $(SIMULATOR) 0
+simulation/gossip simulation/clusters: FORCE
+	$(STEP) --idle Tests/System/Simulation/$(@F) $(SIMULATOR) $(SIMULATE_SECONDS)
 cost/budgets: FORCE
 	$(STEP) --own-network Tools/bench/cluster/budgets $(PROGRAM)
 package/bookworm: FORCE

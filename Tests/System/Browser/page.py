@@ -26,6 +26,8 @@ OTHER_BROWSER = """{ const { getItem } = Storage.prototype;
     Storage.prototype.getItem = function (key) {
       return this === localStorage && key === "hokm.seat" ? null : getItem.call(this, key);
     } }"""
+# The name of the picture of a failure. Several runs share the folder.
+FAILURE = f"failure-{os.getpid()}"
 
 
 class Failure(Exception):
@@ -112,7 +114,7 @@ class Page:
         pause = 0.015
         while not (value := self.see(expression)):
             if time.monotonic() > end:
-                self.shot("failure")
+                self.shot(FAILURE)
                 state = self.see("JSON.stringify({...m, settings: null}).slice(0, 1500)")
                 raise Failure(f"never came: {expression}\n{state}")
             time.sleep(pause)
@@ -163,7 +165,7 @@ class Page:
         while isinstance(found := self.run(script, css), str) and time.monotonic() < end:
             time.sleep(0.05)
         if isinstance(found, str):
-            self.shot("failure")
+            self.shot(FAILURE)
             raise Failure(f"{css} {found}")
         return found
 
@@ -189,7 +191,7 @@ class Page:
         """What audit.js finds, as a failure that says where. axe needs a page that stands still."""
         findings = self.run((HERE / "audit.js").read_text()) + (axe.violations(self.driver) if with_axe else [])
         if findings:
-            self.shot("failure")
+            self.shot(FAILURE)
             raise Failure(f"{where}: " + "\n".join(findings))
 
     def shot(self, name):

@@ -107,7 +107,10 @@ let sources: [Target] = [
     .module("YAML", "Sources/Core/YAML", ["CYAML", "Text"]),
 
     .module("Game", "Sources/Game", ["CSodium", "Core"], exclude: ["PlayerProtocol"]),
-    .module("PlayerProtocol", "Sources/Game/PlayerProtocol", ["CSodium", "Core", "Game", "JSON"]),
+    .module("Requests", "Sources/Game/PlayerProtocol/Requests", ["Core", "Game"]),
+    .module(
+        "PlayerProtocol", "Sources/Game/PlayerProtocol",
+        ["CSodium", "Core", "Game", "JSON", "Requests"], exclude: ["Requests"]),
 
     .module("Policy", "Sources/Policy", ["Core", "JSON", "SVG", "Text", "YAML"]),
 
@@ -177,7 +180,7 @@ var tools: [Target] = [
 if Context.environment["HOKMD_RELEASE"] != nil {
     let inlined = [
         "Core", "JSON", "Game", "PlayerProtocol", "Gossip", "Sockets", "Link", "Rooms", "Gateway",
-        "Referee", "Platform",
+        "Referee", "Platform", "Requests",
     ]
     for target in sources where inlined.contains(target.name) {
         target.swiftSettings?.append(.unsafeFlags(["-cross-module-optimization"]))

@@ -57,8 +57,8 @@ link: 0.0.0.0:7947
 # --region-copies same|other, HOKMD_REGION_COPIES
 region-copies: same
 
-# This server is a spot instance: its rooms' copies go to servers that are not, even in the same
-# zone or another region.
+# Whether this server runs on a spot instance. Its rooms are then copied to servers without this
+# option, even if those are in the same zone or in another region.
 # --spot true|false, HOKMD_SPOT
 spot: false
 
@@ -72,8 +72,9 @@ spot: false
 # --state-dir DIR, HOKMD_STATE_DIR
 # state-dir: DIR
 
-# When rooms are written to a `state-dir` of the cluster. `auto`: after each hand, and each move of
-# a room without a copy. `move`: each move, and games wait while no disk works. `off`: never.
+# When rooms are written to a `state-dir` of the cluster. `auto` stores a room after each hand, and
+# after each move while no other server has a copy. `move` stores each move, and games wait while no
+# disk works. `off` stores nothing.
 # --durability auto|move|off, HOKMD_DURABILITY
 durability: auto
 
@@ -134,7 +135,8 @@ dry-run: false
 # --redirect HOST:PORT, HOKMD_REDIRECT
 # redirect: HOST:PORT
 
-# The webroot of this balancer's ACME client. Every `redirect` port serves its challenges.
+# The folder into which an ACME client, such as certbot, writes its challenges. Every `redirect`
+# port of the cluster serves them.
 # --acme-webroot DIR, HOKMD_ACME_WEBROOT
 # acme-webroot: DIR
 
@@ -144,8 +146,8 @@ dry-run: false
 players-tls: true
 
 # Whether hokmd takes the TLS 1.3 connections of players and links over from OpenSSL after the
-# handshake. That saves memory and time, and lets players stay connected through a restart. With
-# `--tls-own-records=false` OpenSSL keeps them.
+# handshake. That saves memory and time, and lets players stay connected through `hokmd upgrade`.
+# With `--tls-own-records=false` OpenSSL keeps them.
 # --tls-own-records true|false, HOKMD_TLS_OWN_RECORDS
 tls-own-records: true
 
@@ -155,13 +157,13 @@ tls-own-records: true
 loops: 0
 
 # The maximum number of players on this server who are connected or have just lost their connection.
-# Further players get no seat on it. While this many seats are held, each new player ends the
-# longest-deserted room. From 1 to 1000000.
+# Further players get no seat on it. If absent players hold further seats, the server makes space by
+# ending the room that has been empty for longest. From 1 to 1000000.
 # --capacity N, HOKMD_CAPACITY
 capacity: 5000
 
-# New tables are refused while messages wait longer than this for an event loop with 500 players or
-# more. 0 turns that off. From 0 to 40ms.
+# An event loop with 500 players or more refuses new tables while its messages wait longer than
+# this. 0 turns that off. From 0 to 40ms.
 # --overload-delay TIME, HOKMD_OVERLOAD_DELAY
 overload-delay: 8ms
 
@@ -197,7 +199,7 @@ connections-per-address-max: 256
 # --rooms-per-address-max N|auto|off, HOKMD_ROOMS_PER_ADDRESS_MAX
 rooms-per-address-max: auto
 
-# How many invitations to rooms that do not exist one address may try in a minute. `auto`: 64, or a
+# How many codes of rooms that do not exist one address may try in a minute. `auto`: 64, or a
 # quarter of `connections-per-address-max` if that is higher.
 # --wrong-codes-per-address-max N|auto|off, HOKMD_WRONG_CODES_PER_ADDRESS_MAX
 wrong-codes-per-address-max: auto

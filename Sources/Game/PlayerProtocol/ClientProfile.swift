@@ -37,15 +37,6 @@ public struct ClientProfile: Equatable, Sendable {
         set { box = Box(user, newValue) }
     }
 
-    /// The profile without the fields that only the request for a place needs. Nodes of release
-    /// 0.2.0 can't read those.
-    package var lasting: Self {
-        var profile = self
-        (profile.preferences, profile.spectatorName) = (QuickPreferences(), nil)
-        profile.hasExtras = false
-        return profile
-    }
-
     /// Creates a profile; by default that of a client of level 1.
     public init(level: Int = 1, picture: UInt8? = nil, key: UInt64? = nil) {
         self.level = level

@@ -1,5 +1,6 @@
 public import Game
 internal import JSON
+internal import Requests
 
 /// The `latecomers` message: the spectators who wait for a seat, and those who got one during the
 /// match and so have seen its cards.
@@ -37,7 +38,7 @@ public struct Latecomers: Equatable, Sendable {
     public let waiting: [Waiting]
     public let seated: [Seated]
 
-    public static let ticketRange = 0...(1 << 30) - 1
+    public static let ticketRange: ClosedRange<Int> = RoomRequest.ticketRange
 
     public init(waiting: [Waiting], seated: [Seated]) {
         self.waiting = waiting

@@ -1,5 +1,6 @@
 internal import Game
 internal import JSON
+internal import Requests
 
 /// The types of a client's messages. The raw value is the `type` in JSON.
 ///
@@ -108,7 +109,7 @@ struct MessageFields {
             if scanner.key(is: "ready") { isReady = try scanner.bool() }
         case .replay:
             guard scanner.key(is: "hand") else { return }
-            hand = min(try scanner.int(in: Self.handRange), TableCall.firstHand - 1)
+            hand = min(try scanner.int(in: Self.handRange), RoomRequest.handMax)
         case .admit:
             if scanner.key(is: "ticket") { ticket = try scanner.int(in: Latecomers.ticketRange) }
         case .concede:
@@ -143,7 +144,7 @@ struct MessageFields {
     }
 
     /// Builds the message from its fields.
-    func body() throws(ClientMessageError) -> ClientMessage.Body {
+    func body() throws(ClientMessageError) -> PlayerMessage.Body {
         switch kind {
         case .play: .input(.play(try playedCard(), try mark()))
         case .ping: .ping
@@ -174,14 +175,14 @@ struct MessageFields {
         case .replay: table(.replay(hand: try required(hand, "hand")))
         case .report: table(.report(try required(namedSeat, "seat")))
         case .admit: table(.admit(ticket: try required(ticket, "ticket")))
-        case .concede: table(TableCall.concede(agrees ?? true).request)
-        case .claim: table(TableCall.claim.request)
-        case .strength: table(TableCall.strength(try strength()).request)
-        case .drawPartners: table(TableCall.drawPartners.request)
+        case .concede: table(.concede(agrees ?? true))
+        case .claim: table(.claim)
+        case .strength: table(.strength(try strength()))
+        case .drawPartners: table(.drawPartners)
         }
     }
 
-    private func table(_ request: TableRequest) -> ClientMessage.Body { .input(.table(request)) }
+    private func table(_ request: RoomRequest) -> PlayerMessage.Body { .input(.table(request)) }
 
     private var namedSeat: Seat? { seat.flatMap { Seat($0) } }
 

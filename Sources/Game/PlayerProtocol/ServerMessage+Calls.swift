@@ -1,7 +1,7 @@
 package import Game
 internal import JSON
 
-// The server's messages that follow from a `TableCall`.
+// The server's messages that follow from conceding, claiming and drawing partners.
 extension ServerMessage {
     /// - Parameter tally: one entry for each seat; `nil` without a player.
     package static func table(

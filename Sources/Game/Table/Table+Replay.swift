@@ -1,3 +1,5 @@
+internal import Core
+
 extension Table {
     /// The events of each action after `version`.
     ///
@@ -11,8 +13,8 @@ extension Table {
         let replayed = history.replay(identity) { commit in
             if commit.version > version { commits.append(commit) }
         }
-        precondition(replayed != nil, "the history holds an action that the table refuses")
-        return commits
+        invariant(replayed != nil, "the history can be replayed")
+        return replayed == nil ? nil : commits
     }
 }
 

@@ -96,9 +96,8 @@ public struct TableHistory: Sendable {
         let older = TableHistory(
             base: base, version: baseVersion, entries: entries.dropLast(kept.entries),
             details: details.dropLast(kept.details))
-        guard let (_, position) = older.replay(identity, each: { _ in }) else {
-            preconditionFailure("the history holds an action that the table refuses")
-        }
+        // After a failure the history stays too long, which `Table.brokenRule` reports.
+        guard let (_, position) = older.replay(identity, each: { _ in }) else { return }
         drop(
             before: Checkpoint(
                 position: PastPosition(position), entryCount: older.entries.count,

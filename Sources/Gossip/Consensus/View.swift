@@ -77,9 +77,6 @@ public struct View: Equatable, Sendable {
     /// Whether placement follows regions.
     public var isRegional: Bool { servers.contains(where: \.isRegional) }
 
-    /// Whether placement follows spot instances. Release 0.2.0 can't read such a view.
-    public var hasSpotServers: Bool { servers.contains(where: \.isSpot) }
-
     /// The ids of all servers and voters.
     public var nodes: Set<NodeID> {
         Set(servers.map(\.id)).union(voters.members.map(\.node))

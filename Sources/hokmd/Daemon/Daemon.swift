@@ -149,7 +149,7 @@ struct Daemon: Sendable {
         _ group: ServiceGroup
     ) async {
         do {
-            try await predecessor?.takeOver(parts, reaching: inheritance?.players.servers ?? [])
+            if let inheritance { try await predecessor?.takeOver(parts, with: inheritance) }
         } catch {
             // No orderly stop: the node, which the old process still is, must not leave.
             predecessor?.report(error)

@@ -1,3 +1,4 @@
+internal import Core
 public import Game
 
 /// How one request to the site's webhook ended.
@@ -81,7 +82,11 @@ struct Deliveries {
     }
 
     /// Call this when the entries from `start` are really sent.
-    mutating func sent(_ key: String) { inFlight.insert(key) }
+    mutating func sent(_ key: String) {
+        invariant(!inFlight.contains(key), "an event has one request at a time")
+        invariant(inFlight.count < Self.inFlightMax, "the requests to the site are limited")
+        inFlight.insert(key)
+    }
 
     /// Call this while another ledger is the sender.
     mutating func standBy(hasBacklog: Bool) {

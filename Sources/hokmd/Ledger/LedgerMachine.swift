@@ -114,7 +114,9 @@ public struct LedgerMachine {
         (status.isWorking, status.isRejected) = (isWriting, deliveries.isRejected)
         if !isWriting { isSender = false }
         var effects = servers.takeEffects(announcing: status, now: now)
+        invariant(due.isEmpty || (isSender && failure == nil), "only committed entries are sent")
         for entry in due {
+            invariant(!entry.isOrder && !entry.isDelivered, "only owed events are sent")
             deliveries.sent(entry.key)
             effects.append(.deliver(entry))
         }
@@ -198,6 +200,8 @@ public struct LedgerMachine {
         if let event = entry.event, !entry.isResult, !events.contains(event) { return nil }
         let stored = try storage.entry(entry.key)
         if stored.map(entry.replaces) ?? true {
+            invariant(stored?.isResult != true || entry.isResult, "a result is never taken back")
+            invariant(stored?.isDelivered != true, "a delivered event never changes")
             let isDue = !entry.isOrder && !entry.isDelivered
             try storage.put(entry, due: isDue ? now : nil)
             if isDue { deliveries.add(entry.key) }
@@ -211,6 +215,7 @@ public struct LedgerMachine {
         var (entries, through, bytes) = ([LedgerEntry](), after, 0)
         for (change, entry) in try storage.changes(after: after, limit: Self.pageEntriesMax)
         where bytes < Self.pageBytesMax {
+            invariant(change > through, "changes are copied in their order")
             entries.append(entry)
             (through, bytes) = (change, bytes + entry.data.count + entry.ref.count)
         }

@@ -118,7 +118,7 @@ struct Settings: Sendable {
         ),
         Setting(
             "spot", \.isSpot, inherited: .onThisMachine,
-            "This server is a spot instance: its rooms' copies go to servers that are not, even in the same zone or another region."
+            "Whether this server runs on a spot instance. Its rooms are then copied to servers without this option, even if those are in the same zone or in another region."
         ),
         Setting(
             "key-file", optional: \.keyFile, absent: "none: loopback only",
@@ -131,7 +131,7 @@ struct Settings: Sendable {
         ),
         Setting(
             "durability", \.rooms.durability, inherited: .always,
-            "When rooms are written to a `state-dir` of the cluster. `auto`: after each hand, and each move of a room without a copy. `move`: each move, and games wait while no disk works. `off`: never."
+            "When rooms are written to a `state-dir` of the cluster. `auto` stores a room after each hand, and after each move while no other server has a copy. `move` stores each move, and games wait while no disk works. `off` stores nothing."
         ),
         Setting(
             "bootstrap-expect", \.bootstrapExpect, in: 0...200, inherited: .never,
@@ -179,7 +179,7 @@ struct Settings: Sendable {
         ),
         Setting(
             "acme-webroot", optional: \.acmeWebroot, absent: "none", inherited: .never,
-            "The webroot of this balancer's ACME client. Every `redirect` port serves its challenges."
+            "The folder into which an ACME client, such as certbot, writes its challenges. Every `redirect` port of the cluster serves them."
         ),
         Setting(
             "players-tls", \.playersTLS, inherited: .never,
@@ -187,7 +187,7 @@ struct Settings: Sendable {
         ),
         Setting(
             "tls-own-records", \.tlsOwnRecords, inherited: .always,
-            "Whether hokmd takes the TLS 1.3 connections of players and links over from OpenSSL after the handshake. That saves memory and time, and lets players stay connected through a restart. With `--tls-own-records=false` OpenSSL keeps them."
+            "Whether hokmd takes the TLS 1.3 connections of players and links over from OpenSSL after the handshake. That saves memory and time, and lets players stay connected through `hokmd upgrade`. With `--tls-own-records=false` OpenSSL keeps them."
         ),
         Setting(
             "loops", \.loops, in: 0...256, inherited: .always,
@@ -195,12 +195,12 @@ struct Settings: Sendable {
         ),
         Setting(
             "capacity", \.rooms.capacity, in: 1...1_000_000, inherited: .always,
-            "The maximum number of players on this server who are connected or have just lost their connection. Further players get no seat on it. While this many seats are held, each new player ends the longest-deserted room."
+            "The maximum number of players on this server who are connected or have just lost their connection. Further players get no seat on it. If absent players hold further seats, the server makes space by ending the room that has been empty for longest."
         ),
         Setting(
             "overload-delay", \.rooms.overload.delayMax, in: .zero...(.milliseconds(40)),
             inherited: .always,
-            "New tables are refused while messages wait longer than this for an event loop with 500 players or more. 0 turns that off."
+            "An event loop with 500 players or more refuses new tables while its messages wait longer than this. 0 turns that off."
         ),
         Setting(
             "replicas", \.rooms.replicas, in: 2...3, inherited: .always,
@@ -234,7 +234,7 @@ struct Settings: Sendable {
         Setting(
             "wrong-codes-per-address-max", \.gatewayLimits.wrongCodesPerAddressMax.quota,
             inherited: .never,
-            "How many invitations to rooms that do not exist one address may try in a minute. `auto`: 64, or a quarter of `connections-per-address-max` if that is higher."
+            "How many codes of rooms that do not exist one address may try in a minute. `auto`: 64, or a quarter of `connections-per-address-max` if that is higher."
         ),
         Setting(
             "word-filter", optional: \.wordFilter, absent: "no filter", inherited: .never,

@@ -1,9 +1,9 @@
 import Gateway
 import Gossip
-import Rooms
 import Testing
 
 @testable import Admin
+@testable import Rooms
 @testable import hokmd
 
 @Suite struct MetricsTests {
@@ -13,10 +13,15 @@ import Testing
 
     @Test func `what is counted is shown in the text format`() async throws {
         let registry = MetricsRegistry()
-        registry.counter("hokmd_moves_total", "Moves.").add(3)
-        registry.counter("hokmd_links_total", "Links.", labels: [.init("peer", "s1")]).add()
-        registry.counter("hokmd_links_total", "Links.", labels: [.init("peer", "a\"\\\nb")]).add(2)
-        registry.gauge("hokmd_load", "Load\\ of\nnow.").set(0.25)
+        registry.collect {
+            [
+                MetricFamily("hokmd_moves_total", .counter, "Moves.", 3),
+                MetricFamily(
+                    "hokmd_links_total", .counter, "Links.", by: "peer",
+                    [("a\"\\\nb", 2), ("s1", 1)]),
+                MetricFamily("hokmd_load", .gauge, "Load\\ of\nnow.", 0.25),
+            ]
+        }
         #expect(
             await text(registry)
                 == """
@@ -39,32 +44,14 @@ import Testing
 
     @Test func `a histogram's buckets are cumulative, its bounds inclusive`() async throws {
         let registry = MetricsRegistry()
-        let histogram = registry.histogram("hokmd_commit_seconds", "Commits.", bounds: [0.125, 1])
+        let histogram = HistogramCell(bounds: [0.125, 1])
+        registry.collect { [histogram.family("hokmd_commit_seconds", "Commits.")] }
         for value in [0.0625, 0.125, 0.5, 1, 7, .nan] { histogram.record(value) }
         histogram.record(.microseconds(62_500))
         let parsed = try ExpositionParser(await text(registry))
         let samples = try #require(parsed.families["hokmd_commit_seconds"]).samples
         #expect(samples.map(\.value) == [3, 5, 6, 8.75, 6])
         #expect(samples.compactMap { $0.labels["le"] } == ["0.125", "1", "+Inf"])
-    }
-
-    @Test func `the same labels are the same cell, in any order`() {
-        let registry = MetricsRegistry()
-        let one = registry.counter("a_total", "A.", labels: [.init("x", "1"), .init("y", "2")])
-        let same = registry.counter("a_total", "A.", labels: [.init("y", "2"), .init("x", "1")])
-        let other = registry.counter("a_total", "A.", labels: [.init("x", "2"), .init("y", "1")])
-        #expect(one === same && one !== other)
-    }
-
-    @Test func `labels are bounded, and what is dropped is counted`() async throws {
-        let registry = MetricsRegistry()
-        for index in 0..<MetricsRegistry.seriesMax + 5 {
-            registry.counter("rooms_total", "R.", labels: [.init("room", "\(index)")]).add()
-        }
-        registry.gauge("rooms_total", "Of another kind.").set(1)
-        let parsed = try ExpositionParser(await text(registry))
-        #expect(parsed.families["rooms_total"]?.samples.count == MetricsRegistry.seriesMax)
-        #expect(parsed.families["hokmd_metrics_dropped_total"]?.samples.first?.value == 6)
     }
 
     @Test func `a collector is asked each time, and families of one name stand together`()
@@ -88,10 +75,9 @@ import Testing
     }
 
     @Test func `many threads lose nothing`() async {
-        let registry = MetricsRegistry()
-        let histogram = registry.histogram("t_seconds", "T.")
-        let gauge = registry.gauge("g", "G.")
-        let counter = registry.counter("c_total", "C.")
+        let histogram = HistogramCell()
+        let gauge = GaugeCell()
+        let counter = CounterCell()
         await withTaskGroup(of: Void.self) { group in
             for _ in 0..<8 {
                 group.addTask {
@@ -104,7 +90,8 @@ import Testing
             }
         }
         #expect(counter.value == 8_000 && gauge.value == 8_000)
-        #expect(histogram.samples(labels: []).suffix(2).map(\.value) == [2_000, 8_000])
+        #expect(
+            histogram.family("t_seconds", "T.").samples.suffix(2).map(\.value) == [2_000, 8_000])
     }
 
     @Test func `every part's counters have names after the conventions`() async throws {

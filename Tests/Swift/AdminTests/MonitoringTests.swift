@@ -2,11 +2,11 @@ import Gateway
 import Gossip
 import Link
 import Policy
-import Rooms
 import TestSupport
 import Testing
 
 @testable import Admin
+@testable import Rooms
 @testable import Scaler
 @testable import hokmd
 

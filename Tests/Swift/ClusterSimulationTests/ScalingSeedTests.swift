@@ -20,11 +20,4 @@ import Testing
         }
         #expect(launches > 6 && spared > 0, "the runs had too little scaling to prove anything")
     }
-
-    /// The injected bugs that show soon. Tests/System/Simulation/clusters looks for all of them,
-    /// with an optimised build.
-    @Test(arguments: [InjectedClusterBug.everyScalerActs])
-    func `an injected bug of scalers is found`(bug: InjectedClusterBug) {
-        #expect(ClusterRun.search(for: bug, in: first..<first + 20) != nil)
-    }
 }

@@ -2,6 +2,7 @@ import Glibc
 import JSON
 import Load
 import NIOCore
+import TestSupport
 import Testing
 import hokmd_bench
 
@@ -10,7 +11,8 @@ extension EndToEnd {
     /// clients play.
     @Suite(.serialized, .tags(.slow)) struct Failover {
         /// How many servers the test kills. The environment variable `KILLS` overrides it.
-        private static let kills = getenv("KILLS").flatMap { Int(String(cString: $0)) } ?? 3
+        private static let kills =
+            getenv("KILLS").flatMap { Int(String(cString: $0)) } ?? Rounds.share(of: 3)
 
         @Test func `servers die under their players one after the other, and nothing is lost`()
             async throws
@@ -28,7 +30,7 @@ extension EndToEnd {
 
         /// How many faults the test injects. The environment variable `HAVOC` overrides it.
         private static let injectedFaults =
-            getenv("HAVOC").flatMap { Int(String(cString: $0)) } ?? 4
+            getenv("HAVOC").flatMap { Int(String(cString: $0)) } ?? Rounds.share(of: 4)
 
         @Test func `nodes die while others join, drain and stall, and nothing is lost`()
             async throws

@@ -68,9 +68,9 @@ import Testing
         #expect(excluded(Dictionary(uniqueKeysWithValues: links)) == [])
     }
 
-    @Test func `no server goes while a node of release 0.2.0 is present`() {
-        let all = members(["s1": ["s2"], "s2": []]) + members(["s3": []], version: "0.2.0")
-        #expect(BrokenPaths(among: all, in: view(["s1", "s2", "s3"])).excludedServers.isEmpty)
+    @Test func `no server waits for a balancer that is too old for a link`() {
+        let all = members(["b1": []]) + members(["b2": []], version: "0.2.1")
+        #expect(BrokenPaths.awaitedBalancers(among: all, in: view(["s1"])) == [NodeID(name: "b1")])
     }
 
     @Test func `the next view excludes the same servers, whatever links are broken`() {

@@ -70,7 +70,9 @@ import Testing
     @Test func `a truncated or foreign hello is refused`() throws {
         var writer = WireWriter()
         Hello(cluster: "c", name: "s1", instance: 7).encode(into: &writer)
-        for count in 0..<writer.bytes.count {
+        // The hellos of earlier releases end before the padding, or before the capabilities.
+        let earlier = [32, writer.bytes.count - 1]
+        for count in writer.bytes.indices where !earlier.contains(count) {
             let part = Array(writer.bytes.prefix(count))
             #expect(throws: WireError.self) {
                 var reader = WireReader(part.span.bytes)

@@ -4,6 +4,7 @@ import Game
 import Glibc
 import Link
 import PlayerProtocol
+import Requests
 
 /// The seed of the random tests. `SEED=n` in the environment replays a failure.
 let frameSeed: UInt64 = TestSeed.value
@@ -93,7 +94,7 @@ struct FrameDraw {
         }
     }
 
-    mutating func input() -> PlayerInput {
+    mutating func input() -> RoomInput {
         switch number(0...7) {
         case 0: .bots
         case 1: .trump(Suit.allCases[number(0...3)])

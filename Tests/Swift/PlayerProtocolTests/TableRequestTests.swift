@@ -39,15 +39,15 @@ import Testing
         (#"{"type":"replay","hand":2147483647}"#, .replay(hand: (1 << 29) - 1)),
         (#"{"type":"replay","hand":536870912}"#, .replay(hand: (1 << 29) - 1)),
         (#"{"type":"concede"}"#, .replay(hand: 1 << 29)),
-        (#"{"type":"concede","agree":false}"#, TableCall.concede(false).request),
-        (#"{"type":"claim"}"#, TableCall.claim.request),
-        (#"{"type":"draw_partners"}"#, TableCall.drawPartners.request),
-        (#"{"type":"strength","bots":"easy"}"#, TableCall.strength(.easy).request),
+        (#"{"type":"concede","agree":false}"#, .replay(hand: 536_870_913)),
+        (#"{"type":"claim"}"#, .replay(hand: 536_870_914)),
+        (#"{"type":"draw_partners"}"#, .replay(hand: 536_870_915)),
+        (#"{"type":"strength","bots":"easy"}"#, .replay(hand: 536_870_916)),
         (#"{"type":"report","seat":0}"#, .report(Seat(0)!)),
         (#"{"type":"admit","ticket":1073741823}"#, .admit(ticket: 1_073_741_823)),
     ]
 
-    @Test func `admit has a form that release 0_2 reads, and no replay becomes an admit`() throws {
+    @Test func `admit has its released form, and no replay becomes an admit`() throws {
         #expect(encode(.admit(ticket: 5)).first == encode(.replay(hand: 1)).first)
         #expect(try decode(encode(.admit(ticket: 5))).admittedTicket == 5)
     }

@@ -38,10 +38,16 @@ enum Layers {
         Row(
             "HTTPClient", "Sources/hokmd/HTTPClient", ["Core", "Platform", "Sockets"], isShell: true
         ),
-        Row("PlayerProtocol", "Sources/Game/PlayerProtocol", ["Game", "JSON", "Core", "CSodium"]),
+        Row("Requests", "Sources/Game/PlayerProtocol/Requests", ["Game", "Core"]),
+        Row(
+            "PlayerProtocol", "Sources/Game/PlayerProtocol",
+            ["Game", "Requests", "JSON", "Core", "CSodium"]),
         Row(
             "Link", "Sources/hokmd/Link",
-            ["Game", "PlayerProtocol", "Gossip", "Core", "CSodium", "Sockets", "Platform"],
+            [
+                "Game", "Requests", "PlayerProtocol", "Gossip", "Core", "CSodium", "Sockets",
+                "Platform",
+            ],
             isShell: true),
         Row(
             "Store", "Sources/hokmd/Store",
@@ -57,7 +63,7 @@ enum Layers {
             [
                 "Core", "Game", "PlayerProtocol", "Gossip", "Link", "Sockets", "Platform", "JSON",
                 "CSodium",
-                "CLZ4", "Store", "Ledger",
+                "CLZ4", "Store", "Ledger", "Requests",
             ],
             isShell: true),
         Row(
@@ -65,11 +71,13 @@ enum Layers {
             [
                 "Game", "PlayerProtocol", "Gossip", "Link", "Sockets", "Platform", "Core", "JSON",
                 "CSodium", "COpenSSL",
-                "EmbeddedFiles", "CZlib", "Text",
+                "EmbeddedFiles", "CZlib", "Text", "Requests",
             ],
             isShell: true),
         // Runs gossip and views on virtual time; nothing of the product imports it.
-        Row("Simulation", "Tools/simulate/Simulation", ["Gossip", "Core", "CSodium"]),
+        Row(
+            "Simulation", "Tools/simulate/Simulation",
+            ["Gossip", "Core", "CSodium", "Synchronization"]),
         Row(
             "Scaler", "Sources/hokmd/Scaler",
             [

@@ -2,6 +2,7 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
+import Requests
 import Testing
 
 @testable import Rooms
@@ -135,7 +136,7 @@ import Testing
         #expect(stage.manager.roomCount == 0)
     }
 
-    private func action(_ input: PlayerInput) -> Action {
+    private func action(_ input: RoomInput) -> Action {
         switch input {
         case .trump(let suit): .trump(suit)
         case .play(let card, _): .play(card)

@@ -23,7 +23,7 @@ extension Stage {
         return player
     }
 
-    fileprivate var codes: [String] { manager.rooms.sortedCodes.map(\.description) }
+    fileprivate var codes: [String] { manager.rooms.sorted().map(\.code.description) }
 }
 
 @Suite struct ClosedTabTests {

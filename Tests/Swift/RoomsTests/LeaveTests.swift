@@ -2,6 +2,7 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
+import Requests
 import Testing
 
 @testable import Rooms
@@ -99,7 +100,7 @@ import Testing
         #expect(joined["token"] == .null && joined["seat"] == .null)
         #expect(joined["state"]?["cards"] == [])
         #expect(joined["state"]?["phase"] == "choosing_trump")
-        let inputs: [PlayerInput] = [
+        let inputs: [RoomInput] = [
             .bots, .trump(.spades), .play(Card("AS")!, nil), .say("x"), .emote("x"),
         ]
         for input in inputs {

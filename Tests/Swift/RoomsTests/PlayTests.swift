@@ -2,6 +2,7 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
+import Requests
 import Testing
 
 @testable import Rooms
@@ -70,7 +71,7 @@ import Testing
         stage.seatFour(options(target: 1))
         stage.playMatch()
         stage.forget()
-        for input in [PlayerInput.trump(.spades), .play(Card("AS")!, nil), .bots] {
+        for input in [RoomInput.trump(.spades), .play(Card("AS")!, nil), .bots] {
             stage.input(0, input)
             #expect(stage.received(0) == ["error match_over"])
         }
@@ -85,7 +86,7 @@ import Testing
         let stage = Stage()
         stage.seatFour(options(target: 1))
         stage.playOne()
-        var sent: [(Seat, PlayerInput)] = []
+        var sent: [(Seat, RoomInput)] = []
         while let (seat, input) = stage.move() {
             stage.input(seat.index, input)
             sent.append((seat, input))
@@ -187,7 +188,7 @@ import Testing
         #expect(stage.outputs.map(\.sessions.count).sorted() == [1, 1, 1, 1, 2])
     }
 
-    @Test func `an input to a room that has ended is answered`() {
+    @Test func `an input to a room that has ended is dropped, since its socket closes`() {
         let stage = Stage()
         let ana = stage.connect()
         stage.attach(ana, .create(name: "Ana", options()))
@@ -195,7 +196,7 @@ import Testing
         stage.input(ana, .leave)
         #expect(stage.received(ana) == ["ok at 2", "closed 1000"])
         stage.input(ana, .say("anyone?"), id: 3)
-        #expect(stage.received(ana) == ["error no_such_room"])
+        #expect(stage.received(ana) == [])
         #expect(stage.manager.roomCount == 0)
     }
 }

@@ -3,6 +3,8 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
+import Requests
+import TestSupport
 import Testing
 
 @testable import Rooms
@@ -11,7 +13,7 @@ import Testing
 /// without gaps or repeats: `Stage.receive` checks every frame) and R5 (no message shows a seat what
 /// it may not see).
 @Suite struct RandomRoomsTests {
-    @Test(arguments: 0..<4)
+    @Test(arguments: 0..<Rounds.share(of: 4))
     func `under random inputs each player receives exactly what that seat may see`(run: Int) throws
     {
         let seed = testSeed &+ UInt64(run)
@@ -198,7 +200,7 @@ struct SimulatedClients {
         let mark = TurnMark(
             hand: .random(in: 0...3, using: &generator), ply: .random(in: 0...51, using: &generator)
         )
-        let inputs: [PlayerInput] = [
+        let inputs: [RoomInput] = [
             .play(card, nil), .play(card, mark), .trump(.hearts), .say("hm"), .emote("hm"), .bots,
         ]
         stage.input(player, inputs.randomElement(using: &generator)!)

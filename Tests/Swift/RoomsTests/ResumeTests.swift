@@ -103,7 +103,7 @@ import Testing
         stage.detach(1)
         #expect(stage.received(0) == [])
         stage.input(1, .say("ghost"), id: 3)
-        #expect(stage.received(1) == ["error no_such_room"])
+        #expect(stage.received(1) == [] && stage.received(0) == [])
         stage.input(player, .say("me"))
         #expect(stage.received(player) == ["6: said", "ok at 6"])
     }

@@ -2,9 +2,11 @@ import Core
 import FaultInjection
 import Game
 import Glibc
+import Gossip
 import JSON
 import Link
 import PlayerProtocol
+import Requests
 import Synchronization
 import Testing
 
@@ -70,12 +72,10 @@ final class Stage {
         settings.capacity = capacity
         settings.botStrength = bots
         settings.botThinkMilliseconds = thinking
-        let secrets = Mutex(SplitMix64(seed: seed))
-        manager = RoomManager(settings: settings, tokens: tokens, seed: seed) {
-            secrets.withLock { generator in
-                Seed(bytes: (0..<32).map { _ in .random(in: 0...255, using: &generator) })!
-            }
-        }
+        let own = ServerInstance(id: NodeID(rawValue: 1), instance: 1)
+        manager = RoomManager(settings, tokens, at: own, secrets: seed, seed: seed)
+        let servers = [View.Server(id: own.id, instance: own.instance)]
+        manager.install(View(number: 1, lineage: 1, servers: servers, voters: Voters([])), now: 0)
     }
 
     var table: Table { manager.rooms[code]!.room.table }
@@ -119,7 +119,7 @@ final class Stage {
         put(.withdraw(who.session, who.room), from: GatewayID(gateway))
     }
 
-    func input(_ player: Int, _ input: PlayerInput, id: Int64? = 1) {
+    func input(_ player: Int, _ input: RoomInput, id: Int64? = 1) {
         people[player].inputs += 1
         let who = people[player]
         put(
@@ -127,7 +127,8 @@ final class Stage {
     }
 
     func put(_ frame: GatewayFrame, from gateway: GatewayID) {
-        manager.receive(frame, from: gateway, now: now, wallClock: wallClock)
+        manager.turn.tokens.wallClock = wallClock
+        manager.receive(frame, from: gateway, now: now)
         deliver()
     }
 
@@ -139,7 +140,12 @@ final class Stage {
     }
 
     func botMoved(_ action: Action, for botRequest: BotMoveRequest) {
-        manager.botMoved(action, in: botRequest.room, at: botRequest.mark, now: now)
+        change(botRequest.room) { $0.botMoved(action, at: botRequest.mark) }
+    }
+
+    func change(_ room: RoomCode, _ body: (inout Room) -> Void) {
+        manager.turn.advance(to: now)
+        manager.change(room, body)
         deliver()
     }
 
@@ -182,8 +188,9 @@ final class Stage {
             case .findBotMove(let request): botRequests.append(request)
             case .cancelBotMove(let room): stopped.append(room)
             case .vacancy(_, let free, _): vacancies.append(free)
-            case .arrived, .reported, .answer: break
-            case .peer, .closeMisbehavingLink, .committed: Issue.record("there is no other server")
+            case .arrived, .reported, .brokeInvariant: break
+            case .peer, .closeMisbehavingLink, .committed, .failedOver:
+                Issue.record("there is no other server")
             }
         }
         // The counter always equals the number of players in the rooms.
@@ -322,6 +329,28 @@ extension JSONValue {
 }
 
 extension RoomManager {
+    /// A server without keepers, whose rooms have predictable secrets.
+    init(
+        _ settings: RoomSettings, _ tokens: SeatTokens, at own: ServerInstance, secrets: UInt64,
+        seed: UInt64
+    ) {
+        let secrets = Mutex(SplitMix64(seed: secrets))
+        self.init(
+            settings: settings, tokens: tokens, instance: own, store: KeeperClient(settings),
+            seed: seed
+        ) {
+            secrets.withLock { generator in
+                Game.Seed(bytes: (0..<32).map { _ in .random(in: 0...255, using: &generator) })!
+            }
+        }
+        turn.tokens.wallClock = 1_700_000_000
+    }
+
+    mutating func advance(to now: Milliseconds) {
+        continueFailover(now: now)
+        runTimers(now: now)
+    }
+
     /// Removes and returns what `RoomServer` would carry out, in order.
     mutating func takeEffects() -> [RoomEffect] {
         defer { turn.effects = [] }

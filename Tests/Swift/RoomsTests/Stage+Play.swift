@@ -2,6 +2,7 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
+import Requests
 import Testing
 
 @testable import Rooms
@@ -43,7 +44,7 @@ extension Stage {
     }
 
     /// A legal input for the seat on turn; nil if no seat is on turn.
-    func move() -> (Seat, PlayerInput)? {
+    func move() -> (Seat, RoomInput)? {
         switch table.position.phase {
         case .waiting, .over: nil
         case .choosingTrump(let hand): (hand.hakem, .trump(hand.firstPacket.lowest!.suit))

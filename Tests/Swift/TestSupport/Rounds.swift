@@ -9,4 +9,9 @@ package enum Rounds {
     package static func share<Count: BinaryInteger>(of all: Count) -> Count {
         areAll ? all : (all + 9) / 10
     }
+
+    /// This run's share of some cases, of which each takes a search through many seeds.
+    package static func share<Case>(of all: [Case]) -> [Case] {
+        Array(all.prefix(share(of: all.count)))
+    }
 }

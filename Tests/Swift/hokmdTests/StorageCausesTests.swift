@@ -1,9 +1,9 @@
 import Core
-import Rooms
 import Testing
 
 @testable import Admin
 @testable import Gossip
+@testable import Rooms
 @testable import hokmd
 
 @Suite struct StorageCausesTests {
@@ -32,6 +32,17 @@ import Testing
     private var summaries: [String: String?] {
         let causes = StorageCauses(snapshot: snapshot, keeper: keeper, rooms: rooms).all
         return Dictionary(uniqueKeysWithValues: causes.map { ($0.alarm.name, $0.alarm.summary) })
+    }
+
+    @Test func `a broken room raises an alarm that names the rule`() {
+        var totals = RoomsTotals(capacity: 1)
+        #expect(totals.brokenRoomCause(on: "s1")?.alarm.name == nil)
+        (totals.counters.roomsBroken, totals.brokenRule) = (2, "a card has one holder")
+        let alarm = totals.brokenRoomCause(on: "s1")?.alarm
+        #expect(alarm?.name == "invariant_broken")
+        #expect(
+            alarm?.summary
+                == "A bug has ended 2 rooms on s1. The broken rule: a card has one holder.")
     }
 
     @Test mutating func `a store's problems name its folder, its node and the cause`() {

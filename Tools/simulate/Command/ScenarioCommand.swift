@@ -17,8 +17,9 @@ struct ScenarioCommand {
     let hours: Double?
     /// Between regions; nil for 100 ms and 250 ms.
     let roundTrip: Duration?
+    var hasViolation = false
 
-    func run() throws {
+    mutating func run() throws {
         guard let scenario = Scenario(rawValue: name) else {
             for scenario in Scenario.allCases {
                 print("\(scenario.rawValue): \(scenario.purpose)")
@@ -28,6 +29,7 @@ struct ScenarioCommand {
         for count in nodes.map({ [$0] }) ?? sizes(of: scenario) {
             measure(scenario, nodes: count)
         }
+        if hasViolation { throw ExitCode.failure }
     }
 
     private func sizes(of scenario: Scenario) -> [Int] {
@@ -39,14 +41,17 @@ struct ScenarioCommand {
         }
     }
 
-    private func report(_ what: String, _ statistics: String, _ violation: Violation?) {
+    private mutating func report(_ what: String, _ statistics: String, _ violation: Violation?) {
         print("scenario=\(name) \(what) \(statistics)")
-        if let violation { print("VIOLATION \(violation)") }
+        if let violation {
+            print("VIOLATION \(violation)")
+            hasViolation = true
+        }
         // A program that reads through a pipe gets each line at once.
         fflush(nil)
     }
 
-    private func measure(_ scenario: Scenario, nodes count: Int) {
+    private mutating func measure(_ scenario: Scenario, nodes count: Int) {
         let range = first..<first + seeds
         switch scenario {
         case .kill, .killMachine, .killLink:
@@ -141,7 +146,7 @@ struct ScenarioCommand {
         }
     }
 
-    private func endurance(_ endurance: Endurance, _ count: Int, _ seed: UInt64) {
+    private mutating func endurance(_ endurance: Endurance, _ count: Int, _ seed: UInt64) {
         report(
             "nodes=\(count) seed=\(seed)",
             """
@@ -150,7 +155,7 @@ struct ScenarioCommand {
             """, endurance.violation)
     }
 
-    private func moves(in regions: Regions, loss: Double, _ what: String) {
+    private mutating func moves(in regions: Regions, loss: Double, _ what: String) {
         var (moves, suspicions, views) = (Measurements(), 0, 0)
         var violation: Violation?
         for seed in first..<first + seeds {
@@ -166,7 +171,7 @@ struct ScenarioCommand {
             "\(moves.line) suspicions=\(suspicions) views=\(views)", violation)
     }
 
-    private func failover(in regions: Regions, loss: RegionRun.Loss, _ what: String) {
+    private mutating func failover(in regions: Regions, loss: RegionRun.Loss, _ what: String) {
         var (view, pause) = (Measurements(), Measurements())
         var (rooms, lost, falseDeaths) = (0, 0, 0)
         var violation: Violation?

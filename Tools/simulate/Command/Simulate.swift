@@ -1,5 +1,6 @@
 import ArgumentParser
 import ClusterSimulation
+import Core
 import Glibc
 import Gossip
 import Rooms
@@ -45,6 +46,9 @@ struct Simulate: ParsableCommand {
     @Flag(help: "Clusters with one lasting fault of the network, during which games must continue.")
     var brokenPaths = false
 
+    @Flag(help: "Clusters whose nodes all stop as planned and start again, in any order.")
+    var restarts = false
+
     @Flag(help: "With --cluster: power cuts and clean stops, which the rooms must outlive.")
     var power = false
 
@@ -80,6 +84,9 @@ struct Simulate: ParsableCommand {
     private var regions: Regions? { roundTrip.map { Regions(roundTrip: .milliseconds($0)) } }
 
     func validate() throws {
+        guard seeds != 0, (seconds ?? 1) > 0 else {
+            throw ValidationError("--seeds and --seconds must be at least 1")
+        }
         if let durability, Durability(rawValue: durability) == nil {
             throw ValidationError("unknown durability '\(durability)'; expected auto, move or off")
         }
@@ -97,10 +104,12 @@ struct Simulate: ParsableCommand {
     }
 
     mutating func run() throws {
-        if brokenPaths {
+        setenv(Invariants.variable, "1", 1)
+        if brokenPaths || restarts {
             let first = seed ?? UInt64.random(in: 1...(1 << 40))
-            let count = seeds ?? (trace ? 1 : 100)
-            return try BrokenPathCommand(seeds: first..<first + count, isTraced: trace).run()
+            let range = first..<first + (seeds ?? (trace ? 1 : 100))
+            if restarts { return try RestartCommand(seeds: range, isTraced: trace).run() }
+            return try BrokenPathCommand(seeds: range, isTraced: trace).run()
         }
         if cluster || findBugs {
             try ClusterCommand(
@@ -114,11 +123,10 @@ struct Simulate: ParsableCommand {
             return
         }
         if let scenario {
-            try ScenarioCommand(
+            var command = ScenarioCommand(
                 name: scenario, seeds: seeds ?? 10, first: seed ?? 1, nodes: nodes,
-                hours: hours, roundTrip: regions?.roundTrip
-            ).run()
-            return
+                hours: hours, roundTrip: regions?.roundTrip)
+            return try command.run()
         }
         let bug = try chosenBug(or: InjectedBug.none)
         let first = seed ?? UInt64.random(in: 1...(1 << 40))

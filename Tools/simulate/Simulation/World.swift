@@ -1,5 +1,6 @@
 package import Core
 package import Gossip
+internal import Synchronization
 
 /// A simulated cluster: its nodes, their network and their time, in a single thread. The same seed
 /// always gives the same run.
@@ -103,6 +104,16 @@ package struct World {
     /// Runs all events until `end`, and checks the condition before each. Returns whether that has
     /// ended the run early.
     package mutating func run(until end: Instant, orUntil isReached: (World) -> Bool) -> Bool {
+        let broken = Mutex<String?>(nil)
+        let observer: @Sendable (String) -> Void = { rule in broken.withLock { $0 = $0 ?? rule } }
+        return Invariants.$observer.withValue(observer) {
+            runEvents(until: end, orUntil: isReached) { broken.withLock { $0 } }
+        }
+    }
+
+    private mutating func runEvents(
+        until end: Instant, orUntil isReached: (World) -> Bool, brokenRule: () -> String?
+    ) -> Bool {
         while violation == nil, let next = eventQueue.next, next <= end {
             if isReached(self) { return true }
             now = max(now, next)
@@ -111,6 +122,7 @@ package struct World {
             trace.record(now, mark.kind, mark.node, worldEvent.detail)
             trace.log(now, "\(describe(worldEvent))")
             dispatch(worldEvent)
+            if let rule = brokenRule() { fail((.stated, rule)) }
         }
         if violation == nil { now = max(now, end) }
         return false

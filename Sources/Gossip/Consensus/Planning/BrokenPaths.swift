@@ -42,8 +42,6 @@ package struct BrokenPaths {
                 id: member.id, listed: listed, isSuspect: member.status == .suspect)
         }
         cutOffBalancers = Self.cutOff(members, from: Set(servers.keys))
-        // An older voter would add the servers again at once.
-        guard members.allSatisfy({ $0.metadata.supportsBrokenLinks }) else { return }
         for member in members {
             let hasPlayers = Self.hasPlayers(member) && !cutOffBalancers.contains(member.id)
             for link in member.metadata.brokenLinks where servers[link.server] != nil {
@@ -67,7 +65,7 @@ package struct BrokenPaths {
         let cutOffBalancers = BrokenPaths(among: members, in: view).cutOffBalancers
         let awaited = members.filter {
             $0.metadata.modes.contains(.balancer) && $0.metadata.state == .ready
-                && $0.metadata.supportsBrokenLinks && !cutOffBalancers.contains($0.id)
+                && $0.metadata.canLink && !cutOffBalancers.contains($0.id)
         }
         return Set(awaited.map(\.id))
     }

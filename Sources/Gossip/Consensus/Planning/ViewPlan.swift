@@ -12,9 +12,6 @@ struct ViewPlan {
         for index in servers.indices {
             servers[index].isRegional = !servers[index].location.region.isEmpty
         }
-        if servers.contains(where: \.isSpot), !allSupportSpot(in: view, present) {
-            for index in servers.indices { servers[index].isSpot = false }
-        }
         let step = VoterSelection(evidence: evidence, now: now).step(after: view, of: present)
         guard servers != view.servers || step != nil else { return nil }
         return View(
@@ -85,14 +82,6 @@ struct ViewPlan {
             }
         }
         return servers.sorted { $0.id < $1.id }
-    }
-
-    /// Whether every node can read a view with spot servers, including the view's absent nodes.
-    private func allSupportSpot(in view: View, _ present: [Member]) -> Bool {
-        present.allSatisfy { $0.metadata.supportsSpot || !evidence.mayTakePart($0, in: view) }
-            && view.nodes.allSatisfy {
-                evidence.member($0)?.metadata.supportsSpot ?? view.hasSpotServers
-            }
     }
 
     private func isSpare(_ server: View.Server) -> Bool {

@@ -43,7 +43,7 @@ public struct Metadata: Equatable, Sendable {
     public var adminPort: UInt16
     /// The lineage of the node's view (`View.lineage`); 0 until it has a view.
     public var lineage: UInt64
-    /// The servers that this node can't link to. Release 0.2.0 neither sends nor passes them on.
+    /// The servers that this node can't link to.
     public var brokenLinks: [BrokenLink] = []
     /// Whether the node has a state directory and a `webhook-url`, so that servers report results.
     public var deliversResults = false
@@ -51,11 +51,10 @@ public struct Metadata: Equatable, Sendable {
     public var isSpot = false
     /// Whether undelivered results fill the node's `results-size`, so that servers refuse orders.
     public var isLedgerFull = false
+    public var capabilities: Capabilities
 
-    /// `deliversResults` travels in the byte of the modes. Release 0.2.0 ignores this bit and
-    /// passes it on, while it would drop a new field from every record that it forwards.
+    /// The released format has these two flags in the byte of the modes.
     private static let deliversResultsBit: UInt8 = 0x80
-    /// `isSpot` travels in the same way.
     private static let spotBit: UInt8 = 0x40
 
     public init(
@@ -73,6 +72,7 @@ public struct Metadata: Equatable, Sendable {
         self.disk = disk
         self.adminPort = adminPort
         self.lineage = lineage
+        capabilities = Capabilities(impliedBy: version)
     }
 
     public var location: NodeLocation { NodeLocation(label: zone) }
@@ -84,6 +84,10 @@ public struct Metadata: Equatable, Sendable {
 
     /// Whether the server could take rooms, but asks for none.
     public var isOnStandby: Bool { state == .warming }
+
+    /// An older node gossips like this one, but gets no link. It must stay out of the view, since a
+    /// listed server without links would hold up every new room.
+    public var canLink: Bool { capabilities.contains(.keepers) }
 
     /// Whether a view may add the node as a server or voter.
     var mayEnterView: Bool { state != .draining && canLink }
@@ -105,11 +109,14 @@ public struct Metadata: Equatable, Sendable {
             body.fixed(disk)
             body.fixed(adminPort)
             body.fixed(lineage)
-            // An empty list is left out as long as no field follows it.
-            guard !brokenLinks.isEmpty || isLedgerFull else { return }
+            // The fields that release 0.3.0 lacks are left out if they add nothing.
+            let hasMore = isLedgerFull || capabilities != Capabilities(impliedBy: version)
+            guard !brokenLinks.isEmpty || hasMore else { return }
             body.count(brokenLinks.count)
             for link in brokenLinks { link.encode(into: &body) }
-            if isLedgerFull { body.byte(1) }
+            guard hasMore else { return }
+            body.byte(isLedgerFull ? 1 : 0)
+            body.varint(capabilities.rawValue)
         }
     }
 
@@ -133,26 +140,12 @@ public struct Metadata: Equatable, Sendable {
         disk = try body.fixed()
         adminPort = try body.fixed()
         lineage = try body.fixed()
+        capabilities = Capabilities(impliedBy: version)
         guard body.remaining > 0 else { return }
         for _ in 0..<(try body.count(max: BrokenLink.announcedMax)) {
             brokenLinks.append(try BrokenLink(from: &body))
         }
         if body.remaining > 0 { isLedgerFull = try body.byte() == 1 }
+        if body.remaining > 0 { capabilities = Capabilities(rawValue: try body.varint()) }
     }
-}
-
-/// What the nodes of earlier releases can do. No other code in this target compares releases.
-extension Metadata {
-    /// Releases 0.1.0 and 0.2.0 gossip like this one, but are too old for a link to it. They must
-    /// stay out of the view, since a listed server without links would hold up every new room.
-    public var canLink: Bool { version != "0.1.0" && version != "0.2.0" }
-
-    /// Whether the node announces its broken links, and leaves servers out of a view for them.
-    var supportsBrokenLinks: Bool { canLink }
-
-    /// Whether the node can read a view with spot servers.
-    var supportsSpot: Bool { supportsBrokenLinks }
-
-    /// Whether the node stores rooms, and as a server accepts the links of nodes that do.
-    public var supportsKeepers: Bool { supportsBrokenLinks }
 }

@@ -34,6 +34,7 @@ extension AlarmKind {
         case .roomsNotRestored:
             "Run `hokmd forget NODE` for each one that has ended, or wait 150 s."
         case .leaseOver: "Bring the missing voters back, or repair the network."
+        case .invariantBroken: "Report it with the log line `room broke an invariant`."
         case .webhookFailing: "Repair the site or webhook-url; `hokmd webhooks test` checks both."
         case .webhookWithoutSender: "Set webhook-url on every node that has a state-dir."
         case .webhookSecretRefused, .authKeysRefused, .brandRefused: "Correct the file."

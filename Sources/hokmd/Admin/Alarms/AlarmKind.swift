@@ -33,6 +33,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case roomsNotStored = "rooms_not_stored"
     case roomsNotRestored = "rooms_not_restored"
     case leaseOver = "lease_over"
+    case invariantBroken = "invariant_broken"
     case webhookFailing = "webhook_failing"
     case webhookWithoutSender = "webhook_without_sender"
     case webhookSecretRefused = "webhook_secret_refused"
@@ -66,7 +67,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
             .roomsPaused, .auditNotWritable, .storeNotWritable, .roomsNotRestored, .leaseOver,
             .keyFileNotWritten, .scalerLaunchesFail, .scalerProvisionerSilent, .scalerAuditFails,
             .scalerPlayersCollapsed, .noScaler, .scalerAtMaximum, .playersLockedOut, .serverErrors,
-            .webhookFailing, .webhookWithoutSender, .resultsWaiting:
+            .webhookFailing, .webhookWithoutSender, .resultsWaiting, .invariantBroken:
             .critical
         case .answersSlow, .nodeFailed, .votingDisabled, .foundedApart, .roomsUnreplicated,
             .policyRefused, .incompatibleVersion, .diskSlow, .storeDiscarded, .roomsNotStored,

@@ -87,6 +87,7 @@ final class AlarmWatch: Sendable {
             override: reading.scaling?.override, now: now / 1_000_000
         ).all
         var own = node.causes(slowDisk: snapshot.slowDisk)
+        if let broken = totals?.brokenRoomCause(on: node.name) { own.append(broken) }
         let storage = StorageCauses(
             snapshot: snapshot, keeper: node.keeperTotals.withLock { $0 },
             rooms: storesRooms ? totals?.storage : nil)

@@ -1,6 +1,7 @@
 import Admin
 import Gossip
 import Policy
+import Rooms
 import Scaler
 import Synchronization
 
@@ -34,6 +35,18 @@ extension LocalNode {
                         + "failover waits for four.", about: [name]))
         }
         return causes
+    }
+}
+
+extension RoomsTotals {
+    /// The bug stays in the program, so the alarm stays until the node restarts.
+    func brokenRoomCause(on node: String) -> AlarmTracker.Cause? {
+        guard let brokenRule else { return nil }
+        let rooms = Quantities.counted(counters.roomsBroken, "room")
+        return .advising(
+            .invariantBroken,
+            "A bug has ended \(rooms) on \(node). The broken rule: \(brokenRule).",
+            about: [node])
     }
 }
 

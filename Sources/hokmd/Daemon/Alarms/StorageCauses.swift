@@ -91,7 +91,7 @@ extension StorageStatus {
 
 extension ClusterMember {
     var canStoreRooms: Bool {
-        metadata.supportsKeepers && metadata.disk != 0
+        metadata.canLink && metadata.disk != 0
             && !VoterID(node: id, disk: metadata.disk).isVolatile
     }
 }

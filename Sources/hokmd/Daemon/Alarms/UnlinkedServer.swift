@@ -17,7 +17,7 @@ struct UnlinkedServer {
             reason = "not given any rooms: \(broken)"
             return
         }
-        // A node that hangs or runs release 0.2.0 announces no broken link.
+        // A node that hangs announces no broken link.
         guard let missing = totals?.missingLinks.first else { return nil }
         let server = snapshot[missing.server]
         let name = snapshot.name(of: missing.server)

@@ -1,10 +1,11 @@
 internal import Core
+import Gateway
 
 /// The first message of a new process. Its layout never changes, so that any two releases can find
 /// out whether they have a format in common.
 struct HandoverHello: Equatable {
     /// The formats that the new process reads.
-    var formats = HandoverMessage.format...HandoverMessage.format
+    var formats = HandoverFormat.release03.rawValue...HandoverFormat.tagged.rawValue
     var version = Hokmd.version
     /// The values of the options on which the inherited identity, files and sockets depend.
     var options: [String: String]
@@ -21,18 +22,19 @@ struct HandoverHello: Equatable {
         }
     }
 
-    /// Throws if the sender can't take over from a process with this hello.
-    func requireFit(with old: HandoverHello) throws(Failure) {
-        guard formats.contains(HandoverMessage.format) else {
+    /// Returns the format for the sender, or throws if it can't take over from a process with `old`.
+    func format(after old: HandoverHello) throws(Failure) -> HandoverFormat {
+        guard let format = HandoverFormat.allCases.last(where: { formats ~= $0.rawValue }) else {
             throw Failure(
                 .failed,
-                "version \(version) does not read handover format \(HandoverMessage.format) of version \(old.version), so it needs a restart"
+                "version \(version) does not read handover format \(old.formats.upperBound) of version \(old.version), so it needs a restart"
             )
         }
         let changed = old.options.filter { options[$0.key] != $0.value }.keys.sorted()
         guard changed.isEmpty else {
             throw Failure(.failed, "a change of \(changed.joined(separator: ", ")) needs a restart")
         }
+        return format
     }
 }
 

@@ -19,9 +19,6 @@ struct HandoverMessage: Equatable, Sendable {
     var payload: [UInt8] = []
     var descriptors: [CInt] = []
 
-    /// The version of the messages after `hello` that this program sends. A program that raises it
-    /// must still read the previous one.
-    static let format = 1
     /// The kind, and the payload's length in four bytes.
     static let headerBytes = 5
 
@@ -67,19 +64,20 @@ struct HandoverMessage: Equatable, Sendable {
 }
 
 extension HandoverMessage {
-    init(players: ArraySlice<SavedPlayer>) {
+    init(players: ArraySlice<SavedPlayer>, format: HandoverFormat) {
         self.init(.players, descriptors: players.map(\.descriptor)) { writer in
             // A growing array would leave copies of the keys in freed memory.
             writer = WireWriter(reserving: players.reduce(0) { $0 + $1.encodedBytesMax })
-            for player in players { player.encode(into: &writer) }
+            for player in players { player.encode(into: &writer, format: format) }
         }
     }
 
-    func players() throws(Failure) -> [SavedPlayer] {
+    func players(format: HandoverFormat) throws(Failure) -> [SavedPlayer] {
         try decode { reader in
             var players: [SavedPlayer] = []
             for descriptor in descriptors {
-                players.append(try SavedPlayer(from: &reader, descriptor: descriptor))
+                players.append(
+                    try SavedPlayer(from: &reader, descriptor: descriptor, format: format))
             }
             return players
         }

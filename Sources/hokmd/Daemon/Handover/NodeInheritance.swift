@@ -1,4 +1,5 @@
 internal import Core
+import Gateway
 import Gossip
 
 /// The ports and the identity that a balancer's new process continues with.
@@ -15,12 +16,13 @@ struct NodeInheritance: Equatable, Sendable {
         var servers: Set<NodeID>
     }
 
+    var format: HandoverFormat
     var players: Players
     var gossip: GossipInheritance
 
     var message: HandoverMessage {
         HandoverMessage(.node, descriptors: players.listeners + gossip.descriptors) { writer in
-            writer.count(HandoverMessage.format)
+            writer.count(format.rawValue)
             writer.count(players.listeners.count)
             writer.varint(players.linkInstance)
             writer.byte(players.generation)
@@ -34,9 +36,9 @@ struct NodeInheritance: Equatable, Sendable {
 extension NodeInheritance {
     init(_ message: HandoverMessage) throws(Failure) {
         self = try message.decode { reader in
-            let format = try reader.count(max: .max)
+            let format = HandoverFormat(rawValue: try reader.count(max: .max))
             let loops = try reader.count(max: message.descriptors.count)
-            guard format == HandoverMessage.format, loops > 0 else { throw WireError.badValue }
+            guard let format, loops > 0 else { throw WireError.badValue }
             var players = Players(
                 listeners: Array(message.descriptors[..<loops]), linkInstance: try reader.varint(),
                 generation: try reader.byte(), servers: [])
@@ -45,7 +47,7 @@ extension NodeInheritance {
             }
             let gossip = try GossipInheritance(
                 from: &reader, descriptors: Array(message.descriptors[loops...]))
-            return NodeInheritance(players: players, gossip: gossip)
+            return NodeInheritance(format: format, players: players, gossip: gossip)
         }
     }
 }

@@ -42,13 +42,8 @@ struct MatchRouter: Sendable {
 
 extension NodeQueries {
     func answer(_ action: MatchRequest.Action, aboutMatch id: String) async -> MatchAnswer {
-        let snapshot = gossip.snapshot
-        guard let view = snapshot.view else { return .refused("this node is not in a cluster yet") }
-        if case .order = action,
-            let old = view.servers.compactMap({ snapshot[$0.id] })
-                .first(where: { !$0.metadata.supportsKeepers })
-        {
-            return .refused(Self.tooOld(old))
+        guard let view = gossip.snapshot.view else {
+            return .refused("this node is not in a cluster yet")
         }
         let router = MatchRouter(loop: gossip.eventLoop) { await askOwner($0, within: $1) }
         return await router.answer(MatchRequest(id: id, action, lineage: view.lineage))
@@ -76,14 +71,9 @@ extension NodeQueries {
             case .json(let bytes):
                 return (try? MatchAnswer(decoding: bytes.span.bytes))
                     ?? .refused("\(owner.name) sent an answer that this node can't read")
-            case .refused(.unsupported, _): return .refused(Self.tooOld(owner))
+            case .refused(.unsupported, let reason): return .refused(reason)
             case .refused(_, let reason): return .unavailable(reason)
             }
         } catch { return .unavailable(AdminRefusal(error, of: owner).reason) }
-    }
-
-    private static func tooOld(_ server: ClusterMember) -> String {
-        "\(server.name) runs version \(server.version), which has no ordered matches: "
-            + "upgrade all servers"
     }
 }

@@ -48,7 +48,7 @@ struct SessionMonitor {
     ///
     /// - Parameter user: the user whose token came with a request for a place.
     /// - Returns: the error with which the session must refuse it, if any.
-    mutating func screen(_ body: ClientMessage.Body, of user: SignedUser? = nil, now: Instant)
+    mutating func screen(_ body: PlayerMessage.Body, of user: SignedUser? = nil, now: Instant)
         -> ErrorCode?
     {
         switch body {
@@ -94,7 +94,9 @@ struct SessionMonitor {
         case .ping, .input(.bots), .input(.trump), .input(.play), .input(.house),
             .input(.table(.sit(_, nil, _))), .input(.table(.arrange)), .input(.table(.remove)),
             .input(.table(.options)), .input(.table(.start)), .input(.table(.again)),
-            .input(.table(.back)), .input(.table(.replay)), .input(.table(.silent)):
+            .input(.table(.back)), .input(.table(.replay)), .input(.table(.silent)),
+            .input(.table(.admit)), .input(.table(.concede)), .input(.table(.claim)),
+            .input(.table(.drawPartners)), .input(.table(.strength)), .input(.table(.unknown)):
             break
         }
         return nil

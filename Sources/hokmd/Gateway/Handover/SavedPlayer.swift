@@ -21,23 +21,23 @@ package struct SavedPlayer: Sendable {
 
     package var descriptor: CInt { socket.descriptor }
 
-    /// Neither a pending input nor all fields of a fixed size together take more bytes.
+    /// The limit for each pending input, for the rest of the session, and for the other fields.
     private static let partBytesMax = 1_024
 
     package var encodedBytesMax: Int {
         let inputs =
             if case .room(let room) = session?.place { room.pending.inputs.count } else { 0 }
-        return (1 + inputs) * Self.partBytesMax + socket.unread.count + socket.unsent.count
+        return (2 + inputs) * Self.partBytesMax + socket.unread.count + socket.unsent.count
             + unfinishedFrames.count
     }
 
-    package func encode(into writer: inout WireWriter) {
+    package func encode(into writer: inout WireWriter, format: HandoverFormat) {
         socket.encode(into: &writer)
         writer.flags([address != nil, session != nil, isInOthersRoom])
         address?.encode(into: &writer)
         writer.count(Int(nextPing.nanoseconds))
         writer.bytes(unfinishedFrames)
-        session?.encode(into: &writer)
+        session?.encode(into: &writer, format: format)
         switch usage {
         case .outside: writer.byte(Usage.outside.rawValue)
         case .asking(let request, let since):
@@ -51,13 +51,15 @@ package struct SavedPlayer: Sendable {
 }
 
 extension SavedPlayer {
-    package init(from reader: inout WireReader, descriptor: CInt) throws(WireError) {
+    package init(from reader: inout WireReader, descriptor: CInt, format: HandoverFormat)
+        throws(WireError)
+    {
         socket = try SocketState(descriptor: descriptor, from: &reader)
         let flags = try reader.flags(count: 3)
         address = flags[0] ? try Address(from: &reader) : nil
         nextPing = Instant(nanoseconds: Int64(try reader.count(max: .max)))
         unfinishedFrames = try reader.bytes(max: reader.remaining)
-        session = flags[1] ? try SavedSession(from: &reader) : nil
+        session = flags[1] ? try SavedSession(from: &reader, format: format) : nil
         isInOthersRoom = flags[2]
         guard let kind = Usage(rawValue: try reader.byte()) else { throw .badValue }
         guard kind != .outside else { return }

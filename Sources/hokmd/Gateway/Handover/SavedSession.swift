@@ -12,58 +12,89 @@ struct SavedSession {
     }
 
     let id: SessionID
-    let profile: ClientProfile
-    let signedName: String?
-    let place: Place
+    var profile = ClientProfile()
+    var signedName: String?
+    var place = Place.outside
+}
+
+// A session is its ID and a number of parts. Each part has a tag and a length, so a reader skips the
+// parts that it lacks, and the fields that a later release has appended to a part.
+extension SavedSession {
+    /// The raw values are the tags, so a new part goes at the end.
+    enum Part: UInt8, CaseIterable { case profile, signedName, place }
 
     private enum Kind: UInt8 { case outside, queued, room }
 
-    func encode(into writer: inout WireWriter) {
+    func encode(into writer: inout WireWriter, format: HandoverFormat) {
         writer.fixed(id.rawValue)
-        profile.encode(into: &writer)
-        if profile.user != nil { writer.text(signedName ?? "") }
-        switch place {
-        case .outside: writer.byte(Kind.outside.rawValue)
-        case .queued(let name, let position):
+        guard format == .tagged else { return writeForRelease03(to: &writer) }
+        writer.count(Part.allCases.count)
+        for part in Part.allCases {
+            writer.byte(part.rawValue)
+            writer.run { write(part, to: &$0, format: format) }
+        }
+    }
+
+    init(from reader: inout WireReader, format: HandoverFormat) throws(WireError) {
+        id = SessionID(try reader.fixed())
+        guard format == .tagged else {
+            try readFromRelease03(&reader)
+            return
+        }
+        for _ in 0..<(try reader.count(max: reader.remaining)) {
+            let (tag, bytes) = (try reader.byte(), try reader.bytes(max: reader.remaining))
+            var fields = WireReader(bytes.span.bytes)
+            if let part = Part(rawValue: tag) { try read(part, from: &fields) }
+        }
+    }
+
+    func write(_ part: Part, to writer: inout WireWriter, format: HandoverFormat) {
+        switch (part, place) {
+        case (.profile, _): profile.encode(into: &writer)
+        case (.signedName, _): writer.text(signedName ?? "")
+        case (.place, .outside): writer.byte(Kind.outside.rawValue)
+        case (.place, .queued(let name, let position)):
             writer.byte(Kind.queued.rawValue)
             writer.text(name)
             writer.count(position)
-        case .room(let membership):
+        case (.place, .room(let membership)):
             writer.byte(Kind.room.rawValue)
-            membership.encode(into: &writer)
+            membership.encode(into: &writer, format: format)
         }
     }
-}
 
-extension SavedSession {
-    init(from reader: inout WireReader) throws(WireError) {
-        id = SessionID(try reader.fixed())
-        profile = try ClientProfile(from: &reader)
-        let name = profile.user == nil ? "" : try reader.text(maxBytes: PlayerText.nameBytesMax)
-        signedName = name.isEmpty ? nil : name
-        switch Kind(rawValue: try reader.byte()) {
-        case .outside: place = .outside
-        case .queued:
-            place = .queued(
-                name: try reader.text(maxBytes: PlayerText.nameBytesMax),
-                position: try reader.count(max: .max))
-        case .room: place = .room(try RoomMembership(from: &reader))
-        case nil: throw .badValue
+    mutating func read(_ part: Part, from reader: inout WireReader) throws(WireError) {
+        switch part {
+        case .profile: profile = try ClientProfile(from: &reader)
+        case .signedName:
+            let name = try reader.text(maxBytes: PlayerText.nameBytesMax)
+            signedName = name.isEmpty ? nil : name
+        case .place:
+            switch Kind(rawValue: try reader.byte()) {
+            case .outside: place = .outside
+            case .queued:
+                place = .queued(
+                    name: try reader.text(maxBytes: PlayerText.nameBytesMax),
+                    position: try reader.count(max: .max))
+            case .room: place = .room(try RoomMembership(from: &reader))
+            case nil: throw .badValue
+            }
         }
     }
 }
 
 // A membership is stored as the frames with which it rejoins its room.
 extension RoomMembership {
-    fileprivate func encode(into writer: inout WireWriter) {
+    fileprivate func encode(into writer: inout WireWriter, format: HandoverFormat) {
         let rejoin = Rejoin(viewer: viewer, roomInstance: roomInstance, version: version)
         GatewayFrame.attach(session, id: nil, room, .rejoin(rejoin), ClientProfile()).write(
             to: &writer)
         writer.flags([level > 1, pause.byRoom, pause.byRoute])
         writer.count(pending.inputs.count)
         for held in pending.inputs {
-            GatewayFrame.input(session, id: held.id, room, index: held.index, held.input).write(
-                to: &writer)
+            let frame = GatewayFrame.input(
+                session, id: held.id, room, index: held.index, held.input)
+            (format == .tagged ? frame : frame.forRelease03).write(to: &writer)
         }
         writer.varint(pending.nextIndex)
     }

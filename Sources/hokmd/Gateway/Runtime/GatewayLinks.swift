@@ -97,10 +97,6 @@ public final class GatewayLinks: ServerPort {
         }
         hub.keepLinks(to: update.snapshot, except: own)
         guard let sessions, let view = update.snapshot.view else { return }
-        sessions.setServersAreCurrent(
-            update.snapshot.members.allSatisfy {
-                $0.metadata.supportsKeepers || view.server($0.id) == nil
-            })
         sessions.install(view, region: update.snapshot.own.region)
         hub.view = sessions.viewNumber
     }
@@ -109,7 +105,7 @@ public final class GatewayLinks: ServerPort {
         hub.informGossip(event, to: gossip)
         guard let sessions else { return }
         switch event {
-        case .up(let link): sessions.linkUp(link.node)
+        case .up(let link): sessions.linkUp(link.node, link.peer.capabilities)
         case .incompatible, .broken: break
         case .down(let link, _): sessions.linkDown(link.node)
         }

@@ -160,8 +160,8 @@ extension PlayerSessions {
         performEffects()
     }
 
-    public func linkUp(_ node: NodeID) {
-        gateway.linkUp(node, now: loop.now)
+    public func linkUp(_ node: NodeID, _ capabilities: Capabilities = .ours) {
+        gateway.linkUp(node, capabilities, now: loop.now)
         performEffects()
     }
 
@@ -174,10 +174,6 @@ extension PlayerSessions {
         gateway.sessions.setRegion(region)
         gateway.install(view, now: loop.now)
         performEffects()
-    }
-
-    func setServersAreCurrent(_ areCurrent: Bool) {
-        gateway.sessions.setServersAreCurrent(areCurrent)
     }
 
     /// Uses the seat tokens of the cluster's new keys.

@@ -28,9 +28,8 @@ public struct Router {
     /// If not empty, new rooms go to these servers in turn, whatever their load and role. Synthetic
     /// matches use this to check servers that get no players yet.
     public var pinnedServers: [NodeID] = []
-    /// False while the view has a server of release 0.2.0, which closes its link on a frame with a
-    /// signed user, extras or the preferences of a quick match.
-    var serversAreCurrent = true
+    /// The reachable servers without `Capabilities.taggedRequests`.
+    private(set) var olderServers: Set<NodeID> = []
     var gate = NewcomerGate()
     private var pinnedRoomCount = 0
     private var placement = RoomPlacement()
@@ -58,9 +57,15 @@ public struct Router {
         return true
     }
 
-    public mutating func linkUp(_ node: NodeID) { reachable.insert(node) }
+    public mutating func linkUp(_ node: NodeID, _ capabilities: Capabilities = .ours) {
+        reachable.insert(node)
+        if !capabilities.contains(.taggedRequests) { olderServers.insert(node) }
+    }
 
-    public mutating func linkDown(_ node: NodeID) { reachable.remove(node) }
+    public mutating func linkDown(_ node: NodeID) {
+        reachable.remove(node)
+        olderServers.remove(node)
+    }
 
     public func isReachable(_ node: NodeID) -> Bool { reachable.contains(node) }
 

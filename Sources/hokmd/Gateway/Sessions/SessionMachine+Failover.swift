@@ -56,10 +56,6 @@ extension SessionMachine {
         _ router: Router, isNewView: Bool = false, now: Instant, effects: inout [SessionEffect]
     ) {
         switch state {
-        case .attaching(let attaching) where !router.serversAreCurrent && profile.user != nil:
-            giveUp(attaching, with: .notSupported, now: now, effects: &effects)
-        case .queued(let queued) where !router.serversAreCurrent && profile.user != nil:
-            giveUp(queued, with: .notSupported, now: now, effects: &effects)
         case .attaching(var attaching):
             let route = router.route(to: attaching.room)
             if case .quick(let name, isNew: true) = attaching.attach,
@@ -84,8 +80,7 @@ extension SessionMachine {
             state = .attaching(attaching)
             guard let node else { return }
             let frame = GatewayFrame.attach(
-                id, id: attaching.reply.id, attaching.room, attaching.attach,
-                router.serversAreCurrent ? profile : profile.lasting)
+                id, id: attaching.reply.id, attaching.room, attaching.attach, profile)
             effects.append(.toServer(node, frame))
         case .queued(var queued):
             queued.reroute(id, router, isNewView: isNewView, now: now, effects: &effects)
@@ -152,11 +147,8 @@ extension SessionMachine {
         let route = router.route(to: rejoining.membership.room)
         let node = rejoining.attempt.follow(route, isNewView: isNewView, now: now)
         if let node {
-            var profile = rejoining.membership.level > 1 ? profile.lasting : ClientProfile()
-            profile.user = router.serversAreCurrent ? self.profile.user : nil
-            // A server of release 0.2.0 may have had the room meanwhile, and does not store this.
-            profile.hasExtras =
-                router.serversAreCurrent && profile.level > 1 && self.profile.hasExtras
+            var profile = rejoining.membership.level > 1 ? profile : ClientProfile()
+            profile.user = self.profile.user
             rejoining.membership.sendRejoin(
                 as: profile, to: node, reading: &reading, effects: &effects)
         }
@@ -175,25 +167,19 @@ extension SessionMachine {
         state = .rejoining(rejoining)
     }
 
-    /// Ends the wait for a room, by default because it did not answer within `hold`.
-    mutating func giveUp(
-        _ attaching: AttachRequest, with code: ErrorCode = .unavailable, now: Instant,
-        effects: inout [SessionEffect]
-    ) {
+    /// Ends the wait for a room that did not answer within `hold`.
+    mutating func giveUp(_ attaching: AttachRequest, now: Instant, effects: inout [SessionEffect]) {
         guard attaching.reply != .given else { return closeAfterHold(effects: &effects) }
         attaching.release(id, effects: &effects)
-        refusePlace(attaching.reply.id, code, now: now, effects: &effects)
+        refusePlace(attaching.reply.id, .unavailable, now: now, effects: &effects)
         for held in attaching.pending.inputs { refuse(held.id, .notJoined, effects: &effects) }
     }
 
-    /// Ends the wait for the lobby, by default because it did not answer within `hold`.
-    mutating func giveUp(
-        _ queued: LobbyRequest, with code: ErrorCode = .unavailable, now: Instant,
-        effects: inout [SessionEffect]
-    ) {
+    /// Ends the wait for the lobby after it did not answer within `hold`.
+    mutating func giveUp(_ queued: LobbyRequest, now: Instant, effects: inout [SessionEffect]) {
         guard queued.reply != .given else { return closeAfterHold(effects: &effects) }
         if let node = queued.attempt.asked { effects.append(.toServer(node, .abandon(id))) }
-        refusePlace(queued.reply.id, code, now: now, effects: &effects)
+        refusePlace(queued.reply.id, .unavailable, now: now, effects: &effects)
     }
 
     /// Closes the socket of a player whose room was unreachable for longer than `hold`.

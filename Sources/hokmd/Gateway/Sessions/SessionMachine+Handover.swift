@@ -19,7 +19,7 @@ extension SessionMachine {
         case .attaching, .rejoining, .closed: return nil
         }
         if case .room(let membership) = place, membership.hasLeft { return nil }
-        return SavedSession(id: id, profile: profile.lasting, signedName: signedName, place: place)
+        return SavedSession(id: id, profile: profile, signedName: signedName, place: place)
     }
 
     /// Ends a saved session here without telling its room. The lobby is told, because it would

@@ -7,7 +7,7 @@ internal import PlayerProtocol
 extension SessionMachine {
     /// Sets the user and the name in a message, as the token states them.
     mutating func identify(
-        _ message: inout ClientMessage, by authenticator: Authenticator, wallClock: Int64
+        _ message: inout PlayerMessage, by authenticator: Authenticator, wallClock: Int64
     ) throws(AuthRefusal) {
         switch (message.body, state) {
         case (.create, .fresh), (.join, .fresh), (.quick, .fresh), (.watch, .fresh):
@@ -56,7 +56,7 @@ extension SessionMachine {
     }
 }
 
-extension ClientMessage.Body {
+extension PlayerMessage.Body {
     /// The player's name, in the messages that have one.
     var name: String? {
         get {

@@ -3,13 +3,14 @@ internal import Game
 internal import Gossip
 internal import Link
 internal import PlayerProtocol
+internal import Requests
 
 // Handles the messages of players.
 extension SessionMachine {
     mutating func handle(
-        _ message: inout ClientMessage, now: Instant, wallClock: Int64, router: inout Router,
+        _ message: inout PlayerMessage, now: Instant, wallClock: Int64, router: inout Router,
         using generator: inout some RandomNumberGenerator, effects: inout [SessionEffect],
-        screen: (ClientMessage.Body, SignedUser?) -> ErrorCode?
+        screen: (PlayerMessage.Body, SignedUser?) -> ErrorCode?
     ) {
         switch (message.body, state) {
         case (.ping, _), (.visit, _), (.input, _), (_, .fresh): break
@@ -33,6 +34,9 @@ extension SessionMachine {
             if let id = message.id { effects.append(.send(ServerMessage.ok(re: id, version: 0))) }
         case .ping:
             effects.append(.send(ServerMessage.pong(re: message.id, time: wallClock)))
+        case .input(.table(let request))
+        where !router.olderServers.isEmpty && request.forRelease03 == nil:
+            refuse(message.id, .notSupported, effects: &effects)
         case .input(let input):
             submit(input, id: message.id, effects: &effects)
         case .create, .join, .quick, .resume, .watch:
@@ -43,7 +47,7 @@ extension SessionMachine {
 
     /// Handles a request for a seat, or for a place as a spectator.
     private mutating func requestSeat(
-        _ message: ClientMessage, now: Instant, router: inout Router,
+        _ message: PlayerMessage, now: Instant, router: inout Router,
         using generator: inout some RandomNumberGenerator, effects: inout [SessionEffect]
     ) {
         let room: RoomCode
@@ -85,7 +89,7 @@ extension SessionMachine {
 
     /// Handles an input for the player's room. It is stored until the room acknowledges it.
     private mutating func submit(
-        _ input: PlayerInput, id: Int64?, effects: inout [SessionEffect]
+        _ input: RoomInput, id: Int64?, effects: inout [SessionEffect]
     ) {
         switch state {
         case .joined(var joined):

@@ -69,11 +69,11 @@ public struct SessionMachine {
     ///   - screen: called before a message is carried out; returns an error to refuse it.
     ///     It gets the user of a request for a place.
     ///   - allowsBadToken: counts a refused token; returns false to end the connection.
-    public mutating func received(
+    package mutating func received(
         _ text: RawSpan, now: Instant, wallClock: Int64, router: inout Router,
         using generator: inout some RandomNumberGenerator, effects: inout [SessionEffect],
         authenticator: Authenticator = .off,
-        screen: (ClientMessage.Body, SignedUser?) -> ErrorCode? = { _, _ in nil },
+        screen: (PlayerMessage.Body, SignedUser?) -> ErrorCode? = { _, _ in nil },
         allowsBadToken: () -> Bool = { true }
     ) {
         if case .closed = state { return }
@@ -85,7 +85,7 @@ public struct SessionMachine {
         if case .fresh = state { state = .fresh(until: now.advanced(by: Self.idleMax)) }
         do throws(ClientMessageError) {
             let readsAuth = authenticator.mode != .off
-            var message = try ClientMessage(json: text, readsAuth: readsAuth)
+            var message = try PlayerMessage(json: text, readsAuth: readsAuth)
             guard verdict == .allowed else {
                 effects.append(.countRateLimited)
                 return refuse(message.id, .rateLimited, effects: &effects)

@@ -66,11 +66,6 @@ public struct SessionTable {
     /// Sets the region in which new rooms are placed.
     public mutating func setRegion(_ region: String) { router.region = region }
 
-    /// Sets whether all servers of the view are newer than release 0.2.0.
-    public mutating func setServersAreCurrent(_ areCurrent: Bool) {
-        router.serversAreCurrent = areCurrent
-    }
-
     /// Sets how busy the event loop is.
     mutating func setLoad(isOverloaded: Bool, hasHandshakeQueue: Bool) {
         (router.gate.isOverloaded, router.gate.hasHandshakeQueue) = (
@@ -122,10 +117,10 @@ extension SessionTable {
     }
 
     /// Handles a text frame from a player.
-    public mutating func received(
+    package mutating func received(
         _ text: RawSpan, from id: SessionID, now: Instant, wallClock: Int64,
         using generator: inout some RandomNumberGenerator,
-        screen: (ClientMessage.Body, SignedUser?) -> ErrorCode? = { _, _ in nil },
+        screen: (PlayerMessage.Body, SignedUser?) -> ErrorCode? = { _, _ in nil },
         allowsBadToken: () -> Bool = { true }
     ) {
         guard let index = sessions.index(forKey: id) else { return }
@@ -190,7 +185,7 @@ extension SessionTable {
     }
 
     private mutating func send(_ frame: GatewayFrame, to node: NodeID) {
-        outgoing.append(frame, for: node)
+        outgoing.append(router.olderServers.contains(node) ? frame.forRelease03 : frame, for: node)
     }
 }
 
@@ -229,11 +224,12 @@ extension SessionTable {
         finish(id)
     }
 
-    public mutating func linkUp(_ node: NodeID, now: Instant) {
+    public mutating func linkUp(_ node: NodeID, _ capabilities: Capabilities = .ours, now: Instant)
+    {
         // If a new link replaces one whose end was not reported, frames on the old link may be
         // lost.
         if router.isReachable(node) { linkDown(node, now: now) }
-        router.linkUp(node)
+        router.linkUp(node, capabilities)
         reroute(now: now)
     }
 

@@ -1,11 +1,10 @@
 public import Core
-internal import Gossip
+public import Gossip
 
 /// The first frame in each direction, with which a node introduces itself.
 ///
 /// Its first fields never change, so that nodes without a common version can still report the
-/// problem. Unknown fields at the end are skipped. The first of them is padding, with its length
-/// before it (`LinkConnection`).
+/// problem. Unknown fields at the end are skipped.
 public struct Hello: Equatable, Sendable {
     public var protocols: ProtocolRange
     public var cluster: String
@@ -19,9 +18,13 @@ public struct Hello: Equatable, Sendable {
     public var purpose: LinkPurpose
     /// The number of the node's event loop that uses the link.
     public var loop: UInt16
+    public var capabilities = Capabilities.ours
 
     static let magic: UInt32 = 0x4B4C_4B48
     static let clusterBytesMax = 255
+    /// A hello is padded to more than a jumbo frame, so that no link comes up over a path that
+    /// loses large packets. It would break with the first large frame, again and again.
+    private static let padding = [UInt8](repeating: 0, count: 9_216)
 
     public init(
         protocols: ProtocolRange = .ours, cluster: String, name: String, instance: UInt64,
@@ -49,6 +52,8 @@ public struct Hello: Equatable, Sendable {
         writer.fixed(view)
         writer.byte(purpose.rawValue)
         writer.fixed(loop)
+        writer.bytes(Self.padding)
+        writer.varint(capabilities.rawValue)
     }
 
     @_lifetime(reader: copy reader)
@@ -64,6 +69,9 @@ public struct Hello: Equatable, Sendable {
             instance: try reader.fixed(),
             view: try reader.fixed(), purpose: LinkPurpose(rawValue: try reader.byte()),
             loop: try reader.fixed())
+        if reader.remaining > 0 { try reader.skip(try reader.count(max: .max)) }
+        capabilities =
+            reader.remaining > 0 ? Capabilities(rawValue: try reader.varint()) : .ofRelease03
     }
 }
 
@@ -78,6 +86,6 @@ public struct LinkPurpose: RawRepresentable, Hashable, Sendable {
     /// From one event loop of a gateway: players' sessions.
     public static let gateway = LinkPurpose(rawValue: 2)
     public static let scaler = LinkPurpose(rawValue: 3)
-    /// From a node that stores rooms. A server of release 0.2.0 would take it for another server.
+    /// From a node that stores rooms.
     public static let keeper = LinkPurpose(rawValue: 4)
 }

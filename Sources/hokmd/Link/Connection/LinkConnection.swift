@@ -34,9 +34,6 @@ final class LinkConnection {
     /// leave the other links silent.
     private static let gatewayReadBytesMax = 16 << 10
 
-    /// A hello is padded to more than a jumbo frame, so that no link comes up over a path that
-    /// loses large packets. It would break with the first large frame, again and again.
-    private static let helloPadding = [UInt8](repeating: 0, count: 9_216)
     /// More than an Ethernet frame holds.
     private static let pingPadding = [UInt8](repeating: 0, count: 1_500)
     private static let quietPing = [1] + pingPadding
@@ -167,8 +164,6 @@ extension LinkConnection {
     private func sendHello() {
         var writer = WireWriter()
         machine.hello.encode(into: &writer)
-        writer.count(Self.helloPadding.count)
-        writer.raw(Self.helloPadding)
         let payload = writer.bytes
         append(.hello, payload.span.bytes)
     }

@@ -273,8 +273,7 @@ extension LinkMachine {
         return probe(now: now)
     }
 
-    /// Changes how often this side pings, and tells the peer. A node of release 0.2.0 ignores that
-    /// and would end a quiet link.
+    /// Changes how often this side pings, and tells the peer.
     public mutating func setQuiet(_ isQuiet: Bool, now: Instant) -> Effect {
         self.isQuiet = isQuiet
         return probe(now: now)

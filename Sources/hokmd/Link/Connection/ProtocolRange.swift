@@ -9,7 +9,7 @@ public struct ProtocolRange: Equatable, Sendable, CustomStringConvertible {
     }
 
     /// The versions that this build supports: its own and those of the minor release before it.
-    /// Version 3 has the frames of version 2. It exists so that a node can refuse `OutdatedPeers`.
+    /// Version 3 exists so that a node can refuse `OutdatedPeers`. Features have `Capabilities`.
     public static let ours = ProtocolRange(2...3)
 
     /// Returns the newest version that both nodes support.

@@ -1,6 +1,7 @@
 public import Core
 internal import Game
 internal import PlayerProtocol
+internal import Requests
 
 extension GatewayFrame: BatchedFrame {
     private enum Kind: UInt8 {
@@ -81,7 +82,7 @@ extension GatewayFrame: BatchedFrame {
         case .input:
             self = .input(
                 session, id: try reader.id(if: head.hasFirst), try reader.room(),
-                index: try reader.varint(), try PlayerInput(from: &reader))
+                index: try reader.varint(), try RoomInput(from: &reader))
         case .detach:
             self = .detach(session, try reader.room())
         case .withdraw:
@@ -199,7 +200,7 @@ extension TurnMark {
     }
 }
 
-extension PlayerInput {
+extension RoomInput {
     private enum Kind: UInt8 {
         case bots, trump, play, markedPlay, say, emote, leave, table
         case house = 64
@@ -248,7 +249,7 @@ extension PlayerInput {
             self = .house(move, kind == .house ? nil : try TurnMark(from: &reader))
         case .say: self = .say(try reader.text(maxBytes: SessionLimits.chatBytesMax))
         case .emote: self = .emote(try reader.name())
-        case .table: self = .table(try TableRequest(from: &reader))
+        case .table: self = .table(try RoomRequest(from: &reader))
         case .leave: self = .leave
         }
     }

@@ -25,8 +25,7 @@ public enum PeerFrame: Equatable, Sendable {
     case replicated
     /// Sent with `views`: the numbers of those views for which every server sent `renewed`.
     case replicatedViews([UInt64])
-    /// To the owner of the lobby: a public room has this many free seats. A server of release
-    /// 0.2.0 can't read a frame with the table, and sends none.
+    /// To the owner of the lobby: a public room has this many free seats.
     case vacancy(RoomCode, freeSeats: Int, OpenTable? = nil)
     /// To the owner of the lobby: a player that it sent to a room has a seat there, or no longer
     /// wants one.

@@ -2,6 +2,7 @@ internal import Core
 public import Game
 internal import Gossip
 public import PlayerProtocol
+public import Requests
 
 /// Identifies one player's connection. Each event loop of a gateway starts at a random number and
 /// counts up, so that no two connections in a cluster have the same ID, even after restarts.
@@ -30,7 +31,7 @@ public enum GatewayFrame: Equatable, Sendable {
     /// An input of the player.
     ///
     /// - Parameter index: numbers the session's inputs from 1.
-    case input(SessionID, id: Int64?, RoomCode, index: UInt64, PlayerInput)
+    case input(SessionID, id: Int64?, RoomCode, index: UInt64, RoomInput)
     case detach(SessionID, RoomCode)
     /// The session asked for a seat, but its player was told that there is none. If the room
     /// reserved a seat anyway, it must release it.

@@ -142,8 +142,7 @@ extension LinkHub {
         guard identity.purpose == .node else { return }
         let servers = snapshot.present.filter { $0.modes.contains(.server) }
         let distant = WatchRing.distant(from: snapshot.own.id, among: servers.map(\.id))
-        // Release 0.2.0, which has no keepers, needs frequent pings.
-        let quiet = servers.filter { distant.contains($0.id) && $0.metadata.supportsKeepers }
+        let quiet = servers.filter { distant.contains($0.id) }
         setQuietPeers(Set(quiet.map { ServerInstance(id: $0.id, instance: $0.instance) }))
     }
 

@@ -250,9 +250,7 @@ public struct Keeper {
         guard let view else { return }
         // A server that stores nothing may continue an orphan's room, and end it unnoticed.
         if !records.orphans.isEmpty,
-            view.servers.map(\.serverInstance).contains(where: {
-                abstaining.contains($0) || roster.isUnsupported($0)
-            })
+            view.servers.map(\.serverInstance).contains(where: abstaining.contains)
         {
             records.removeOrphans()
             renewInventories()
@@ -309,6 +307,7 @@ private struct WriteSchedule {
     }
 
     mutating func finish(hasSucceeded: Bool, now: Milliseconds) {
+        invariant(isWriting, "each write ends once")
         (isWriting, hasFailed) = (false, !hasSucceeded)
         if hasFailed { notBefore = now + Self.retryAfter }
     }

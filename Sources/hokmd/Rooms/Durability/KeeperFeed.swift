@@ -58,7 +58,7 @@ struct KeeperFeed {
     /// Whether the end of the turn has more to do than to send changes.
     private(set) var needsReview = false
     /// When the next keeper becomes late.
-    private(set) var deadline: Milliseconds?
+    private var deadline: Milliseconds?
     private var outgoing: [(link: LinkID, frames: [FeedFrame])] = []
 
     /// A keeper that takes longer for a write holds up no game in `auto`.
@@ -66,6 +66,7 @@ struct KeeperFeed {
 
     init(_ durability: Durability) { self.durability = durability }
 
+    var nextReview: Milliseconds { min(deadline ?? .max, lease.deadline ?? .max) }
     var hasWork: Bool { needsReview || !changes.isEmpty }
 
     // MARK: Keepers
@@ -140,6 +141,7 @@ struct KeeperFeed {
         if !lease.isOver(at: now) {
             confirmed = max(confirmed, isMove ? min(slowest, fastest) : slowest)
         }
+        invariant(confirmed < sequence, "only a batch that was sent is confirmed")
         let previous = policy
         policy.isActive = durability != .off && writer != nil && (hasDisk || isMove)
         policy.isExactWithoutSuccessor = policy.isActive && (isMove || hasAwaited)

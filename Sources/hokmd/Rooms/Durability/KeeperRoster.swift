@@ -39,7 +39,7 @@ public struct KeeperRoster: Equatable, Sendable {
         nodes[id] = Node(
             instance: instance, status: status, lineage: metadata.lineage,
             isServer: metadata.modes.contains(.server), isDraining: metadata.state == .draining,
-            isSupported: metadata.supportsKeepers,
+            isSupported: metadata.canLink,
             hasDisk: metadata.disk != 0 && !VoterID(node: id, disk: metadata.disk).isVolatile,
             deliversResults: metadata.deliversResults, isLedgerFull: metadata.isLedgerFull)
     }
@@ -60,9 +60,9 @@ public struct KeeperRoster: Equatable, Sendable {
         return keepers
     }
 
-    /// Whether a node of this release has a disk, or a voter that is away may have one.
+    /// Whether a node has a disk, or a voter that is away may have one.
     func hasDisk(in view: View) -> Bool {
-        view.voters.members.contains { !$0.isVolatile && mayKeep($0.node) }
+        view.voters.members.contains { !$0.isVolatile }
             || nodes.values.contains { $0.hasDisk && $0.takesPart(in: view) }
     }
 
@@ -94,15 +94,7 @@ public struct KeeperRoster: Equatable, Sendable {
 
     func isPresent(_ node: NodeID) -> Bool { nodes[node]?.status.isPresent ?? false }
 
-    /// Whether the node is not known to have a release without a keeper.
-    func mayKeep(_ node: NodeID) -> Bool { nodes[node]?.isSupported ?? true }
-
-    func isDraining(_ server: ServerInstance) -> Bool { node(of: server)?.isDraining ?? false }
-
-    /// Whether the server has a release that stores no rooms.
-    func isUnsupported(_ server: ServerInstance) -> Bool { node(of: server)?.isSupported == false }
-
-    private func node(of server: ServerInstance) -> Node? {
-        nodes[server.id].flatMap { $0.instance == server.instance ? $0 : nil }
+    func isDraining(_ server: ServerInstance) -> Bool {
+        nodes[server.id].map { $0.instance == server.instance && $0.isDraining } ?? false
     }
 }

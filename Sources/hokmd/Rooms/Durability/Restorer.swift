@@ -109,10 +109,10 @@ struct Restorer {
     ///
     /// - Returns: the orphans that are outdated, in the order of their codes.
     mutating func review(
-        at own: ServerInstance?, in map: ServerMap, seesMajority: Bool, now: Milliseconds
+        at own: ServerInstance, in map: ServerMap, seesMajority: Bool, now: Milliseconds
     ) -> [StoredRoom] {
         deadline = nil
-        guard let view = map.view, let own, map.contains(own) else { return [] }
+        guard let view = map.view, map.contains(own) else { return [] }
         // Two keepers may have different records of the same rank, so the order must be fixed.
         let answers = inventories.sorted { $0.key.rawValue < $1.key.rawValue }.map(\.value).filter {
             $0.view == view.number && Lineage.areRelated($0.header.lineage, view.lineage)
@@ -130,7 +130,7 @@ struct Restorer {
         let writers = answers.flatMap(\.header.writers).filter { horizon?.outdates($0) != true }
         findUnproven(among: writers, in: map, now: now)
         // Only a voter is sure to have been there when the rooms last ran.
-        let voters = Set(view.voters.members.map(\.node).filter(roster.mayKeep))
+        let voters = Set(view.voters.members.map(\.node))
         mayRestore =
             !isWaiting && seesMajority && unproven.isEmpty
             && (voters.isEmpty || !voters.isDisjoint(with: answered))

@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 
 /// Tracks which revisions of one room need a record on disk, and which of them still wait for it.
@@ -38,6 +39,8 @@ struct RoomStorage {
     }
 
     mutating func wrote(epoch: UInt64, isExact: Bool, in sequence: UInt64, now: Milliseconds) {
+        invariant(
+            written?.epoch ?? 0 <= epoch && latestBatch ?? 0 <= sequence, "records are in order")
         if written?.epoch != epoch { firstOfEpoch = sequence }
         // The first record also stands for the revisions before it.
         awaited.append((written == nil ? 0 : revision, sequence))

@@ -17,7 +17,7 @@ enum TakeoverDecision {
     ///   - own: this server.
     init(
         on takeover: Takeover, of takeovers: Takeovers, ownCopy: RoomOffer?,
-        at own: ServerInstance?, in map: ServerMap
+        at own: ServerInstance, in map: ServerMap
     ) {
         let ownCopyIsNewest =
             ownCopy.map { Self.isNewest($0, takeovers, at: own, in: map) } ?? false
@@ -44,7 +44,7 @@ enum TakeoverDecision {
     /// Whether this server's own copy is the newest: it held the room in the previous view, and
     /// each other holder is gone or has offered its copies.
     private static func isNewest(
-        _ copy: RoomOffer, _ takeovers: Takeovers, at own: ServerInstance?, in map: ServerMap
+        _ copy: RoomOffer, _ takeovers: Takeovers, at own: ServerInstance, in map: ServerMap
     ) -> Bool {
         copy.validated + 1 == map.number
             && copy.pair.allSatisfy {

@@ -1,11 +1,15 @@
+internal import Core
 internal import Game
 internal import Link
 
-/// All takeovers in the current view.
+/// Collects the copies of the rooms that the current view assigns to this server, and continues each
+/// room from the newest one (docs/decisions/takeover.md).
 struct Takeovers {
-    var pending: [RoomCode: Takeover] = [:]
+    private let settings: RoomSettings
+    private let store: any RoomStore
+    private(set) var pending: [RoomCode: Takeover] = [:]
     /// The takeovers that the next turns decide, the first one last.
-    var queue: [RoomCode] = []
+    private var queue: [RoomCode] = []
     /// False only if no takeover has a possibly stale copy.
     private var mayHaveStale = false
     /// Servers that have offered all their copies in the current view.
@@ -13,13 +17,18 @@ struct Takeovers {
 
     /// Four seats with all inputs that a gateway keeps for each, and the most spectators, twice.
     private static let waitingMax = 2 * (4 * 65 + RoomSettings.spectatorsMax)
+    /// A takeover replays the room's hand. So many take a few milliseconds, in which no other room
+    /// moves.
+    static let perTurnMax = 32
+
+    init(_ settings: RoomSettings, store: any RoomStore) {
+        (self.settings, self.store) = (settings, store)
+    }
 
     /// Sorted, because equal inputs must give equal effects.
-    var sortedCodes: [RoomCode] { Self.sorted(pending) }
+    private var sortedCodes: [RoomCode] { pending.keys.sorted { $0.number < $1.number } }
 
-    private static func sorted(_ takeovers: [RoomCode: Takeover]) -> [RoomCode] {
-        takeovers.keys.sorted { $0.number < $1.number }
-    }
+    mutating func begin(_ code: RoomCode) { pending[code] = pending[code] ?? Takeover() }
 
     /// Queues all takeovers. Rooms whose players wait for an answer come first.
     mutating func queueAll() {
@@ -28,44 +37,78 @@ struct Takeovers {
         }.sorted { ($0.rank, $0.code.number) > ($1.rank, $1.code.number) }.map(\.code)
     }
 
-    /// Starts over for a newer view.
-    ///
-    /// - Returns: the frames that waited, with their rooms.
-    mutating func restart() -> [(room: RoomCode, waiting: Takeover.WaitingFrame)] {
-        completedOffers = []
-        return interrupt()
-    }
+    var hasQueue: Bool { !queue.isEmpty }
+    mutating func popQueue() -> RoomCode? { queue.popLast() }
 
-    /// Ends all takeovers without a result.
+    /// Ends all takeovers without a result, and returns the frames that waited.
     mutating func interrupt() -> [(room: RoomCode, waiting: Takeover.WaitingFrame)] {
-        let interrupted = pending
-        (pending, queue, mayHaveStale) = ([:], [], false)
-        return Self.sorted(interrupted).flatMap { code in
-            (interrupted[code]?.waiting ?? []).map { (room: code, waiting: $0) }
-        }
+        defer { self = Takeovers(settings, store: store) }
+        return sortedCodes.flatMap { code in (pending[code]?.waiting ?? []).map { (code, $0) } }
     }
 
     // MARK: Offers
 
-    mutating func completeOffers(of server: ServerInstance) { completedOffers.insert(server) }
+    /// - Returns: whether the offer counts for a takeover.
+    mutating func add(
+        _ offer: RoomOffer, from peer: ServerInstance, _ rooms: inout RunningRooms,
+        _ copies: RoomCopies,
+        _ cluster: ClusterStatus, in turn: inout RoomsTurn
+    ) -> Bool {
+        let code = offer.room
+        if let epoch = rooms.ended.epoch(of: code), epoch >= offer.epoch {
+            turn.send(.drop(code, epoch: epoch), to: peer)
+        } else if let running = rooms[code] {
+            running.replication.addFormerHolder(peer)
+            rooms.markChanged(running)
+        } else if let epoch = copies.superseded.epoch(of: code), epoch >= offer.epoch {
+            turn.send(.drop(code, epoch: epoch + 1), to: peer)
+        } else if cluster.isOwner(of: code), offer.validated < .max, offer.revision < .max {
+            // Both numbers are incremented later, which must not overflow.
+            pending[code, default: Takeover()].offers[peer] = offer
+            return true
+        }
+        return false
+    }
+
+    mutating func dropOffers(of code: RoomCode, before epoch: UInt64, in turn: inout RoomsTurn) {
+        for holder in pending[code]?.offers.filter({ $0.value.epoch < epoch }).keys.sorted() ?? [] {
+            pending[code]?.offers[holder] = nil
+            turn.send(.drop(code, epoch: epoch), to: holder)
+        }
+    }
+
+    /// Handles a server's confirmation that it has offered all its copies.
+    mutating func completeOffers(of peer: ServerInstance, _ rooms: inout RunningRooms) {
+        completedOffers.insert(peer)
+        for running in rooms.sorted(where: { $0.replication.awaited.contains(peer) }) {
+            running.replication.stopAwaiting(peer)
+            rooms.markChangedSoon(running)
+        }
+    }
 
     func hasAllOffers(of server: ServerInstance) -> Bool { completedOffers.contains(server) }
 
     /// Whether every other server of the view has offered all its copies. A room that is not here
     /// then is on none of them.
-    func hasAllOffers(in map: ServerMap, at own: ServerInstance?) -> Bool {
+    func hasAllOffers(in map: ServerMap, at own: ServerInstance) -> Bool {
         map.servers.allSatisfy { $0 == own || completedOffers.contains($0) }
+    }
+
+    /// Whether no other server or disk can have a copy of a room that is not here.
+    ///
+    /// - Parameter isNew: whether the code was just drawn. Such a room does not wait for disks.
+    func knowsAllCopies(of code: RoomCode, isNew: Bool = false, _ cluster: ClusterStatus) -> Bool {
+        pending[code] == nil && hasAllOffers(in: cluster.map, at: cluster.own)
+            && (isNew || !store.isSearching)
     }
 
     // MARK: Frames that wait
 
-    /// Keeps a frame until the takeover of its room is finished.
-    ///
-    /// - Returns: false if too many frames wait. Then all frames of the session are dropped: it
-    ///   attaches again and resends them.
+    /// Keeps a player's frame until the room is here, or is known not to exist. If too many wait, all
+    /// frames of the session are dropped: it attaches again and resends them.
     mutating func enqueue(
-        _ frame: GatewayFrame, from gateway: GatewayID, for code: RoomCode
-    ) -> Bool {
+        _ frame: GatewayFrame, from gateway: GatewayID, for code: RoomCode, in turn: inout RoomsTurn
+    ) {
         var takeover = pending.removeValue(forKey: code) ?? Takeover()
         let hasSpace = takeover.waiting.count < Self.waitingMax
         var startsOver = !hasSpace
@@ -73,7 +116,7 @@ struct Takeovers {
         if startsOver { takeover.waiting.removeAll { $0.frame.session == frame.session } }
         if hasSpace { takeover.waiting.append(.init(frame: frame, gateway: gateway)) }
         pending[code] = takeover
-        return hasSpace
+        if !hasSpace { turn.send(.moved(frame.session), to: gateway) }
     }
 
     func hasWaiting(_ session: SessionID, of gateway: GatewayID, for code: RoomCode) -> Bool {
@@ -91,11 +134,112 @@ struct Takeovers {
         }
     }
 
-    // MARK: Possibly stale copies
+    // MARK: Decisions
 
-    mutating func markPossiblyStale(_ code: RoomCode, now: Milliseconds) {
-        if pending[code]?.possiblyStaleSince == nil { pending[code]?.possiblyStaleSince = now }
+    /// Takes a room over if no newer copy can arrive.
+    ///
+    /// - Returns: the frames that waited, if the takeover has ended.
+    mutating func decide(
+        _ code: RoomCode, _ rooms: inout RunningRooms, _ copies: inout RoomCopies,
+        _ cluster: ClusterStatus, in turn: inout RoomsTurn
+    ) -> [Takeover.WaitingFrame] {
+        guard let takeover = pending[code] else { return [] }
+        let (own, map) = (cluster.own, cluster.map)
+        func start(_ room: Room, formerHolders: [ServerInstance]) -> [Takeover.WaitingFrame] {
+            invariant(room.state.code == code, "a record is that of its room")
+            let replication = RoomReplication(
+                of: code, in: cluster,
+                formerHolders: Set(takeover.offers.keys).union(formerHolders),
+                committed: room.state.audience.revision)
+            let running = ReplicatedRoom(room, replication)
+            if let owner = formerHolders.first, owner != own, !map.contains(owner) {
+                running.ownerLostAt = cluster.lostAt[owner] ?? turn.now
+            }
+            rooms.takeOver(running, in: &turn)
+            return end(code, &copies)
+        }
+        var stale: RoomOffer?
+        switch TakeoverDecision(
+            on: takeover, of: self, ownCopy: copies[code]?.offer(of: code), at: own, in: map)
+        {
+        case .wait: return []
+        case .noCopy: break
+        case .possiblyStale(let best): stale = best
+        case .takeOver(let best):
+            guard let room = room(from: best, now: turn.now) else {
+                // Only a later release writes an acknowledged record that is unreadable here.
+                turn.counters.recordsUnusable += 1
+                return giveUp(code, &rooms, &copies, in: &turn)
+            }
+            turn.counters.roomsTakenOver += 1
+            return start(room, formerHolders: best.pair)
+        }
+        let missing = MissingRoom(
+            code: code, takeover: takeover, copy: stale,
+            isOwnCopyStored: copies[code]?.storedIn != nil,
+            endedIn: rooms.ended.epoch(of: code))
+        switch store.restore(missing, by: map, in: &turn) {
+        case .restored(let room): return start(room, formerHolders: [])
+        case .ended(let epoch): rooms.recordEnd(of: code, epoch: epoch, in: &turn)
+        case .wait: if stale == nil { return [] }
+        case .notStored: break
+        }
+        guard let stale else { return pending.removeValue(forKey: code)?.waiting ?? [] }
+        pending[code]?.possiblyStaleSince = takeover.possiblyStaleSince ?? turn.now
         mayHaveStale = true
+        relieveDraining(of: stale, &copies, cluster, in: &turn)
+        return []
+    }
+
+    /// Keeps the best copy here while it is possibly stale, and has draining servers drop theirs:
+    /// a drain need not wait until the takeover ends. This may then be the only copy, which
+    /// `ViewHistory.mayHaveLost` takes into account.
+    private mutating func relieveDraining(
+        of best: RoomOffer, _ copies: inout RoomCopies, _ cluster: ClusterStatus,
+        in turn: inout RoomsTurn
+    ) {
+        let offers = pending[best.room]?.offers ?? [:]
+        let leaving = offers.keys.filter {
+            cluster.draining.contains($0) || cluster.map.isDraining($0)
+        }
+        guard !leaving.isEmpty, cluster.history.awaitedUntil == nil else { return }
+        copies.keep(best, isStored: offers.contains { $1.isStored(by: $0) }, cluster, in: turn)
+        for holder in leaving.sorted() {
+            pending[best.room]?.offers[holder] = nil
+            turn.send(.drop(best.room, epoch: best.epoch), to: holder)
+        }
+    }
+
+    private func room(from copy: RoomOffer, now: Milliseconds) -> Room? {
+        try? Room(record: copy.record, revision: copy.revision, settings: settings, now: now)
+    }
+
+    private mutating func end(_ code: RoomCode, _ copies: inout RoomCopies) -> [Takeover
+        .WaitingFrame]
+    {
+        copies.remove(code)
+        store.forget(code)
+        return pending.removeValue(forKey: code)?.waiting ?? []
+    }
+
+    // MARK: Lost rooms
+
+    /// Ends a room, has its copies dropped everywhere, and returns the frames that waited for it.
+    mutating func giveUp(
+        _ code: RoomCode, _ rooms: inout RunningRooms, _ copies: inout RoomCopies,
+        in turn: inout RoomsTurn
+    ) -> [Takeover.WaitingFrame] {
+        let offers = pending[code]?.offers ?? [:]
+        let best = (offers.values + [copies[code]?.offer(of: code)].compactMap { $0 })
+            .max { ($0.epoch, $0.revision) < ($1.epoch, $1.revision) }
+        if let best, room(from: best, now: turn.now)?.state.position.isRunning ?? true {
+            turn.counters.matchesLost += 1
+        }
+        turn.counters.roomsEnded += 1
+        let epoch = best?.epoch ?? 0
+        rooms.recordEnd(of: code, epoch: epoch, in: &turn)
+        for holder in offers.keys.sorted() { turn.send(.drop(code, epoch: epoch), to: holder) }
+        return end(code, &copies)
     }
 
     /// When the first room with a possibly stale copy is given up.

@@ -63,10 +63,8 @@ struct ViewHistory {
 
     /// Whether the room may have been lost: all its holders left before others had it, and one of
     /// them left so recently that it is still waited for. While views are missing, this is assumed.
-    func mayHaveLost(
-        _ room: RoomCode, in map: ServerMap, _ replication: ReplicationState,
-        at own: ServerInstance, now: Milliseconds
-    ) -> Bool {
+    func mayHaveLost(_ room: RoomCode, in cluster: ClusterStatus, now: Milliseconds) -> Bool {
+        let (map, own, replication) = (cluster.map, cluster.own, cluster.replicated)
         // No server may have the missing views any more, so the wait for them is limited.
         let ignoresMissing =
             missingSince.map { $0 + RoomSettings.newestCopyWaitMax <= now } ?? true

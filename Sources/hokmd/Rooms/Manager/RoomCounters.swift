@@ -34,6 +34,8 @@ public struct RoomCounters: Equatable, Sendable {
     public internal(set) var recordsUnusable = 0
     /// Rooms that ended because only possibly stale copies were left.
     public internal(set) var roomsWithStaleCopies = 0
+    /// Rooms that were ended because they broke an invariant.
+    public internal(set) var roomsBroken = 0
     /// Pauses that players were told of.
     public internal(set) var pauses = 0
     /// Rooms of which no copy was left when their players returned.

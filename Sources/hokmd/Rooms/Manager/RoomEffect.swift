@@ -13,6 +13,9 @@ public enum RoomEffect: Equatable, Sendable {
     /// A revision was committed this long after the change. If the players were told of a pause, it
     /// ends now.
     case committed(after: Milliseconds, endsPause: Bool)
+    /// The time from the loss of a room's owner to the first commit on this server.
+    case failedOver(after: Milliseconds)
+    case brokeInvariant(RoomCode, rule: String)
     /// Find a strong bot's move outside of the event loop, and return it with `botMoved`.
     indirect case findBotMove(BotMoveRequest)
     /// The turn is over for which this room's bot needed a move.
@@ -23,7 +26,6 @@ public enum RoomEffect: Equatable, Sendable {
     case arrived(SessionID)
     /// A player reported this name to the operator.
     case reported(RoomCode, name: String)
-    indirect case answer(ticket: UInt64, MatchAnswer)
 }
 
 /// A turn for which a bot needs a move that takes too long for the event loop.

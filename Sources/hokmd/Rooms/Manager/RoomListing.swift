@@ -4,7 +4,7 @@ public import Link
 /// A room as operators see it: its progress and the number of players. It has no card and no name.
 public struct RoomListing: Equatable, Sendable {
     public var code: RoomCode
-    /// The owner first, then the successors; empty outside of a cluster.
+    /// The owner first, then the successors.
     public var holders: [ServerInstance]
     public var epoch: UInt64
     public var isPaused: Bool
@@ -18,9 +18,7 @@ public struct RoomListing: Equatable, Sendable {
 
 extension RoomManager {
     /// Every room that runs here, in the order of their codes.
-    public var listing: [RoomListing] {
-        rooms.all.values.map { RoomListing($0) }.sorted { $0.code.number < $1.code.number }
-    }
+    public var listing: [RoomListing] { rooms.sorted().map { RoomListing($0) } }
 
     /// A room that runs here or of which this server holds a copy.
     public func listing(of code: RoomCode) -> RoomListing? {

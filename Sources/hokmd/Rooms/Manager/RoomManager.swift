@@ -1,266 +1,371 @@
 internal import Core
-public import Game
+internal import Game
+internal import Gossip
 public import Link
-public import PlayerProtocol
+internal import PlayerProtocol
 
-/// All rooms of a server, as a state machine without I/O.
+/// All rooms of a server, as a state machine without I/O. It passes each event to the part whose job
+/// it is: `RunningRooms` runs rooms, `RoomCopies` copies them, `Takeovers` continues them from copies,
+/// and `Reception` lets sessions in. All four reach disks only through `RoomStore`.
 ///
-/// Frames, views and the time go in. The caller ends each turn with `endTurn`, then carries out the
-/// effects in `turn.effects` and calls `advance` at `nextDeadline`. No frame for a player is
-/// released before the room's successors hold the state that it shows.
-///
-/// `Replication` keeps copies of each room on other servers. `Failover` handles lost servers and
-/// newer views, and continues rooms from their copies. `Durability` stores rooms on disks.
-/// `Site` takes a site's orders and stores results.
+/// The caller ends each turn with `endTurn`, carries out `turn.effects`, and calls `continueFailover`
+/// and `runTimers` at `nextDeadline`. No frame for a player is released before the room's successors
+/// hold the state that it shows.
 public struct RoomManager {
     let settings: RoomSettings
-    let newSecret: @Sendable () -> Seed
-    /// The time and the effects of the current turn.
     var turn: RoomsTurn
-    var rooms: RunningRooms
-
-    /// This server; nil if it is not part of a cluster. No view is awaited then, and the properties
-    /// below stay empty.
-    public internal(set) var instance: ServerInstance?
-    public internal(set) var map: ServerMap
-    var copies = CopyStore()
-    var replicationState = ReplicationState()
-    var peers = PeerStatus()
-    var takeovers = Takeovers()
-    var history: ViewHistory
-    var deferred = DeferredFrames()
-    var restorer = Restorer()
-    var desk = SiteDesk()
-    private var overload = OverloadGate()
-    /// The instance numbers of the rooms that `roomsVanished` has counted.
-    var vanished: Set<UInt64> = []
+    private(set) var cluster: ClusterStatus
+    private(set) var rooms: RunningRooms
+    var copies: RoomCopies
+    private(set) var takeovers: Takeovers
+    private var reception: Reception
+    private var deferred = DeferredFrames()
+    private let store: any RoomStore
+    /// Whether the server has stopped its rooms for good. It then ignores players and other servers.
+    public private(set) var isParked = false
 
     /// - Parameters:
-    ///   - instance: this server in its cluster; nil outside of one.
-    ///   - replicas: how many servers hold each room.
     ///   - wasSingleNode: whether no other server was in any view before this instance started.
     ///   - seed: for the bots' random choices; no secret depends on it.
     ///   - newSecret: returns 32 unpredictable bytes for each new room.
-    public init(
-        settings: RoomSettings, tokens: SeatTokens, instance: ServerInstance? = nil,
-        replicas: Int = 2, wasSingleNode: Bool = false, seed: UInt64,
-        newSecret: @escaping @Sendable () -> Seed
+    init(
+        settings: RoomSettings, tokens: SeatTokens, instance: ServerInstance, store: any RoomStore,
+        wasSingleNode: Bool = false, seed: UInt64, newSecret: @escaping @Sendable () -> Game.Seed
     ) {
-        self.settings = settings
-        self.instance = instance
-        self.newSecret = newSecret
-        turn = RoomsTurn(
-            tokens: tokens, durability: settings.durability, failoverTimesMax: settings.capacity)
-        rooms = RunningRooms(seed: seed, isClustered: instance != nil)
-        map = ServerMap(replicas: replicas)
-        history = ViewHistory(wasSingleNode: wasSingleNode)
+        (self.settings, self.store) = (settings, store)
+        turn = RoomsTurn(tokens: TokenIssuer(sealer: tokens))
+        cluster = ClusterStatus(
+            own: instance, replicas: settings.replicas, wasSingleNode: wasSingleNode)
+        rooms = RunningRooms(store: store, seed: seed)
+        copies = RoomCopies(store: store)
+        takeovers = Takeovers(settings, store: store)
+        reception = Reception(settings, store: store, newSecret: newSecret)
     }
 
-    // MARK: Metrics
-
+    public var instance: ServerInstance { cluster.own }
+    public var map: ServerMap { cluster.map }
     public var counters: RoomCounters { turn.counters }
     public var roomCount: Int { rooms.all.count }
-    /// Copies of rooms that other servers run or will run.
     public var copyCount: Int { copies.count }
-    /// Rooms that no other server has a copy of.
-    public var unreplicatedCount: Int { rooms.gauges.unreplicated }
-    public var pausedCount: Int { rooms.gauges.paused }
-    public var pausedPlayerCount: Int { rooms.gauges.pausedPlayers }
-    public var spectatorCount: Int { rooms.gauges.spectators }
-    var isOverloaded: Bool { overload.isClosed }
+    var isOverloaded: Bool { reception.overload.isClosed }
     /// Whether this server can stop without taking a room or a copy along.
     public var holdsNothing: Bool { rooms.all.isEmpty && copies.isEmpty }
     /// Seats that players can take before the server is full.
     public var freeCapacity: Int { max(0, settings.capacity - counters.players) }
 
-    /// Servers that drain according to gossip.
-    var draining: Set<ServerInstance> { peers.draining }
-
-    /// Whether this node sees a majority of the voters. Without one, the other servers may have
-    /// installed newer views.
-    public var seesMajority: Bool {
-        get { peers.seesMajority }
-        set {
-            guard newValue != peers.seesMajority else { return }
-            peers.seesMajority = newValue
-            turn.feed.lease.loseMajority()
-            restorer.requestReview()
-        }
-    }
+    /// Whether a draining server may stop: it holds nothing, or no other server can take its rooms.
+    public func isDrained(hasOtherServer: Bool) -> Bool { holdsNothing || !hasOtherServer }
 
     // MARK: Turns
 
-    public var nextDeadline: Milliseconds? {
-        var next =
-            takeovers.queue.isEmpty && rooms.postponed.isEmpty ? rooms.nextDeadline : turn.now
-        func consider(_ time: Milliseconds?) {
-            if let time { next = min(next ?? time, time) }
-        }
-        consider(takeovers.giveUpDeadline)
-        consider(history.awaitedUntil)
-        // Before the first turn both times are `.min`, from which a caller can't subtract.
-        consider(restorer.deadline.map { max($0, turn.now, 0) })
-        consider(desk.deadline)
-        consider(turn.feed.deadline)
-        consider(turn.feed.lease.deadline)
+    var nextDeadline: Milliseconds? {
+        var next = !takeovers.hasQueue && rooms.postponed.isEmpty ? rooms.nextDeadline : turn.now
+        if let time = takeovers.giveUpDeadline { next = min(next ?? time, time) }
+        if let time = cluster.history.awaitedUntil { next = min(next ?? time, time) }
         return next
     }
 
-    /// Does everything that is due.
-    public mutating func advance(to now: Milliseconds) {
-        continueFailover(now: now)
-        runTimers(now: now)
+    /// Does the next part of the takeovers and copies that no player waits for.
+    mutating func continueFailover(now: Milliseconds) {
+        turn.advance(to: now)
+        decideNextTakeovers()
+        rooms.continuePostponed()
     }
 
-    /// Does what is due, except `continueFailover`.
     mutating func runTimers(now: Milliseconds) {
         turn.advance(to: now)
-        if history.endWait(now: turn.now) { decideTakeovers() }
-        advanceDurability()
-        if desk.deadline ?? .max <= turn.now { reviewSite() }
-        giveUpExpiredTakeovers()
+        if cluster.endWaitForViews(now: turn.now) { decideTakeovers() }
+        for code in takeovers.expired(at: turn.now) {
+            turn.counters.roomsWithStaleCopies += 1
+            handle(takeovers.giveUp(code, &rooms, &copies, in: &turn))
+        }
         rooms.runTimers(in: &turn)
     }
 
-    /// Ends a turn: replicates the rooms that changed, and announces the view as replicated once it
-    /// is.
-    public mutating func endTurn() {
+    /// Replicates the rooms that changed, and announces the view as replicated once it is.
+    mutating func endTurn() {
         rooms.replicateChanges(in: &turn)
-        while turn.feed.hasWork {
-            flushRecords()
-            rooms.replicateChanges(in: &turn)
-        }
-        if desk.hasLedger || !turn.posting.isEmpty { postEvents() }
-        announceReplicatedView()
+        guard !cluster.hasAnnouncedView, rooms.unreplicated.isEmpty, takeovers.pending.isEmpty,
+            cluster.isInView, takeovers.hasAllOffers(in: map, at: instance)
+        else { return }
+        cluster.viewIsReplicated(by: instance)
+        for peer in cluster.others { turn.send(.replicated, to: peer) }
     }
 
-    /// Returns how long each failover since the last call took, from the loss of a room's owner to
-    /// the first commit on the next one.
-    public mutating func takeFailoverTimes() -> [Milliseconds] { turn.takeFailoverTimes() }
+    // MARK: Gateways
 
-    // MARK: Frames from gateways
-
-    /// - Parameters:
-    ///   - view: the number of the gateway's view; 0 if it always has the same one as this server.
-    ///     Frames with a newer view wait until this server has installed it: the room may have
-    ///     moved to another server and back since.
-    ///   - wallClock: seconds since 1970.
-    public mutating func receive(
-        _ frame: GatewayFrame, from gateway: GatewayID, view: UInt64 = 0,
-        now: Milliseconds, wallClock: UInt64
+    /// - Parameter view: the number of the gateway's view; 0 if it always has that of this server. A
+    ///   frame with a newer one waits for it: the room may have moved away and back since.
+    mutating func receive(
+        _ frame: GatewayFrame, from gateway: GatewayID, view: UInt64 = 0, now: Milliseconds
     ) {
         turn.advance(to: now)
-        turn.tokens.wallClock = wallClock
         guard !isParked else { return }
-        guard instance == nil || view <= map.number else {
-            if !deferred.add(frame, from: gateway, view: view) {
-                turn.send(.moved(frame.session), to: gateway)
-            }
-            return
+        if view <= map.number {
+            handle(frame, from: gateway)
+            // A room skips the queue if a player waits for its answer.
+            if takeovers.hasQueue, let code = frame.awaitedRoom { decideTakeover(of: code) }
+        } else if !deferred.add(frame, from: gateway, view: view) {
+            turn.send(.moved(frame.session), to: gateway)
         }
-        handle(frame, from: gateway)
-        hurryTakeover(for: frame)
     }
 
-    /// Handles a frame that has just arrived, or that has waited for a view or for its room.
-    mutating func handle(_ frame: GatewayFrame, from gateway: GatewayID) {
+    private mutating func handle(_ frame: GatewayFrame, from gateway: GatewayID) {
         switch frame {
         case .attach(let session, let id, let code, let attach, let profile):
-            guard isOwner(of: code) else { return turn.send(.moved(session), to: gateway) }
-            guard rooms[code] != nil || knowsAllCopies(of: code, isNew: attach.opensRoom) else {
-                return waitForTakeover(frame, from: gateway, of: code)
+            guard cluster.isOwner(of: code) else { return turn.send(.moved(session), to: gateway) }
+            guard isResponsible(for: code, isNew: attach.opensRoom) else {
+                return takeovers.enqueue(frame, from: gateway, for: code, in: &turn)
             }
-            let arrival = Arrival(gateway: gateway, session: session, id: id, profile: profile)
-            handle(attach, of: arrival, in: code)
+            var arrival = Arrival(gateway: gateway, session: session, id: id, profile: profile)
+            arrival.isFromOlderGateway = cluster.olderGateways.contains(gateway)
+            reception.handle(attach, of: arrival, to: code, &rooms, cluster, in: &turn)
         case .input(let session, let id, let code, let index, let input):
             guard let sender = rooms[code]?.room.state.audience.connection(gateway, session) else {
-                return handleInputWithoutConnection(frame, from: gateway)
+                // If the room has moved, the gateway resends the input after the next rejoin.
+                guard takeovers.hasWaiting(session, of: gateway, for: code) else { return }
+                return takeovers.enqueue(frame, from: gateway, for: code, in: &turn)
             }
             turn.counters.inputs += 1
-            rooms.change(code, in: &turn) { room, _ in
-                Inputs.handle(input, id: id, index: index, from: sender, in: &room.state)
-            }
+            change(code) { Inputs.handle(input, id: id, index: index, from: sender, in: &$0.state) }
         case .detach(let session, let code):
             takeovers.removeWaiting(session, for: code)
-            rooms.change(code, in: &turn) { room, _ in
-                Departures.detach(gateway, session, in: &room.state)
-            }
+            change(code) { Departures.detach(gateway, session, in: &$0.state) }
         case .withdraw(let session, let code):
             takeovers.removeWaiting(session, for: code)
             turn.effects.append(.arrived(session))
             // The frame is not sent to the new owner: the seat that was left there times out.
-            guard isOwner(of: code) else { return }
-            guard rooms[code] != nil || knowsAllCopies(of: code) else {
-                return waitForTakeover(frame, from: gateway, of: code)
+            guard cluster.isOwner(of: code) else { return }
+            guard isResponsible(for: code) else {
+                return takeovers.enqueue(frame, from: gateway, for: code, in: &turn)
             }
-            rooms.change(code, in: &turn) { room, _ in Departures.withdraw(session, in: &room.state)
-            }
-        case .seek, .abandon, .echo:
-            preconditionFailure("frames for the lobby must not be passed to RoomManager")
+            change(code) { Departures.withdraw(session, in: &$0.state) }
+        case .seek, .abandon, .echo: invariant(false, "the lobby's frames reach no room")
         }
     }
 
-    private mutating func handleInputWithoutConnection(
-        _ frame: GatewayFrame, from gateway: GatewayID
-    ) {
-        guard case .input(let session, let id, let code, let index, _) = frame else { return }
-        if takeovers.hasWaiting(session, of: gateway, for: code) {
-            return waitForTakeover(frame, from: gateway, of: code)
-        }
-        // In a cluster the room may have moved: the gateway resends the input after the next
-        // rejoin.
-        guard instance == nil else { return }
-        // The room ended while the input was on its way. The gateway will receive the close too.
-        turn.send(
-            .acknowledged(
-                session, index: index,
-                message: id.map { ServerMessage.error(re: $0, .noSuchRoom) }), to: gateway)
+    mutating func reached(_ gateway: GatewayID, _ capabilities: Capabilities) {
+        if !capabilities.contains(.wholeProfiles) { cluster.olderGateways.insert(gateway) }
     }
 
-    /// Handles the loss of the connection to a gateway.
-    public mutating func lost(_ gateway: GatewayID, now: Milliseconds) {
+    mutating func lost(_ gateway: GatewayID, now: Milliseconds) {
         turn.advance(to: now)
+        cluster.olderGateways.remove(gateway)
         deferred.removeAll(from: gateway)
         takeovers.removeWaiting(of: gateway)
-        let affected = rooms.sorted {
-            $0.room.state.audience.connections.contains { $0.gateway == gateway }
-        }
-        for (index, running) in affected.enumerated() {
-            // Thousands of waits that end together would delay the moves of all other rooms.
-            let start = turn.now + Milliseconds(index / 8 * 10) % RoomSettings.absenceSpreadMax
-            rooms.change(running.room.state.code, in: &turn) { room, _ in
-                room.state.audience.lose(gateway, now: start)
+        rooms.lose(gateway, in: &turn)
+    }
+
+    // MARK: Other servers
+
+    /// - Parameter view: the number of the sender's view.
+    mutating func receive(
+        _ frame: PeerFrame, from peer: ServerInstance, view: UInt64, now: Milliseconds
+    ) {
+        turn.advance(to: now)
+        guard !isParked else { return }
+        switch frame {
+        case .copy(let copy):
+            let (room, epoch, revision) = (copy.room, copy.epoch, copy.revision)
+            guard let reason = copies.accept(copy, from: peer, cluster, in: &turn) else {
+                return turn.send(.copied(room, epoch: epoch, revision: revision), to: peer)
             }
+            turn.send(.refused(room, epoch: epoch, revision: revision, reason), to: peer)
+        case .copied(let room, let epoch, let revision):
+            rooms.acknowledged(room, epoch: epoch, revision: revision, by: peer, in: &turn)
+        case .refused(let room, let epoch, let revision, let reason):
+            turn.counters.copiesRefused += 1
+            guard let running = rooms[room], running.replication.epoch == epoch else { return }
+            if reason == .otherPair, view == map.number, epoch < view {
+                // The successor missed views since the epoch began, so it cannot know that no other
+                // server had the room meanwhile. This one missed none, or the room would have stopped.
+                return rooms.beginEpoch(of: running, in: cluster)
+            }
+            running.replication.refused(by: peer, revision: revision, reason, now: turn.now)
+            rooms.markChanged(running)
+        case .drop(let room, let epoch):
+            guard !map.isFenced(peer) else { return }
+            if rooms[room]?.replication.epoch ?? epoch < epoch { rooms[room]?.isSuperseded = true }
+            takeovers.dropOffers(of: room, before: epoch, in: &turn)
+            copies.drop(room, through: epoch, now: turn.now)
+        case .offer(let offer) where view == map.number:
+            guard !map.isFenced(peer),
+                takeovers.add(offer, from: peer, &rooms, copies, cluster, in: &turn)
+            else { return }
+            decideTakeover(of: offer.room)
+        case .offered where view == map.number:
+            takeovers.completeOffers(of: peer, &rooms)
+            decideTakeovers()
+        case .replicated where view == map.number: cluster.viewIsReplicated(by: peer)
+        case .offer, .offered, .replicated:
+            // These hold for one view only.
+            guard view > map.number, !deferred.add(frame, from: peer, view: view) else { return }
+            turn.effects.append(.closeMisbehavingLink(peer))
+        case .viewsRequested(let first, let last):
+            cluster.send(map.views(from: first, through: last), to: peer, in: &turn)
+        case .views(let views):
+            cluster.learn(views, from: peer, in: &turn)
+            decideTakeovers()
+        case .replicatedViews(let views): cluster.learn(replicated: views)
+        case .vacancy, .arrived: invariant(false, "the lobby's frames reach no room")
         }
     }
 
-    // MARK: Other events
+    mutating func reached(_ peer: ServerInstance, now: Milliseconds) {
+        turn.advance(to: now)
+        copies.reached(peer, &rooms, cluster, in: &turn)
+        cluster.connect(peer, in: &turn)
+    }
+
+    /// Pauses the rooms that both servers hold, until the connection is back or a view lacks that
+    /// server. Its completed offers hold for as long as the view does.
+    mutating func lost(_ peer: ServerInstance, now: Milliseconds) {
+        turn.advance(to: now)
+        cluster.disconnect(peer, now: turn.now)
+        for running in rooms.all.values { running.replication.setConnected(peer, false) }
+        deferred.removeAll(from: peer)
+    }
+
+    // MARK: Views and takeovers
+
+    mutating func update(seesMajority: Bool) { cluster.seesMajority = seesMajority }
+
+    /// Servers that drain need not keep copies that are possibly stale.
+    mutating func update(draining servers: Set<ServerInstance>, now: Milliseconds) {
+        turn.advance(to: now)
+        cluster.draining = servers
+        decideTakeovers()
+    }
+
+    /// Installs a newer view. Rooms whose owner changes stop, and their copies are offered to the
+    /// new owner. This server takes over the rooms that the view assigns to it.
+    mutating func install(_ view: View, now: Milliseconds) {
+        guard view.number > map.number, !isParked else { return }
+        turn.advance(to: now)
+        let (previous, before) = (map.number, map.servers)
+        cluster.install(view, now: turn.now)
+        store.installed(cluster, after: before, now: turn.now)
+        let interrupted = takeovers.interrupt()
+        let missedNone =
+            before.contains(instance) && cluster.isInView && previous + 1 == view.number
+        let owned = copies.reassign(
+            &rooms, after: previous, missedNone: missedNone, cluster, in: &turn)
+        for code in owned { takeovers.begin(code) }
+        copies.offer(to: cluster.others, ended: rooms.ended, cluster, in: &turn)
+        for peer in cluster.others { cluster.requestMissingViews(from: peer, in: &turn) }
+        for each in deferred.takePeerFrames(of: view.number) {
+            receive(each.frame, from: each.peer, view: each.view, now: now)
+        }
+        decideTakeovers()
+        for each in interrupted { handleAgain(each.waiting, for: each.room) }
+        for each in deferred.takeGatewayFrames() {
+            receive(each.frame, from: each.gateway, view: each.view, now: now)
+        }
+        invariant(
+            rooms.all.allSatisfy { $1.replication.holders == map.holders(of: $0) },
+            "each room has the holders of the current view")
+    }
+
+    /// Continues as a newer instance of this server, because other nodes know a newer one than this
+    /// and accept no older one in a view (docs/decisions/takeover.md).
+    ///
+    /// For the other servers the former instance is gone with its rooms, but its memory is still
+    /// here. The rooms stop and become copies for the owners that the next view names. That view
+    /// waits for the offers of the new instance only.
+    mutating func adoptNewerInstance(_ newer: ServerInstance, now: Milliseconds) {
+        turn.advance(to: now)
+        for running in rooms.sorted() { running.sendSessionsAway(in: &turn) }
+        copies.stopAll(&rooms, view: map.number, in: &turn)
+        cluster.own = newer
+        for each in takeovers.interrupt() { handleAgain(each.waiting, for: each.room) }
+    }
+
+    /// Turns all rooms into copies for good. Sessions are not sent elsewhere: the links end soon.
+    mutating func park(now: Milliseconds) {
+        turn.advance(to: now)
+        copies.stopAll(&rooms, view: map.number, in: &turn)
+        _ = takeovers.interrupt()
+        isParked = true
+    }
+
+    /// Decides about all takeovers: some now, and the rest in later turns.
+    mutating func decideTakeovers() {
+        takeovers.queueAll()
+        decideNextTakeovers()
+    }
+
+    private mutating func decideNextTakeovers() {
+        for _ in 0..<Takeovers.perTurnMax {
+            guard let code = takeovers.popQueue() else { return }
+            decideTakeover(of: code)
+        }
+    }
+
+    private mutating func decideTakeover(of code: RoomCode) {
+        invariant(!isParked, "a parked server takes no room over")
+        handle(takeovers.decide(code, &rooms, &copies, cluster, in: &turn))
+    }
+
+    private mutating func handle(_ waiting: [Takeover.WaitingFrame]) {
+        for each in waiting { handle(each.frame, from: each.gateway) }
+    }
+
+    /// Handles a frame whose takeover was interrupted, or sends its session to the new owner.
+    private mutating func handleAgain(_ waiting: Takeover.WaitingFrame, for code: RoomCode) {
+        if cluster.isOwner(of: code) {
+            receive(waiting.frame, from: waiting.gateway, now: turn.now)
+        } else if case .attach(let session, _, _, _, _) = waiting.frame {
+            turn.send(.moved(session), to: waiting.gateway)
+        }
+    }
+
+    // MARK: Single rooms, for the server, its store and its `SiteDesk`
+
+    /// Whether this server runs the room, or would run it and waits for no copy.
+    func isResponsible(for code: RoomCode, isNew: Bool = false) -> Bool {
+        guard rooms[code] == nil else { return true }
+        return !isParked && cluster.isOwner(of: code)
+            && takeovers.knowsAllCopies(of: code, isNew: isNew, cluster)
+    }
+
+    func isCertainlyAbsent(_ code: RoomCode) -> Bool {
+        rooms[code] == nil && isResponsible(for: code)
+            && !reception.mayReturn(code, rooms.ended, cluster, now: turn.now)
+    }
+
+    mutating func open(_ code: RoomCode, _ options: TableOptions) {
+        reception.open(code, options, &rooms, cluster, in: &turn)
+    }
+
+    mutating func change(_ code: RoomCode, _ body: (inout Room) -> Void) {
+        rooms.change(code, in: &turn) { room, _ in body(&room) }
+    }
+
+    /// Has a room stored and replicated again at the end of the turn.
+    mutating func wake(_ running: ReplicatedRoom) { rooms.markChanged(running) }
+
+    /// Begins the takeover of a stored room, if this server is its owner.
+    mutating func expect(_ code: RoomCode) {
+        if rooms[code] == nil, cluster.isOwner(of: code) { takeovers.begin(code) }
+    }
+
+    /// Handles the store's answer to a room's first event.
+    mutating func posted(by running: ReplicatedRoom, isContradicted: Bool) {
+        guard !isContradicted else { return rooms.discard(running, in: &turn) }
+        running.posted(in: &turn)
+        change(running.code) { $0.state.audience.markChanged() }
+    }
 
     /// Sets how long frames wait for the event loop.
     mutating func setDelay(_ delay: Duration, now: Milliseconds) {
-        overload.update(
+        reception.overload.update(
             delay: delay, players: turn.counters.players, limit: settings.overload,
             now: Instant(nanoseconds: now * 1_000_000))
     }
 
-    /// Uses the tokens of the cluster's new keys.
-    public mutating func use(_ tokens: SeatTokens) {
-        turn.tokens.sealer = tokens
-    }
-
-    /// Handles the move that a `findBotMove` effect asked for.
-    public mutating func botMoved(
-        _ action: Action, in code: RoomCode, at mark: TurnMark, now: Milliseconds
-    ) {
-        turn.advance(to: now)
-        rooms.change(code, in: &turn) { room, _ in
-            room.botMoved(action, at: mark)
-        }
-    }
-
-    /// Reports the free seats of every public room that waits for players again, for a lobby that
+    /// Reports the free seats of every room that waits for players again, for a lobby that
     /// may not know them.
-    public mutating func announceVacancies() {
+    mutating func announceVacancies() {
         for running in rooms.sorted(where: { $0.room.announcedVacancy?.hasSeats == true }) {
             guard let vacancy = running.room.announcedVacancy else { continue }
             turn.effects.append(vacancy.report(of: running.room.state))
@@ -268,23 +373,13 @@ public struct RoomManager {
     }
 
     /// Sends a notice to every session in every room.
-    public mutating func announce(_ text: String, now: Milliseconds) {
+    mutating func announce(_ text: String, now: Milliseconds) {
         turn.advance(to: now)
-        let message = ServerMessage.notice(text)
-        for code in rooms.sortedCodes {
-            rooms.change(code, in: &turn) { room, _ in
-                room.state.audience.send(message, to: room.state.audience.connections)
+        let notice = ServerMessage.notice(text)
+        for running in rooms.sorted() {
+            change(running.code) {
+                $0.state.audience.send(notice, to: $0.state.audience.connections)
             }
-        }
-    }
-}
-
-extension Attach {
-    fileprivate var opensRoom: Bool {
-        switch self {
-        case .create, .matched: true
-        case .quick(_, let isNew): isNew
-        case .join, .resume, .watch, .rejoin: false
         }
     }
 }

@@ -19,15 +19,13 @@ public struct RoomStatus: Equatable, Sendable {
 extension RoomManager {
     /// Every room that runs here, in the order of their codes.
     public var roomStatuses: [RoomStatus] {
-        rooms.sortedCodes.compactMap { code in
-            rooms[code].map { running in
-                RoomStatus(
-                    code: code, instance: running.room.state.instance,
-                    version: running.room.metrics().version,
-                    epoch: running.replication.epoch, holders: running.replication.holders,
-                    isSafe: running.replication.isSafe,
-                    wasRestored: running.room.state.restoration.wasRestoredHere)
-            }
+        rooms.sorted().map { running in
+            RoomStatus(
+                code: running.code, instance: running.room.state.instance,
+                version: running.room.metrics().version,
+                epoch: running.replication.epoch, holders: running.replication.holders,
+                isSafe: running.replication.isSafe,
+                wasRestored: running.room.state.restoration.wasRestoredHere)
         }
     }
 

@@ -1,8 +1,6 @@
 internal import Core
-internal import DequeModule
 internal import Game
 internal import Link
-internal import PlayerProtocol
 
 /// The rooms that run on this server: changes them, runs their timers and replicates their changes.
 struct RunningRooms {
@@ -20,33 +18,25 @@ struct RunningRooms {
     private var changed: [ReplicatedRoom] = []
     /// Rooms that have something to send in a later turn, since no player waits for it.
     private(set) var postponed: [ReplicatedRoom] = []
-    /// Rooms that wait for a disk, with the number of their batch, in its order.
-    private var unstored: Deque<(sequence: UInt64, room: ReplicatedRoom)> = []
     private var generator: SplitMix64
     private let codec = CopyCodec()
-    private let isClustered: Bool
+    private let store: any RoomStore
 
     /// Limits the work of one turn: bots without thinking time play a whole hand at once.
     private static let timersPerTurnMax = 1_024
     /// A move's copy waits on the link behind those of the same turn.
     static let idleCopiesPerTurnMax = 64
 
-    /// - Parameters:
-    ///   - seed: for the bots' random choices; no secret depends on it.
-    ///   - isClustered: whether other servers may hold copies.
-    init(seed: UInt64, isClustered: Bool) {
-        generator = SplitMix64(seed: seed)
-        self.isClustered = isClustered
+    /// - Parameter seed: for the bots' random choices; no secret depends on it.
+    init(store: any RoomStore, seed: UInt64) {
+        (self.store, generator) = (store, SplitMix64(seed: seed))
     }
 
     subscript(code: RoomCode) -> ReplicatedRoom? { all[code] }
 
     /// Sorted, because the order of a dictionary differs between runs and equal inputs must give
     /// equal effects.
-    var sortedCodes: [RoomCode] { all.keys.sorted { $0.number < $1.number } }
-
-    /// The rooms that match, in the same order.
-    func sorted(where matches: (ReplicatedRoom) -> Bool) -> [ReplicatedRoom] {
+    func sorted(where matches: (ReplicatedRoom) -> Bool = { _ in true }) -> [ReplicatedRoom] {
         all.compactMap { matches($1) ? ($0.number, $1) : nil }.sorted { $0.0 < $1.0 }.map(\.1)
     }
 
@@ -56,16 +46,18 @@ struct RunningRooms {
 
     /// Starts a new room.
     mutating func open(_ running: ReplicatedRoom, in turn: inout RoomsTurn) {
-        all[running.room.state.code] = running
-        ended.forget(running.room.state.code)
+        invariant(all[running.code] == nil, "a code has one room")
+        all[running.code] = running
+        ended.forget(running.code)
         turn.counters.roomsOpened += 1
     }
 
     /// Continues a room that another server ran before.
     mutating func takeOver(_ running: ReplicatedRoom, in turn: inout RoomsTurn) {
+        invariant(all[running.code] == nil, "a running room is not taken over")
         running.room.state.audience.markChanged()
-        all[running.room.state.code] = running
-        unreplicated.insert(running.room.state.code)
+        all[running.code] = running
+        unreplicated.insert(running.code)
         running.room.begin(at: turn.now, tokens: turn.tokens)
         finishChange(of: running, since: nil, in: &turn)
     }
@@ -77,33 +69,26 @@ struct RunningRooms {
     mutating func stop(
         _ running: ReplicatedRoom, validated: UInt64, in turn: inout RoomsTurn
     ) -> HeldCopy? {
-        let code = running.room.state.code
+        let code = running.code
         let revision = running.room.state.audience.newestRevision
         var copy = HeldCopy(
             epoch: running.replication.epoch, revision: revision,
             holders: running.replication.holders, validated: validated,
             record: running.room.record(at: turn.now))
         copy.storedIn = running.storage.latestBatch
-        if running.room.bots.isSearching { turn.effects.append(.cancelBotMove(code)) }
-        for each in running.room.state.audience.connections {
-            turn.send(.moved(each.session), to: each.gateway)
-        }
-        // The room's new owner decides again about the sessions that this server refused or closed.
-        for (session, gateway) in running.room.state.audience.outbox.dismissed {
-            turn.send(.moved(session), to: gateway)
-        }
         turn.counters.players -= running.room.metrics().players
         turn.counters.heldSeats -= running.room.metrics().heldSeats
         turn.counters.roomsGivenAway += 1
         remove(code)
         guard running.isSuperseded else { return copy }
-        turn.feed.remove(code, through: copy.epoch)
+        store.remove(code, through: copy.epoch)
         return nil
     }
 
     /// Ends a room and tells its other holders to drop their copies.
     private mutating func end(_ running: ReplicatedRoom, in turn: inout RoomsTurn) {
-        let code = running.room.state.code
+        let code = running.code
+        invariant(!running.room.owesSite(), "a room ends only after its result is stored")
         // The last frames of a room that is over need no successor's acknowledgement.
         running.room.state.audience.release(through: .max, into: &turn.effects)
         remove(code)
@@ -115,6 +100,7 @@ struct RunningRooms {
 
     /// Ends a room that the ledgers contradict. Its players see nothing more of it.
     mutating func discard(_ running: ReplicatedRoom, in turn: inout RoomsTurn) {
+        running.sendSessionsAway(in: &turn)
         _ = stop(running, validated: 0, in: &turn)
         turn.counters.roomsGivenAway -= 1
         turn.counters.roomsEnded += 1
@@ -122,8 +108,7 @@ struct RunningRooms {
     }
 
     private mutating func dropCopies(of running: ReplicatedRoom, in turn: inout RoomsTurn) {
-        guard isClustered else { return }
-        let code = running.room.state.code
+        let code = running.code
         let epoch = running.replication.epoch
         recordEnd(of: code, epoch: epoch, in: &turn)
         let others = Set(running.replication.holders.dropFirst())
@@ -152,11 +137,12 @@ struct RunningRooms {
     /// Remembers the end of a room, which may have run on another server.
     mutating func recordEnd(of code: RoomCode, epoch: UInt64, in turn: inout RoomsTurn) {
         ended.add(code, epoch: epoch, at: turn.now)
-        turn.feed.remove(code, through: epoch)
+        store.remove(code, through: epoch)
     }
 
     private mutating func remove(_ code: RoomCode) {
         if let running = all.removeValue(forKey: code) {
+            running.hasStopped = true
             gauges.replace(&running.gauges, by: RoomGauges())
         }
         abandoned.remove(code)
@@ -167,8 +153,7 @@ struct RunningRooms {
     // MARK: Changes
 
     mutating func change(
-        _ code: RoomCode, in turn: inout RoomsTurn,
-        _ body: (inout Room, inout SplitMix64) -> Void
+        _ code: RoomCode, in turn: inout RoomsTurn, _ body: (inout Room, inout SplitMix64) -> Void
     ) {
         guard let running = all[code] else { return }
         let before = running.room.metrics()
@@ -177,39 +162,32 @@ struct RunningRooms {
         finishChange(of: running, since: before, in: &turn)
     }
 
-    /// - Throws: `missing` if the room does not run here, or what `body` throws.
-    mutating func change(
-        _ code: RoomCode, orThrow missing: ErrorCode, in turn: inout RoomsTurn,
-        _ body: (inout Room) throws(ErrorCode) -> Void
-    ) throws(ErrorCode) {
-        guard let running = all[code] else { throw missing }
-        let before = running.room.metrics()
-        defer { finishChange(of: running, since: before, in: &turn) }
-        running.room.begin(at: turn.now, tokens: turn.tokens)
-        try body(&running.room)
-    }
-
     /// Does everything that follows from a change of a room.
     private mutating func finishChange(
         of running: ReplicatedRoom, since before: RoomMetrics?, in turn: inout RoomsTurn
     ) {
         let wasInMatch = (before ?? running.room.metrics()).isInMatch
-        running.room.finish(
-            reportsResults: turn.reportsResults, using: &generator, effects: &turn.effects)
+        let isSound = running.room.finishOrAbort(
+            reportsResults: store.reportsResults, using: &generator, effects: &turn.effects)
+        if !isSound {
+            turn.counters.roomsBroken += 1
+            turn.counters.matchesLost += wasInMatch ? 1 : 0
+        }
         let after = running.room.metrics()
-        let versions = before.map { after.version - $0.version } ?? 0
+        let versions = before.map { isSound ? after.version - $0.version : 0 } ?? 0
         turn.counters.commits += versions % Restoration.versionStep
         if versions >= Restoration.versionStep, after.isInMatch {
             turn.counters.roomsDealtAnew += 1
         }
         turn.counters.players += after.players - (before?.players ?? 0)
         turn.counters.heldSeats += after.heldSeats - (before?.heldSeats ?? 0)
+        invariant(turn.counters.players <= turn.counters.heldSeats, "each player holds a seat")
         if after.players == 0 {
-            abandoned.insert(running.room.state.code)
+            abandoned.insert(running.code)
         } else if before?.players == 0 {
-            abandoned.remove(running.room.state.code)
+            abandoned.remove(running.code)
         }
-        if after.isInMatch != wasInMatch {
+        if after.isInMatch != wasInMatch, isSound {
             running.matches.record(
                 isStart: after.isInMatch, in: running.room.state.audience.revision + 1)
         }
@@ -217,7 +195,21 @@ struct RunningRooms {
             end(running, in: &turn)
         } else {
             markChanged(running)
-            timers.schedule(running.room.state.code, at: running.nextDeadline)
+            timers.schedule(running.code, at: running.nextDeadline)
+        }
+    }
+
+    /// Removes the sessions of a gateway whose link has ended.
+    mutating func lose(_ gateway: GatewayID, in turn: inout RoomsTurn) {
+        let affected = sorted {
+            $0.room.state.audience.connections.contains { $0.gateway == gateway }
+        }
+        for (index, running) in affected.enumerated() {
+            // Thousands of waits that end together would delay the moves of all other rooms.
+            let start = turn.now + Milliseconds(index / 8 * 10) % RoomSettings.absenceSpreadMax
+            change(running.code, in: &turn) { room, _ in
+                room.state.audience.lose(gateway, now: start)
+            }
         }
     }
 
@@ -286,10 +278,11 @@ struct RunningRooms {
         guard !changed.isEmpty else { return }
         for running in changed {
             running.isMarkedChanged = false
-            let code = running.room.state.code
-            guard !running.room.hasEnded, all[code] === running else { continue }
-            if running.store(in: &turn) { unstored.append((turn.feed.sequence, running)) }
-            running.replicate(compressedBy: codec, in: &turn)
+            let code = running.code
+            guard !running.hasStopped else { continue }
+            running.room.state.audience.closeRevision()
+            store.save(running, in: &turn)
+            running.replicate(compressedBy: codec, store: store, in: &turn)
             if running.replication.isSafe, !unreplicated.isEmpty { unreplicated.remove(code) }
             gauges.replace(&running.gauges, by: RoomGauges(of: running))
             running.plannedDeadline = running.nextDeadline
@@ -299,28 +292,18 @@ struct RunningRooms {
         changed.removeAll(keepingCapacity: true)
     }
 
-    /// Lets the rooms continue whose records are on disk, and has all rooms decide again if the
-    /// keepers need other records now.
-    mutating func reviewStorage(in turn: inout RoomsTurn) {
-        if turn.feed.review(now: turn.now) {
-            for code in sortedCodes { if let running = all[code] { markChanged(running) } }
-        }
-        while let first = unstored.first, first.sequence <= turn.feed.confirmed {
-            unstored.removeFirst()
-            markChanged(first.room)
-        }
-    }
-
-    /// Lets a room continue whose first event the ledgers have stored.
-    mutating func posted(by running: ReplicatedRoom, in turn: inout RoomsTurn) {
-        running.posted(in: &turn)
-        change(running.room.state.code, in: &turn) { room, _ in room.state.audience.markChanged() }
-    }
-
-    /// Gives a room other holders, or the same holders under a newer epoch.
-    mutating func replace(_ replication: RoomReplication, of running: ReplicatedRoom) {
-        running.replication = replication
-        unreplicated.insert(running.room.state.code)
+    /// Continues a room under the epoch of the current view, with the holders that it names.
+    mutating func beginEpoch(of running: ReplicatedRoom, in cluster: ClusterStatus) {
+        let old = running.replication
+        invariant(old.epoch < cluster.map.number, "the epochs of a room rise")
+        let former =
+            cluster.map.holders(of: running.code) == old.holders ? [] : old.holders.dropFirst()
+        running.replication = RoomReplication(
+            of: running.code, in: cluster,
+            awaited: old.awaited.union(former).filter { cluster.map.contains($0) },
+            formerHolders: old.formerHolders.union(former), committed: old.committed,
+            pendingSince: old.pendingSince)
+        unreplicated.insert(running.code)
         // The same state is a new revision under the new epoch.
         running.room.state.audience.markChanged()
         markChangedSoon(running)

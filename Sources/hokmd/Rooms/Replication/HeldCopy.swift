@@ -13,18 +13,9 @@ struct HeldCopy {
     var record: [UInt8]
     /// The batch in which this server last sent the room to the keepers, if it answers for its record.
     var storedIn: UInt64?
+}
 
-    init(
-        epoch: UInt64, revision: UInt64, holders: [ServerInstance], validated: UInt64,
-        record: [UInt8]
-    ) {
-        self.epoch = epoch
-        self.revision = revision
-        self.holders = holders
-        self.validated = validated
-        self.record = record
-    }
-
+extension HeldCopy {
     init(_ offer: RoomOffer) {
         self.init(
             epoch: offer.epoch, revision: offer.revision, holders: offer.pair,
@@ -36,4 +27,9 @@ struct HeldCopy {
             room: room, epoch: epoch, revision: revision, pair: holders, validated: validated,
             record: record)
     }
+}
+
+extension RoomOffer {
+    /// A copy is stored by the room's former owner, or by a server that got it from one that drained.
+    func isStored(by server: ServerInstance) -> Bool { !pair.dropFirst().contains(server) }
 }

@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import Link
 
@@ -5,9 +6,12 @@ internal import Link
 ///
 /// This is a class because a room is large: it is changed in place and never copied.
 final class ReplicatedRoom {
+    let code: RoomCode
     var room: Room
     var replication: RoomReplication
-    private(set) var storage = RoomStorage()
+    var storage = RoomStorage()
+    /// Whether the room has ended or left this server.
+    var hasStopped = false
     /// Whether the players were told that the room is paused.
     private(set) var isPauseAnnounced = false
     /// When the connection to the previous owner was lost; nil after the first commit on this
@@ -28,8 +32,7 @@ final class ReplicatedRoom {
     private(set) var heldSince: Milliseconds?
 
     init(_ room: Room, _ replication: RoomReplication) {
-        self.room = room
-        self.replication = replication
+        (code, self.room, self.replication) = (room.state.code, room, replication)
     }
 
     /// Since when the game has been paused because a copy, a record or a result is unacknowledged.
@@ -47,48 +50,21 @@ final class ReplicatedRoom {
         return min(notice, retry)
     }
 
-    /// Closes the room's revision, and writes its record if one is due.
-    ///
-    /// - Returns: whether the room now waits for the batch of this turn.
-    func store(in turn: inout RoomsTurn) -> Bool {
-        room.state.audience.closeRevision()
-        if let pause = storage.confirm(through: turn.feed.confirmed, now: turn.now) {
-            endWaitForDisks(after: pause, in: &turn)
+    /// Tells the sessions that the room no longer runs here.
+    func sendSessionsAway(in turn: inout RoomsTurn) {
+        if room.bots.isSearching { turn.effects.append(.cancelBotMove(code)) }
+        for each in room.state.audience.connections {
+            turn.send(.moved(each.session), to: each.gateway)
         }
-        let (policy, isLeaseOver) = (turn.feed.policy, turn.feed.lease.isOver(at: turn.now))
-        guard policy.isActive || isLeaseOver else {
-            storage.forget()
-            return false
+        // The room's new owner decides again about the sessions that this server refused or closed.
+        for (session, gateway) in room.state.audience.outbox.dismissed {
+            turn.send(.moved(session), to: gateway)
         }
-        // No player knows a new room before its successor has it. If this server were cut off now,
-        // a record would make the repeated `create` wait for the lease.
-        guard replication.committed > 0 || !replication.hasSuccessor else { return false }
-        // A room that waits for its players stays exact, so that another crash costs no further deal.
-        let isExact =
-            replication.hasSuccessor && room.state.restoration.heldUntil == nil
-            ? policy.isExactWithSuccessor : policy.isExactWithoutSuccessor
-        let isDue = storage.needsRecord(
-            revision: room.state.audience.revision, epoch: replication.epoch, isExact: isExact,
-            eachRevision: isExact || isLeaseOver)
-        guard isDue || room.state.needsCheckpoint else { return false }
-        room.state.needsCheckpoint = false
-        storage.wrote(
-            epoch: replication.epoch, isExact: isExact, in: turn.feed.sequence, now: turn.now)
-        turn.feed.put(record(in: turn))
-        return true
-    }
-
-    /// The room's present state for the keepers.
-    func record(in turn: borrowing RoomsTurn) -> StoredRoom? {
-        turn.feed.record(
-            storage.isExact ? .exact : .checkpoint, of: room.state.code, epoch: replication.epoch,
-            revision: room.state.audience.revision, savedAt: turn.tokens.latest,
-            room.ownRecord(at: turn.now))
     }
 
     /// Sends the newest state to the successors that lack it, and releases the frames of every
     /// state that all successors hold.
-    func replicate(compressedBy codec: CopyCodec, in turn: inout RoomsTurn) {
+    func replicate(compressedBy codec: CopyCodec, store: any RoomStore, in turn: inout RoomsTurn) {
         let now = turn.now
         if let pause = replication.commitWithoutSuccessor(room.state.audience.revision, now: now) {
             if isPauseAnnounced { turn.effects.append(.committed(after: pause, endsPause: true)) }
@@ -97,6 +73,7 @@ final class ReplicatedRoom {
         while let (target, sent, base) = replication.sendNextCopy(
             of: room.state.audience.revision, now: now, record: { room.ownRecord(at: now) })
         {
+            invariant(sent.record.count <= PeerFrame.recordBytesMax, "a record fits its frame")
             let compressed = codec.compress(sent.record, against: base?.record ?? [])
             turn.counters.copiesSent += 1
             turn.counters.copyBytesSent += UInt64(compressed.count)
@@ -104,21 +81,22 @@ final class ReplicatedRoom {
             turn.send(
                 .copy(
                     RoomCopy(
-                        room: room.state.code, epoch: replication.epoch, revision: sent.revision,
+                        room: code, epoch: replication.epoch, revision: sent.revision,
                         base: base?.revision, byteCount: sent.record.count,
                         compressed: compressed)), to: target)
         }
-        releaseCommitted(in: &turn)
+        releaseCommitted(store: store, in: &turn)
     }
 
     /// Releases the frames of committed states. Once a state is committed under this epoch, the
     /// former holders are told to drop their copies.
-    private func releaseCommitted(in turn: inout RoomsTurn) {
+    private func releaseCommitted(store: any RoomStore, in turn: inout RoomsTurn) {
+        invariant(replication.committed <= room.state.audience.revision, "a commit has a state")
         var released = min(replication.committed, storage.released)
         if let first = room.state.site?.unstored.first?.revision {
             if first <= released, replication.isSafe, !isPosting {
                 isPosting = true
-                turn.posting.append(self)
+                store.post(from: self)
             }
             if let held = room.state.site?.heldRevision {
                 (released, heldSince) = (min(released, held - 1), heldSince ?? turn.now)
@@ -129,13 +107,13 @@ final class ReplicatedRoom {
         guard replication.isSafe else { return }
         if let lost = ownerLostAt {
             ownerLostAt = nil
-            turn.recordFailover(after: turn.now - lost)
+            turn.effects.append(.failedOver(after: turn.now - lost))
         }
         guard !replication.formerHolders.isEmpty, storage.hasStoredEpoch else {
             return
         }
         for holder in replication.takeFormerHolders().sorted() {
-            turn.send(.drop(room.state.code, epoch: replication.epoch), to: holder)
+            turn.send(.drop(code, epoch: replication.epoch), to: holder)
         }
     }
 
@@ -150,6 +128,7 @@ final class ReplicatedRoom {
 
     /// Handles the ledgers' acknowledgement of the room's first event.
     func posted(in turn: inout RoomsTurn) {
+        invariant(isPosting && !hasStopped, "the store answers each event once")
         room.state.site?.unstored.removeFirst()
         isPosting = false
         guard room.state.site?.heldRevision == nil, let since = heldSince.take() else { return }
@@ -168,7 +147,7 @@ final class ReplicatedRoom {
     }
 
     /// The keepers have the room's record, or the ledgers its order or result.
-    private func endWaitForDisks(after pause: Milliseconds, in turn: inout RoomsTurn) {
+    func endWaitForDisks(after pause: Milliseconds, in turn: inout RoomsTurn) {
         if isPauseAnnounced, pendingSince == nil {
             turn.effects.append(.committed(after: pause, endsPause: true))
         }
@@ -207,7 +186,7 @@ extension Room {
     }
 
     fileprivate mutating func ownDeadline() -> Milliseconds? { nextDeadline }
-    fileprivate mutating func ownRecord(at now: Milliseconds) -> [UInt8] { record(at: now) }
+    mutating func ownRecord(at now: Milliseconds) -> [UInt8] { record(at: now) }
 }
 
 /// Counts the starts and ends of one room's matches.

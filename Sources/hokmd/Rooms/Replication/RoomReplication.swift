@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import Link
 
@@ -53,22 +54,25 @@ struct RoomReplication {
     /// servers learns the newer view meanwhile.
     static let retryAfter: Milliseconds = 25
 
+    /// Begins the epoch of the current view.
+    ///
     /// - Parameters:
     ///   - committed: the latest revision that all earlier holders had.
     ///   - pendingSince: since when the room has been paused, also under earlier holders.
     init(
-        epoch: UInt64, holders: [ServerInstance], awaited: Set<ServerInstance> = [],
+        of code: RoomCode, in cluster: ClusterStatus, awaited: Set<ServerInstance> = [],
         formerHolders: Set<ServerInstance> = [], committed: UInt64,
-        pendingSince: Milliseconds? = nil, isConnected: (ServerInstance) -> Bool
+        pendingSince: Milliseconds? = nil
     ) {
-        self.epoch = epoch
-        self.holders = holders
+        let holders = cluster.map.holders(of: code)
+        invariant(holders.first == cluster.own, "only its owner runs a room")
+        (epoch, self.holders) = (cluster.map.number, holders)
         self.awaited = awaited
         self.formerHolders = formerHolders.subtracting(holders)
         self.committed = committed
         self.pendingSince = pendingSince
         successors = holders.dropFirst().map {
-            Successor(server: $0, isConnected: isConnected($0))
+            Successor(server: $0, isConnected: cluster.isConnected($0))
         }
     }
 
@@ -126,6 +130,7 @@ struct RoomReplication {
         guard let index = successors.firstIndex(where: { $0.server == successor }),
             let sent = successors[index].unacknowledged, sent.revision == revision
         else { return nil }
+        invariant(awaited.isEmpty, "nothing commits before the former successors have offered")
         successors[index].acknowledged = sent
         successors[index].unacknowledged = nil
         let safe = successors.reduce(revision) { min($0, $1.acknowledged?.revision ?? 0) }

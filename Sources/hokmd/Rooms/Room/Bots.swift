@@ -119,7 +119,7 @@ struct Bots {
     ) {
         let view = room.table.view(for: .seat(turn.seat))
         guard let move = Bot(strength).choose(view, using: &generator) else {
-            preconditionFailure("a bot found no move for the seat on turn")
+            return room.brokenRule = "the seat on turn has a move"
         }
         make(move, by: turn.seat, in: &room)
     }

@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import Link
 internal import PlayerProtocol
@@ -5,11 +6,12 @@ internal import PlayerProtocol
 /// One table with its players and spectators, as a state machine without I/O.
 ///
 /// A change has three steps: `begin`, one event (a session attaches, an input arrives, a timer
-/// expires), and `finish`, which does everything that follows from the event.
+/// expires), and `finishOrAbort`, which does everything that follows from the event.
 ///
 /// - `State` has what the room stores. `RoomState` keeps its parts in step.
 /// - `Rules` has what each event does to that state. These types store nothing.
-/// - `Compatibility` has the formats, and all that is special about level 1 of the protocol.
+/// - `Record` has the format in which a room is copied and stored.
+/// - `Compatibility` has all that is special about level 1 of the protocol and about release 0.3.0.
 struct Room {
     var state: RoomState
     private(set) var bots: Bots
@@ -19,6 +21,7 @@ struct Room {
     private(set) var hasEnded = false
     /// The seats that were last reported to the lobby; nil before this server's first report.
     private(set) var announcedVacancy: SeatOffer?
+    private var invariants = RoomInvariants()
 
     init(state: RoomState, bots: Bots, expiry: RoomExpiry, occupancy: Occupancy) {
         (self.state, self.bots, self.expiry, self.occupancy) = (state, bots, expiry, occupancy)
@@ -41,6 +44,7 @@ struct Room {
             state.restartClocks(at: now)
         }
         state.begin(at: now, tokens: tokens)
+        invariants.begin(state)
     }
 
     mutating func handle(_ attach: Attach, of arrival: Arrival) throws(ErrorCode) {
@@ -72,7 +76,7 @@ struct Room {
         case .rejoin(let rejoin): try Arrivals.rejoin(arrival, rejoin, in: &state)
         case .watch: try Arrivals.watch(arrival, in: &state)
         }
-        TableCalls.announce(to: arrival.session, usual: bots.strength, in: &state)
+        TableMessage.announce(to: arrival.session, usual: bots.strength, in: &state)
     }
 
     /// Takes the result of a `findBotMove` effect.
@@ -142,6 +146,24 @@ struct Room {
 
     // MARK: The end of a change
 
+    /// Finishes a change and checks its outcome.
+    ///
+    /// - Returns: false if the room broke an invariant, and closes instead.
+    mutating func finishOrAbort(
+        reportsResults: Bool, using generator: inout some RandomNumberGenerator,
+        effects: inout [RoomEffect]
+    ) -> Bool {
+        if state.brokenRule == nil {
+            finish(reportsResults: reportsResults, using: &generator, effects: &effects)
+        }
+        guard let rule = invariants.brokenRule(in: state) else { return true }
+        invariant(false, rule)
+        effects.append(.brokeInvariant(state.code, rule: "\(rule)"))
+        (state, hasEnded) = (invariants.remains(of: state), false)
+        finish(reportsResults: false, using: &generator, effects: &effects)
+        return false
+    }
+
     /// Does everything that follows from the event.
     ///
     /// - Parameter reportsResults: whether the site gets the results of all matches.
@@ -162,7 +184,9 @@ struct Room {
             Claims.offer(in: &state)
         }
         Matches.startIfFull(in: &state)
-        if state.notes?.isOutdated == true { TableCalls.announce(usual: bots.strength, in: &state) }
+        if state.notes?.isOutdated == true {
+            TableMessage.announce(usual: bots.strength, in: &state)
+        }
         if reportsResults || state.site != nil, !hasEnded { finishForSite(reportsResults) }
         WaitingLine.announce(in: &state)
         Spectating.announce(in: &state)
@@ -188,7 +212,7 @@ struct Room {
     }
 
     /// Whether a match has no result yet, or the ledgers lack an event.
-    private mutating func owesSite() -> Bool {
+    mutating func owesSite() -> Bool {
         state.site?.sheet != nil || state.site?.unstored.isEmpty == false
     }
 

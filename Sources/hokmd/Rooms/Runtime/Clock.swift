@@ -14,17 +14,12 @@ struct Clock {
     }
 
     /// Gives the server the time of day, which the time scale of tests does not change.
-    ///
-    /// - Returns: the seconds since 1970.
-    @discardableResult
-    func setTimeOfDay(in server: inout RoomServer) -> UInt64 {
+    func setTimeOfDay(in server: inout RoomServer) {
         // `NodeClock` takes a lock, which the path of a player's message must avoid.
-        if SystemClock.seconds != server.manager.turn.tokens.wallClock {
-            let time = NodeClock.now
-            server.setWallClock(UInt64(clamping: time.system))
-            server.setClockLead(time.system - time.steady)
-        }
-        return server.manager.turn.tokens.wallClock
+        guard SystemClock.seconds != server.manager.turn.tokens.wallClock else { return }
+        let time = NodeClock.now
+        server.setWallClock(UInt64(clamping: time.system))
+        server.setClockLead(time.system - time.steady)
     }
 
     /// The duration of a timer, with the time scale of tests applied.

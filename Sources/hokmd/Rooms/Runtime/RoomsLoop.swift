@@ -32,6 +32,7 @@ final class RoomsLoop {
     private var parked: EventLoopPromise<Void>?
     /// The counters when restored rooms were last logged.
     private var logged = RoomCounters()
+    private var brokenRule: String?
     private var decoder = ServerLinkDecoder()
     private var overloads = LogThrottle(interval: .seconds(60))
     private var reportedNames = LogThrottle(interval: .seconds(60))
@@ -88,7 +89,7 @@ final class RoomsLoop {
     }
 
     private func logParking() {
-        let (rooms, storage) = (server.manager.copyCount, server.manager.storageStatus)
+        let (rooms, storage) = (server.manager.copyCount, server.storageStatus)
         let keepers = storage.keepers.map(gossip.snapshot.name(of:)).joined(separator: ",")
         guard rooms > 0, server.manager.isParked else { return }
         if !keepers.isEmpty, server.hasParked {
@@ -109,15 +110,14 @@ final class RoomsLoop {
                     reason: hub.lastFailure(of: node).map { "\($0)" })
             }
             + awaited.balancers.map { MissingLink(server: $0, isDialled: true, reason: nil) }
-        let manager = server.manager
-        var totals = RoomsTotals(
+        let (manager, gauges) = (server.manager, server.manager.rooms.gauges)
+        return RoomsTotals(
             counters: manager.counters, rooms: manager.roomCount,
-            unreplicatedRooms: manager.unreplicatedCount, pausedRooms: manager.pausedCount,
+            unreplicatedRooms: gauges.unreplicated, pausedRooms: gauges.paused,
             copies: manager.copyCount, capacity: server.reporter.capacity,
             queueLength: server.queueLength, links: hub.counters, missingLinks: missingLinks,
-            spectators: manager.spectatorCount, pausedPlayers: manager.pausedPlayerCount)
-        totals.storage = manager.storageStatus
-        return totals
+            spectators: gauges.spectators, pausedPlayers: gauges.pausedPlayers,
+            storage: server.storageStatus, brokenRule: brokenRule)
     }
 
     var instance: ServerInstance { server.instance }
@@ -160,8 +160,8 @@ final class RoomsLoop {
         guard matchWaiters != nil else { return waiter.resume(returning: Self.stopping) }
         lastTicket += 1
         matchWaiters?[lastTicket] = waiter
-        let seconds = clock.setTimeOfDay(in: &server)
-        run { $0.handle(request, ticket: lastTicket, now: $1, wallClock: seconds) }
+        clock.setTimeOfDay(in: &server)
+        run { $0.handle(request, ticket: lastTicket, now: $1) }
     }
 
     func announce(_ text: String) { run { $0.announce(text, now: $1) } }
@@ -276,7 +276,9 @@ final class RoomsLoop {
         let now = clock.now
         event(&server, now)
         while let effect = server.popEffect() { perform(effect, now: now) }
-        if !drainWaiters.isEmpty, server.isDrained(hasOtherServer: gossip.snapshot.hasOtherServer) {
+        if !drainWaiters.isEmpty,
+            server.manager.isDrained(hasOtherServer: gossip.snapshot.hasOtherServer)
+        {
             completeDrain()
         }
         scheduleTimer(now: now)
@@ -327,6 +329,10 @@ final class RoomsLoop {
                 "peer sent too many frames at once",
                 metadata: ["peer": "\(gossip.snapshot.name(of: node))"])
         case .nameReported(let name, let room): logReport(of: name, in: room, now: now)
+        case .brokeInvariant(let room, let rule):
+            brokenRule = rule
+            logger.error(
+                "room broke an invariant", metadata: ["room": "\(room)", "rule": "\(rule)"])
         case .committed(let time, let endsPause):
             observer.commit(.milliseconds(time))
             if endsPause { observer.pause(.milliseconds(time)) }
@@ -345,8 +351,8 @@ final class RoomsLoop {
     private func processBacklog(of server: inout RoomServer, now: Milliseconds) {
         server.setDelay(loop.delay, now: now)
         let end = NIODeadline.now() + Self.turnMax
-        let seconds = clock.setTimeOfDay(in: &server)
-        server.processBacklog(now: now, wallClock: seconds) { NIODeadline.now() < end }
+        clock.setTimeOfDay(in: &server)
+        server.processBacklog(now: now) { NIODeadline.now() < end }
     }
 
     private func processBacklogAfterPause() {

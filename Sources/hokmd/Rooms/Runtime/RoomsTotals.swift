@@ -3,43 +3,26 @@ public import Link
 
 /// The metrics of a server's rooms.
 public struct RoomsTotals: Sendable {
-    public var counters: RoomCounters
-    public var rooms: Int
+    public var counters = RoomCounters()
+    public var rooms = 0
     /// Rooms that no other server has a copy of.
-    public var unreplicatedRooms: Int
+    public var unreplicatedRooms = 0
     /// Rooms that are paused because a successor is not connected.
-    public var pausedRooms: Int
+    public var pausedRooms = 0
     /// Copies of other servers' rooms.
-    public var copies: Int
+    public var copies = 0
     public var capacity: Int
     /// Players who wait for a seat; 0 if another server has the lobby.
-    public var queueLength: Int
-    public var links: LinkCounters
+    public var queueLength = 0
+    public var links = LinkCounters()
     /// What a server that is still joining waits for.
-    public var missingLinks: [MissingLink]
-    public var spectators: Int
+    public var missingLinks: [MissingLink] = []
+    public var spectators = 0
     /// Players whose room is paused.
-    public var pausedPlayers: Int
+    public var pausedPlayers = 0
     public var storage = StorageStatus()
-
-    public init(
-        counters: RoomCounters = RoomCounters(), rooms: Int = 0, unreplicatedRooms: Int = 0,
-        pausedRooms: Int = 0, copies: Int = 0, capacity: Int, queueLength: Int = 0,
-        links: LinkCounters = LinkCounters(), missingLinks: [MissingLink] = [],
-        spectators: Int = 0, pausedPlayers: Int = 0
-    ) {
-        self.spectators = spectators
-        self.pausedPlayers = pausedPlayers
-        self.counters = counters
-        self.rooms = rooms
-        self.unreplicatedRooms = unreplicatedRooms
-        self.pausedRooms = pausedRooms
-        self.copies = copies
-        self.capacity = capacity
-        self.queueLength = queueLength
-        self.missingLinks = missingLinks
-        self.links = links
-    }
+    /// The latest invariant that a room has broken.
+    public var brokenRule: String?
 }
 
 /// A server or balancer that a joining server waits for, because a link between them is missing.

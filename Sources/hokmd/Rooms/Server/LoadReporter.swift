@@ -55,12 +55,9 @@ struct LoadReporter {
             lobby.record(load, of: node)
             effects.append(.storeLoad(load, of: node))
             effects.append(.confirmAlive(node))
-            // Release 0.2.0, which has no keepers, reads no digest.
-            if lobby.isHere, manager.desk.roster.mayKeep(node) {
-                relay.collect(load, of: node, now: now)
-            }
+            if lobby.isHere { relay.collect(load, of: node, now: now) }
         case .loads(let digest):
-            guard let own = manager.instance?.id else { return }
+            let own = manager.instance.id
             relay.received(digest, at: own, now: now)
             guard !manager.map.directReceivers.contains(own) else { return }
             for (server, load) in digest.loads where server != own {
@@ -126,16 +123,14 @@ struct LoadReporter {
         return load
     }
 
-    func load(of manager: borrowing RoomManager, on node: NodeID, lobby: borrowing LobbyService)
-        -> NodeReport.Load
-    {
+    func load(of manager: borrowing RoomManager, lobby: borrowing LobbyService) -> NodeReport.Load {
         var load = load(players: manager.counters.players, isOverloaded: manager.isOverloaded)
         load.rooms = manager.roomCount
-        load.unreplicatedRooms = manager.unreplicatedCount
-        load.pausedRooms = manager.pausedCount
+        load.unreplicatedRooms = manager.rooms.gauges.unreplicated
+        load.pausedRooms = manager.rooms.gauges.paused
         (load.queue, load.tables) = (lobby.queueLength, lobby.listing)
         load.statuses = forwarded
-        if let ownReport { load.statuses[node] = ownReport.status }
+        if let ownReport { load.statuses[manager.instance.id] = ownReport.status }
         return load
     }
 }

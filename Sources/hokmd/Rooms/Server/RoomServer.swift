@@ -14,8 +14,9 @@ public import PlayerProtocol
 /// Work is done in *turns*. At the end of a turn the changed rooms are replicated, and the frames
 /// for each receiver become one batch.
 public struct RoomServer {
-    public private(set) var instance: ServerInstance
     public private(set) var manager: RoomManager
+    private let store: KeeperClient
+    private var desk: SiteDesk
     var reporter: LoadReporter
     private var lobby: LobbyService
     private var gateways = GatewayTable()
@@ -32,13 +33,17 @@ public struct RoomServer {
         wasSingleNode: Bool = false, using random: inout some RandomNumberGenerator,
         newSecret: @escaping @Sendable () -> Game.Seed
     ) {
-        self.instance = instance
+        store = KeeperClient(settings)
+        desk = SiteDesk(store: store)
         reporter = LoadReporter(settings: settings)
         lobby = LobbyService(on: instance.id, seed: random.next())
         manager = RoomManager(
-            settings: settings, tokens: tokens, instance: instance, replicas: settings.replicas,
+            settings: settings, tokens: tokens, instance: instance, store: store,
             wasSingleNode: wasSingleNode, seed: random.next(), newSecret: newSecret)
     }
+
+    public var instance: ServerInstance { manager.instance }
+    public var storageStatus: StorageStatus { store.status(of: manager) }
 
     /// Removes and returns the oldest effect. The caller may pass new events to the server while it
     /// carries one out.
@@ -46,7 +51,11 @@ public struct RoomServer {
 
     /// `mutating`, because Swift copies a server that is stored in a class before a plain getter.
     public var nextDeadline: Milliseconds? {
-        mutating get { lobby.deadline(before: manager.nextDeadline) }
+        mutating get {
+            let stored = min(desk.deadline, store.deadline(after: manager.turn.now))
+            let next = min(manager.nextDeadline ?? .max, stored)
+            return lobby.deadline(before: next == .max ? nil : next)
+        }
     }
 
     /// Does everything that is due.
@@ -62,16 +71,15 @@ public struct RoomServer {
 
     /// Handles the move that a `findBotMove` effect asked for.
     mutating func botMoved(_ action: Action, for request: BotMoveRequest, now: Milliseconds) {
-        manager.botMoved(action, in: request.room, at: request.mark, now: now)
+        manager.turn.advance(to: now)
+        manager.change(request.room) { $0.botMoved(action, at: request.mark) }
         finishTurn(now)
     }
 
     /// Handles a request of the site. One `answer` effect with the ticket follows within 4 s.
-    public mutating func handle(
-        _ request: MatchRequest, ticket: UInt64, now: Milliseconds, wallClock: UInt64
-    ) {
-        setWallClock(wallClock)
-        manager.handle(request, ticket: ticket, now: now)
+    public mutating func handle(_ request: MatchRequest, ticket: UInt64, now: Milliseconds) {
+        manager.turn.advance(to: now)
+        desk.handle(request, ticket: ticket, &manager)
         finishTurn(now)
     }
 
@@ -84,7 +92,7 @@ public struct RoomServer {
     // MARK: The cluster
 
     /// Uses the seat tokens of the cluster's new keys.
-    public mutating func use(_ tokens: SeatTokens) { manager.use(tokens) }
+    public mutating func use(_ tokens: SeatTokens) { manager.turn.tokens.sealer = tokens }
 
     /// Handles gossip's record of this node. Its instance number rises if other nodes know a newer
     /// instance of this server.
@@ -96,8 +104,8 @@ public struct RoomServer {
         isJoining = state == .joining
         guard number > instance.instance else { return }
         effects.append(.adoptedInstance(number, rooms: manager.roomCount))
-        instance = ServerInstance(id: instance.id, instance: number)
-        manager.adoptNewerInstance(instance, now: now)
+        manager.adoptNewerInstance(ServerInstance(id: instance.id, instance: number), now: now)
+        store.instanceChanged()
         finishTurn(now)
     }
 
@@ -113,11 +121,11 @@ public struct RoomServer {
         regions: [NodeID: String] = [:], balancers: Set<NodeID> = [],
         roster: KeeperRoster = KeeperRoster(), now: Milliseconds
     ) {
-        manager.update(roster)
-        self.balancers = balancers
-        gateways.regions = regions
-        manager.seesMajority = seesMajority
-        if draining != manager.draining {
+        store.update(roster, in: manager.map.view)
+        (self.balancers, gateways.regions) = (balancers, regions)
+        if seesMajority != manager.cluster.seesMajority { store.majorityChanged() }
+        manager.update(seesMajority: seesMajority)
+        if draining != manager.cluster.draining {
             manager.update(draining: draining, now: now)
             finishTurn(now)
         }
@@ -154,18 +162,15 @@ public struct RoomServer {
         reportLoad(now: now)
     }
 
-    /// Whether a draining server may stop: it holds no room or copy, or waiting would not help.
-    ///
-    /// - Parameter hasOtherServer: whether another server is present that can take over rooms.
-    public func isDrained(hasOtherServer: Bool) -> Bool { manager.holdsNothing || !hasOtherServer }
-
     /// Stops all rooms for good and sends them to the keepers. Wait for `hasParked` afterwards.
     public mutating func park(now: Milliseconds) {
+        guard store.storesRooms, !manager.isParked else { return finishTurn(now) }
         manager.park(now: now)
+        store.park(manager)
         finishTurn(now)
     }
 
-    public var hasParked: Bool { manager.hasParked }
+    public var hasParked: Bool { store.hasParked(manager) }
 
     /// Call this at the start and then regularly: records carry the time, in seconds since 1970.
     public mutating func setWallClock(_ seconds: UInt64) { manager.turn.tokens.wallClock = seconds }
@@ -176,11 +181,12 @@ public struct RoomServer {
     public mutating func linkUp(_ link: ServerLink, now: Milliseconds) {
         switch link.purpose {
         case .gateway:
+            manager.reached(GatewayID(link: link.id), link.capabilities)
             register(GatewayID(link: link.id), on: link.peer.id)
             announceIfReady()
         case .scaler: reporter.addScaler(link.id)
         case .keeper:
-            manager.keeperLinkUp(link.id, from: link.peer.id)
+            store.linkUp(link.id, from: link.peer.id, at: instance)
             finishTurn(now)
         default:
             if let replaced = peers.connectedServer(link.peer.id) { lost(replaced, now: now) }
@@ -198,7 +204,7 @@ public struct RoomServer {
         case .gateway: unregister(GatewayID(link: link.id))
         case .scaler: reporter.removeScaler(link.id)
         case .keeper:
-            manager.keeperLinkDown(link.id)
+            store.linkDown(link.id)
             finishTurn(now)
         default: if let peer = peers.remove(link) { lost(peer, now: now) }
         }
@@ -207,12 +213,13 @@ public struct RoomServer {
     public mutating func receive(
         _ message: ServerLinkMessage, on link: LinkID, from node: NodeID, now: Milliseconds
     ) {
+        if message.view > manager.map.number {
+            effects.append(.fetchView(message.view, from: node))
+        }
         switch message {
         case .sessions(let batch):
-            fetchIfNewer(batch.view, from: node)
             receive(batch.frames, from: GatewayID(link: link), view: batch.view)
         case .peers(let batch):
-            fetchIfNewer(batch.view, from: node)
             switch peers.receive(batch, on: link, from: node) {
             case (.handle, let peer)?: receive(batch, from: peer, now: now)
             case (.overflow, _)?:
@@ -221,12 +228,12 @@ public struct RoomServer {
             case (.kept, _)?, nil: break
             }
         case .keeper(let batch):
-            fetchIfNewer(batch.view, from: node)
-            manager.receive(batch, on: link, from: node, now: now)
+            store.receive(batch, on: link, from: node, now: now)
             finishTurn(now)
         case .ledger(let batch):
-            fetchIfNewer(batch.view, from: node)
-            manager.receive(batch, on: link, now: now)
+            store.receive(batch, on: link, now: now)
+            manager.turn.advance(to: now)
+            desk.handleAnswers(&manager)
             finishTurn(now)
         case .load, .loads, .nodeReport, .scaler, .weight:
             reporter.receive(
@@ -234,10 +241,6 @@ public struct RoomServer {
         case .role(let role): setRole(role, now: now)
         case .unknown: break
         }
-    }
-
-    private mutating func fetchIfNewer(_ view: UInt64, from node: NodeID) {
-        if view > manager.map.number { effects.append(.fetchView(view, from: node)) }
     }
 
     // MARK: Other servers
@@ -291,16 +294,12 @@ public struct RoomServer {
 
     /// Handles events of gateways in one turn, as a `processBacklog` effect asked for.
     ///
-    /// - Parameters:
-    ///   - wallClock: seconds since 1970.
-    ///   - hasTime: called between two events; false leaves the rest to a later turn.
-    public mutating func processBacklog(
-        now: Milliseconds, wallClock: UInt64, while hasTime: () -> Bool
-    ) {
+    /// - Parameter hasTime: called between two events; false leaves the rest to a later turn.
+    public mutating func processBacklog(now: Milliseconds, while hasTime: () -> Bool) {
         repeat {
             switch gateways.popEvent() {
             case .frame(let frame, let gateway, let view)?:
-                handle(frame, from: gateway, view: view, now: now, wallClock: wallClock)
+                handle(frame, from: gateway, view: view, now: now)
             case .loss(let gateway)?:
                 gateways.send(lobby.lost(gateway, load: seatLoad))
                 manager.lost(gateway, now: now)
@@ -312,8 +311,7 @@ public struct RoomServer {
     }
 
     private mutating func handle(
-        _ frame: GatewayFrame, from gateway: GatewayID, view: UInt64, now: Milliseconds,
-        wallClock: UInt64
+        _ frame: GatewayFrame, from gateway: GatewayID, view: UInt64, now: Milliseconds
     ) {
         switch frame {
         case .seek, .abandon:
@@ -323,24 +321,27 @@ public struct RoomServer {
         case .echo(let session, _, let isBinary, let payload):
             gateways.send(.echoed(session, isBinary: isBinary, payload), to: gateway)
         case .attach, .input, .detach, .withdraw:
-            manager.receive(frame, from: gateway, view: view, now: now, wallClock: wallClock)
+            manager.receive(frame.fromRelease03, from: gateway, view: view, now: now)
         }
     }
 
     // MARK: The end of a turn
 
     private mutating func finishTurn(_ now: Milliseconds) {
+        manager.turn.advance(to: now)
+        store.advance(&manager)
+        if desk.deadline <= now { desk.review(&manager) }
         manager.runTimers(now: now)
         manager.endTurn()
+        store.endTurn(&manager)
+        desk.endTurn(isStoreIdle: store.isIdle, now: now, effects: &effects)
         // Taken from the end, each effect is moved instead of copied, and the array is reused.
         manager.turn.effects.reverse()
         while let effect = manager.turn.effects.popLast() { route(effect) }
-        for time in manager.takeFailoverTimes() { effects.append(.failedOver(after: time)) }
         if lobby.isDue(at: now) { gateways.send(lobby.advance(to: now, load: seatLoad)) }
         gateways.flush(view: manager.map.number, effects: &effects)
         peers.flush(view: manager.map.number, effects: &effects)
-        manager.turn.feed.takeOutgoing(view: manager.map.number, effects: &effects)
-        manager.desk.ledgers.takeOutgoing(view: manager.map.number, effects: &effects)
+        store.takeOutgoing(view: manager.map.number, effects: &effects)
     }
 
     private mutating func route(_ effect: consuming RoomEffect) {
@@ -350,17 +351,16 @@ public struct RoomServer {
         case .closeMisbehavingLink(let peer):
             effects.append(.peerOverflowed(peer.id))
             peers.closeAfterFlush(peer)
+        case .vacancy(let room, let free, let table):
+            sendToLobby(.vacancy(room, freeSeats: free, table))
+        case .arrived(let session): sendToLobby(.arrived(session))
         case .committed(let time, let endsPause):
             effects.append(.committed(after: time, endsPause: endsPause))
+        case .failedOver(let time): effects.append(.failedOver(after: time))
         case .findBotMove(let request): effects.append(.findBotMove(request))
         case .cancelBotMove(let room): effects.append(.cancelBotMove(room))
-        case .vacancy(let room, let free, let table):
-            let owner = manager.map.owner(of: LobbyService.key)
-            let readsTable = owner.map(manager.desk.roster.mayKeep) == true
-            sendToLobby(.vacancy(room, freeSeats: free, readsTable ? table : nil))
-        case .arrived(let session): sendToLobby(.arrived(session))
         case .reported(let room, let name): effects.append(.nameReported(name, in: room))
-        case .answer(let ticket, let answer): effects.append(.answer(ticket: ticket, answer))
+        case .brokeInvariant(let room, let rule): effects.append(.brokeInvariant(room, rule: rule))
         }
     }
 
@@ -383,9 +383,7 @@ public struct RoomServer {
 
     // MARK: Load reports
 
-    public var load: NodeReport.Load {
-        reporter.load(of: manager, on: instance.id, lobby: lobby)
-    }
+    public var load: NodeReport.Load { reporter.load(of: manager, lobby: lobby) }
 
     /// Sends this server's load to all gateways, servers and scalers that are linked to it.
     public mutating func reportLoad(now: Milliseconds) {

@@ -60,6 +60,7 @@ public enum RoomServerEffect: Equatable, Sendable {
     /// A server sent more frames than this one can store.
     case peerOverflowed(NodeID)
     indirect case nameReported(String, in: RoomCode)
+    indirect case brokeInvariant(RoomCode, rule: String)
     case committed(after: Milliseconds, endsPause: Bool)
     /// The time from the loss of a room's owner to the first commit on this server.
     case failedOver(after: Milliseconds)

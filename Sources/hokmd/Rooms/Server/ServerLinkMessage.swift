@@ -38,6 +38,17 @@ public enum ServerLinkMessage: Sendable {
         }
     }
 
+    /// The number of the sender's view; 0 if the message has none.
+    var view: UInt64 {
+        switch self {
+        case .sessions(let batch): batch.view
+        case .peers(let batch): batch.view
+        case .keeper(let batch): batch.view
+        case .ledger(let batch): batch.view
+        case .load, .loads, .nodeReport, .scaler, .weight, .role, .unknown: 0
+        }
+    }
+
     private static func array(_ bytes: RawSpan) -> [UInt8] { bytes.withUnsafeBytes { Array($0) } }
 }
 

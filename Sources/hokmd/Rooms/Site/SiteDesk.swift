@@ -1,13 +1,13 @@
+internal import Core
 internal import DequeModule
 internal import Game
 internal import Gossip
 internal import Ledger
 
-/// What a server is doing for the site: the requests that it has not answered, and the events of its
-/// rooms on their way to the ledgers.
+/// Answers the site's requests for the room codes of this server (docs/decisions/results.md).
 struct SiteDesk {
     /// A request of the site, or a ledger's check of an order.
-    struct Query {
+    private struct Query {
         let request: MatchRequest
         /// Nil for a check, which has no answer.
         let ticket: UInt64?
@@ -17,60 +17,210 @@ struct SiteDesk {
         var hasOpenedRoom = false
     }
 
-    enum Purpose {
-        /// The number of a query that waits for a lookup.
-        case query(UInt64)
-        case post(ReplicatedRoom, LedgerEntry)
-    }
-
-    var ledgers = LedgerClient<Purpose>()
-    private(set) var queries: [UInt64: Query] = [:]
+    private let store: any RoomStore
+    private var queries: [UInt64: Query] = [:]
     private var lastQuery: UInt64 = 0
-    /// The numbers of the queries that wait until the ledgers have a room's order or result.
-    var waiting: [RoomCode: [UInt64]] = [:]
-    /// Results whose rooms' records are not on a quorum of disks yet, with the batches of these.
-    var awaitingDisks: Deque<(batch: UInt64, room: ReplicatedRoom, result: LedgerEntry)> = []
-    /// When the next review is due.
-    var deadline: Milliseconds?
-    /// Whether a node of the cluster has a ledger, or will have one again.
-    private(set) var hasLedger = false
-    private(set) var roster = KeeperRoster()
-    var missing = MissingRooms()
+    /// The numbers of the queries that wait until the store has a room's order or result.
+    private var waiting: [RoomCode: [UInt64]] = [:]
+    private var missing = MissingOrders()
+    private var answers: Deque<RoomServerEffect> = []
+    /// When `review` is due; `.max` while nothing is going on.
+    private(set) var deadline = Milliseconds.max
 
     /// Less than a node waits for another node's answer.
     static let queryTimeMax: Milliseconds = 3_500
-    static let reviewInterval: Milliseconds = 250
+    private static let reviewInterval: Milliseconds = 250
     /// Several seconds of the requests that a server can answer.
-    static let queriesMax = 8_192
+    private static let queriesMax = 8_192
 
-    /// - Parameter wereWanted: the previous result of this method.
-    /// - Returns: whether a node posts results to the site.
-    mutating func update(_ newer: KeeperRoster?, in view: View?, wereWanted: Bool) -> Bool {
-        roster = newer ?? roster
-        guard let view else { return wereWanted }
-        ledgers.quorum = DiskQuorum(view, roster)
-        hasLedger = roster.hasDisk(in: view)
-        return roster.deliversResults(in: view, ifUnknown: wereWanted)
+    init(store: any RoomStore) { self.store = store }
+
+    mutating func endTurn(
+        isStoreIdle: Bool, now: Milliseconds, effects: inout Deque<RoomServerEffect>
+    ) {
+        while !answers.isEmpty { effects.append(answers.removeFirst()) }
+        if deadline == .max, !queries.isEmpty || !isStoreIdle {
+            deadline = now + Self.reviewInterval
+        }
     }
 
-    mutating func add(_ query: Query) -> UInt64 {
+    /// Gives up the queries that take too long or whose rooms have moved.
+    mutating func review(_ manager: inout RoomManager) {
+        deadline = .max
+        let late = queries.filter { $0.value.since + Self.queryTimeMax <= manager.turn.now }
+        let moved = waiting.filter { manager.rooms[$0.key] == nil }
+        for code in moved.keys { waiting[code] = nil }
+        for number in (Array(late.keys) + moved.values.joined()).sorted() {
+            answer(remove(number), .unavailable("the room or its ledgers do not answer"))
+        }
+        store.review(now: manager.turn.now) { queries[$0] != nil }
+        handleAnswers(&manager)
+    }
+
+    mutating func handleAnswers(_ manager: inout RoomManager) {
+        while let next = store.popAnswer(now: manager.turn.now) {
+            switch next {
+            case .check(let id, let room):
+                var request = MatchRequest(id: id, .get, lineage: 0)
+                request.room = room
+                if manager.rooms[room] == nil { handle(request, ticket: nil, &manager) }
+            case .found(let entry, let number, let view):
+                guard var query = remove(number) else { continue }
+                let isBehind = view > manager.map.number
+                if query.absentIn != manager.map.number || isBehind { query.absentIn = nil }
+                // Behind a cut, the voters without a disk and any one ledger can be a quorum.
+                if entry == nil, !manager.cluster.seesMajority || isBehind {
+                    answer(query, .unavailable("this server's view of the cluster may be old"))
+                } else {
+                    decide(query, stored: entry, &manager)
+                }
+            case .posted(let running, let isContradicted):
+                manager.posted(by: running, isContradicted: isContradicted)
+                for number in waiting.removeValue(forKey: running.code) ?? [] {
+                    if let query = remove(number) { begin(query, &manager) }
+                }
+            }
+        }
+    }
+
+    mutating func handle(_ request: MatchRequest, ticket: UInt64?, _ manager: inout RoomManager) {
+        let query = Query(request: request, ticket: ticket, since: manager.turn.now)
+        guard queries.count < Self.queriesMax else {
+            return answer(query, .refused("too many requests wait for the ledgers"))
+        }
+        begin(query, &manager)
+    }
+
+    private mutating func add(_ query: Query) -> UInt64 {
         lastQuery += 1
         queries[lastQuery] = query
         return lastQuery
     }
 
-    mutating func remove(_ number: UInt64) -> Query? { queries.removeValue(forKey: number) }
+    private mutating func remove(_ number: UInt64) -> Query? { queries.removeValue(forKey: number) }
 
-    /// Has a review follow, unless nothing is going on.
-    mutating func scheduleReview(now: Milliseconds) {
-        guard deadline == nil, !queries.isEmpty || !ledgers.isIdle else { return }
-        deadline = now + Self.reviewInterval
+    /// Answers from the match's room if it is here and has no result, and otherwise asks the ledgers.
+    private mutating func begin(_ query: Query, _ manager: inout RoomManager) {
+        var query = query
+        let code = query.request.room
+        guard manager.isResponsible(for: code) else {
+            return answer(query, .unavailable("the room is moving to another server"))
+        }
+        if let reason = store.refusal(ofOrder: false) { return answer(query, .refused(reason)) }
+        guard let site = manager.rooms[code]?.room.state.site, let placed = site.placed,
+            placed.id == query.request.id
+        else {
+            query.absentIn = manager.isCertainlyAbsent(code) ? manager.map.number : nil
+            return lookUp(query, now: manager.turn.now)
+        }
+        if site.heldRevision != nil { return wait(query) }
+        guard site.sheet != nil, let running = manager.rooms[code] else {
+            return lookUp(query, now: manager.turn.now)
+        }
+        switch query.request.action {
+        case .order(let order) where order.digest != placed.order.digest:
+            answer(query, .conflict(Self.otherOrder))
+        case .order, .get:
+            let json = MatchJSON.open(placed, in: running.room.state)
+            answer(query, query.hasOpenedRoom ? .created(json) : .found(json))
+        case .cancel:
+            manager.change(code) { room in Results.close(.cancelled, in: &room.state) }
+            wait(query)
+        }
+    }
+
+    private static let otherOrder = "a match with this ID was ordered with another body"
+
+    private mutating func lookUp(_ query: Query, now: Milliseconds) {
+        store.lookUp(query.request.id, query: add(query), now: now)
+    }
+
+    private mutating func wait(_ query: Query) {
+        waiting[query.request.room, default: []].append(add(query))
+    }
+
+    /// Continues with what the ledgers have for the match.
+    private mutating func decide(_ query: Query, stored: LedgerEntry?, _ manager: inout RoomManager)
+    {
+        let (request, code) = (query.request, query.request.room)
+        if case .order(let order) = request.action, let stored, stored.digest != order.digest {
+            return answer(query, .conflict(Self.otherOrder))
+        }
+        if let stored, stored.isResult {
+            let isLate = request.action == .cancel && !MatchJSON.isCancelled(stored)
+            return answer(
+                query, isLate ? .conflict("the match has ended") : .found(MatchJSON.ended(stored)))
+        }
+        if let other = stored?.room, other != code { return answer(query, .elsewhere(other)) }
+        // Another request may have opened the room meanwhile.
+        if let site = manager.rooms[code]?.room.state.site, site.placed?.id == request.id {
+            guard site.sheet == nil, site.heldRevision == nil else { return begin(query, &manager) }
+            return answer(query, .unavailable("the ledgers that have the result do not answer"))
+        }
+        if let stored { return endIfLost(stored, for: query, &manager) }
+        guard case .order(let order) = request.action else { return answer(query, .notFound) }
+        open(order, for: query, &manager)
+    }
+
+    private mutating func open(_ order: MatchOrder, for query: Query, _ manager: inout RoomManager)
+    {
+        let code = query.request.room
+        guard manager.rooms[code] == nil else {
+            return answer(query, .elsewhere(query.request.nextCode))
+        }
+        guard manager.isResponsible(for: code), let view = manager.map.view else {
+            return begin(query, &manager)
+        }
+        if let reason = store.refusal(ofOrder: true) { return answer(query, .refused(reason)) }
+        // The users are let in whatever the load, so the number of rooms needs a limit of its own.
+        guard manager.freeCapacity > 0, !manager.isOverloaded,
+            manager.roomCount < manager.settings.capacity
+        else {
+            return answer(query, .refused("the server for this match is full"))
+        }
+        manager.open(code, order.tableOptions)
+        let time = manager.turn.tokens.wallClock
+        manager.change(code) { room in
+            let placed = PlacedOrder(
+                id: query.request.id, order: order, instance: room.state.instance, time: time,
+                lineage: view.lineage, view: view.number)
+            Orders.open(placed, in: &room.state)
+            Results.add(.ordered, in: &room.state)
+        }
+        var query = query
+        query.hasOpenedRoom = true
+        wait(query)
+    }
+
+    /// Gives an order without a result the result `lost`, if its room can't return. The result goes
+    /// through a new room, whose commit proves that this server still owns the code.
+    private mutating func endIfLost(
+        _ stored: LedgerEntry, for query: Query, _ manager: inout RoomManager
+    ) {
+        let (code, bytes) = (query.request.room, stored.data)
+        var reader = WireReader(bytes.span.bytes)
+        // A room is only lost with a server, and so in a later view.
+        guard missing.hasWaited(for: stored.key, now: manager.turn.now), query.absentIn != nil,
+            manager.isCertainlyAbsent(code), let view = manager.map.view,
+            let placed = try? PlacedOrder(from: &reader),
+            view.lineage != placed.lineage || view.number > placed.view
+        else { return answer(query, .unavailable("the room's servers do not answer")) }
+        manager.open(code, placed.order.tableOptions)
+        manager.change(code) { room in
+            Orders.open(placed, in: &room.state)
+            Results.close(.lost, in: &room.state)
+        }
+        wait(query)
+    }
+
+    private mutating func answer(_ query: Query?, _ answer: MatchAnswer) {
+        if let ticket = query?.ticket { answers.append(.answer(ticket: ticket, answer)) }
     }
 }
 
 /// The orders for which this server has found neither a room nor a result. A ledger that is
 /// restarting may be the only one with the result, so they don't count as lost at once.
-struct MissingRooms {
+private struct MissingOrders {
     private var seen: [String: (first: Milliseconds, latest: Milliseconds)] = [:]
     private var sweptAt: Milliseconds = 0
 

@@ -9,8 +9,8 @@ import Testing
 @Suite struct SessionMonitorTests {
     private let moderation = Moderation(limits: GatewayLimits())
     private let counters = GatewayCounters()
-    private let create = ClientMessage.Body.create(name: "Ana", TableOptions())
-    private let watch = ClientMessage.Body.watch(RoomCode("K7M2QX")!)
+    private let create = PlayerMessage.Body.create(name: "Ana", TableOptions())
+    private let watch = PlayerMessage.Body.watch(RoomCode("K7M2QX")!)
 
     private func at(_ seconds: Int) -> Instant { Instant.origin.advanced(by: .seconds(seconds)) }
 
@@ -23,7 +23,7 @@ import Testing
 
     /// How many of 300 connections may send this request.
     private func admitted(
-        _ body: ClientMessage.Body, from address: UInt64? = 1, second: Int = 0,
+        _ body: PlayerMessage.Body, from address: UInt64? = 1, second: Int = 0,
         answer: ErrorCode? = nil, leaves: Bool = false
     ) -> Int {
         (0..<300).count { _ in
@@ -78,7 +78,7 @@ import Testing
     }
 
     @Test func `guests are never refused, but the seats that they abandon count as rooms`() {
-        let join = ClientMessage.Body.join(RoomCode("K7M2QX")!, name: "Ana", nil)
+        let join = PlayerMessage.Body.join(RoomCode("K7M2QX")!, name: "Ana", nil)
         #expect(admitted(join, leaves: true) == 300 && admitted(create) == 256)
         #expect(admitted(join, from: 2) == 300 && admitted(create, from: 2) == 0)
     }

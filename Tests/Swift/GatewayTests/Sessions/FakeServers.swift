@@ -3,6 +3,7 @@ import Game
 import Gossip
 import Link
 import PlayerProtocol
+import Requests
 
 @testable import Gateway
 
@@ -215,7 +216,7 @@ struct FakeServers {
     }
 
     private mutating func carryOut(
-        _ input: PlayerInput, _ session: SessionID, _ id: Int64?, _ code: RoomCode,
+        _ input: RoomInput, _ session: SessionID, _ id: Int64?, _ code: RoomCode,
         _ index: UInt64, on node: NodeID
     ) {
         guard let member = rooms[code]?.members[session] else { return }

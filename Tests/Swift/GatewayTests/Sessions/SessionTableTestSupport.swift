@@ -3,6 +3,7 @@ import Game
 import Gossip
 import Link
 import PlayerProtocol
+import Requests
 import Testing
 
 @testable import Gateway
@@ -49,7 +50,7 @@ struct TableBench {
     var table: SessionTable
     var now = Instant.origin
     var generator = SplitMix64(seed: 7)
-    var screen: (ClientMessage.Body, SignedUser?) -> ErrorCode? = { _, _ in nil }
+    var screen: (PlayerMessage.Body, SignedUser?) -> ErrorCode? = { _, _ in nil }
     var allowsBadToken = true
     let id: SessionID
     /// A room that Anna owns while both servers serve.
@@ -131,12 +132,12 @@ struct TableBench {
     }
 
     /// Replaces the bench by a new one, and returns what the old and the new one have sent.
-    mutating func handOver() throws -> [Event] {
+    mutating func handOver(_ format: HandoverFormat = .tagged) throws -> [Event] {
         var writer = WireWriter()
-        try #require(table.saved(id)).encode(into: &writer)
+        try #require(table.saved(id)).encode(into: &writer, format: format)
         let bytes = writer.bytes
         var reader = WireReader(bytes.span.bytes)
-        let saved = try SavedSession(from: &reader)
+        let saved = try SavedSession(from: &reader, format: format)
         let last = events { $0.table.suspend($0.id) }
         #expect(table.count == 0)
         self = TableBench(authenticator: authenticator)
@@ -160,7 +161,7 @@ struct TableBench {
         return .to(node, .attach(id, id: nil, room, .rejoin(rejoin)))
     }
 
-    func input(_ node: NodeID, _ index: UInt64, _ input: PlayerInput, id: Int64? = nil) -> Event {
+    func input(_ node: NodeID, _ index: UInt64, _ input: RoomInput, id: Int64? = nil) -> Event {
         .to(node, .input(self.id, id: id, room, index: index, input))
     }
 

@@ -2,6 +2,7 @@ import Core
 import Game
 import Link
 import PlayerProtocol
+import Requests
 import Testing
 
 @testable import Gateway
@@ -124,22 +125,15 @@ import Testing
         _ = ask("watch", token)
         _ = bench.server(anna, .attached(bench.id, bench.attached(5, seat: 4), message: nil))
         #expect(try bench.handOver() == [rejoin(.spectator, as: SignedUser(id: "u1"))])
-        let sit = PlayerInput.table(.sit(nil, name: "Ana", picture: 0))
+        let sit = RoomInput.table(.sit(nil, name: "Ana", picture: 0))
         #expect(bench.player(#"{"type":"sit","name":"Eve"}"#) == [bench.input(anna, 1, sit)])
         #expect(bench.player(#"{"type":"sit"}"#) == [bench.input(anna, 2, sit)])
     }
 
-    @Test mutating func `no frame has a user while the view has a server of an earlier release`() {
-        bench.table.setServersAreCurrent(false)
-        for type in ["create", "join", "quick", "watch"] {
-            #expect(ask(type, rated) == [.error(1, .notSupported)])
-        }
-        bench.table.setServersAreCurrent(true)
+    @Test mutating func `a rejoin names its user`() {
         _ = ask("join", token)
         _ = bench.server(anna, .attached(bench.id, bench.attached(5), message: nil))
         #expect(bench.up(anna) == [rejoin(.seat(Seat.all[1]), as: SignedUser(id: "u1"))])
-        bench.table.setServersAreCurrent(false)
-        #expect(bench.up(anna) == [rejoin(.seat(Seat.all[1]), as: nil)])
     }
 
     @Test mutating func `a user without preferences asks the ordinary lobby`() throws {

@@ -60,7 +60,7 @@ import Testing
         #expect(!serves("s1") && serves("s3"))
     }
 
-    @Test(arguments: ["0.1.0", "0.2.0"])
+    @Test(arguments: ["0.1.0", "0.2.0", "0.2.1"])
     func `a node of a release that is too old gets neither rooms nor a vote`(version: String) {
         for name in ["s1", "s2", "s3"] { announce(name) }
         let before = view
@@ -70,16 +70,10 @@ import Testing
         #expect(serves("s4") && view.voters.members.count == 5)
     }
 
-    @Test func `a view has spot servers only while every node can read it`() {
+    @Test func `a view marks its spot servers`() {
         announce("s1", version: "0.3.0")
         announce("s2", version: "0.3.0", isSpot: true)
         #expect(view.servers.filter(\.isSpot).map(\.id) == [NodeID(name: "s2")])
-        for name in ["b1", "s3"] {
-            announce(name, version: "0.2.0")
-            #expect(!view.hasSpotServers)
-            announce(name, version: "0.3.0")
-            #expect(view.hasSpotServers)
-        }
     }
 
     @Test func `a view is regional while one of its servers has a region`() {

@@ -20,10 +20,22 @@ import Testing
         var writer = WireWriter()
         metadata.encode(into: &writer)
         var newer = WireWriter()
-        // They follow the number of broken links and `isLedgerFull`.
+        // They follow the number of broken links, `isLedgerFull` and the capabilities.
         newer.bytes(writer.bytes.dropFirst() + [0, 0, 1, 2, 3])
         var reader = WireReader(newer.bytes.span.bytes)
         #expect(try Metadata(from: &reader) == metadata)
+    }
+
+    @Test(arguments: [Capabilities.ours, [], Capabilities(rawValue: .max)], ["0.2.1", "0.20.0"])
+    func `announced capabilities count, whatever the version`(
+        capabilities: Capabilities, version: String
+    ) throws {
+        var (announcing, writer) = (Metadata(version: version), WireWriter())
+        #expect(announcing.canLink == (version == "0.20.0"))
+        announcing.capabilities = capabilities
+        announcing.encode(into: &writer)
+        var reader = WireReader(writer.bytes.span.bytes)
+        #expect(try Metadata(from: &reader).capabilities == capabilities)
     }
 
     @Test func `the flag for results uses a byte that older nodes pass on`() throws {

@@ -2,6 +2,7 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
+import Requests
 import Testing
 
 @testable import Rooms
@@ -10,7 +11,7 @@ import Testing
     @Test func `only the host starts and arranges, and not during a match`() {
         let stage = TableStage(players: 4)
         #expect(stage[0].reply["level"] == 2 && stage[0].reply["state"]?["host"] == 0)
-        let requests: [TableRequest] = [
+        let requests: [RoomRequest] = [
             .start, .remove(north), .options(options()), .arrange(SeatOrder([0, 2, 1, 3])!),
         ]
         for request in requests { #expect(stage.ask(stage[1], request) == "not_the_host") }
@@ -124,7 +125,7 @@ import Testing
     @Test func `house rules or a removal take a table out of the lobby`() {
         var small = options()
         small.houseRules.players = 3
-        for request in [TableRequest.options(small), .remove(east)] {
+        for request in [RoomRequest.options(small), .remove(east)] {
             let stage = TableStage(players: 2) { $0.isPublic = true }
             #expect(stage.room.announcedVacancy?.freeSeats == 2)
             stage.ask(stage[0], request)

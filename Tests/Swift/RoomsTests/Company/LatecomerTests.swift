@@ -2,6 +2,7 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
+import Requests
 import Testing
 
 @testable import Rooms
@@ -147,7 +148,7 @@ extension TableClient {
         let record = stage.room.record(at: stage.now)
         stage.room.state.spectators = Spectators(all: stage.room.state.spectators.all)
         let earlier = stage.room.record(at: stage.now)
-        #expect(record == earlier + [1, 0, 3, SpectatorRecord.mark, 0])
+        #expect(record == earlier + [1, 0, 3, SpectatorRecord.tag, 0])
         try stage.takeOver()
         #expect(!friend.hasSeenCards && stage.admit(friend) == "ok" && friend.seat == north)
     }
@@ -155,7 +156,7 @@ extension TableClient {
     @Test func `a room's bad_message names its field`() {
         let stage = TableStage(players: 1) { $0.houseRules.players = 2 }
         let spectator = stage.watch()
-        let cases: [(TableClient, TableRequest, JSONValue)] = [
+        let cases: [(TableClient, RoomRequest, JSONValue)] = [
             (spectator, .sit(nil, name: nil, picture: 0), "name"),
             (spectator, .sit(west, name: "a", picture: 0), "seat"),
             (stage[0], .sit(west, name: nil, picture: 0), "seat"),

@@ -3,6 +3,8 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
+import Requests
+import TestSupport
 import Testing
 
 @testable import Rooms
@@ -10,7 +12,7 @@ import Testing
 /// Two rooms get the same random requests. One of them moves to a new owner after every step, and
 /// loses frames on the way. Its clients must notice nothing.
 @Suite struct RandomCompanyTests {
-    @Test(arguments: 0..<2)
+    @Test(arguments: 0..<Rounds.share(of: 2))
     func `a takeover after every step changes nothing for the clients`(run: Int) throws {
         let seed = testSeed &+ UInt64(run)
         var seeds = SplitMix64(seed: seed)
@@ -73,11 +75,14 @@ import Testing
         let (seat, frames) = (Seat.all[below(4)], below(8))
         if losesFrames { stage.framesLeft = frames }
         if below(12) == 0 {
-            let call = TableCall.all.filter { $0 != .strength(.strong) }.randomElement(
-                using: &generator)!
+            let calls: [RoomRequest] = [
+                .concede(true), .concede(false), .claim, .drawPartners, .strength(.easy),
+                .strength(.normal),
+            ]
+            let call = calls.randomElement(using: &generator)!
             // A client that misses a concession must connect again.
             if call == .concede(true) { stage.framesLeft = .max }
-            stage.ask(stage.position.isRunning ? client : host, call.request)
+            stage.ask(stage.position.isRunning ? client : host, call)
             return
         }
         switch below(stage.position.isRunning ? 50 : 18) {

@@ -2,6 +2,7 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
+import Requests
 import Testing
 
 @testable import Rooms
@@ -50,9 +51,9 @@ import Testing
         #expect(old.events("deal").count == 1)
     }
 
-    @Test(arguments: [TableRequest.again(isReady: false), .arrange(SeatOrder([0, 1, 2, 3])!)])
+    @Test(arguments: [RoomRequest.again(isReady: false), .arrange(SeatOrder([0, 1, 2, 3])!)])
     func `the countdown can be stopped, and the room lasts while players are connected`(
-        request: TableRequest
+        request: RoomRequest
     ) {
         let stage = TableStage(players: 2)
         stage.playMatch()

@@ -44,7 +44,7 @@ import Testing
         let old = stage.attach(
             stage.connect(2, nil) { $0.hasExtras = false }, .join(name: "Old", nil))
         stage.send(stage.watch(name: "Kian"), .say("hello"))
-        stage.ask(stage[0], TableCall.drawPartners.request)
+        stage.ask(stage[0], .drawPartners)
         try stage.takeOver()
         stage.playMatch()
         let types = [stage[0], old].map { Set($0.messages.compactMap { $0["type"]?.string }) }

@@ -3,13 +3,14 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
+import Requests
 import Testing
 
 @testable import Rooms
 
 extension TableStage {
     @discardableResult
-    func call(_ client: Int, _ call: TableCall) -> String { ask(self[client], call.request) }
+    func call(_ client: Int, _ call: RoomRequest) -> String { ask(self[client], call) }
 }
 
 extension TableClient {
@@ -30,7 +31,7 @@ extension TableClient {
         #expect(stage.call(0, .concede(true)) == "not_started")
         stage.ask(stage[0], .start)
         stage.play { stage.position.handNumber == 2 }
-        #expect(stage.ask(stage.watch(), TableCall.concede(true).request) == "not_joined")
+        #expect(stage.ask(stage.watch(), .concede(true)) == "not_joined")
         stage.call(0, .concede(true))
         stage.call(1, .concede(false))
         try stage.takeOver()
@@ -82,7 +83,7 @@ extension TableClient {
     @Test func `the site gets a conceded match with the points that were played`() {
         let stage = DiskStage.single()
         stage.startOrdered()
-        for player in [1, 3] { stage.input(player, .table(TableCall.concede(true).request)) }
+        for player in [1, 3] { stage.input(player, .table(.concede(true))) }
         stage.wait(100)
         #expect(stage.results.map { $0["reason"] } == ["conceded"])
         #expect(stage.results.first?["winner"] == 0 && stage.results.first?["score"] == [0, 0])
@@ -114,7 +115,7 @@ extension TableClient {
         #expect(stage.clients.filter { !$0.all("claimable").isEmpty }.map(\.seat) == [turn.seat])
         let (back, tricks) = (stage.resume(stage[turn.seat.index]), old.events("trick").count)
         #expect(back.all("claimable").last?["ply"]?.int == turn.mark.ply)
-        #expect(stage.ask(back, TableCall.claim.request) == "ok")
+        #expect(stage.ask(back, .claim) == "ok")
         #expect(Set(old.events("trick")[tricks...].map { $0["winner"]?.int }) == [turn.seat.index])
         #expect(stage.position.handNumber == turn.mark.hand + 1)
         #expect(back.all("claimed").count == 1 && old.all("claimed").isEmpty)

@@ -2,6 +2,7 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
+import Requests
 import Testing
 
 /// A client with its gateway's session. It builds its picture of the table from messages alone.
@@ -15,7 +16,7 @@ final class TableClient {
     /// The seat of the latest `attached` frame, which a gateway names in a rejoin.
     var attachedSeat: Seat?
     var inputCount: UInt64 = 0
-    var unanswered: PlayerInput?
+    var unanswered: RoomInput?
     var reply = JSONValue.null
     private(set) var seat: Seat?
     private(set) var token: String?

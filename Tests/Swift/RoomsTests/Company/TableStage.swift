@@ -3,6 +3,7 @@ import Game
 import JSON
 import Link
 import PlayerProtocol
+import Requests
 import Testing
 
 @testable import Rooms
@@ -65,7 +66,7 @@ final class TableStage {
 
     /// - Returns: the code of an error, or else the type of the reply.
     @discardableResult
-    func send(_ client: TableClient, _ input: PlayerInput) -> String {
+    func send(_ client: TableClient, _ input: RoomInput) -> String {
         client.inputCount += 1
         client.wantsToLeave = input == .leave
         (client.unanswered, client.reply) = (input, .null)
@@ -74,7 +75,7 @@ final class TableStage {
     }
 
     @discardableResult
-    func ask(_ client: TableClient, _ request: TableRequest) -> String {
+    func ask(_ client: TableClient, _ request: RoomRequest) -> String {
         send(client, .table(request))
     }
 
@@ -163,9 +164,11 @@ final class TableStage {
 
     @discardableResult
     func attach(_ client: TableClient, _ attach: Attach) -> TableClient {
-        // After a balancer's handover, a rejoin has no more than the lasting profile.
-        let profile = if case .rejoin = attach { client.profile.lasting } else { client.profile }
-        let arrival = Arrival(gateway: gateway, session: client.session, id: 1, profile: profile)
+        var arrival = Arrival(
+            gateway: gateway, session: client.session, id: 1, profile: client.profile)
+        // Every second client has a gateway of release 0.3.0, which has been handed over.
+        arrival.isFromOlderGateway = client.session.rawValue % 2 == 1
+        if case .rejoin = attach, arrival.isFromOlderGateway { arrival.profile.hasExtras = false }
         change {
             do {
                 try room.handle(attach, of: arrival)
@@ -178,7 +181,7 @@ final class TableStage {
         room.begin(at: now, tokens: TokenIssuer(sealer: sealer))
         body()
         var (effects, generator) = ([RoomEffect](), SplitMix64(seed: 0))
-        room.finish(reportsResults: false, using: &generator, effects: &effects)
+        _ = room.finishOrAbort(reportsResults: false, using: &generator, effects: &effects)
         room.state.audience.release(through: .max, into: &effects)
         for case .reported(_, let name) in effects { reports.append(name) }
         for case .vacancy(_, _, let table) in effects { offer = table }

@@ -5,6 +5,7 @@ import JSON
 import Ledger
 import Link
 import PlayerProtocol
+import Requests
 import Testing
 
 @testable import Rooms
@@ -191,7 +192,7 @@ final class DiskStage {
 
     // MARK: Players
 
-    var owner: Node { nodes.first { $0.server?.manager.isOwner(of: code) == true }! }
+    var owner: Node { nodes.first { $0.server?.manager.cluster.isOwner(of: code) == true }! }
     var table: Table? { nodes.lazy.compactMap { $0.server?.manager.table(of: self.code) }.first }
     var counters: RoomCounters { owner.server!.manager.counters }
 
@@ -220,7 +221,7 @@ final class DiskStage {
 
     func resumeAll() { for player in players.indices { resume(player) } }
 
-    func input(_ player: Int, _ input: PlayerInput) {
+    func input(_ player: Int, _ input: RoomInput) {
         players[player].inputs += 1
         send(.input(players[player].session, id: 1, code, index: players[player].inputs, input))
     }
@@ -228,7 +229,7 @@ final class DiskStage {
     func play(_ count: Int = 1) {
         for _ in 0..<count {
             guard let turn = table?.turn, let hand = table?.position.hand else { return }
-            let move: PlayerInput =
+            let move: RoomInput =
                 turn.kind == .trump
                 ? .trump(hand.firstPacket.lowest!.suit)
                 : .play(hand.legalPlays(of: turn.seat).lowest!, turn.mark)
@@ -305,7 +306,9 @@ final class DiskStage {
 
     private func perform(_ effect: RoomServerEffect, of node: Node) {
         switch effect {
-        case .processBacklog: node.server?.processBacklog(now: now, wallClock: wallClock) { true }
+        case .processBacklog:
+            node.server?.setWallClock(wallClock)
+            node.server?.processBacklog(now: now) { true }
         case .sendToGateway(let batch, _): batch.frames.forEach(receive)
         case .sendToPeer(let batch, let peer, _):
             self.node(peer.id.rawValue).server?.receive(batch, from: node.instance, now: now)

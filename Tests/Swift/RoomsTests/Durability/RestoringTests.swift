@@ -117,7 +117,7 @@ import Testing
         stage.agree()
         stage.wait(RoomLease.duration)
         #expect(stage.table == nil)
-        #expect(third.server?.manager.storageStatus.unprovenServers == [first.id, second.id])
+        #expect(third.server?.storageStatus.unprovenServers == [first.id, second.id])
         if isEndConfirmed {
             keeper.keeper?.recordEnd(of: [first.id, second.id], now: stage.now)
         }
@@ -195,14 +195,14 @@ import Testing
         #expect(stage.table == nil && node.records.isEmpty)
     }
 
-    @Test func `a server of release 0_2_0 in the view voids the stored rooms`() {
+    @Test func `a server of release 0_2_0 gets no link, and the stored rooms stay`() {
         let keeper = stage.add(isServer: false)
         let server = stage.add(hasDisk: false)
         _ = play()
         stage.kill(server)
         server.version = "0.2.0"
         stage.restart(server)
-        #expect(keeper.records.isEmpty && keeper.dialled.isEmpty)
+        #expect(keeper.records.count == 1 && keeper.dialled.isEmpty)
     }
 
     // MARK: An exact record that is outdated

@@ -41,10 +41,10 @@ import Testing
         stage.wait(KeeperFeed.patience)
         stage.play(3)
         #expect(stage.isShown)
-        #expect(node.server?.manager.storageStatus.lateKeepers == [node.id])
+        #expect(node.server?.storageStatus.lateKeepers == [node.id])
         node.isHanging = false
         stage.wait(200)
-        #expect(node.server?.manager.storageStatus.keepers == [node.id])
+        #expect(node.server?.storageStatus.keepers == [node.id])
         let version = stage.table?.version
         stage.restart(node)
         #expect(stage.table?.version == version)

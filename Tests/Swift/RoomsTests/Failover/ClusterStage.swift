@@ -3,7 +3,6 @@ import Game
 import Gossip
 import Link
 import PlayerProtocol
-import Synchronization
 import Testing
 
 @testable import Rooms
@@ -56,7 +55,6 @@ final class ClusterStage {
     let tokens = SeatTokens(key: [UInt8](repeating: 7, count: 32))
     private var secrets: SplitMix64
     private let settings: RoomSettings
-    private let replicas: Int
     private var isCarryingOut = false
     var framesOfCopies: [PeerFrame] = []
     var vacancies: [(room: RoomCode, freeSeats: Int)] = []
@@ -67,12 +65,12 @@ final class ClusterStage {
         servers count: Int, seed: UInt64 = 1, thinking: ClosedRange<Milliseconds> = 100...300,
         bug: InjectedBug? = nil, replicas: Int = 2
     ) {
-        self.replicas = replicas
         gatewayMap = ServerMap(replicas: replicas)
         self.bug = bug
         var settings = RoomSettings()
         settings.botThinkMilliseconds = thinking
         settings.botStrength = .easy
+        settings.replicas = replicas
         self.settings = settings
         secrets = SplitMix64(seed: seed)
         view = View(number: 0, lineage: GossipLimits.lineageMin, servers: [], voters: Voters([]))
@@ -90,15 +88,8 @@ final class ClusterStage {
     @discardableResult
     func add(_ id: UInt64, instance number: UInt64 = 1) -> ServerInstance {
         let instance = ServerInstance(id: NodeID(rawValue: id), instance: number)
-        let secrets = Mutex(SplitMix64(seed: self.secrets.next()))
         let manager = RoomManager(
-            settings: settings, tokens: tokens, instance: instance, replicas: replicas,
-            seed: self.secrets.next()
-        ) {
-            secrets.withLock { generator in
-                Seed(bytes: (0..<32).map { _ in .random(in: 0...255, using: &generator) })!
-            }
-        }
+            settings, tokens, at: instance, secrets: secrets.next(), seed: secrets.next())
         servers[instance] = Server(instance: instance, manager: manager)
         connect(nil, instance)
         for other in instances where other != instance { connect(other, instance) }
@@ -226,7 +217,7 @@ final class ClusterStage {
         case .toRoom(let frame):
             guard let target = connection.target else { return }
             bug?.beforeInput(frame, at: servers[target]!.manager)
-            act(target) { $0.receive(frame, from: gateway, now: now, wallClock: 1_700_000_000) }
+            act(target) { $0.receive(frame, from: gateway, now: now) }
         case .toGateway(let frame):
             if let source = connection.source { receive(frame, from: source) }
         }
@@ -284,10 +275,11 @@ final class ClusterStage {
                 disconnect(server.instance, target)
                 connect(server.instance, target)
             case .vacancy(let room, let freeSeats, _): vacancies.append((room, freeSeats))
-            case .findBotMove, .cancelBotMove, .committed, .arrived, .reported, .answer: break
+            case .failedOver(let time): failovers.append(time)
+            case .findBotMove, .cancelBotMove, .committed, .arrived, .reported, .brokeInvariant:
+                break
             }
         }
-        failovers += server.manager.takeFailoverTimes()
         oracle.note(server.manager)
         bug?.afterTurn(of: server, in: self)
     }

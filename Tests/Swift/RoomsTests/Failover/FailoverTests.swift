@@ -59,10 +59,10 @@ import Testing
         stage.installAtGateway()
         let link = ClusterStage.Connection(source: nil, target: next)
         while !stage.queues[link].isEmpty { stage.deliver(on: link) }
-        #expect(stage.servers[next]?.manager.roomCount == RoomManager.takeoversPerTurnMax + 1)
+        #expect(stage.servers[next]?.manager.roomCount == Takeovers.perTurnMax + 1)
         #expect(stage.servers[next]?.manager.rooms[codes[149]] != nil)
         stage.runUntilIdle(500)
-        #expect(stage.servers[next]?.manager.unreplicatedCount == 150)
+        #expect(stage.servers[next]?.manager.rooms.gauges.unreplicated == 150)
         #expect(stage.sessions.values.allSatisfy { $0.isIn && $0.unanswered.isEmpty })
 
         // A new successor gets its copies in parts too.
@@ -131,7 +131,7 @@ import Testing
         for id in people {
             let leave = GatewayFrame.input(id, id: nil, code, index: 1, .leave)
             stage.act(pair[0]) {
-                $0.receive(leave, from: stage.gateway, now: stage.now, wallClock: 1_700_000_000)
+                $0.receive(leave, from: stage.gateway, now: stage.now)
             }
         }
         stage.runUntilIdle(100)

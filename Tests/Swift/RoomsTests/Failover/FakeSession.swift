@@ -115,8 +115,7 @@ extension ClusterStage {
         queues.removeAll(on: .init(source: instance, target: nil))
         act(instance) {
             $0.receive(
-                .attach(SessionID(id), id: 1, code, attach), from: gateway, now: now,
-                wallClock: 1_700_000_000)
+                .attach(SessionID(id), id: 1, code, attach), from: gateway, now: now)
         }
         return queues[.init(source: instance, target: nil)].compactMap { envelope in
             if case .toGateway(let frame) = envelope { frame } else { nil }

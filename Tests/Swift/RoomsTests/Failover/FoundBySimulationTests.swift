@@ -70,20 +70,20 @@ import Testing
             let owner = stage.gatewayMap.holders(of: code)[0]
             let donors = stage.instances.filter { $0 != owner }
             let record = record(of: code)
+            var manager = stage.servers[owner]!.manager
+            var (takeovers, rooms, cluster) = (manager.takeovers, manager.rooms, manager.cluster)
             // The fresh copy is with another server each time, because the order of a dictionary
             // varies.
             for (index, donor) in donors.enumerated() {
                 let offer = RoomOffer(
                     room: code, epoch: stale, revision: 5, pair: [donor, gone],
                     validated: index == number % donors.count ? fresh : stale, record: record)
-                stage.act(owner) {
-                    $0.takeovers.pending[code, default: Takeover()].offers[donor] = offer
-                }
+                _ = takeovers.add(
+                    offer, from: donor, &rooms, manager.copies, cluster, in: &manager.turn)
             }
-            let before = stage.servers[owner]?.manager.counters.roomsTakenOver ?? 0
-            stage.act(owner) { $0.decideTakeover(of: code) }
-            // The room has no players, so it ends at once.
-            #expect(stage.servers[owner]?.manager.counters.roomsTakenOver == before + 1, "\(code)")
+            let before = manager.counters.roomsTakenOver
+            _ = takeovers.decide(code, &rooms, &manager.copies, cluster, in: &manager.turn)
+            #expect(manager.counters.roomsTakenOver == before + 1, "\(code)")
         }
     }
 
@@ -157,7 +157,7 @@ import Testing
         let rest = stage.instances.filter { !pair.contains($0) }
         for one in pair { for other in rest { stage.disconnect(one, other) } }
         agree(stage, on: rest, at: [])
-        stage.act(pair[0]) { $0.seesMajority = false }
+        stage.act(pair[0]) { $0.update(seesMajority: false) }
         #expect(
             stage.answers(to: .watch, by: 90, in: code, at: pair[0])
                 == [.refused(SessionID(90), .unavailable)])
@@ -263,7 +263,7 @@ import Testing
         stage.act(owner) {
             $0.receive(
                 .attach(SessionID(90), id: 1, code, .watch), from: stage.gateway, view: number,
-                now: stage.now, wallClock: 1)
+                now: stage.now)
         }
         #expect(
             stage.servers[owner]?.manager.rooms[code]?.room.state.audience.connections.count == 2)

@@ -69,7 +69,7 @@ import Testing
         let late = stage.add(50)
         agree(stage, on: serving(stage.instances), at: stage.instances)
         #expect(stage.servers[late]?.manager.map.missing == nil)
-        #expect(stage.servers[late]?.manager.history.missingSince == nil)
+        #expect(stage.servers[late]?.manager.cluster.history.missingSince == nil)
     }
 
     @Test
@@ -132,7 +132,7 @@ import Testing
         let first = ServerInstance(id: NodeID(rawValue: 49), instance: 1)
         let number = stage.view.number
         stage.act(others[0]) {
-            $0.copies[code] = HeldCopy(
+            $0.hold(
                 RoomOffer(
                     room: code, epoch: 1, revision: 5, pair: [others[0], first], validated: number,
                     record: [1, 2, 3]))
@@ -158,7 +158,7 @@ import Testing
         let holder = try #require(stage.instances.first { $0 != owner })
         let number = stage.view.number
         stage.act(holder) {
-            $0.copies[code] = HeldCopy(
+            $0.hold(
                 RoomOffer(
                     room: code, epoch: 1, revision: 5, pair: [holder], validated: number,
                     record: [1, 2, 3]))
@@ -224,7 +224,7 @@ import Testing
         let offer = RoomOffer(
             room: code, epoch: 1, revision: 5, pair: [holder, gone], validated: 1,
             record: [1, 2, 3])
-        stage.act(holder) { $0.copies[offer.room] = HeldCopy(offer) }
+        stage.act(holder) { $0.hold(offer) }
         let servers = stage.instances.compactMap { instance in
             (instance == holder ? state : .serving).map {
                 View.Server(id: instance.id, instance: instance.instance, state: $0)
@@ -232,5 +232,11 @@ import Testing
         }
         agree(stage, on: servers, at: stage.instances)
         return offer
+    }
+}
+
+extension RoomManager {
+    fileprivate mutating func hold(_ offer: RoomOffer) {
+        copies.keep(offer, isStored: false, cluster, in: turn)
     }
 }

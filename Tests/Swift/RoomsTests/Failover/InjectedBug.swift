@@ -53,20 +53,17 @@ enum InjectedBug: CaseIterable {
     func afterTurn(of server: ClusterStage.Server, in stage: ClusterStage) {
         switch self {
         case .toldBeforeTheCommit:
-            var effects = server.manager.turn.effects
-            for code in server.manager.rooms.sortedCodes {
-                server.manager.rooms[code]?.room.state.audience.release(
-                    through: .max, into: &effects)
+            for running in server.manager.rooms.sorted() {
+                running.room.state.audience.release(
+                    through: .max, into: &server.manager.turn.effects)
             }
-            server.manager.turn.effects = effects
         case .committedAlone:
             // Successors that are not connected count as connected, and their answers are made up.
-            for code in server.manager.rooms.sortedCodes {
-                guard let running = server.manager.rooms[code] else { continue }
+            for running in server.manager.rooms.sorted() {
                 for other in running.replication.holders.dropFirst()
                 where !stage.isUp(server.instance, other) {
                     running.replication.setConnected(other, true)
-                    server.manager.rooms.markChanged(running)
+                    server.manager.wake(running)
                 }
             }
         default: return
@@ -83,11 +80,11 @@ enum InjectedBug: CaseIterable {
     ) -> Bool {
         switch (self, frame) {
         case (.acknowledgedAndNotKept, .copy(let copy)):
-            let before = target.manager.copies[copy.room]
+            let before = target.manager
             stage.act(target.instance) {
                 $0.receive(frame, from: source, view: number, now: stage.now)
             }
-            if before != nil { target.manager.copies[copy.room] = before }
+            if before.copies[copy.room] != nil { target.manager = before }
             return true
         case (.pairNotChecked, .copy(let copy)):
             stage.act(target.instance) {
@@ -105,8 +102,17 @@ enum InjectedBug: CaseIterable {
             }
             return true
         case (.droppedWhenOffered, .offer(let offer)):
-            stage.servers[source]?.manager.copies[offer.room] = nil
+            stage.servers[source]?.manager.receive(
+                .drop(offer.room, epoch: offer.epoch), from: target.instance, view: number,
+                now: stage.now)
             return false
+        case (.ownCopyPreferred, .offer(var offer)):
+            guard target.manager.copies[offer.room] != nil else { return false }
+            offer.epoch = 0
+            stage.act(target.instance) {
+                $0.receive(.offer(offer), from: source, view: number, now: stage.now)
+            }
+            return true
         default:
             return false
         }
@@ -114,10 +120,6 @@ enum InjectedBug: CaseIterable {
 
     func afterInstall(at instance: ServerInstance, in stage: ClusterStage) {
         guard let server = stage.servers[instance] else { return }
-        if self == .ownCopyPreferred {
-            let (codes, number) = (server.manager.takeovers.pending.keys, server.manager.map.number)
-            for code in codes { server.manager.copies[code]?.epoch = number }
-        }
         guard self == .offersNotAwaited else { return }
         for other in server.manager.map.servers where other != instance {
             stage.act(instance) {

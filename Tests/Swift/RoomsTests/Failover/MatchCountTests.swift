@@ -2,6 +2,7 @@ import Game
 import Gossip
 import Link
 import PlayerProtocol
+import Requests
 import Testing
 
 @testable import Rooms
@@ -21,7 +22,7 @@ import Testing
         stage.act(stage.owner(of: code)!) {
             $0.receive(
                 .input(SessionID(1), id: nil, code, index: 1, .bots), from: stage.gateway,
-                now: stage.now, wallClock: 1_700_000_000)
+                now: stage.now)
         }
     }
 
@@ -61,7 +62,7 @@ import Testing
         var manager = Stage().manager
         var (now, index): (Milliseconds, UInt64) = (0, 0)
         func send(_ frame: GatewayFrame) {
-            manager.receive(frame, from: GatewayID(1), now: now, wallClock: 1_700_000_000)
+            manager.receive(frame, from: GatewayID(1), now: now)
             manager.endTurn()
         }
         var options = options(target: 1)
@@ -69,7 +70,7 @@ import Testing
         send(
             .attach(
                 SessionID(1), id: 1, code, .create(name: "Ana", options), ClientProfile(level: 2)))
-        for request in [TableRequest.start, .again(isReady: true), .again(isReady: true)] {
+        for request in [RoomRequest.start, .again(isReady: true), .again(isReady: true)] {
             index += 1
             send(.input(SessionID(1), id: nil, code, index: index, .table(request)))
             // The turn timer plays the player's cards.

@@ -5,6 +5,7 @@ import Gossip
 import Link
 import PlayerProtocol
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Rooms
@@ -12,7 +13,7 @@ import Testing
 /// Servers die, pause, return, lose connections and install views late, in random order. Then all
 /// faults end.
 @Suite struct RandomFailoverTests {
-    @Test(arguments: 0..<60)
+    @Test(arguments: 0..<Rounds.share(of: 60))
     func `no acknowledged input is lost or applied twice, whatever faults happen`(run: Int) {
         var storm = Storm(seed: testSeed &+ UInt64(run) &* 7_919)
         let finding = storm.execute()

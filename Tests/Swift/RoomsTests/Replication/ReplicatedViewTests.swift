@@ -83,12 +83,12 @@ import Testing
         agree(stage, on: next)
         stage.runUntilIdle(200)
         let owner = try #require(stage.servers[holders[0]]?.manager)
-        #expect(owner.replicationState.replicatedViews.contains(stage.view.number) == false)
+        #expect(owner.cluster.replicated.replicatedViews.contains(stage.view.number) == false)
         stage.connect(holders[0], holders[1])
         stage.runUntilIdle(200)
         for instance in next {
             #expect(
-                stage.servers[instance]?.manager.replicationState.replicatedViews.contains(
+                stage.servers[instance]?.manager.cluster.replicated.replicatedViews.contains(
                     stage.view.number) == true)
         }
     }

@@ -7,13 +7,10 @@ import Testing
 
 @Suite struct TurnTests {
     @Test func `answers are released when the turn ends, not when its effects are read`() {
-        var manager = RoomManager(
-            settings: RoomSettings(), tokens: SeatTokens(key: [UInt8](repeating: 7, count: 32)),
-            seed: 1, newSecret: { Seed(bytes: [UInt8](repeating: 3, count: 32))! })
+        var manager = Stage().manager
         let create = Attach.create(name: "Ana", TableOptions())
         manager.receive(
-            .attach(SessionID(1), id: 1, RoomCode("ABC234")!, create), from: GatewayID(1), now: 0,
-            wallClock: 1_700_000_000)
+            .attach(SessionID(1), id: 1, RoomCode("ABC234")!, create), from: GatewayID(1), now: 0)
         let early = manager.takeEffects()
         #expect(!early.contains(where: isAnswer))
         manager.endTurn()

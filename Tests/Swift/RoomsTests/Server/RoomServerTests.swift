@@ -123,24 +123,28 @@ import Testing
         #expect(popEffects().last == .sendToPeer(answer, peer, on: LinkID(2)))
     }
 
-    @Test(arguments: [("0.2.0", false), ("0.3.0", true)])
-    func `a view with spot servers goes only to a peer that can read it`(
-        version: String, isSent: Bool
-    ) {
-        var servers = [own, peer].map { View.Server(id: $0.id, instance: 1) }
-        servers[0].isSpot = true
-        let view = View(number: 1, lineage: 1, servers: servers, voters: Voters([]))
-        var roster = KeeperRoster()
-        roster.update(peer.id, instance: 1, .alive, Metadata(modes: .server, version: version))
-        server.updateCluster(
-            views: [view], draining: [], seesMajority: true, roster: roster, now: 0)
-        server.linkUp(link(1, .accepted), now: 0)
-        server.linkUp(link(2, .dialled), now: 0)
-        popEffects()
-        let request = FrameBatch<PeerFrame>(view: 1, frames: [.viewsRequested(from: 1, through: 1)])
-        server.receive(.peers(request), on: LinkID(1), from: peer.id, now: 0)
-        let answer = FrameBatch<PeerFrame>(view: 1, frames: [.views([view])])
-        #expect(popEffects().contains(.sendToPeer(answer, peer, on: LinkID(2))) == isSent)
+    @Test(arguments: [(Capabilities.ours, false), (.ofRelease03, true)])
+    func `a room stores extras only for a gateway that would lose them`(
+        capabilities: Capabilities, isStored: Bool
+    ) throws {
+        install([own])
+        var link = ServerLink(id: LinkID(9), peer: peer, purpose: .gateway, direction: .accepted)
+        link.capabilities = capabilities
+        server.linkUp(link, now: 0)
+        var (options, profile) = (TableOptions(), ClientProfile(level: 2))
+        (options.isHosted, profile.hasExtras) = (true, true)
+        let strength = GatewayFrame.input(
+            SessionID(1), id: 2, code, index: 1, .table(.strength(.easy)))
+        server.receive(
+            [
+                .attach(SessionID(1), id: 1, code, .create(name: "Ana", options), profile),
+                isStored ? strength.forRelease03 : strength,
+            ], from: GatewayID(link: link.id))
+        server.processBacklog(now: 0) { true }
+        let room = try #require(server.manager.rooms[code]).room.state
+        #expect(room.audience.connections.map(\.hasExtras) == [true])
+        #expect(room.subscribers.sessions.isEmpty != isStored)
+        #expect(room.notes?.strength == .easy)
     }
 
     @Test func `frames that a turn has no time for are handled in order after a pause`() {
@@ -155,22 +159,22 @@ import Testing
         popEffects()
         server.receive([echo(1), echo(2)], from: gateway)
         #expect(popEffects() == [.processBacklog(afterPause: false)])
-        server.processBacklog(now: 0, wallClock: 0) { false }
+        server.processBacklog(now: 0) { false }
         server.receive([echo(3)], from: gateway)
         #expect(popEffects() == [answer(1), .processBacklog(afterPause: true)])
-        server.processBacklog(now: 1, wallClock: 0) { true }
+        server.processBacklog(now: 1) { true }
         #expect(popEffects() == [answer(2, 3)])
     }
 
     @Test func `a drain waits for a room only if another server can take it over`() {
         install([own])
-        #expect(server.isDrained(hasOtherServer: true))
+        #expect(server.manager.isDrained(hasOtherServer: true))
         server.receive(
             [.attach(SessionID(1), id: 1, code, .create(name: "Ana", TableOptions()))],
             from: gateway)
-        server.processBacklog(now: 0, wallClock: 0) { true }
-        #expect(!server.isDrained(hasOtherServer: true))
-        #expect(server.isDrained(hasOtherServer: false))
+        server.processBacklog(now: 0) { true }
+        #expect(!server.manager.isDrained(hasOtherServer: true))
+        #expect(server.manager.isDrained(hasOtherServer: false))
     }
 
     @Test func `a scaler's message is forwarded to the other connected scalers`() throws {

@@ -62,7 +62,7 @@ import Testing
         stage.play()
         stage.wait(20_000)
         #expect(!stage.isShown)
-        #expect(stage.owner.server?.manager.storageStatus.resultsWaitedFor ?? 0 > 19_000)
+        #expect(stage.owner.server?.storageStatus.resultsWaitedFor ?? 0 > 19_000)
         disk?.failure = nil
         stage.wait(3_000)
         #expect(stage.isShown && stage.results.count == 1)

@@ -115,8 +115,9 @@ extension DiskStage {
         var request = MatchRequest(id: id, action, lineage: lineage)
         request.room = room ?? code
         let ticket = UInt64(now)
-        let owner = nodes.first { $0.server?.manager.isOwner(of: request.room) == true }
-        owner?.server?.handle(request, ticket: ticket, now: now, wallClock: wallClock)
+        let owner = nodes.first { $0.server?.manager.cluster.isOwner(of: request.room) == true }
+        owner?.server?.setWallClock(wallClock)
+        owner?.server?.handle(request, ticket: ticket, now: now)
         wait(200)
         return answers[ticket]
     }

@@ -47,7 +47,7 @@ import Testing
 
     private static let counts = Mutex<[String: Int]>([:])
 
-    @Test(arguments: InjectedBug.allCases)
+    @Test(arguments: Rounds.share(of: InjectedBug.allCases))
     func `each injected bug is found`(bug: InjectedBug) throws {
         let found = try BugSearch.first(in: TestSeed.series(count: 40, step: 104_729)) {
             try Storm(seed: $0, seconds: 600, bug: $1 ? bug : nil)

@@ -72,10 +72,7 @@ import Testing
             #expect((outdated.refusal(of: hello, ours: .ours) == nil) == (version != nil))
             var writer = WireWriter()
             hello.encode(into: &writer)
-            if reader.remaining > 0 {
-                // The padding that `LinkConnection` adds since release 0.3.0.
-                writer.bytes([UInt8](repeating: 0, count: 9_216))
-            }
+            #expect(hello.capabilities == .ofRelease03)
             let again = writer.bytes
             #expect(again.starts(with: bytes))
         }

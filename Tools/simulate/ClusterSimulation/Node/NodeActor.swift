@@ -253,7 +253,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             case .storeLoad(let load, let node): if node == own { reportedLoad = load }
             case .sendToGateway(_, .disconnected), .findBotMove, .cancelBotMove, .sendToLocalScaler,
                 .storeNodeReport, .installedView, .adoptedInstance, .peerOverflowed, .committed,
-                .failedOver, .nameReported:
+                .failedOver, .nameReported, .brokeInvariant:
                 break
             }
         }

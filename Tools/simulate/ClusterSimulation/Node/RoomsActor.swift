@@ -71,9 +71,9 @@ final class RoomsActor {
         }
     }
 
-    var isDrained: Bool { server.isDrained(hasOtherServer: hasOtherServer) || manager.isParked }
+    var isDrained: Bool { manager.isDrained(hasOtherServer: hasOtherServer) || manager.isParked }
     /// Whether a stop stores the rooms before it closes the players' sockets.
-    var parksAtOnce: Bool { !hasOtherServer && !manager.storageStatus.keepers.isEmpty }
+    var parksAtOnce: Bool { !hasOtherServer && !server.storageStatus.keepers.isEmpty }
     var hasParked: Bool { server.hasParked }
 
     /// The change of the node's metadata for a `ready` effect.
@@ -92,7 +92,8 @@ final class RoomsActor {
     func reportLoad(now: Milliseconds) { run { $0.reportLoad(now: now) } }
 
     func handle(_ request: MatchRequest, ticket: UInt64, now: Milliseconds) {
-        run { $0.handle(request, ticket: ticket, now: now, wallClock: clients.wallClock) }
+        server.setWallClock(clients.wallClock)
+        run { $0.handle(request, ticket: ticket, now: now) }
     }
 
     func park(now: Milliseconds) { run { $0.park(now: now) } }
@@ -200,7 +201,8 @@ final class RoomsActor {
     }
 
     func processBacklog(now: Milliseconds) {
-        run { $0.processBacklog(now: now, wallClock: clients.wallClock) { true } }
+        server.setWallClock(clients.wallClock)
+        run { $0.processBacklog(now: now) { true } }
     }
 
     // MARK: Effects
@@ -257,7 +259,9 @@ final class RoomsActor {
         needsCheck = false
         let rooms = read { $0.manager.roomStatuses }
         let hasTakenOver = takeovers > checkedTakeovers
-        let restored = read { watch.update(rooms, shown: shown, of: $0.manager) }
+        let restored = read {
+            watch.update(rooms, shown: shown, of: $0.manager, storage: $0.storageStatus)
+        }
         shown.removeAll(keepingCapacity: true)
         for room in restored where clients.restores.isExcused(room) { clients.oracle.excuse(room) }
         // A server that is cut off may take one room over while it still holds an outdated other

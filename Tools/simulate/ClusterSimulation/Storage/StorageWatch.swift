@@ -108,9 +108,10 @@ final class StorageWatch {
     /// - Parameter shown: the newest version of each room that the step has sent to a session.
     /// - Returns: the rooms that were restored.
     func update(
-        _ statuses: [RoomStatus], shown: [UInt64: UInt64], of manager: borrowing RoomManager
+        _ statuses: [RoomStatus], shown: [UInt64: UInt64], of manager: borrowing RoomManager,
+        storage: StorageStatus
     ) -> [UInt64] {
-        let (before, storage) = (counters, manager.storageStatus)
+        let before = counters
         (counters, view) = (manager.counters, manager.map.view)
         clients.record(
             restored: counters.roomsRestored - before.roomsRestored,

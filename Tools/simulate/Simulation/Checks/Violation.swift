@@ -27,6 +27,7 @@ package struct Violation: Error, Equatable, Sendable, CustomStringConvertible {
         case stored = "R8: a stored room outlives its servers"
         case oneOwner = "R8: a restored room has no second owner"
         case results = "R9: a match has one result, which reaches the site"
+        case stated = "an invariant that the code states"
         case injectedNothing = "a run injects at least one fault"
     }
 

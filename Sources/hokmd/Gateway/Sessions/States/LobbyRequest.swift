@@ -39,6 +39,6 @@ struct LobbyRequest {
                 node,
                 .seek(
                     session, id: reply.id, name: name, wasFull: wasFull, user: user,
-                    preferences: router.serversAreCurrent ? preferences : QuickPreferences())))
+                    preferences: preferences)))
     }
 }

@@ -1,5 +1,6 @@
 internal import Link
 internal import PlayerProtocol
+internal import Requests
 
 /// The inputs that a player sent and the room has not acknowledged, in order. If the room's server
 /// dies, the gateway sends them again to the next owner.
@@ -10,7 +11,7 @@ struct PendingInputs {
         var index: UInt64
         /// The `id` that the client gave the message.
         var id: Int64?
-        var input: PlayerInput
+        var input: RoomInput
     }
 
     private(set) var inputs: [Input]
@@ -38,7 +39,7 @@ struct PendingInputs {
     var leave: Input? { inputs.first { $0.input == .leave } }
 
     /// - Returns: the input with its index, ready to be sent.
-    mutating func add(_ input: PlayerInput, id: Int64?) -> Input {
+    mutating func add(_ input: RoomInput, id: Int64?) -> Input {
         let pending = Input(index: nextIndex, id: id, input: input)
         nextIndex += 1
         inputs.append(pending)
@@ -47,7 +48,7 @@ struct PendingInputs {
     }
 
     /// - Returns: the acknowledged input, or `nil` if it was acknowledged before.
-    mutating func acknowledge(_ index: UInt64) -> PlayerInput? {
+    mutating func acknowledge(_ index: UInt64) -> RoomInput? {
         guard let place = inputs.firstIndex(where: { $0.index == index }) else { return nil }
         let done = inputs.remove(at: place)
         bytes -= done.input.cost
@@ -55,7 +56,7 @@ struct PendingInputs {
     }
 }
 
-extension PlayerInput {
+extension RoomInput {
     /// Whether the time until its answer counts in the figures of moves.
     var isMove: Bool {
         switch self {

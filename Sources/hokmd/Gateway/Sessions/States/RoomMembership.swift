@@ -2,6 +2,7 @@ internal import Core
 internal import Game
 internal import Link
 internal import PlayerProtocol
+internal import Requests
 
 /// What a session in a room needs to rejoin the room on another server.
 struct RoomMembership {
@@ -35,7 +36,7 @@ struct RoomMembership {
     /// - Parameter node: the server that has the session's attach request and so receives its
     ///   inputs.
     mutating func submit(
-        _ input: PlayerInput, id: Int64?, to node: NodeID?, reading: inout ReadGate,
+        _ input: RoomInput, id: Int64?, to node: NodeID?, reading: inout ReadGate,
         effects: inout [SessionEffect]
     ) {
         let numbered = pending.add(input, id: id)

@@ -9,6 +9,8 @@ struct Arrival {
     /// The id of the client's request.
     let id: Int64?
     var profile = ClientProfile()
+    /// Whether the gateway lacks `Capabilities.wholeProfiles`.
+    var isFromOlderGateway = false
 
     var level: Int { profile.level }
     /// The number by which a room recognises the client.
@@ -231,16 +233,13 @@ enum Arrivals {
         _ arrival: Arrival, to seat: Seat?, version: UInt64, answer: [UInt8]?,
         in room: inout RoomState
     ) {
-        if arrival.level > 1, arrival.profile.hasExtras {
-            Subscribers.add(arrival.session, in: &room)
-        }
+        var connection = arrival.connection(to: seat)
+        connection.hasExtras = Subscribers.register(arrival, in: &room)
         let attached = Attached(
             room: room.code, seat: seat, roomInstance: room.instance, version: version,
             level: arrival.level)
         room.audience.put(
             .attached(arrival.session, attached, message: answer), to: arrival.gateway)
-        var connection = arrival.connection(to: seat)
-        connection.hasExtras = room.subscribers.sessions.contains(arrival.session)
         room.audience.add(connection)
     }
 

@@ -5,7 +5,8 @@ internal import PlayerProtocol
 enum Claims {
     /// Sends `claimable` to the player on lead if a claim holds.
     static func offer(in room: inout RoomState) {
-        guard !room.subscribers.sessions.isEmpty, let turn = room.table.turn,
+        guard room.audience.connections.contains(where: { $0.hasExtras }),
+            let turn = room.table.turn,
             turn.mark.ply % room.position.seatCount == 0,
             room.players[turn.seat]?.hasControls == true, room.position.hand?.claim.isEmpty == false
         else { return }
@@ -25,7 +26,7 @@ enum Claims {
         let receivers = room.audience.connections.filter(\.hasExtras)
         room.audience.send(ServerMessage.claimed(CardSet(cards), by: own), to: receivers)
         var leads = cards[...]
-        while let hand = room.position.hand, hand.number == claimed.number,
+        while room.brokenRule == nil, let hand = room.position.hand, hand.number == claimed.number,
             let card = hand.turn == own ? leads.popFirst() : hand.legalPlays(of: hand.turn).lowest
         {
             room.apply(.play(card), by: hand.turn)

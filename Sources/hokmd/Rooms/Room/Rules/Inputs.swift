@@ -1,12 +1,13 @@
 internal import Game
 internal import Link
 internal import PlayerProtocol
+internal import Requests
 
 /// Carries out what players and spectators send, each input once, and answers it.
 enum Inputs {
     /// The answer follows the events of its version, because both go through the outbox.
     static func handle(
-        _ input: PlayerInput, id: Int64?, index: UInt64, from sender: Connection,
+        _ input: RoomInput, id: Int64?, index: UInt64, from sender: Connection,
         in room: inout RoomState
     ) {
         let session = sender.session
@@ -35,7 +36,7 @@ enum Inputs {
     }
 
     private static func refusal(
-        _ error: ErrorCode, of input: PlayerInput, id: Int64?, from sender: Connection
+        _ error: ErrorCode, of input: RoomInput, id: Int64?, from sender: Connection
     ) -> [UInt8] {
         guard error == .badMessage, case .table(let request) = input,
             let field = request.wrongField(ofSpectator: sender.seat == nil)
@@ -44,7 +45,7 @@ enum Inputs {
     }
 
     private static func perform(
-        _ input: PlayerInput, from sender: Connection, in room: inout RoomState
+        _ input: RoomInput, from sender: Connection, in room: inout RoomState
     ) throws(ErrorCode) {
         switch (input, sender.seat) {
         case (.table(let request), _): try TableRequests.perform(request, from: sender, in: &room)

@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import Link
 internal import PlayerProtocol
@@ -76,6 +77,8 @@ enum Results {
                 $0 + ($1.winner == winner ? $1.points : 0)
             }
         }
+        invariant(reason != .completed || winner != nil, "a completed match has a winner")
+        invariant(sheet.hands.count <= room.position.handNumber, "a result has only dealt hands")
         let ending = MatchEnding(
             reason: reason, winner: winner,
             score: room.table.identity.variant.teams.map { score[$0] },

@@ -1,22 +1,16 @@
 internal import Game
 internal import Link
 internal import PlayerProtocol
+internal import Requests
 
 /// The messages of level 2, which arrange a table. A request that is refused changes nothing.
 enum TableRequests {
     static func perform(
-        _ request: TableRequest, from sender: Connection, in room: inout RoomState
+        _ request: RoomRequest, from sender: Connection, in room: inout RoomState
     ) throws(ErrorCode) {
         guard sender.level > 1 || request == .silent else { throw .needsLevel2 }
-        if let ticket = request.admittedTicket {
-            guard let own = sender.seat else { throw .notJoined }
-            return try WaitingLine.admit(ticket, by: own, in: &room)
-        }
-        if let call = TableCall(request) {
-            guard let own = sender.seat else { throw .notJoined }
-            return try TableCalls.perform(call, by: own, in: &room)
-        }
         switch (request, sender.seat) {
+        case (.unknown, _): throw .notSupported
         case (.replay, _): break  // It only has a reply.
         case (.silent, let own): if let own { Absences.beginStandIn(for: own, in: &room) }
         case (.report(let seat), _):
@@ -53,17 +47,33 @@ enum TableRequests {
         case (.start, let own?):
             try requireHostBetweenMatches(own, in: room)
             Matches.start(in: &room)
+        case (.admit(let ticket), let own?): try WaitingLine.admit(ticket, by: own, in: &room)
+        case (.concede(let agrees), let own?):
+            try requireMatch(in: room)
+            Concessions.vote(agrees, by: own, in: &room)
+        case (.claim, let own?):
+            try requireMatch(in: room)
+            try Claims.playOut(for: own, in: &room)
+        case (.drawPartners, let own?):
+            try requireHostBetweenMatches(own, in: room)
+            guard room.isOpen, room.position.seatCount == Seat.all.count else { throw .notAllowed }
+            // All seats are checked, so that a refusal reveals nothing about the draw.
+            try Level1.requireMovable(Seat.all, in: room)
+            Matches.start(drawsPartners: true, in: &room)
+        case (.strength(let strength), let own?):
+            try requireHostBetweenMatches(own, in: room)
+            guard room.isOpen else { throw .notAllowed }
+            room.changeNotes { notes, _ in notes.strength = strength }
+            room.needsCheckpoint = true
         }
     }
 
     /// The reply to an accepted request, if it is not `ok`. It follows from the present state, so
     /// that a new owner can repeat it.
     static func reply(
-        to request: TableRequest, id: Int64?, of session: SessionID, in room: borrowing RoomState
+        to request: RoomRequest, id: Int64?, of session: SessionID, in room: borrowing RoomState
     ) -> [UInt8]? {
-        if case .replay(let hand) = request, request.admittedTicket == nil,
-            TableCall(request) == nil
-        {
+        if case .replay(let hand) = request {
             return ServerMessage.replay(re: id, hand: hand, of: room.table.log)
                 ?? ServerMessage.error(re: id, .noReplay)
         }
@@ -75,7 +85,11 @@ enum TableRequests {
             .map { ServerMessage.queued(re: id, position: $0 + 1) }
     }
 
-    static func requireHostBetweenMatches(_ seat: Seat, in room: borrowing RoomState)
+    private static func requireMatch(in room: borrowing RoomState) throws(ErrorCode) {
+        guard room.position.isRunning else { throw room.position.isOver ? .matchOver : .notStarted }
+    }
+
+    private static func requireHostBetweenMatches(_ seat: Seat, in room: borrowing RoomState)
         throws(ErrorCode)
     {
         guard seat == room.position.hostSeat else { throw .notTheHost }
@@ -131,7 +145,7 @@ enum TableRequests {
     }
 }
 
-extension TableRequest {
+extension RoomRequest {
     /// The field for which a room refuses this request with `bad_message`.
     func wrongField(ofSpectator isSpectator: Bool) -> WrongField? {
         switch self {
@@ -140,7 +154,9 @@ extension TableRequest {
         case .arrange: WrongField("seats", "must have each seat of this table once")
         case .remove: WrongField("seat", "must name the seat of a bot or of another player")
         case .report: WrongField("seat", "must name the seat of a player")
-        case .options, .start, .again, .back, .replay, .silent: nil
+        case .options, .start, .again, .back, .replay, .silent, .admit, .concede, .claim,
+            .drawPartners, .strength, .unknown:
+            nil
         }
     }
 }

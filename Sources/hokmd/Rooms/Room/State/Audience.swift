@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import Link
 internal import PlayerProtocol
@@ -8,7 +9,7 @@ struct Connection: Equatable {
     let session: SessionID
     /// Nil for a spectator.
     var seat: Seat?
-    /// Whether the session is one of the room's `Subscribers`.
+    /// Whether the client asked for `extras`. Some other clients count an unknown frame as a fault.
     var hasExtras = false
     /// The level of the protocol that both the client and the room have.
     let level: Int
@@ -44,6 +45,7 @@ struct Audience {
     func has(_ session: SessionID) -> Bool { connections.contains { $0.session == session } }
 
     mutating func add(_ connection: Connection) {
+        invariant(!has(connection.session), "a session has one connection")
         bulletins.forget(connection.session)
         connections.append(connection)
     }
@@ -93,6 +95,8 @@ struct Audience {
     }
 
     // MARK: Frames
+
+    mutating func dropHeldMessages() { outbox.dropMessages() }
 
     mutating func put(_ frame: RoomFrame, to gateway: GatewayID) {
         outbox.put(frame, to: gateway, at: newestRevision)

@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import Link
 
@@ -10,11 +11,20 @@ struct Outbox {
         var revision: UInt64
         var gateway: GatewayID
         var frame: RoomFrame
+
+        var dismissed: (session: SessionID, gateway: GatewayID)? {
+            switch frame {
+            case .refused(let session, _), .close(let session, _): (session, gateway)
+            default: nil
+            }
+        }
     }
 
     private var held: [Held] = []
 
     mutating func put(_ frame: RoomFrame, to gateway: GatewayID, at revision: UInt64) {
+        invariant(
+            held.last?.revision ?? 0 <= revision, "frames are in the order of their revisions")
         held.append(Held(revision: revision, gateway: gateway, frame: frame))
     }
 
@@ -31,14 +41,10 @@ struct Outbox {
     }
 
     /// Sessions whose refusal or close is not released yet. They have no connection, but still wait.
-    var dismissed: [(session: SessionID, gateway: GatewayID)] {
-        held.compactMap { each in
-            switch each.frame {
-            case .refused(let session, _), .close(let session, _): (session, each.gateway)
-            default: nil
-            }
-        }
-    }
+    var dismissed: [(session: SessionID, gateway: GatewayID)] { held.compactMap(\.dismissed) }
+
+    /// Keeps only refusals and closes, which show nothing of the table.
+    mutating func dropMessages() { held.removeAll { $0.dismissed == nil } }
 
     /// Releases all frames up to `revision`.
     mutating func release(through revision: UInt64, into effects: inout [RoomEffect]) {

@@ -1,3 +1,4 @@
+internal import Core
 internal import Game
 internal import Link
 
@@ -14,8 +15,6 @@ struct Player {
     /// A resume from this version or an earlier one gets the full state, because the events would
     /// not be enough.
     var needsStateThrough: UInt64 = 0
-    /// Whether that holds for all versions before the next resume.
-    var needsStateAtNextResume = false
     var isReported = false
     /// Whether the lobby sent the player, to whom `Bots` has promised a full table.
     var awaitsBots = false
@@ -26,8 +25,8 @@ struct Player {
 
     /// Events of one level do not continue the state of another.
     mutating func resume(level: Int, atVersion version: UInt64) {
-        if level != self.level || needsStateAtNextResume { needsStateThrough = version }
-        (self.level, needsStateAtNextResume) = (level, false)
+        if level != self.level { needsStateThrough = version }
+        self.level = level
     }
 }
 
@@ -131,6 +130,7 @@ struct Players {
     // MARK: Seats, which `RoomState` changes together with the table
 
     mutating func add(_ player: Player, inputs: InputLog, on seat: Seat) -> PlayerNumber {
+        invariant(self[seat] == nil, "a seat has one player")
         if latestNumber == 0 { creatorKey = player.key }
         latestNumber += 1
         places[seat.index].player = player

@@ -27,6 +27,8 @@ struct RoomState {
     var site: SiteState?
     /// Nil until the room has something to note.
     var notes: TableNotes?
+    /// Set by code that finds the impossible. The room then ends with this change.
+    var brokenRule: StaticString?
     /// The time of the present change, and the keys for its tokens.
     private(set) var now: Milliseconds
     private(set) var tokens: TokenIssuer?
@@ -139,11 +141,12 @@ struct RoomState {
     mutating func apply(_ action: Action, by seat: Seat = Seat.all[0]) {
         do {
             try attempt(action, by: seat)
-        } catch { preconditionFailure("the table refused an action of its room: \(error)") }
+        } catch { brokenRule = "the table accepts the actions of its room" }
     }
 
     /// Ends the running match, which must not be paused.
     mutating func concede(to winner: Team) {
+        guard position.isRunning else { return brokenRule = "only a running match is conceded" }
         table.concede(to: winner)
         (needsCheckpoint, restoration.isDealtAnew) = (true, false)
         countMatch(wonBy: winner)
@@ -219,9 +222,6 @@ struct RoomState {
             }
             forgetPlayer(on: seat)
         }
-        var player = player
-        // The events that a server of release 0.2.0 repeats lack the cards of a hand in progress.
-        player.needsStateAtNextResume = position.isRunning
         let number = players.add(player, inputs: inputs, on: seat)
         apply(options.seating(name, number: number, picture: picture), by: seat)
         // Another device's token must not get the user a second seat.
@@ -296,10 +296,9 @@ extension Position {
 }
 
 extension Table {
+    var firstIdentity: TableIdentity { position.company?.playing(match: 1).identity ?? identity }
     /// The instance number of the table's first match, which identifies the room.
-    public var instance: UInt64 {
-        (position.company?.playing(match: 1).identity ?? identity).instance
-    }
+    public var instance: UInt64 { firstIdentity.instance }
 }
 
 extension TableIdentity {

@@ -42,17 +42,19 @@ struct TableNotes {
     }
 }
 
-// The notes' part of a room's record. Servers of release 0.2.0 skip it.
-extension TableNotes {
-    /// The first byte, which is also the version of this part.
-    static let mark: UInt8 = 0x52
+extension TableNotes: RecordPart {
+    static let tag: UInt8 = 0x52
     private static let strengths: [BotStrength?] = [nil, .easy, .normal, .strong]
 
-    func encode(into writer: inout WireWriter) {
-        writer.byte(Self.mark)
-        writer.count(Self.strengths.firstIndex(of: strength) ?? 0)
-        writer.count(entries.count)
-        for entry in entries {
+    static func isNeeded(by room: borrowing RoomState) -> Bool { room.notes != nil }
+
+    static func encode(
+        _ room: borrowing RoomState, into writer: inout WireWriter, now: Milliseconds
+    ) {
+        guard let notes = room.notes else { return }
+        writer.count(strengths.firstIndex(of: notes.strength) ?? 0)
+        writer.count(notes.entries.count)
+        for entry in notes.entries {
             writer.count(Int(entry.player))
             writer.count(entry.won)
             writer.count(entry.lost)
@@ -60,10 +62,12 @@ extension TableNotes {
         }
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
-        strength = Self.strengths[try reader.count(max: Self.strengths.count - 1)]
+    static func decode(from reader: inout WireReader, into room: inout RoomState) throws(WireError)
+    {
+        room.notes = TableNotes()
+        room.notes?.strength = strengths[try reader.count(max: strengths.count - 1)]
         for _ in 0..<(try reader.count(max: Seat.all.count)) {
-            entries.append(
+            room.notes?.entries.append(
                 Entry(
                     player: try reader.guestNumber(), won: try reader.count(max: Int(Int32.max)),
                     lost: try reader.count(max: Int(Int32.max)),

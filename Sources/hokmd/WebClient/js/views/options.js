@@ -11,7 +11,7 @@ const SWITCHES = ["no_trump", "redeal"];
 const STRENGTHS = ["easy", "normal", "strong"];
 
 /**
- * Sends a request that release 0.2.0 does not have, and shows its error.
+ * Sends a request, and shows its error.
  * @param {import("../app.js").App} app
  * @param {import("../../sdk/hokm.js").Message} message
  */

@@ -1,4 +1,5 @@
 public import Game
+internal import Requests
 
 /// A message from a client. Its fields are valid, but the table may still refuse it.
 public struct ClientMessage: Equatable, Sendable {
@@ -59,4 +60,43 @@ public enum PlayerInput: Equatable, Sendable {
     case emote(String)
     /// Leaves the room, or the queue of the lobby.
     case leave
+}
+
+extension ClientMessage {
+    /// Parses one text frame. It allocates only the strings that the message holds.
+    ///
+    /// - Throws: the error that a server would send back for this frame.
+    public init(json bytes: RawSpan) throws(ClientMessageError) {
+        try self.init(json: bytes, readsAuth: false)
+    }
+
+    /// Parses one text frame for a server that may accept the tokens of a site.
+    ///
+    /// - Parameter readsAuth: whether `create`, `join`, `quick` and `watch` have the field `auth`.
+    ///   In a message with a token, a missing or invalid `name` is read as an empty one.
+    public init(json bytes: RawSpan, readsAuth: Bool) throws(ClientMessageError) {
+        let message = try PlayerMessage(json: bytes, readsAuth: readsAuth)
+        (id, profile, auth) = (message.id, message.profile, message.auth)
+        switch message.body {
+        case .create(let name, let options): body = .create(name: name, options)
+        case .join(let room, let name, let seat): body = .join(room, name: name, seat)
+        case .quick(let name): body = .quick(name: name)
+        case .resume(let token, let version): body = .resume(token: token, version: version)
+        case .watch(let room): body = .watch(room)
+        case .ping: body = .ping
+        case .visit(let id, let days): body = .visit(id: id, daysSinceLast: days)
+        case .input(.bots): body = .input(.bots)
+        case .input(.trump(let suit)): body = .input(.trump(suit))
+        case .input(.play(let card, let mark)): body = .input(.play(card, mark))
+        case .input(.house(let move, let mark)): body = .input(.house(move, mark))
+        case .input(.say(let text)): body = .input(.say(text))
+        case .input(.emote(let name)): body = .input(.emote(name))
+        case .input(.leave): body = .input(.leave)
+        case .input(.table(let request)):
+            guard let released = TableRequest(request) else {
+                throw ClientMessageError(id: message.id, code: .unknownType)
+            }
+            body = .input(.table(released))
+        }
+    }
 }

@@ -1,19 +1,29 @@
-internal import Game
+package import Game
 internal import JSON
+package import Requests
 
-extension ClientMessage {
-    /// Parses one text frame. It allocates only the strings that the message holds.
-    ///
-    /// - Throws: the error that a server would send back for this frame.
-    public init(json bytes: RawSpan) throws(ClientMessageError) {
-        try self.init(json: bytes, readsAuth: false)
+/// A message from a client, as a gateway handles it. `ClientMessage` is its released form, which
+/// describes the fields.
+package struct PlayerMessage {
+    package enum Body: Equatable, Sendable {
+        case create(name: String, TableOptions)
+        case join(RoomCode, name: String, Seat?)
+        case quick(name: String)
+        case resume(token: String, version: UInt64)
+        case watch(RoomCode)
+        case input(RoomInput)
+        case ping
+        case visit(id: String, daysSinceLast: Int?)
     }
 
-    /// Parses one text frame for a server that may accept the tokens of a site.
-    ///
-    /// - Parameter readsAuth: whether `create`, `join`, `quick` and `watch` have the field `auth`.
-    ///   In a message with a token, a missing or invalid `name` is read as an empty one.
-    public init(json bytes: RawSpan, readsAuth: Bool) throws(ClientMessageError) {
+    package let id: Int64?
+    package var body: Body
+    package var profile: ClientProfile
+    package let auth: String?
+}
+
+extension PlayerMessage {
+    package init(json bytes: RawSpan, readsAuth: Bool) throws(ClientMessageError) {
         let scanner: JSONScanner
         do throws(JSONError) {
             scanner = try JSONScanner(bytes)
@@ -35,9 +45,7 @@ extension ClientMessage {
         let fields = try MessageFields(
             scanner, of: kind, level: profile.level,
             readsAuth: readsAuth && kind.entersRoom && kind != .resume)
-        var message = Self(id: head.id, body: try fields.body(), profile: profile)
-        message.auth = fields.auth
-        return message
+        return Self(id: head.id, body: try fields.body(), profile: profile, auth: fields.auth)
     }
 }
 

@@ -7,21 +7,26 @@ internal import Link
 
 /// A server's side of its links to the ledgers. It repeats each lookup and each store until a quorum
 /// has answered (docs/decisions/results.md), and relays what the ledgers send each other.
-struct LedgerClient<Purpose> {
+struct LedgerClient {
+    enum Purpose {
+        case query(UInt64)
+        case post(ReplicatedRoom, LedgerEntry)
+    }
+
     enum Request {
         case lookUp(String)
         case store(LedgerEntry)
     }
 
-    struct Operation {
+    private struct Operation {
         let request: Request
         let purpose: Purpose
         let since: Milliseconds
-        fileprivate var answered: [NodeID] = []
+        var answered: [NodeID] = []
         /// The furthest entry of all answers. For a store it contradicts the stored one.
-        fileprivate(set) var found: LedgerEntry?
+        var found: LedgerEntry?
         /// The newest view of the ledgers that answered.
-        fileprivate(set) var view: UInt64 = 0
+        var view: UInt64 = 0
     }
 
     private struct LedgerLink {
@@ -40,11 +45,55 @@ struct LedgerClient<Purpose> {
     private var operations: [UInt64: Operation] = [:]
     private var lastTicket: UInt64 = 0
     private var finished: Deque<Operation> = []
-    var quorum = DiskQuorum()
+    private var checks: Deque<StoreAnswer> = []
+    var quorum = DiskQuorum(voters: Voters([]))
+    /// The rooms whose next event was committed in this turn.
+    var posting: [ReplicatedRoom] = []
+    /// Results whose rooms' records are not on a quorum of disks yet, with the batches of these.
+    private(set) var awaitingDisks:
+        Deque<(batch: UInt64, room: ReplicatedRoom, result: LedgerEntry)> = []
 
     var isIdle: Bool { operations.isEmpty }
+    var hasEvents: Bool { !posting.isEmpty || !awaitingDisks.isEmpty }
 
-    mutating func popFinished() -> Operation? { finished.popFirst() }
+    /// Sends the ledgers the events that were committed in this turn, and the results that no restart
+    /// can undo any more.
+    mutating func postEvents(after feed: KeeperFeed, now: Milliseconds) {
+        for running in posting {
+            guard let event = running.room.state.site?.unstored.first?.event else { continue }
+            let entry = MatchJSON.entry(for: event, in: running.room.state)
+            if entry.isResult {
+                let batch = feed.policy.isActive ? running.storage.latestBatch : nil
+                awaitingDisks.append((batch ?? feed.sequence, running, entry))
+            } else {
+                start(.store(entry), for: .post(running, entry), now: now)
+            }
+        }
+        posting = []
+        while let (batch, running, result) = awaitingDisks.first,
+            running.hasStopped || feed.isStored(batch, by: quorum)
+        {
+            awaitingDisks.removeFirst()
+            start(.lookUp(result.key), for: .post(running, result), now: now)
+        }
+    }
+
+    mutating func popAnswer(now: Milliseconds) -> StoreAnswer? {
+        while checks.isEmpty, let operation = finished.popFirst() {
+            switch operation.purpose {
+            case .query(let number):
+                return .found(operation.found, query: number, view: operation.view)
+            case .post(let running, let entry):
+                guard !running.hasStopped else { continue }
+                let isContradicted = operation.found.map(entry.contradicts) == true
+                guard !isContradicted, case .lookUp = operation.request else {
+                    return .posted(running, isContradicted: isContradicted)
+                }
+                start(.store(entry), for: operation.purpose, now: now)
+            }
+        }
+        return checks.popFirst()
+    }
 
     mutating func start(_ request: Request, for purpose: Purpose, now: Milliseconds) {
         lastTicket += 1
@@ -53,8 +102,13 @@ struct LedgerClient<Purpose> {
     }
 
     /// Drops the operations that are no longer needed, and stops waiting for late ledgers.
-    mutating func review(now: Milliseconds, isNeeded: (Purpose) -> Bool) {
-        operations = operations.filter { isNeeded($0.value.purpose) }
+    mutating func review(now: Milliseconds, isNeeded: (_ query: UInt64) -> Bool) {
+        operations = operations.filter {
+            switch $0.value.purpose {
+            case .query(let number): isNeeded(number)
+            case .post(let running, _): !running.hasStopped
+            }
+        }
         for ticket in operations.keys.sorted() { finishIfAnswered(ticket, now: now) }
     }
 
@@ -67,6 +121,7 @@ struct LedgerClient<Purpose> {
     }
 
     mutating func receive(_ frame: LedgerFrame, view: UInt64, on link: LinkID, now: Milliseconds) {
+        if case .check(let id, let room) = frame { return checks.append(.check(id: id, room)) }
         if case .status(let status) = frame { return update(status, on: link) }
         guard let node = links.first(where: { $0.id == link })?.status.node else { return }
         if let (peer, relayed) = frame.relayed(from: node) {
@@ -141,18 +196,9 @@ struct LedgerClient<Purpose> {
 
 /// A quorum of the voters, in which those that can store nothing count as agreeing.
 struct DiskQuorum {
-    private(set) var voters = Voters([])
-    private var diskless: Set<NodeID> = []
-
-    init() {}
-
-    init(_ view: View, _ roster: KeeperRoster) {
-        voters = view.voters
-        diskless = Set(
-            voters.members.filter { $0.isVolatile || !roster.mayKeep($0.node) }.map(\.node))
-    }
+    let voters: Voters
 
     func isReached(by agrees: (NodeID) -> Bool) -> Bool {
-        voters.isQuorum { diskless.contains($0.node) || agrees($0.node) }
+        voters.isQuorum { $0.isVolatile || agrees($0.node) }
     }
 }

@@ -3,25 +3,23 @@ internal import Game
 internal import Link
 
 // The record of a room for its successors: the table's snapshot, and the state that a new owner
-// needs so that players notice no change. Servers of release 0.2.0 read and write the same bytes.
+// needs so that players notice no change.
 //
-// Format 1: the format's number; the snapshot; four seats (the generation of the tokens, the
+// In order: the `RecordFormat`; the snapshot; four seats (the generation of the tokens, the
 // session, its latest input and which earlier ones were refused); the remaining and elapsed times;
 // a byte with a bit for each player who `awaitsBots`, one for `wasBarelyPlayed` and three for
-// `Restoration`; `Level2Record`; `SiteRecord`; `SpectatorRecord`; `TableNotes`; `Subscribers`.
-// A table of level 1 has no `Level2Record`, and no record ends with a byte without a bit. Readers
-// skip the bits that they do not know, and what a newer version adds at the end.
+// `Restoration`; `Level2Record`; the `RecordParts`. A table of level 1 has no `Level2Record`, and no
+// record ends with a byte without a bit. Only the parts can grow.
 extension Room {
-    private static let format: UInt8 = 1
     private static let barelyPlayedBit: UInt8 = 0x10
     private static let restoredBit: UInt8 = 0x20
     private static let dealtAnewBit: UInt8 = 0x40
     private static let heldBit: UInt8 = 0x80
 
     /// - Parameter now: the present time on the clock that the room uses.
-    func record(at now: Milliseconds) -> [UInt8] {
+    func record(at now: Milliseconds, parts: RecordParts = .current) -> [UInt8] {
         var writer = WireWriter(reserving: 640)
-        writer.byte(Self.format)
+        writer.byte(parts.format.rawValue)
         writer.bytes(state.table.snapshot(at: now))
         var bits = expiry.wasBarelyPlayed ? Self.barelyPlayedBit : 0
         if state.restoration.wasRestored {
@@ -41,12 +39,12 @@ extension Room {
         writer.time(bots.fillAt.map { $0 - now })
         writer.time(expiry.overSince.map { now - $0 })
         writer.time(expiry.desertedSince.map { now - $0 })
-        if bits != 0 || state.options.isLevel2 || state.site != nil { writer.byte(bits) }
-        if state.options.isLevel2 { Level2Record.encode(state, into: &writer, now: now) }
-        if let site = state.site { SiteRecord.encode(site, of: state, into: &writer, now: now) }
-        if state.spectators.wasWatched { SpectatorRecord.encode(state.spectators, into: &writer) }
-        state.notes?.encode(into: &writer)
-        state.subscribers.encode(into: &writer)
+        let hasParts = parts.areNeeded(by: state)
+        if bits != 0 || state.options.isLevel2 || hasParts { writer.byte(bits) }
+        if state.options.isLevel2 {
+            Level2Record.encode(state, into: &writer, now: now, isLast: !hasParts)
+        }
+        if hasParts { parts.encode(state, into: &writer, now: now) }
         return writer.bytes
     }
 
@@ -54,23 +52,27 @@ extension Room {
     ///
     /// - Parameter revision: the revision of the record.
     init(
-        record: [UInt8], revision: UInt64, settings: RoomSettings, now: Milliseconds
+        record: [UInt8], revision: UInt64, settings: RoomSettings, now: Milliseconds,
+        parts: RecordParts = .current
     ) throws(SnapshotError) {
+        var parts = parts
         var reader = WireReader(record.span.bytes)
         let snapshot: [UInt8]
         do throws(WireError) {
-            guard try reader.byte() == Self.format else { throw .badValue }
+            guard let format = RecordFormat(rawValue: try reader.byte()) else { throw .badValue }
+            parts.format = format
             snapshot = try reader.bytes(max: Table.snapshotBytesMax)
         } catch { throw .wire(error) }
         let table = try Table(snapshot: snapshot, at: now)
         do throws(WireError) {
-            try self.init(table, from: &reader, revision: revision, settings: settings, now: now)
+            try self.init(
+                table, parts, from: &reader, revision: revision, settings: settings, now: now)
         } catch { throw .wire(error) }
     }
 
     private init(
-        _ table: Table, from reader: inout WireReader, revision: UInt64, settings: RoomSettings,
-        now: Milliseconds
+        _ table: Table, _ parts: RecordParts, from reader: inout WireReader, revision: UInt64,
+        settings: RoomSettings, now: Milliseconds
     ) throws(WireError) {
         var places = InlineArray<4, Players.Place>(repeating: Players.Place())
         for index in places.indices {
@@ -92,25 +94,13 @@ extension Room {
         if table.identity.options.isLevel2 {
             state = try Level2Record.decode(from: &reader, extending: state)
         }
-        parts: while reader.remaining > 0 {
-            switch try reader.byte() {
-            case SiteRecord.mark:
-                try SiteRecord.decode(from: &reader, into: &state, revision: revision)
-            case SpectatorRecord.mark where state.options.isLevel2:
-                try SpectatorRecord.decode(from: &reader, into: &state.spectators)
-            case TableNotes.mark where state.options.isLevel2:
-                state.notes = try TableNotes(from: &reader)
-            case Subscribers.mark where state.options.isLevel2:
-                state.subscribers = try Subscribers(from: &reader)
-            default: break parts
-            }
-        }
+        state.audience = Audience(revision: revision)
+        try parts.decode(from: &reader, into: &state)
         let occupancy = Occupancy(now: now) { seat in
             [desertedSince, state.players[seat]?.offlineSince].compactMap { $0 }.min()
         }
         // A clock that contradicts the position would be due forever.
         state.updateClocks()
-        state.audience = Audience(revision: revision)
         state.restoration.tokensValidUntil =
             now + Milliseconds(RoomSettings.tokenLifetimeSeconds) * 1_000
         state.restoration.wasRestored = bits & Self.restoredBit != 0

@@ -4,11 +4,10 @@ internal import PlayerProtocol
 
 /// The part of a room's record that a table of level 1 does not have.
 ///
-/// It ends with a trailer about latecomers, which servers of release 0.2.0 skip and do not write.
-/// Without it, every spectator in line waits for the next deal and takes any seat.
+/// It ends with a trailer about latecomers, which is left out if it is empty and ends the record.
 enum Level2Record {
     static func encode(
-        _ room: borrowing RoomState, into writer: inout WireWriter, now: Milliseconds
+        _ room: borrowing RoomState, into writer: inout WireWriter, now: Milliseconds, isLast: Bool
     ) {
         writer.count(Int(room.players.latestNumber))
         writer.fixed(room.players.creatorKey)
@@ -37,10 +36,7 @@ enum Level2Record {
 
         let left = room.bans.leftInThisHand
         let hasLeft = left.indices.contains { left[$0] != nil }
-        let hasLaterPart =
-            room.site != nil || room.notes != nil || room.spectators.wasWatched
-            || !room.subscribers.sessions.isEmpty
-        guard room.spectators.hadLine || hasLeft || hasLaterPart else { return }
+        guard room.spectators.hadLine || hasLeft || !isLast else { return }
         writer.flags([room.spectators.hadLine] + left.indices.map { left[$0] != nil })
         for index in left.indices { if let key = left[index] { writer.fixed(key) } }
         writer.count(room.spectators.latecomers.count)
@@ -120,17 +116,13 @@ enum Level2Record {
 }
 
 extension Player {
-    /// The stored version that stands for `needsStateAtNextResume`.
-    private static let nextResume = UInt64.max
-
     fileprivate func encode(
         _ number: PlayerNumber, into writer: inout WireWriter, now: Milliseconds
     ) {
         writer.count(Int(number))
         writer.fixed(key)
-        let version = needsStateAtNextResume ? Self.nextResume : needsStateThrough
-        writer.flags([level == 1, isReported, version > 0])
-        if version > 0 { writer.varint(version) }
+        writer.flags([level == 1, isReported, needsStateThrough > 0])
+        if needsStateThrough > 0 { writer.varint(needsStateThrough) }
         // No rule looks further back, and a constant costs nothing in a compressed copy.
         writer.time(offlineSince.map { min(now - $0, RoomSettings.seatLapsesAfter) })
         writer.time(absentSince.map { now - $0 })
@@ -141,9 +133,7 @@ extension Player {
         key = try reader.fixed()
         let flags = try reader.flags(count: 3)
         (level, isReported) = (flags[0] ? 1 : 2, flags[1])
-        let version = flags[2] ? try reader.varint() : 0
-        needsStateAtNextResume = version == Self.nextResume
-        needsStateThrough = needsStateAtNextResume ? 0 : version
+        needsStateThrough = flags[2] ? try reader.varint() : 0
         offlineSince = try reader.time().map { now - $0 }
         absentSince = try reader.time().map { now - $0 }
     }

@@ -3,19 +3,19 @@ internal import Game
 internal import Ledger
 internal import PlayerProtocol
 
-/// The end of the record of a room that has a `SiteState`. Servers of release 0.2.0 skip it.
-enum SiteRecord {
-    /// The first byte, which is also the version of this part.
-    static let mark: UInt8 = 0x51
+/// The `SiteState` in a room's record.
+enum SiteRecord: RecordPart {
+    static let tag: UInt8 = 0x51
     /// Each seat, each lapsed seat, each spectator, and one who was refused.
     private static let usersMax = 2 * Seat.all.count + RoomSettings.spectatorsMax + 1
 
+    static func isNeeded(by room: borrowing RoomState) -> Bool { room.site != nil }
+
     static func encode(
-        _ site: SiteState, of room: borrowing RoomState, into writer: inout WireWriter,
-        now: Milliseconds
+        _ room: borrowing RoomState, into writer: inout WireWriter, now: Milliseconds
     ) {
+        guard let site = room.site else { return }
         let (placed, pool) = (site.placed, site.pool)
-        writer.byte(mark)
         writer.flags([placed != nil, pool != nil, site.sheet != nil, site.countdown != nil])
         placed?.encode(into: &writer)
         if let pool { writer.text(pool) }
@@ -35,10 +35,8 @@ enum SiteRecord {
         for (event, _) in site.unstored { event.encode(into: &writer) }
     }
 
-    /// - Parameter revision: that of the record. Its events count as part of the next one, which is
-    ///   the first that the new owner commits.
-    static func decode(from reader: inout WireReader, into room: inout RoomState, revision: UInt64)
-        throws(WireError)
+    /// The events count as part of the next revision, which is the first that the new owner commits.
+    static func decode(from reader: inout WireReader, into room: inout RoomState) throws(WireError)
     {
         var site = SiteState()
         let has = try reader.flags(count: 4)
@@ -59,7 +57,7 @@ enum SiteRecord {
         }
         site.closing = try reader.reason()
         for _ in 0..<(try reader.count(max: reader.remaining)) {
-            site.unstored.append((try SiteEvent(from: &reader), revision + 1))
+            site.unstored.append((try SiteEvent(from: &reader), room.audience.revision + 1))
         }
         let counts = [site.sheet?.places.count, site.placed?.order.seats.count]
         guard counts.allSatisfy({ $0 ?? room.position.seatCount == room.position.seatCount }),

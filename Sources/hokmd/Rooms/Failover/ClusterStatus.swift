@@ -1,0 +1,105 @@
+internal import Core
+internal import Game
+internal import Gossip
+internal import Link
+
+/// A server's place in its cluster: the present and past views, and its connections to the others.
+struct ClusterStatus {
+    var own: ServerInstance
+    /// Servers that drain according to gossip, whether they are in the view or not.
+    var draining: Set<ServerInstance> = []
+    /// Without a majority of the voters, the other servers may have installed newer views.
+    var seesMajority = true
+    /// The linked gateways without `Capabilities.wholeProfiles`.
+    var olderGateways: Set<GatewayID> = []
+    private(set) var map: ServerMap
+    private(set) var history: ViewHistory
+    private(set) var replicated = ReplicationState()
+    private var connected: Set<ServerInstance> = []
+    /// When the connection to each server was lost.
+    private(set) var lostAt: [ServerInstance: Milliseconds] = [:]
+
+    init(own: ServerInstance, replicas: Int, wasSingleNode: Bool) {
+        (self.own, map) = (own, ServerMap(replicas: replicas))
+        history = ViewHistory(wasSingleNode: wasSingleNode)
+    }
+
+    var isInView: Bool { map.contains(own) }
+    var others: [ServerInstance] { map.servers.filter { $0 != own } }
+
+    /// Whether this server runs the room by the current view.
+    func isOwner(of room: RoomCode) -> Bool {
+        map.owner(of: PlacementKey(code: room.number)) == own.id && isInView
+    }
+
+    /// Whether this server would know of the room if there were one. A server that missed its own
+    /// removal does not: it is not connected to the server that would run the room now. Several
+    /// servers that are cut off together do not either: they see no majority.
+    func canConfirmAbsence(_ code: RoomCode) -> Bool {
+        seesMajority && map.holders(of: code).allSatisfy { $0 == own || isConnected($0) }
+    }
+
+    func isConnected(_ server: ServerInstance) -> Bool { connected.contains(server) }
+
+    /// Sends a newly connected server what it may have missed about views.
+    mutating func connect(_ server: ServerInstance, in turn: inout RoomsTurn) {
+        connected.insert(server)
+        lostAt[server] = nil
+        if hasAnnouncedView { turn.send(.replicated, to: server) }
+        requestMissingViews(from: server, in: &turn)
+    }
+
+    mutating func disconnect(_ server: ServerInstance, now: Milliseconds) {
+        if connected.remove(server) != nil { lostAt[server] = now }
+    }
+
+    // MARK: Views
+
+    mutating func install(_ view: View, now: Milliseconds) {
+        invariant(view.number > map.number, "view numbers rise")
+        let before = map.servers
+        map.learn(view)
+        // No room is taken over so long after a loss.
+        lostAt = lostAt.filter { now - $0.value <= RoomSettings.newestCopyWaitMax }
+        history.installed(map, after: before, now: now)
+        history.updateMissing(in: map, now: now)
+        replicated.forget(before: map.remembered.lowerBound)
+    }
+
+    var hasAnnouncedView: Bool { replicated.hasAnnounced(map.number, by: own) }
+
+    /// Records that a server has taken over its rooms, and that their successors hold them.
+    mutating func viewIsReplicated(by server: ServerInstance) {
+        replicated.announced(map.number, by: server, among: map.servers)
+    }
+
+    func requestMissingViews(from peer: ServerInstance, in turn: inout RoomsTurn) {
+        guard isConnected(peer), let missing = map.missing else { return }
+        turn.send(.viewsRequested(from: missing.lowerBound, through: missing.upperBound), to: peer)
+    }
+
+    func send(_ views: [View], to peer: ServerInstance, in turn: inout RoomsTurn) {
+        let views = Array(views.prefix(PeerFrame.viewsMax))
+        // Sent first, so that the peer never has a view without knowing whether it was replicated.
+        let numbers = views.map(\.number).filter(replicated.replicatedViews.contains)
+        if !numbers.isEmpty { turn.send(.replicatedViews(numbers), to: peer) }
+        if !views.isEmpty { turn.send(.views(views), to: peer) }
+    }
+
+    mutating func learn(replicated views: [UInt64]) {
+        replicated.learn(views.filter(map.remembered.contains))
+    }
+
+    /// Handles the answer to a request, which has only some of the missing views.
+    mutating func learn(_ views: [View], from peer: ServerInstance, in turn: inout RoomsTurn) {
+        let before = map.missing
+        for view in views where view.number < map.number {
+            map.learn(view)
+            history.learned(view, in: map, now: turn.now)
+        }
+        history.updateMissing(in: map, now: turn.now)
+        if map.missing != before { requestMissingViews(from: peer, in: &turn) }
+    }
+
+    mutating func endWaitForViews(now: Milliseconds) -> Bool { history.endWait(now: now) }
+}

@@ -1,0 +1,185 @@
+internal import Core
+internal import Game
+internal import Link
+internal import PlayerProtocol
+
+/// Lets sessions into the rooms of this server, opens new rooms, and answers for missing ones.
+struct Reception {
+    private let settings: RoomSettings
+    private let store: any RoomStore
+    private let newSecret: @Sendable () -> Seed
+    var overload = OverloadGate()
+    /// The instance numbers of the rooms that `roomsVanished` has counted.
+    private var vanished: Set<UInt64> = []
+
+    /// More rooms than two servers hold.
+    private static let vanishedMax = 16_384
+
+    init(_ settings: RoomSettings, store: any RoomStore, newSecret: @escaping @Sendable () -> Seed)
+    {
+        (self.settings, self.store, self.newSecret) = (settings, store, newSecret)
+    }
+
+    /// Handles a session that attaches to a room which this server owns.
+    mutating func handle(
+        _ attach: Attach, of arrival: Arrival, to code: RoomCode, _ rooms: inout RunningRooms,
+        _ cluster: ClusterStatus, in turn: inout RoomsTurn
+    ) {
+        var refusal: ErrorCode?
+        do throws(ErrorCode) {
+            guard try prepare(for: attach, of: arrival, to: code, &rooms, cluster, in: &turn) else {
+                return
+            }
+            rooms.change(code, in: &turn) { room, _ in
+                do throws(ErrorCode) { try room.handle(attach, of: arrival) } catch {
+                    refusal = error
+                }
+            }
+        } catch { refusal = error }
+        if let refusal {
+            turn.counters.refusedArrivals += 1
+            let frame = RoomFrame.refused(arrival.session, refusal)
+            guard let running = rooms[code] else { return turn.send(frame, to: arrival.gateway) }
+            // The refusal depends on the room's state, so it is released only when the successor holds
+            // that state: an owner that missed its own removal refuses no session.
+            running.room.state.audience.markChanged()
+            running.room.state.audience.put(frame, to: arrival.gateway)
+            return rooms.markChanged(running)
+        }
+        switch attach {
+        case .create, .join, .quick, .matched:
+            // Only after a player got a seat, so that a refused request ends no room.
+            if turn.counters.heldSeats > settings.capacity { rooms.endLongestAbandoned(in: &turn) }
+        case .resume, .watch, .rejoin: break
+        }
+        // The lobby learns of the room's free seats first. A refused player asks the lobby again.
+        if attach.isFromLobby { turn.effects.append(.arrived(arrival.session)) }
+    }
+
+    /// Checks what only the server can check, and opens the room if the request is for a new one.
+    ///
+    /// - Returns: false if the session has had its answer.
+    private mutating func prepare(
+        for attach: Attach, of arrival: Arrival, to code: RoomCode, _ rooms: inout RunningRooms,
+        _ cluster: ClusterStatus, in turn: inout RoomsTurn
+    ) throws(ErrorCode) -> Bool {
+        // An overloaded server still fills its tables, whose players could not play otherwise.
+        func requireCapacity(opensRoom: Bool = false) throws(ErrorCode) {
+            guard turn.counters.players < settings.capacity, !opensRoom || !overload.isClosed else {
+                throw .overloaded
+            }
+        }
+        func missing(_ error: ErrorCode) -> ErrorCode {
+            mayReturn(code, rooms.ended, cluster, now: turn.now) ? .unavailable : error
+        }
+        let options = rooms[code]?.room.state.options
+        // The session has its seat already if the answer was lost with the previous owner.
+        let hasSeat = rooms[code]?.room.state.players.seat(of: arrival.session) != nil
+        let isExpected = hasSeat || rooms[code]?.room.state.expects(arrival.profile.user) == true
+        switch attach {
+        case .create(_, let wanted):
+            try Level1.requireSupport(of: wanted, by: arrival)
+            if hasSeat { break }
+            guard options == nil else {
+                turn.send(.codeTaken(arrival.session), to: arrival.gateway)
+                return false
+            }
+            try requireCapacity(opensRoom: true)
+            open(code, wanted, &rooms, cluster, in: &turn)
+        case .quick(_, let isNew):
+            guard options?.houseRules.isStandard ?? true else { throw .roomFull }
+            if !hasSeat { try requireCapacity(opensRoom: options == nil) }
+            // The lobby may have chosen the code of a private room for a new one. Or the room was
+            // open on another server, and opening it here would make a second one.
+            guard options?.isPublic ?? isNew else { throw .roomFull }
+            let preferences = arrival.profile.preferences
+            if let options {
+                guard hasSeat || preferences.accepts(target: options.target) else {
+                    throw .roomFull
+                }
+                break
+            }
+            var quick = TableOptions()
+            if preferences.isShort { quick.target = QuickPreferences.shortTarget }
+            (quick.isPublic, quick.hasStandIn) = (true, arrival.level > 1)
+            quick.botsAfterSeconds = RoomSettings.quickBotsAfterSeconds
+            open(code, quick, &rooms, cluster, in: &turn)
+        case .matched(_, _, let players):
+            let pool = arrival.profile.user?.pool ?? ""
+            guard options == nil || rooms[code]?.room.state.site?.pool == pool else {
+                throw .roomFull
+            }
+            if !hasSeat { try requireCapacity(opensRoom: options == nil) }
+            guard options == nil else { break }
+            var matched = TableOptions()
+            matched.hasStandIn = arrival.level > 1
+            matched.botsAfterSeconds = RoomSettings.matchedBotsAfterSeconds
+            open(code, matched, &rooms, cluster, in: &turn)
+            rooms[code]?.room.state.site = SiteState(origin: .matchmaker(pool: pool))
+            rooms[code]?.room.state.seatBots(except: players)
+        case .join, .watch:
+            guard let options else { throw missing(.noSuchRoom) }
+            try Level1.requireSupport(of: options, by: arrival)
+            if case .join = attach, !isExpected { try requireCapacity() }
+        case .resume:
+            guard let options else { throw missing(.badToken) }
+            try Level1.requireSupport(of: options, by: arrival)
+        case .rejoin(let rejoin):
+            guard rooms[code]?.room.state.instance != rejoin.roomInstance else { break }
+            let isGone = options != nil || cluster.canConfirmAbsence(code)
+            if isGone, rooms.ended.epoch(of: code) == nil {
+                countVanished(code, rejoin.roomInstance, cluster, in: &turn)
+            }
+            turn.send(
+                isGone ? .lost(arrival.session) : .moved(arrival.session), to: arrival.gateway)
+            return false
+        }
+        return true
+    }
+
+    func open(
+        _ code: RoomCode, _ options: TableOptions, _ rooms: inout RunningRooms,
+        _ cluster: ClusterStatus, in turn: inout RoomsTurn
+    ) {
+        let identity = TableIdentity(room: code, options: options, secret: newSecret())
+        let running = ReplicatedRoom(
+            Room(identity, settings: settings, now: turn.now),
+            RoomReplication(of: code, in: cluster, committed: 0))
+        rooms.open(running, in: &turn)
+    }
+
+    /// Whether a room that is not here may run elsewhere, or come back with a lost holder.
+    func mayReturn(
+        _ code: RoomCode, _ ended: EndedRooms, _ cluster: ClusterStatus, now: Milliseconds
+    ) -> Bool {
+        guard cluster.canConfirmAbsence(code) else { return true }
+        return ended.epoch(of: code) == nil && !store.hasAllRooms(in: cluster.map)
+            && cluster.history.mayHaveLost(code, in: cluster, now: now)
+    }
+
+    /// Counts a room of which no copy is left, when its players try to return to it. No server
+    /// knows its state, so it counts as a lost match.
+    private mutating func countVanished(
+        _ code: RoomCode, _ roomInstance: UInt64, _ cluster: ClusterStatus, in turn: inout RoomsTurn
+    ) {
+        guard !vanished.contains(roomInstance) else { return }
+        // The players keep trying. If the previous owner is still there, it has counted the room.
+        let previous = cluster.map.remembered.reversed().lazy
+            .compactMap { cluster.map.holders(of: code, in: $0)?.first }.first { $0 != cluster.own }
+        if let previous, cluster.map.contains(previous) { return }
+        if vanished.count == Self.vanishedMax { vanished.removeAll() }
+        vanished.insert(roomInstance)
+        turn.counters.roomsVanished += 1
+        turn.counters.matchesLost += 1
+    }
+}
+
+extension Attach {
+    var opensRoom: Bool {
+        switch self {
+        case .create, .matched: true
+        case .quick(_, let isNew): isNew
+        case .join, .resume, .watch, .rejoin: false
+        }
+    }
+}

@@ -1,0 +1,50 @@
+import Core
+import Game
+import PlayerProtocol
+import Requests
+import Testing
+
+@Suite struct RoomRequestTests {
+    private func decode(_ bytes: [UInt8]) throws -> RoomRequest {
+        var reader = WireReader(bytes.span.bytes)
+        let request = try RoomRequest(from: &reader)
+        try reader.finish()
+        return request
+    }
+
+    private func encode(_ request: RoomRequest) -> [UInt8] {
+        var writer = WireWriter()
+        request.encode(into: &writer)
+        return writer.bytes
+    }
+
+    private static let requests: [(String, RoomRequest, [UInt8])] = [
+        (
+            #"{"type":"replay","hand":536870912}"#, .replay(hand: 536_870_911),
+            [7, 255, 255, 255, 255, 1]
+        ),
+        (#"{"type":"admit","ticket":5}"#, .admit(ticket: 5), [10, 1, 5]),
+        (#"{"type":"concede","agree":false}"#, .concede(false), [11, 1, 0]),
+        (#"{"type":"claim"}"#, .claim, [12, 0]),
+        (#"{"type":"draw_partners"}"#, .drawPartners, [13, 0]),
+        (#"{"type":"strength","bots":"easy"}"#, .strength(.easy), [14, 5, 4, 101, 97, 115, 121]),
+    ]
+
+    @Test(arguments: requests)
+    func `a request keeps its bytes, and its meaning for release 0_3_0`(
+        text: String, request: RoomRequest, bytes: [UInt8]
+    ) throws {
+        let json = Array(text.utf8)
+        let body = try PlayerMessage(json: json.span.bytes, readsAuth: false).body
+        #expect(body == .input(.table(request)) && encode(request) == bytes)
+        #expect(try decode(bytes) == request)
+        if let older = request.forRelease03 { #expect(older.fromRelease03 == request) }
+    }
+
+    @Test(arguments: [[200, 2, 1, 2], [11, 2, 1, 9], [14, 2, 1, 120]] as [[UInt8]])
+    func `a later tag, field or value gives an unknown request`(bytes: [UInt8]) throws {
+        let request = try decode(bytes)
+        #expect(request == .unknown(tag: bytes[0], fields: Array(bytes[2...])))
+        #expect(encode(request) == bytes && request.forRelease03 == nil)
+    }
+}

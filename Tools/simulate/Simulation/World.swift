@@ -103,16 +103,19 @@ package struct World {
 
     /// Runs all events until `end`, and checks the condition before each. Returns whether that has
     /// ended the run early.
+    ///
+    /// With Swift 6.3, an optimised `withValue` crashes if the value is a function.
+    @_optimize(none) @inline(never)
     package mutating func run(until end: Instant, orUntil isReached: (World) -> Bool) -> Bool {
         let broken = Mutex<String?>(nil)
         let observer: @Sendable (String) -> Void = { rule in broken.withLock { $0 = $0 ?? rule } }
         return Invariants.$observer.withValue(observer) {
-            runEvents(until: end, orUntil: isReached) { broken.withLock { $0 } }
+            runEvents(until: end, orUntil: isReached, broken)
         }
     }
 
     private mutating func runEvents(
-        until end: Instant, orUntil isReached: (World) -> Bool, brokenRule: () -> String?
+        until end: Instant, orUntil isReached: (World) -> Bool, _ broken: borrowing Mutex<String?>
     ) -> Bool {
         while violation == nil, let next = eventQueue.next, next <= end {
             if isReached(self) { return true }
@@ -122,7 +125,7 @@ package struct World {
             trace.record(now, mark.kind, mark.node, worldEvent.detail)
             trace.log(now, "\(describe(worldEvent))")
             dispatch(worldEvent)
-            if let rule = brokenRule() { fail((.stated, rule)) }
+            if let rule = broken.withLock({ $0 }) { fail((.stated, rule)) }
         }
         if violation == nil { now = max(now, end) }
         return false

@@ -185,7 +185,8 @@ extension SessionTable {
     }
 
     private mutating func send(_ frame: GatewayFrame, to node: NodeID) {
-        outgoing.append(router.olderServers.contains(node) ? frame.forRelease03 : frame, for: node)
+        guard router.olderServers.contains(node) else { return outgoing.append(frame, for: node) }
+        outgoing.append(frame.forRelease03, for: node)
     }
 }
 

@@ -185,6 +185,8 @@ final class KeeperLoop {
         case .send(let batch, let link): hub.send(.keeper, batch, on: link)
         case .write(let write):
             store.write(write) { [self] hasSucceeded in
+                // `stop` may have replaced the keeper that asked for this write.
+                guard keeper.disk != .absent else { return }
                 run { $0.written(hasSucceeded: hasSucceeded, now: $1) }
             }
         case .link(let servers):

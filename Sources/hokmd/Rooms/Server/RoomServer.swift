@@ -320,8 +320,10 @@ public struct RoomServer {
                 lobby.receive(frame, from: gateway, region: region, load: seatLoad, now: now))
         case .echo(let session, _, let isBinary, let payload):
             gateways.send(.echoed(session, isBinary: isBinary, payload), to: gateway)
-        case .attach, .input, .detach, .withdraw:
+        case .input(_, _, _, _, .table):
             manager.receive(frame.fromRelease03, from: gateway, view: view, now: now)
+        case .attach, .input, .detach, .withdraw:
+            manager.receive(frame, from: gateway, view: view, now: now)
         }
     }
 

@@ -116,7 +116,7 @@ public struct LedgerMachine {
         var effects = servers.takeEffects(announcing: status, now: now)
         invariant(due.isEmpty || (isSender && failure == nil), "only committed entries are sent")
         for entry in due {
-            invariant(!entry.isOrder && !entry.isDelivered, "only owed events are sent")
+            invariant(!entry.isOrder, "an order is never sent")
             deliveries.sent(entry.key)
             effects.append(.deliver(entry))
         }

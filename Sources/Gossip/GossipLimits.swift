@@ -6,6 +6,8 @@ public enum GossipLimits {
     public static let metadataBytesMax = 256
     /// Bytes of a zone's name.
     public static let zoneBytesMax = 32
+    /// Bytes of a machine's name: with all other fields at their limits, the metadata still fits.
+    public static let machineBytesMax = 32
     /// Bytes of a version string.
     public static let versionBytesMax = 32
     /// The greatest weight of a server. It allows more rooms than one machine can hold, and is

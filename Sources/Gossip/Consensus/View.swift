@@ -22,8 +22,9 @@ public struct View: Equatable, Sendable {
         /// Tells the node's starts apart. A restarted server has lost its rooms, so it counts as
         /// another server.
         public let instance: UInt64
-        /// The label of the server's `NodeLocation`; empty if the operator configured none.
-        public let zone: String
+        /// The label of a `NodeLocation`: the server's region, and the group of servers outside of
+        /// which its rooms are copied. `CopyZones` derives that group from zones and machines.
+        public internal(set) var zone: String
         /// The server's share of the rooms, relative to the other weights: 1...`GossipLimits.weightMax`.
         public internal(set) var weight: UInt32
         public var state: State

@@ -17,6 +17,7 @@ extension SWIM {
             insert(record)
             return
         }
+        let record = node.complete(position, with: record)
         let known = node.table.entries[position].member
         switch record.status {
         case .alive:

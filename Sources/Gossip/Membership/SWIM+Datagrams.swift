@@ -133,6 +133,7 @@ extension SWIM {
         }
         detector.concludeAlive(source.id)
         if case .relay(let token) = ping.purpose { relays.forwardAck(token, node: &node) }
+        node.requestWholeRecord(of: source)
         tableSync.compareHash(hash, with: source, node: &node)
     }
 

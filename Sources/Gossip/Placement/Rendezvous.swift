@@ -116,6 +116,19 @@ public struct Rendezvous: Sendable {
             third: third.map { candidates[$0].id })
     }
 
+    /// Whether some room may have both its owner and its successor among these servers.
+    package func mayPlaceBothCopies(on servers: Set<NodeID>) -> Bool {
+        let inside = candidates.indices.filter { servers.contains(candidates[$0].id) }
+        return inside.contains { owner in
+            func rank(_ index: Int) -> Int {
+                regions?.rank(index, owner: owner, successor: nil)
+                    ?? (candidates[index].zone == candidates[owner].zone ? 1 : 0)
+            }
+            let best = candidates.indices.lazy.filter { $0 != owner }.map(rank).min()
+            return best == nil || inside.contains { $0 != owner && rank($0) == best }
+        }
+    }
+
     /// Draws random room codes until `wanted` owns one. New rooms are directed to a server by the
     /// choice of their code, so no directory is needed. Returns nil after `triesMax` draws without
     /// success.

@@ -49,6 +49,19 @@ import Testing
         #expect(recovers(&world) == (bug == .none))
     }
 
+    @Test(arguments: [InjectedBug.none, .ignoredMachines])
+    func `two machines continue without a third that has launched servers`(bug: InjectedBug) {
+        var world = World(seed: 1)
+        world.bug = bug
+        world.zoneOfNode = { _ in "" }
+        world.machineOfNode = { "m\($0 < 3 ? $0 : 0)" }
+        for index in 0..<3 { world.start(world.addNode(founders: index == 0 ? 1 : 0)) }
+        for _ in 0..<2 { world.start(world.addLaunched()) }
+        world.run(for: .seconds(10))
+        for index in [0, 3, 4] { world.crash(index, isMachineUp: false) }
+        #expect(recovers(&world) == (bug == .none))
+    }
+
     @Test func `a node with a restored state directory comes back as a new voter`() throws {
         var world = Scenario.cluster(of: 3, seed: 10)
         let former = VoterID(node: world.nodes[2].id, disk: world.nodes[2].disk.id)

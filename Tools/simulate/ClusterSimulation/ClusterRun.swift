@@ -85,6 +85,7 @@ package struct ClusterRun: FaultRun {
             if variesPlacement {
                 let locations = RandomLocations(seed: seed)
                 (world.zoneOfNode, world.isSpotNode) = (locations.label, locations.isSpot)
+                if seed % 2 == 1 { Machines(seed: seed).apply(to: &world) }
             }
             world.attach(clients, site: site, hasCipher: hasCipher)
             if let cloud {

@@ -29,6 +29,8 @@ package enum InjectedBug: String, CaseIterable, Sendable {
     case hastyVoters
     /// Servers that a scaler launched vote like any other node.
     case launchedVoters
+    /// Nodes announce no machine, so one machine may get most of the votes.
+    case ignoredMachines
     /// No fault is injected.
     case idle
 }

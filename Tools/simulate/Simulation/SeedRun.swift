@@ -71,6 +71,7 @@ package struct SeedRun: FaultRun {
         world.trace.reader = reader
         regions?.apply(to: &world)
         prepare?(&world)
+        if prepare == nil, regions == nil, seed % 2 == 1 { Machines(seed: seed).apply(to: &world) }
         injector = Injector(plan, now: world.now, using: &random)
         for index in 0..<plan.nodes {
             let isFounder = index < plan.founders

@@ -102,6 +102,7 @@ extension World {
                 zone: node.zone, version: "0"),
             keyring: node.keyring)
         configuration.timing = timing
+        if bug != .ignoredMachines { configuration.metadata.machine = machineOfNode(index) }
         configuration.metadata.isSpot = isSpotNode(index)
         configuration.metadata.deliversResults = deliversResults && node.hasStateDirectory
         let local = local(index)

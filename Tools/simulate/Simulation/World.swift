@@ -45,6 +45,8 @@ package struct World {
     package var deliversResults = false
     /// The zone of the node with an index, unless `addNode` is given one.
     package var zoneOfNode: (Int) -> String = { "z\($0 % 3)" }
+    /// The machine of the node with an index; empty for a node that is alone on an unnamed one.
+    package var machineOfNode: (Int) -> String = { _ in "" }
     package var isSpotNode: (Int) -> Bool = { _ in false }
     /// The players, if there are any.
     package var externalClients: (any ExternalClients)?

@@ -12,6 +12,7 @@ struct ViewPlan {
         for index in servers.indices {
             servers[index].isRegional = !servers[index].location.region.isEmpty
         }
+        CopyZones(evidence: evidence).assign(to: &servers)
         let step = VoterSelection(evidence: evidence, now: now).step(after: view, of: present)
         guard servers != view.servers || step != nil else { return nil }
         return View(
@@ -24,8 +25,9 @@ struct ViewPlan {
     func founding(lineage: UInt64) -> View? {
         let voters = VoterSelection(evidence: evidence, now: now).founding()
         guard !voters.isEmpty else { return nil }
-        let servers = evidence.present.filter { $0.metadata.lineage == 0 }
+        var servers = evidence.present.filter { $0.metadata.lineage == 0 }
             .compactMap { newServer($0, state: .serving) }
+        CopyZones(evidence: evidence).assign(to: &servers)
         return View(
             number: 1, lineage: lineage, servers: Array(servers.prefix(GossipLimits.serversMax)),
             voters: Voters(voters))

@@ -73,29 +73,24 @@ struct VoterSelection {
         }
         // An offer of a launched server may count on members that have crashed or begun to stop
         // since. Accept only as many offers as leave the other voters a majority.
-        var candidates: [VoterID] = []
-        var launched = 0
-        for voter in staying + stable {
-            if evidence.isLaunched(voter.node) { launched += 1 }
-            if !evidence.isLaunched(voter.node) || launched < others { candidates.append(voter) }
-        }
+        let candidates = staying + stable
+        let accepted = min(candidates.count, 2 * others - 1)
         // Of a pair that shrinks, the casting voter stays. The other way leads over a pair without
         // a casting vote.
-        if candidates.count == 2, unstable.isEmpty, candidates == view.voters.members,
+        if accepted == 2, unstable.isEmpty, candidates == view.voters.members,
             let casting = candidates.first(where: { $0.node == view.voters.casting }),
             !evidence.isLaunched(casting.node)
         {
             return [casting]
         }
         // Keep voters that will be needed again as soon as a new member is stable.
-        let kept = min(staying.count, Voters.count(among: candidates.count + unstable.count))
-        return best(
-            max(kept, Voters.count(among: candidates.count)), of: candidates, after: view)
+        let kept = min(staying.count, accepted, Voters.count(among: accepted + unstable.count))
+        return best(max(kept, Voters.count(among: accepted)), of: candidates, after: view)
     }
 
     /// Whether a launched server should offer its vote. It should if the nodes that no scaler
     /// launched are too few to survive the loss of one, but are still a majority of the voters
-    /// without this server.
+    /// without this server. It also should if the voters need it for their spread.
     func needsLaunchedVoter(_ id: NodeID, in view: View) -> Bool {
         let isVoter = view.voters.contains(id)
         let present = evidence.present
@@ -112,6 +107,14 @@ struct VoterSelection {
             launched.filter { view.voters.contains($0) }
             + launched.filter { !view.voters.contains($0) }
         if ranked.prefix(max(0, size - others)).contains(id) { return true }
+        // Only a launched server's own offer names its disk, and the choice does not depend on it.
+        let possible = candidates.compactMap { member in
+            member.isLaunched
+                ? view.voters.members.first { $0.node == member.id }
+                    ?? VoterID(node: member.id, disk: .max) : voter(member)
+        }
+        let spread = spreadVoters(size, of: ranking(possible, for: size, after: view), after: view)
+        if spread?.contains(where: { $0.node == id }) == true { return true }
         // While another voter is missing, this server may be needed to replace it.
         return isVoter && view.voters.members.contains { !evidence.isPresent($0.node) }
     }
@@ -153,12 +156,25 @@ struct VoterSelection {
         return VoterID(node: member.id, disk: metadata.disk)
     }
 
-    /// The `size` best candidates. The order is: nodes with long-lived modes, then current voters,
+    /// The `size` best candidates, or fewer if only those can be spread.
+    private func best(_ size: Int, of candidates: [VoterID], after view: View?) -> [VoterID] {
+        let ranked = ranking(candidates, for: size, after: view)
+        return spreadVoters(size, of: ranked, after: view) ?? Array(ranked.prefix(size))
+    }
+
+    private func spreadVoters(_ size: Int, of ranked: [VoterID], after view: View?) -> [VoterID]? {
+        let members = evidence.present.filter { member in
+            view.map { evidence.mayTakePart(member, in: $0) } ?? true
+        }
+        return VoterSpread(evidence: evidence).voters(size, of: ranked, among: members)
+    }
+
+    /// Sorts the candidates for `size` votes: nodes with long-lived modes, then current voters,
     /// then the lowest id. In a regional view, an even spread over regions and zones comes first.
     ///
     /// A single voter that can stay is replaced only if it is a server that a scaler launched. To
     /// replace it, the cluster would pass through a pair of voters without a casting vote.
-    private func best(_ size: Int, of candidates: [VoterID], after view: View?) -> [VoterID] {
+    private func ranking(_ candidates: [VoterID], for size: Int, after view: View?) -> [VoterID] {
         let ranked = candidates.map { voter in
             (
                 size == 1 ? (evidence.isLaunched(voter.node) ? 1 : 0) : rank(voter.node),
@@ -166,13 +182,13 @@ struct VoterSelection {
             )
         }
         let sorted = ranked.sorted { $0 < $1 }.map(\.2)
-        guard view?.isRegional == true else { return Array(sorted.prefix(size)) }
-        return Array(spread(spread(sorted, over: \.name), over: \.region).prefix(size))
+        guard view?.isRegional == true else { return sorted }
+        return interleave(interleave(sorted, by: \.name), by: \.region)
     }
 
     /// Puts the best candidate of each group first, then the second best of each, and so on.
     /// Launched servers stay last.
-    private func spread(_ sorted: [VoterID], over group: (NodeLocation) -> String) -> [VoterID] {
+    private func interleave(_ sorted: [VoterID], by group: (NodeLocation) -> String) -> [VoterID] {
         var counts: [String: Int] = [:]
         let ranked = sorted.enumerated().map { position, voter in
             let name = evidence.member(voter.node).map { group($0.metadata.location) } ?? ""

@@ -2,7 +2,8 @@
 /// capability, and never for a release.
 ///
 /// A node announces them in its metadata and in the hello of each link. Only the hello is exact:
-/// metadata may be that of an earlier process, and release 0.3.0 forwards it without this field.
+/// metadata may be that of an earlier process, and lacks this field for a moment if a node of
+/// release 0.3.0 has forwarded it.
 public struct Capabilities: OptionSet, Sendable {
     public let rawValue: UInt64
 

@@ -52,6 +52,8 @@ public struct Metadata: Equatable, Sendable {
     /// Whether undelivered results fill the node's `results-size`, so that servers refuse orders.
     public var isLedgerFull = false
     public var capabilities: Capabilities
+    /// The name of the computer on which the node runs; empty if the record does not tell.
+    public var machine = ""
 
     /// The released format has these two flags in the byte of the modes.
     private static let deliversResultsBit: UInt8 = 0x80
@@ -110,13 +112,15 @@ public struct Metadata: Equatable, Sendable {
             body.fixed(adminPort)
             body.fixed(lineage)
             // The fields that release 0.3.0 lacks are left out if they add nothing.
-            let hasMore = isLedgerFull || capabilities != Capabilities(impliedBy: version)
+            let hasMore =
+                isLedgerFull || !machine.isEmpty || capabilities != Capabilities(impliedBy: version)
             guard !brokenLinks.isEmpty || hasMore else { return }
             body.count(brokenLinks.count)
             for link in brokenLinks { link.encode(into: &body) }
             guard hasMore else { return }
             body.byte(isLedgerFull ? 1 : 0)
             body.varint(capabilities.rawValue)
+            body.text(machine)
         }
     }
 
@@ -147,5 +151,6 @@ public struct Metadata: Equatable, Sendable {
         }
         if body.remaining > 0 { isLedgerFull = try body.byte() == 1 }
         if body.remaining > 0 { capabilities = Capabilities(rawValue: try body.varint()) }
+        if body.remaining > 0 { machine = try body.text(maxBytes: GossipLimits.machineBytesMax) }
     }
 }

@@ -16,12 +16,43 @@ import Testing
         try reader.finish()
     }
 
+    @Test func `the longest metadata fits its limit`() throws {
+        func text(_ count: Int) -> String { String(repeating: "x", count: count) }
+        var longest = Metadata(
+            capacity: .max, zone: text(GossipLimits.zoneBytesMax),
+            version: text(GossipLimits.versionBytesMax))
+        longest.machine = text(GossipLimits.machineBytesMax)
+        longest.capabilities = Capabilities(rawValue: .max)
+        var writer = WireWriter()
+        longest.encode(into: &writer)
+        #expect(writer.bytes.count + 9 * BrokenLink.announcedMax <= GossipLimits.metadataBytesMax)
+        var reader = WireReader(writer.bytes.span.bytes)
+        #expect(try Metadata(from: &reader) == longest)
+    }
+
+    @Test func `a record that an older node has shortened becomes and stays whole`() {
+        var network = Network(seed: 1)
+        for index in 0..<2 { network.start(index, machine: "m\(index)") }
+        network.run(for: .seconds(10))
+        let node = network.nodes[0]
+        node.machine.node.table.annotate(1) { $0.member.metadata.machine = "" }
+        var short = node.machine.table.entries[1].member
+        network.run(for: .seconds(2))
+        #expect(node.machine.table.entries[1].member == network.nodes[1].machine.own)
+        short.incarnation.counter += 1
+        node.machine.apply(short, from: short.id)
+        #expect(node.machine.table.entries[1].member.metadata.machine == "m1")
+        short.incarnation = Incarnation(instance: 2)
+        node.machine.apply(short, from: short.id)
+        #expect(node.machine.table.entries[1].member.metadata.machine == "")
+    }
+
     @Test func `fields that a newer node adds are skipped`() throws {
         var writer = WireWriter()
         metadata.encode(into: &writer)
         var newer = WireWriter()
-        // They follow the number of broken links, `isLedgerFull` and the capabilities.
-        newer.bytes(writer.bytes.dropFirst() + [0, 0, 1, 2, 3])
+        // They follow the number of broken links, `isLedgerFull`, the capabilities and the machine.
+        newer.bytes(writer.bytes.dropFirst() + [0, 0, 1, 0, 2, 3])
         var reader = WireReader(newer.bytes.span.bytes)
         #expect(try Metadata(from: &reader) == metadata)
     }

@@ -57,6 +57,13 @@ extension World {
         guard latest.voters.members.allSatisfy(ids.contains) else {
             return "a voter of view \(latest.number) is gone"
         }
+        let voters = live.filter { latest.voters.contains($0.id) }
+        let votes = Dictionary(grouping: voters) { machineOfNode($0.index) }.mapValues(\.count)
+        if mustSurviveMachineLoss, let most = votes.values.max(), 2 * most >= voters.count {
+            return "one machine has \(most) of \(voters.count) votes"
+        }
+        // Five voters can't be spread over every layout of machines.
+        if voters.count == 3, votes.count == 3 { return nil }
         let launched = live.count(where: \.isLaunched)
         let wanted = Voters.count(among: live.count - launched, launched: launched)
         return latest.voters.members.count == wanted

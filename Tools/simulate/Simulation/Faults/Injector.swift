@@ -85,8 +85,12 @@ package struct Injector {
         }
     }
 
-    /// Stops some nodes for good, as many as the cluster can lose.
+    /// Stops some nodes for good: a whole machine, or as many as the cluster can lose.
     package mutating func killSomeForGood(in world: inout World) {
+        if world.mustSurviveMachineLoss, random.chance(0.5), let index = randomNode(in: world) {
+            for node in world.nodesOnMachine(of: index) { world.crash(node, isMachineUp: false) }
+            return
+        }
         for index in world.nodes.indices where random.chance(0.2) {
             // Nodes that are down now stay down.
             let down = world.nodes.indices.filter { !world.nodes[$0].isAlive }
@@ -156,9 +160,11 @@ package struct Injector {
             world.nodes[index].cannotSend = true
             after(50...5_000, .letSend(index), in: world)
         case .crash, .machineCrash, .move:
-            world.crash(index, isMachineUp: kind != .machineCrash)
-            if kind == .move { world.move(index) }
-            after(isOften ? 10...300 : 300...20_000, .restart(index), in: world)
+            for node in kind == .machineCrash ? world.nodesOnMachine(of: index) : [index] {
+                world.crash(node, isMachineUp: kind != .machineCrash)
+                if kind == .move { world.move(node) }
+                after(isOften ? 10...300 : 300...20_000, .restart(node), in: world)
+            }
         case .diskLoss:
             guard world.canLose([index], isForGood: false) else { return false }
             world.crash(index)

@@ -1,0 +1,45 @@
+internal import Core
+
+// Release 0.3.0 forwards a member's record without its capabilities and its machine. The table's
+// hash does not show that, and SWIM ignores a second record with the same incarnation.
+
+extension Member {
+    /// This record, with the fields that only `other` has. They are constant while a process runs.
+    func completed(by other: Member) -> Member? {
+        guard metadata.machine.isEmpty, !other.metadata.machine.isEmpty,
+            incarnation.instance == other.incarnation.instance,
+            metadata.version == other.metadata.version
+        else { return nil }
+        var whole = self
+        whole.metadata.machine = other.metadata.machine
+        whole.metadata.capabilities = other.metadata.capabilities
+        return whole
+    }
+}
+
+extension MembershipState {
+    /// Completes the stored record at `position` and a received one by each other.
+    ///
+    /// - Returns: the received record.
+    mutating func complete(_ position: Int, with received: Member) -> Member {
+        let known = table.entries[position].member
+        guard let whole = known.completed(by: received) else {
+            return received.completed(by: known) ?? received
+        }
+        table.annotate(position) { $0.member = whole }
+        spread(.member(whole.id))
+        emit(.member(whole, was: whole.status))
+        return received
+    }
+
+    /// Asks a member that has answered a ping for its own record, if the stored one may be short.
+    mutating func requestWholeRecord(of source: PacketSource) {
+        guard !own.metadata.machine.isEmpty, table[source.id]?.member.metadata.machine == "" else {
+            return
+        }
+        enqueue(
+            OutgoingPacket(
+                to: source.address, recipient: source.id, message: .pull([source.id]),
+                keyID: source.keyID))
+    }
+}

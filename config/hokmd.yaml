@@ -42,6 +42,11 @@ link: 0.0.0.0:7947
 # --advertise-link-port PORT, HOKMD_ADVERTISE_LINK_PORT
 # advertise-link-port: PORT
 
+# The computer on which this node runs. The cluster spreads its voters and each room's copies over
+# machines.
+# --machine MACHINE, HOKMD_MACHINE
+# machine: MACHINE
+
 # The failure domain, such as a rack or a data centre: a room's copy is kept in another zone if
 # there is one.
 # --zone ZONE, HOKMD_ZONE

@@ -92,6 +92,25 @@ Status:
         restored_today: {type: integer}
         dealt_anew_today: {type: integer}
         lost_today: {type: integer}
+    survives:
+      description: The single losses after which games continue. It is null without a quorum.
+      type: [object, "null"]
+      properties:
+        any_one:
+          description: Of node, machine, zone and region, the kinds of which the cluster may lose any one.
+          type: array
+          items: {type: string}
+        except:
+          type: array
+          items:
+            type: object
+            properties:
+              kind: {type: string}
+              name: {type: string}
+              loses:
+                description: Any of quorum, servers, copies, balancers and disks.
+                type: array
+                items: {type: string}
     addresses:
       type: object
       properties:
@@ -123,6 +142,7 @@ Node:
     status: {$ref: "#/MemberStatus"}
     state: {$ref: "#/MemberState"}
     modes: {$ref: "#/Modes"}
+    machine: {type: [string, "null"]}
     zone: {type: string}
     version: {type: string}
     rooms: {type: integer}
@@ -177,6 +197,7 @@ Members:
           status: {$ref: "#/MemberStatus"}
           state: {$ref: "#/MemberState"}
           modes: {$ref: "#/Modes"}
+          machine: {type: [string, "null"]}
           zone: {type: string}
           version: {type: string}
           gossip: {type: [string, "null"]}

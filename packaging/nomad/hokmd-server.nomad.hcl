@@ -65,6 +65,7 @@ job "hokmd-server" {
 
       env {
         HOKMD_NAME     = "${NOMAD_META_name}"
+        HOKMD_MACHINE  = "${node.unique.id}"
         HOKMD_CLUSTER  = "${NOMAD_META_cluster}"
         HOKMD_JOIN     = "${NOMAD_META_join}"
         HOKMD_GOSSIP   = "${NOMAD_ADDR_gossip}"

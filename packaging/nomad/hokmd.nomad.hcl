@@ -133,6 +133,7 @@ job "hokmd" {
 
       env {
         HOKMD_NAME    = "balancer-${NOMAD_ALLOC_INDEX}"
+        HOKMD_MACHINE = "${node.unique.id}"
         HOKMD_PLAYERS = "0.0.0.0:${NOMAD_PORT_players}"
         HOKMD_ADMIN   = "127.0.0.1:${NOMAD_PORT_admin}"
       }
@@ -197,8 +198,9 @@ job "hokmd" {
       }
 
       env {
-        HOKMD_NAME  = "scaler"
-        HOKMD_ADMIN = "127.0.0.1:${NOMAD_PORT_admin}"
+        HOKMD_NAME    = "scaler"
+        HOKMD_MACHINE = "${node.unique.id}"
+        HOKMD_ADMIN   = "127.0.0.1:${NOMAD_PORT_admin}"
       }
 
       # Sets NOMAD_TOKEN to the task's own identity. scaler-acl.hcl has its rights.

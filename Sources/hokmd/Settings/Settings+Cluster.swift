@@ -20,8 +20,11 @@ extension Settings {
         options.metadata.deliversResults = deliversResults
         options.metadata.capabilities = .ours
         options.metadata.isSpot = isSpot
+        options.metadata.machine = machineName
         return options
     }
+
+    var machineName: String { (machine ?? .current).announced }
 
     var location: NodeLocation {
         NodeLocation(region: region?.text ?? "", zone: zone?.text ?? "", copies: regionCopies)

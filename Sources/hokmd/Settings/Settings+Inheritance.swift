@@ -16,6 +16,11 @@ extension Settings {
             .map { "\($0.name)=\(Self.escaped(text(of: $0)))" }.joined(separator: ",")
     }
 
+    /// The same for a server on this machine.
+    var inheritedTextWithMachine: String {
+        "machine=\(machineName)" + (inheritedText.isEmpty ? "" : ",\(inheritedText)")
+    }
+
     /// The flags for a server on this machine. They also reach a server of an older release.
     var inheritedFlags: [(name: String, text: String)] {
         // These are flags even with their default values. Scripts that wrap the program rely on
@@ -44,7 +49,7 @@ extension Settings {
         for pair in text.split(separator: ",").map({ $0.split(separator: "=", maxSplits: 1) }) {
             // The scaler may be of a newer release, with other options and values.
             guard pair.count == 2, let setting = Self.table.first(where: { $0.name == pair[0] }),
-                setting.inherited == .always, hasDefault(setting)
+                setting.inherited == .always || setting.sets(\.machine), hasDefault(setting)
             else { continue }
             let value = Self.unescaped(pair[1])
             if setting.sets(\.auditLog) {

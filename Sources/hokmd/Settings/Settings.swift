@@ -16,6 +16,7 @@ struct Settings: Sendable {
     var advertise: HostName?
     var advertiseGossipPort: PortNumber?
     var advertiseLinkPort: PortNumber?
+    var machine: MachineName?
     var zone: ZoneName?
     var region: RegionName?
     var regionCopies = NodeLocation.Copies.same
@@ -103,6 +104,12 @@ struct Settings: Sendable {
             "advertise-link-port", optional: \.advertiseLinkPort, absent: "the port of `link`",
             inherited: .never,
             "The TCP port at which other nodes reach `link`, if it is mapped to another number."
+        ),
+        Setting(
+            "machine", optional: \.machine,
+            absent: "the host name; in a container, a name for the running kernel",
+            inherited: .assigned,
+            "The computer on which this node runs. The cluster spreads its voters and each room's copies over machines."
         ),
         Setting(
             "zone", optional: \.zone, absent: "none", inherited: .onThisMachine,

@@ -31,14 +31,14 @@ class SiteNode(BareNode):
         super().__init__(world.folder, name, "all")
         self.state = world.folder / name
         self.settings = {
-            "name": name, "state-dir": self.state, "key-file": "cluster.key", "bot-think": 0,
+            "dry-run": "true", "name": name, "state-dir": self.state, "key-file": "cluster.key", "bot-think": 0,
             "auth-keys-file": "keys.json", "auth": "optional", "webhook-secret-file": "webhook.secret",
             "webhook-url": f"http://127.0.0.1:{world.site.server_port}/", **settings}
         self.environment["XDG_RUNTIME_DIR"] = str(world.folder)
 
     def options(self):
         settings = {"mode": self.mode, **self.settings, **{port: self.address(port) for port in self.ports}}
-        return ["--dry-run", *(f"--{name}={value}" for name, value in settings.items() if value is not None)]
+        return [f"--{name}={value}" for name, value in settings.items() if value is not None]
 
     def run(self):
         self.start(BINARY).wait_until("it is ready", self.is_ready)

@@ -122,6 +122,7 @@ spec:
     env:
     - {name: HOKMD_CONFIG, value: /etc/hokmd/config/hokmd.yaml}
     - {name: HOKMD_ADVERTISE, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+    - {name: HOKMD_MACHINE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
     {{- if and (eq $mode "balancer") (not $.Values.config.players) }}
     - {name: HOKMD_PLAYERS, value: "[::]:8080"}
     {{- end }}

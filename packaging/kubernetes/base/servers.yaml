@@ -82,6 +82,7 @@ spec:
         env:
         - {name: HOKMD_CONFIG, value: /etc/hokmd/config/hokmd.yaml}
         - {name: HOKMD_ADVERTISE, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+        - {name: HOKMD_MACHINE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
         - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
         - {name: LAUNCH_IMAGE, valueFrom: {fieldRef: {fieldPath: "metadata.annotations['hokmd/image']"}}}
         ports:

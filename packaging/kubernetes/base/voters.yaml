@@ -111,6 +111,7 @@ spec:
         env:
         - {name: HOKMD_CONFIG, value: /etc/hokmd/config/hokmd.yaml}
         - {name: HOKMD_ADVERTISE, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+        - {name: HOKMD_MACHINE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
         - {name: HOKMD_PLAYERS, value: "[::]:8080"}
         ports:
         - {name: admin, containerPort: 7801}
@@ -250,6 +251,7 @@ spec:
         env:
         - {name: HOKMD_CONFIG, value: /etc/hokmd/config/hokmd.yaml}
         - {name: HOKMD_ADVERTISE, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
+        - {name: HOKMD_MACHINE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
         ports:
         - {name: admin, containerPort: 7801}
         readinessProbe:

@@ -12,7 +12,8 @@ struct MembersCommand: ParsableCommand {
     static func lines(_ report: MembersReport, _ style: TerminalStyle) -> [String] {
         var table = TextTable(
             MemberCells.columns + ["GOSSIP", "LINK", "PLAYERS", "ADMIN"],
-            numbers: ["ROOMS", "CONNECTIONS"])
+            numbers: ["ROOMS", "CONNECTIONS"],
+            then: report.members.contains { $0.machine != nil } ? ["MACHINE"] : [])
         for member in report.members {
             let first = MemberCells.cells(
                 member.node == report.ownName ? "\(member.node) *" : member.node, member.status,
@@ -20,7 +21,7 @@ struct MembersCommand: ParsableCommand {
             )
             let rest: [String?] = [
                 member.gossip, member.link, member.players, member.admin, "\(member.rooms)",
-                "\(member.connections)",
+                "\(member.connections)", member.machine,
             ]
             table.rows.append(first + rest.map { .init($0 ?? "-") })
         }

@@ -5,6 +5,9 @@ struct StatusScreen {
     let status: StatusReport
     let style: TerminalStyle
 
+    /// Scripts match lines such as `ready    yes`, so a longer key must not widen the column.
+    private static let keyWidth = 9
+
     var lines: [String] { head + [""] + nodes + alarms }
 
     private var head: [String] {
@@ -12,15 +15,15 @@ struct StatusScreen {
         let node = "\(status.ownName), mode \(status.mode), version \(status.version), up \(uptime)"
         let table: KeyValuePairs<String, String?> = [
             "node": plain(node), "cluster": plain(status.cluster), "ready": readiness,
-            "quorum": quorum, "view": view.map(plain), "rooms": rooms, "stored": stored,
+            "quorum": quorum, "survives": survival, "view": view.map(plain), "rooms": rooms,
+            "stored": stored,
             "players": plain(players), "seats": seats.map(plain),
             "queue": plain("\(status.queue) waiting for a table"),
             "answers": availability.map(plain), "scaler": plain(scaler),
             "listens": plain(addresses),
         ]
-        let width = table.map(\.key.count).max() ?? 0
         return table.compactMap { key, value in
-            let gap = String(repeating: " ", count: width - key.count + 2)
+            let gap = String(repeating: " ", count: Self.keyWidth - key.count)
             return value.map { style.text(key, .faint) + gap + $0 }
         }
     }
@@ -37,6 +40,10 @@ struct StatusScreen {
         status.quorum
             ? style.text("yes", .good)
             : style.text("no: nothing is changed until a majority of voters is back", .bad)
+    }
+
+    private var survival: String? {
+        status.survives.map { style.text($0.text, $0.except.isEmpty ? .good : .warning) }
     }
 
     private var view: String? {

@@ -27,6 +27,9 @@ struct JoinCommand: ParsableCommand {
     @Option(help: "The node's name; by default its present one.")
     var name: String?
 
+    @Option(help: "The machine's name; by default its host name.")
+    var machine: String?
+
     @Option(help: "The node's failure domain.")
     var zone: String?
 
@@ -53,7 +56,8 @@ struct JoinCommand: ParsableCommand {
             ?? PackageService.open(alternative: "name the file to write with --config")
         try old.requireWritable()
         let given = [
-            "mode": mode, "name": name, "zone": zone, "region": region, "join": seed.text,
+            "mode": mode, "name": name, "machine": machine, "zone": zone, "region": region,
+            "join": seed.text,
             "key-file": old.keyPath, "bootstrap-expect": "0",
         ]
         var new = try old.setting(given.compactMapValues { $0 })

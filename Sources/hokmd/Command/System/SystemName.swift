@@ -2,6 +2,7 @@ import Glibc
 
 /// The machine's host name, and the default name of a node that follows from it.
 struct SystemName {
+    let full: String
     /// The host name without its domain.
     let host: String
     /// The node's name: the host name, or `localhost` if that has characters or a length that a
@@ -9,6 +10,7 @@ struct SystemName {
     let node: String
 
     init(host full: String) {
+        self.full = full
         host = String(full.prefix { $0 != "." })
         node = (try? NodeName(text: host))?.text ?? "localhost"
     }

@@ -79,6 +79,7 @@ struct NodeAdminSource: AdminSource {
             now: RFC3339.text(nanoseconds: now))
         let (seats, today) = node.history.withLock { $0.overview(reading) }
         status.addOverview(reading, seats: seats, today: today)
+        status.survives = Survival(snapshot, storing: status.storage?.keepers ?? [])
         return status
     }
 

@@ -7,7 +7,7 @@ internal import Gossip
 /// That is a warning only if the cluster has a node elsewhere. Otherwise it is the operator's choice.
 struct ServerSpread {
     let snapshot: ClusterSnapshot
-    /// Returns a node's `NodeFigures.machine`.
+    /// Returns a node's `NodeFigures.machine`, for nodes that announce no machine.
     let machine: (NodeID) -> UInt64?
 
     var cause: AlarmTracker.Cause? {
@@ -31,6 +31,8 @@ struct ServerSpread {
     }
 
     private func shareMachine(_ one: ClusterMember, _ other: ClusterMember) -> Bool {
+        let names = [one, other].map(\.metadata.machine)
+        if !names.contains("") { return names[0] == names[1] }
         if let first = machine(one.id), let second = machine(other.id) { return first == second }
         return (one.address.high, one.address.low) == (other.address.high, other.address.low)
             || one.address.isLoopback || other.address.isLoopback

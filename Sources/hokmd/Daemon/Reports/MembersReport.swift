@@ -18,6 +18,7 @@ struct MembersReport: Codable {
         var admin: String?
         var rooms: Int
         var connections: Int
+        var machine: String?
     }
 
     var cluster: String
@@ -59,6 +60,8 @@ struct NodeSummary: Codable {
     /// For a member that does not answer: the age and the content of its last report.
     var silentSeconds: Int?
     var before: LastReport?
+    /// Nil if the member announces none.
+    var machine: String?
 }
 
 enum ReportedStatus: String, Codable, CaseIterable {
@@ -97,7 +100,8 @@ extension NodeSummary {
             uptimeSeconds: figures?.uptimeSeconds, commitP99Seconds: figures?.commitP99Seconds,
             networkIn: figures?.network?.read, networkOut: figures?.network?.written,
             diskRead: figures?.disk?.read, diskWrite: figures?.disk?.written,
-            connectionsMax: figures?.connectionsMax)
+            connectionsMax: figures?.connectionsMax,
+            machine: FailureDomain.machine.name(of: member.metadata))
     }
 }
 
@@ -110,6 +114,6 @@ extension MembersReport.Member {
             version: summary.version, gossip: member.address.description,
             link: member.linkAddress?.description, players: member.playerAddress?.description,
             admin: member.adminAddress?.description, rooms: summary.rooms,
-            connections: summary.connections)
+            connections: summary.connections, machine: summary.machine)
     }
 }

@@ -119,6 +119,8 @@ struct StatusReport: Codable {
     var cost: Cost?
     /// Nil if no node stores rooms.
     var storage: Storage?
+    /// Nil without a quorum.
+    var survives: Survival?
 
     /// Sets the dashboard's headline numbers.
     mutating func addOverview(_ reading: ClusterReading, seats: Int, today: ActivityCounts) {

@@ -84,6 +84,7 @@ final class ScalerRuntime: Service {
             identity: settings.linkIdentity(.scaler, of: gossip), keyring: keyring,
             hasRooms: settings.mode.hasRooms, ports: ports)
         options.inherited = settings.inheritedText
+        options.inheritedOnThisMachine = settings.inheritedTextWithMachine
         if policy.provisioner.type == .systemd { writeInheritedOptions() }
         let loop = SocketLoop()
         let service = try await ScalerService.start(
@@ -108,7 +109,7 @@ final class ScalerRuntime: Service {
     private func writeInheritedOptions() {
         guard let folder = getenv("XDG_RUNTIME_DIR").map({ String(cString: $0) }) else { return }
         do {
-            try TextFile.write(settings.inheritedText, to: "\(folder)/hokmd-inherited")
+            try TextFile.write(settings.inheritedTextWithMachine, to: "\(folder)/hokmd-inherited")
         } catch {
             log.warning(
                 "servers inherit no options", metadata: ["reason": "\(Failure.reason(of: error))"])

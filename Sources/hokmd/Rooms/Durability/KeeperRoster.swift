@@ -14,6 +14,7 @@ public struct KeeperRoster: Equatable, Sendable {
         let hasDisk: Bool
         let deliversResults: Bool
         let isLedgerFull: Bool
+        let machine: String
 
         var canLink: Bool { status.isPresent && isSupported }
 
@@ -41,7 +42,8 @@ public struct KeeperRoster: Equatable, Sendable {
             isServer: metadata.modes.contains(.server), isDraining: metadata.state == .draining,
             isSupported: metadata.canLink,
             hasDisk: metadata.disk != 0 && !VoterID(node: id, disk: metadata.disk).isVolatile,
-            deliversResults: metadata.deliversResults, isLedgerFull: metadata.isLedgerFull)
+            deliversResults: metadata.deliversResults, isLedgerFull: metadata.isLedgerFull,
+            machine: metadata.machine)
     }
 
     /// The nodes that must be linked to the servers as keepers. Empty if no node has a disk.
@@ -57,6 +59,13 @@ public struct KeeperRoster: Equatable, Sendable {
         let takesRooms = present.values.contains { $0.isServer && !$0.isDraining }
         let lacking = takesRooms ? Self.disksMin - voters.count { !$0.isVolatile } : disks.count
         keepers.formUnion(disks.filter { !keepers.contains($0) }.prefix(max(0, lacking)))
+        // A node that names no machine would not know that it is a keeper by this rule.
+        let machines = Set(disks.filter(keepers.contains).map { present[$0]?.machine })
+        if machines.count == 1, present.values.allSatisfy({ !$0.machine.isEmpty }),
+            let elsewhere = disks.first(where: { !machines.contains(present[$0]?.machine) })
+        {
+            keepers.insert(elsewhere)
+        }
         return keepers
     }
 

@@ -84,6 +84,8 @@ package final class ProcessProvisioner: Provisioner {
 
     package var defaultVersion: String? { template.programs?.version(of: template.program) }
 
+    package var launchesOnThisMachine: Bool { true }
+
     package func launch(_ request: LaunchRequest) async throws(ProvisionerError) -> String {
         precondition(request.instance.isPlain, "invalid server name: \(request.instance)")
         let (program, version) = try await program(for: request)

@@ -32,12 +32,17 @@ package protocol Provisioner: Sendable {
     /// is not known. No launch changes it.
     var defaultVersion: String? { get }
 
+    /// Whether the servers run on the scaler's machine, and so inherit its name.
+    var launchesOnThisMachine: Bool { get }
+
     /// Those of the servers that `list` would have if they were running. May block.
     func responsible(for servers: Set<NodeID>) -> Set<NodeID>
 }
 
 extension Provisioner {
     package var defaultVersion: String? { nil }
+
+    package var launchesOnThisMachine: Bool { false }
 
     package func removeSpares(lacksServers: Bool) async {}
 

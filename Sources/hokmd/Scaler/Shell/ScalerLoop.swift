@@ -238,12 +238,13 @@ final class ScalerLoop {
         case .confirmEnded(let servers): confirmEnded(servers)
         case .drain(let server, _): gossip.drain(server)
         case .forget(let server): gossip.forget(server)
-        case .launch(var request, let action):
-            if !options.inherited.isEmpty {
-                request.options[LaunchRequest.inheritedOption] = options.inherited
-            }
-            callProvisioner(for: action) { [request] in
-                .accepted(place: try await $0.launch(request))
+        case .launch(let request, let action):
+            let (near, far) = (options.inheritedOnThisMachine, options.inherited)
+            callProvisioner(for: action) { provisioner in
+                var request = request
+                let inherited = provisioner.launchesOnThisMachine ? near : far
+                if !inherited.isEmpty { request.options[LaunchRequest.inheritedOption] = inherited }
+                return .accepted(place: try await provisioner.launch(request))
             }
         case .terminate(let instance, let action):
             callProvisioner(for: action) { provisioner in

@@ -19,6 +19,8 @@ package struct ScalerOptions: Sendable {
     package var ports: ScalerPorts
     /// The options that launched servers inherit, as one word; empty if there are none.
     package var inherited = ""
+    /// The same for servers that run on the scaler's machine.
+    package var inheritedOnThisMachine = ""
 
     package init(
         policy: ScalingPolicy, policyFile: String?, policySignature: PolicyWatcher.Signature?,

@@ -12,6 +12,8 @@ struct DockerProvisioner: Provisioner {
     private let scope: String
     /// A failure if the environment names no valid engine.
     private let api: Result<DockerAPI, ProvisionerError>
+    /// True for an engine on a Unix socket.
+    let launchesOnThisMachine: Bool
 
     /// No launch is going to start a container of this age: it is the longest possible `timeout`.
     private static let abandonedAfter = Duration.seconds(600)
@@ -22,6 +24,7 @@ struct DockerProvisioner: Provisioner {
         self.settings = settings
         cluster = context.cluster
         scope = settings.scope ?? context.cluster
+        launchesOnThisMachine = (try? settings.endpoint(context.environment))?.host == nil
         api = Result { () throws(ProvisionerError) in
             let endpoint = try settings.endpoint(context.environment)
             return DockerAPI(

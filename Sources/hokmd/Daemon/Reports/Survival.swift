@@ -1,0 +1,120 @@
+import Core
+import Gossip
+import Rooms
+
+/// The single losses after which a cluster's games continue without an operator, and those after
+/// which they don't. It is the field `survives` of the status.
+struct Survival: Codable, Equatable {
+    /// What a cluster can't do without.
+    enum Need: String, CaseIterable {
+        case quorum, servers, copies, balancers, disks
+
+        var text: String {
+            switch self {
+            case .quorum: "the quorum"
+            case .servers: "all servers"
+            case .copies: "owner and successor of rooms"
+            case .balancers: "all balancers"
+            case .disks: "all stored data"
+            }
+        }
+    }
+
+    struct Loss: Codable, Equatable {
+        /// `node`, or a `FailureDomain`.
+        var kind: String
+        var name: String
+        /// Names of `Need`s. They are text, so that a command reads those of a later release.
+        var loses: [String]
+    }
+
+    /// The kinds of which the cluster may lose any one.
+    var anyOne: [String] = []
+    /// The losses that it would not survive.
+    var except: [Loss] = []
+
+    /// How many losses the line names.
+    private static let namedMax = 3
+
+    /// Returns nil without a quorum.
+    ///
+    /// - Parameter storing: the names of the nodes that report a store. A former keeper does too.
+    init?(_ snapshot: ClusterSnapshot, storing: [String]) {
+        guard let view = snapshot.view, snapshot.seesMajority else { return nil }
+        let keepers = KeeperRoster(snapshot.members).keepers(in: view).map(snapshot.name)
+        let cluster = Dependencies(
+            view: view, nodes: snapshot.participants, keepers: keepers.filter(storing.contains))
+        judge("node", in: cluster, by: \.name)
+        for domain in FailureDomain.allCases {
+            judge(domain.rawValue, in: cluster) { domain.name(of: $0.metadata) }
+        }
+    }
+
+    private mutating func judge(
+        _ kind: String, in cluster: Dependencies, by name: (ClusterMember) -> String?
+    ) {
+        let groups = Dictionary(grouping: cluster.nodes, by: name)
+        let losses = groups.compactMap { name, nodes -> Loss? in
+            let needs = cluster.needs(lostWith: Set(nodes.map(\.id)))
+            guard let name, !needs.isEmpty else { return nil }
+            return Loss(kind: kind, name: name, loses: needs.map(\.rawValue))
+        }
+        except += losses.sorted { $0.name < $1.name }
+        // A node that names no group may be in any of them.
+        if losses.isEmpty, groups[nil] == nil { anyOne.append(kind) }
+    }
+
+    /// The line of `hokmd status`. It names the narrowest groups, and nodes only if no group is known.
+    var text: String {
+        let kind = except.first { $0.kind != "node" }?.kind ?? "node"
+        let losses = except.filter { $0.kind == kind }
+        var named = losses.prefix(Self.namedMax).map { loss in
+            let needs = loss.loses.map { Need(rawValue: $0)?.text ?? $0 }
+            return "\(kind) \(loss.name) (\(needs.joined(separator: ", ")))"
+        }
+        if losses.count > named.count { named.append("\(losses.count - named.count) more") }
+        guard !anyOne.isEmpty else { return "not the loss of \(Self.list(named))" }
+        return "the loss of any one \(Self.list(anyOne))"
+            + (named.isEmpty ? "" : ", but not of \(Self.list(named))")
+    }
+
+    private static func list(_ words: [String]) -> String {
+        guard words.count > 1, let last = words.last else { return words.joined() }
+        return words.dropLast().joined(separator: ", ") + " or " + last
+    }
+}
+
+/// What a cluster needs of its present nodes.
+private struct Dependencies {
+    let nodes: [ClusterMember]
+    private let view: View
+    private let placement: Rendezvous
+    private let voters: [VoterID]
+    private let servers: [NodeID]
+    private let balancers: [NodeID]
+    private let disks: [NodeID]
+
+    init(view: View, nodes: [ClusterMember], keepers: [String]) {
+        (self.view, self.placement, self.nodes) = (view, Rendezvous(view), nodes)
+        voters = nodes.map { VoterID(node: $0.id, disk: $0.metadata.disk) }
+            .filter(view.voters.contains)
+        let staying = nodes.filter { $0.state != .draining }
+        servers = staying.map(\.id).filter { view.server($0) != nil }
+        balancers = staying.filter { $0.modes.contains(.balancer) || $0.playerAddress != nil }
+            .map(\.id)
+        disks = nodes.filter { keepers.contains($0.name) }.map(\.id)
+    }
+
+    func needs(lostWith lost: Set<NodeID>) -> [Survival.Need] {
+        func losesAll(_ ids: [NodeID]) -> Bool { !ids.isEmpty && ids.allSatisfy(lost.contains) }
+        return Survival.Need.allCases.filter { need in
+            switch need {
+            case .quorum: !view.voters.isQuorum { voters.contains($0) && !lost.contains($0.node) }
+            case .servers: losesAll(servers)
+            case .copies: !losesAll(servers) && placement.mayPlaceBothCopies(on: lost)
+            case .balancers: losesAll(balancers)
+            case .disks: losesAll(disks)
+            }
+        }
+    }
+}

@@ -1,0 +1,65 @@
+import Core
+import Testing
+
+@testable import Gossip
+@testable import hokmd
+
+@Suite struct SurvivalTests {
+    /// All nodes have mode `all`. The first three vote and store.
+    private func line(
+        machines: [String], zones: [String] = [], copyZones: [String]? = nil, failed: Int? = nil
+    ) -> String? {
+        let members = machines.indices.map { index in
+            var metadata = Metadata(
+                modes: .all, state: .ready, zone: zones.isEmpty ? "" : zones[index], disk: 1)
+            metadata.machine = machines[index]
+            return ClusterMember(
+                Member(
+                    name: "n\(index)", address: Address(ipv4: 1, port: 1),
+                    incarnation: Incarnation(instance: 1),
+                    status: index == failed ? .failed : .alive, metadata: metadata))
+        }
+        var snapshot = ClusterSnapshot(cluster: "c", own: members[0], members: members)
+        snapshot.seesMajority = true
+        snapshot.view = View(
+            number: 1, lineage: GossipLimits.lineageMin,
+            servers: zip(members, copyZones ?? (zones.isEmpty ? machines : zones)).map {
+                .init(id: $0.id, instance: 1, zone: $1)
+            },
+            voters: Voters(members.prefix(3).map { VoterID(node: $0.id, disk: 1) }))
+        return Survival(snapshot, storing: members.prefix(3).map(\.name))?.text
+    }
+
+    @Test func `a spread cluster survives any single loss`() {
+        #expect(line(machines: ["x", "y", "z", "x"]) == "the loss of any one node or machine")
+        #expect(
+            line(machines: ["x", "y", "z"], zones: ["a", "b", "c"])
+                == "the loss of any one node, machine or zone")
+    }
+
+    @Test func `the line names the machine or zone on which the cluster depends`() {
+        #expect(
+            line(machines: ["x"])
+                == "not the loss of machine x (the quorum, all servers, all balancers, all stored data)"
+        )
+        #expect(
+            line(machines: ["x", "x", "x", "y"])
+                == "the loss of any one node, but not of machine x (the quorum, all stored data)")
+        #expect(
+            line(machines: ["x", "y", "z"], zones: ["a", "b", "b"])
+                == "the loss of any one node or machine, but not of zone b (the quorum)")
+        #expect(
+            line(machines: ["x", "y", "z", "x"], copyZones: ["", "", "", ""])
+                == "the loss of any one node, but not of machine x (owner and successor of rooms)")
+    }
+
+    @Test func `a failed voter does not count`() {
+        #expect(
+            line(machines: ["x", "y", "z"], failed: 2)
+                == "not the loss of machine x (the quorum) or machine y (the quorum)")
+    }
+
+    @Test func `nothing is claimed for machines while a node names none`() {
+        #expect(line(machines: ["x", "y", ""]) == "the loss of any one node")
+    }
+}

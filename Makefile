@@ -38,7 +38,7 @@ export SEED ?= 1
 .PHONY: run site debug simulate simulate-clusters profile fuzz bench mutations release deb image check-package \
 	lint check-api format clean dependencies package-dependencies test-dependencies image-dependencies \
 	engines-dependencies bench-dependencies ci-dependencies bench-peers bench-moves bench-durability bench-tokens bench-site budgets \
-	site-dependencies
+	site-dependencies model-dependencies check-model
 
 run: debug
 	@exec Tools/run .build/debug/hokmd $(STATE) $(FLAGS)
@@ -65,6 +65,10 @@ simulate-clusters: dependencies
 # Puts bugs into a copy of the source, one at a time, and checks that the simulator finds each.
 mutations: dependencies
 	Tools/simulate/mutate
+
+# Checks the models of the store. One counterexample: make check-model FLAGS='--without FenceReads'
+check-model: model-dependencies
+	Tools/model/check $(FLAGS)
 
 # Records a new profile for release builds (docs/decisions/build-flags.md).
 PROFILING := .build/profiling
@@ -215,5 +219,5 @@ dependencies:
 	@packaging/install-build-dependencies
 
 package-dependencies test-dependencies image-dependencies engines-dependencies bench-dependencies ci-dependencies \
-		site-dependencies:
+		site-dependencies model-dependencies:
 	@packaging/install-build-dependencies $(@:-dependencies=)

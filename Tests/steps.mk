@@ -149,10 +149,12 @@ lint/api: FORCE
 	$(STEP) $(CHECK_API)
 lint/faults: FORCE
 	$(STEP) --idle Tests/System/Lint/run
+model/store: FORCE
+	$(STEP) --idle $(MAKE) check-model
 
 # The fuzzers are built beside the other steps, which mostly wait.
 ci-debug:
-	@$(MAKE) $(AT_ONCE) --jobs=2 fuzz/fixed-inputs lint/api lint/faults $(CONFORMANCE) example
+	@$(MAKE) $(AT_ONCE) --jobs=2 fuzz/fixed-inputs model/store lint/api lint/faults $(CONFORMANCE) example
 
 # Fixed seeds and counts, so that the result depends neither on the commit's name nor on the machine's speed.
 ci-optimised: released-packages

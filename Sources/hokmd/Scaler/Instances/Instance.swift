@@ -45,6 +45,9 @@ package struct Instance: Equatable, Sendable {
     /// drained as soon as enough others serve.
     var isRetired = false
 
+    /// Whether it may have been given rooms. Any member may: a scaler does not see every view.
+    var mayHaveServed: Bool { hasJoined || wasInView }
+
     var isPlanned: Bool { phase == .ready || phase == .launching }
 
     package init(id: InstanceID, launchedAt: Moment, version: String? = nil, reason: String) {

@@ -101,9 +101,8 @@ struct InstanceLifecycle {
         guard let member, member.state != .failed else {
             if absences >= 1 { return .gone }
             // It may be unreachable, with rooms that it still runs together with their successors.
-            return !instance.wasInView || member?.rooms == 0
-                ? .enter(.stopping, reason: instance.reason)
-                : .enter(.lost, reason: "out of reach while draining")
+            // It may have received them after its last load report.
+            return .enter(.lost, reason: "out of reach while draining")
         }
         if instance.leavesByItself {
             switch member.state {
@@ -115,15 +114,18 @@ struct InstanceLifecycle {
         return member.state == .left || isEmpty(member) ? .drained : nil
     }
 
-    /// Whether a draining member has no rooms left and has received the order to drain, so that it
-    /// accepts no new ones.
+    /// Whether a draining member that has not left has no rooms, and gets no new ones.
+    ///
+    /// Right after the order, neither is certain: its load report may be older than the order, and a
+    /// view that was proposed before may still list it as serving.
     private func isEmpty(_ member: ClusterState.Server) -> Bool {
         guard member.isSafeToEnd, member.rooms != nil || !instance.wasInView else { return false }
-        if member.state == .draining || instance.hasDrained { return true }
         switch actions[.drain, instance.id]?.stage {
-        case .accepted: return true
-        case .performing(let since): return now - since >= ScalerLimits.drainOrderTimeMax
-        case .auditing, .audited, .backingOff, nil: return false
+        case .accepted(let since), .performing(let since):
+            return now - since >= ScalerLimits.drainOrderTimeMax
+        case .auditing, .audited, .backingOff, nil:
+            return (member.state == .draining || instance.hasDrained)
+                && timeInPhase >= ScalerLimits.drainOrderTimeMax
         }
     }
 

@@ -110,7 +110,9 @@ struct Roster: Sendable {
         planReplacement(of: id, "which was taken back: \(reason)", policy)
         let isPresent = members[id.name]?.state.isPresent ?? false
         // An instance that may have served can still run rooms while it is unreachable.
-        let isLost = !isPresent && instance.wasInView && inventory.absences[id, default: 0] < 2
+        let hasLeftUnused = members[id.name]?.state == .left && !instance.wasInView
+        let isLost =
+            instance.mayHaveServed && !hasLeftUnused && inventory.absences[id, default: 0] < 2
         let phase: Instance.Phase = isPresent ? .draining : isLost ? .lost : .stopping
         enter(id, phase, "taken back: \(reason)", &context)
     }

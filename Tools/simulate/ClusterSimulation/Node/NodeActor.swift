@@ -45,6 +45,9 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         return min(next, keeper?.nextDeadline ?? .never, stop.deadline)
     }
 
+    /// Whether the server's role will change again. The last change follows the end of the faults.
+    var awaitsRole: Bool { rooms != nil && (roleChanges?.nextDeadline ?? .never) != .never }
+
     package var hasStopped: Bool { stop == .done }
 
     package var isEmpty: Bool { (rooms?.isDrained ?? true) && (gateway?.isEmpty ?? true) }

@@ -297,6 +297,9 @@ package final class SimulatedPlayers: ExternalClients {
     }
 
     package func remainingProblem(in world: World) -> String? {
+        if let index = runningNodes.filter(\.value.actor.awaitsRole).keys.min() {
+            return "n\(index) still waits for its last role"
+        }
         guard canServe else { return nil }
         if areFriends { now = world.now }
         let hasWaited = faultsEndedAt.map { $0.advanced(by: Self.lostRoomWaitMax) <= now } ?? false

@@ -30,6 +30,9 @@ extension ViewMachine {
         }
         plan.deadline = planning.deadline(for: view)
         plan.view = isVoter && !isVotingDisabled ? planning.next(after: view) : nil
+        if let planned = plan.view, !mayPropose(planned.voters, after: view.voters) {
+            plan.view = serverChanges(of: planned, after: view)
+        }
         // A server that this node proposed to remove is present again, so the proposal is
         // withdrawn. In the second phase it has to continue, because other voters may have accepted
         // it already.
@@ -38,6 +41,31 @@ extension ViewMachine {
         {
             giveUp(now: now, using: &generator)
         }
+    }
+
+    /// Whether this node may propose a change of the voters.
+    ///
+    /// A plan that was made without a quorum is out of date when it is chosen, because some of the
+    /// missing voters have returned by then.
+    ///
+    /// After one voter has failed, another may have failed unnoticed. If that one got the casting
+    /// vote, the others would be no quorum. So only the voter that gets it proposes this step.
+    private func mayPropose(_ next: Voters, after voters: Voters) -> Bool {
+        let stop = PlannedStop(evidence: evidence)
+        guard voters.isQuorum(stop.canVote) else { return false }
+        guard let casting = next.casting, casting != voters.casting, casting != configuration.id
+        else { return true }
+        return voters.members.allSatisfy {
+            stop.canVote($0) || evidence.member($0.node)?.status == .left
+        }
+    }
+
+    /// The plan with the voters of `view`. Nil if it changes no server.
+    private func serverChanges(of plan: View, after view: View) -> View? {
+        guard plan.servers != view.servers else { return nil }
+        return View(
+            number: plan.number, lineage: plan.lineage, servers: plan.servers,
+            voters: view.voters)
     }
 
     mutating func propose(
@@ -73,10 +101,7 @@ extension ViewMachine {
     private mutating func confirmedPart(_ plan: View, now: Instant) -> View? {
         guard let view, let newcomer = unconfirmedVoter(of: plan, now: now) else { return plan }
         requestConfirmation([newcomer], now: now)
-        guard plan.servers != view.servers else { return nil }
-        return View(
-            number: plan.number, lineage: plan.lineage, servers: plan.servers,
-            voters: view.voters)
+        return serverChanges(of: plan, after: view)
     }
 
     /// The node that would become a voter by this plan, if it has not confirmed recently that it is

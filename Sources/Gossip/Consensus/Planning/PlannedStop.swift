@@ -1,10 +1,10 @@
 internal import Core
 
-/// Keeps a quorum on disks while nodes stop in order, so that the cluster continues when they start
+/// Keeps a quorum on disks while nodes stop or fail, so that the cluster continues when they start
 /// again (docs/decisions/voters.md).
 ///
-/// No node can tell whether the others will stop a moment later. So the rule holds for each step: if
-/// the voters with a state directory are a quorum, they are one in the next view too.
+/// No node can tell whether the others will stop or lose power a moment later. So the rule holds for
+/// each step: if the voters with a state directory are a quorum, they are one in the next view too.
 struct PlannedStop {
     let evidence: Evidence
 
@@ -12,6 +12,21 @@ struct PlannedStop {
     func isDurable(_ voter: VoterID) -> Bool {
         // The time is `origin` if the node has another disk by now, or was declared gone.
         !voter.isVolatile && !evidence.isLaunched(voter.node) && evidence.gone(voter) != .origin
+    }
+
+    /// Whether the voter is durable, or will be again once its failed disk is repaired.
+    private func mayReturn(_ voter: VoterID) -> Bool {
+        isDurable(voter)
+            || !voter.isVolatile && !evidence.isLaunched(voter.node)
+                && evidence.member(voter.node)?.metadata.disk == 0
+    }
+
+    /// Whether the voter takes part in the next decision. A launched server that has withdrawn its
+    /// offer votes until it is removed.
+    func canVote(_ voter: VoterID) -> Bool {
+        guard evidence.isPresent(voter.node), let disk = evidence.member(voter.node)?.metadata.disk
+        else { return false }
+        return disk == voter.disk || disk == 0 && evidence.isLaunched(voter.node)
     }
 
     /// Whether the node is draining, or has left after that.
@@ -57,29 +72,27 @@ struct PlannedStop {
     /// A step towards `target` on a path where the durable voters are always a quorum. Nil if the
     /// usual step is as good, or if there is no such path.
     ///
-    /// A failed voter is removed by the usual steps, since they survive a second failure that no
-    /// node has noticed yet.
+    /// With durable a, b, c and launched x, y, the usual step after a failure of c is {a, b, x, y}.
+    /// A power cut would end that view's quorum for good. This path first gives a the casting vote.
     func step(
         from voters: Voters, towards target: [VoterID], adding added: VoterID?,
         isGone: (VoterID) -> Bool
     ) -> Voters? {
         let removed = voters.members.filter { !target.contains($0) }
-        guard !removed.isEmpty, !voters.members.allSatisfy(isDurable), voters.isQuorum(isDurable),
-            Voters(target).isQuorum(isDurable),
-            !removed.contains(where: {
-                isDurable($0) && evidence.member($0.node)?.status == .failed
-            })
+        guard !removed.isEmpty, !voters.members.allSatisfy(mayReturn), voters.isQuorum(mayReturn),
+            Voters(target).isQuorum(isDurable)
         else { return nil }
-        let running = removed.filter { !isGone($0) }
+        let byDisk = removed.filter { !mayReturn($0) } + removed.filter(mayReturn)
+        let gone = byDisk.filter(isGone)
         let order =
-            removed.filter(isGone) + running.filter { !isDurable($0) } + running.filter(isDurable)
+            gone.filter { !canVote($0) } + gone.filter(canVote) + byDisk.filter { !isGone($0) }
         for voter in order {
             let next = voters.step(
                 adding: added, removing: voter,
                 avoiding: { id in !target.contains { $0.node == id && isDurable($0) } },
                 over: { option in
-                    option.members.count <= GossipLimits.votersMax && option.isQuorum(isDurable)
-                        && option.isQuorum { evidence.isPresent($0.node) }
+                    option.members.count <= GossipLimits.votersMax && option.isQuorum(mayReturn)
+                        && option.isQuorum(canVote)
                 })
             if let next { return next }
         }

@@ -27,6 +27,8 @@ extension PeerFrame: BatchedFrame {
         case replicated = 10
         case replicatedViews = 11
         case openTable = 12
+        case tombstoneRequested = 13
+        case tombstone = 14
     }
 
     public func write(to writer: inout WireWriter) {
@@ -51,6 +53,11 @@ extension PeerFrame: BatchedFrame {
             offer.encode(into: &writer)
         case .offered:
             writer.byte(Kind.offered.rawValue)
+        case .tombstoneRequested(let room): writer.head(.tombstoneRequested, room)
+        case .tombstone(let room, let tombstone):
+            writer.head(.tombstone, room)
+            writer.varint(tombstone.obsoleteThrough)
+            writer.varint(tombstone.forgottenThrough)
         case .viewsRequested(let first, let last):
             writer.byte(Kind.viewsRequested.rawValue)
             writer.varint(first)
@@ -96,6 +103,12 @@ extension PeerFrame: BatchedFrame {
         case .drop: self = .drop(try RoomCode(from: &reader), epoch: try reader.varint())
         case .offer: self = .offer(try RoomOffer(from: &reader))
         case .offered: self = .offered
+        case .tombstoneRequested: self = .tombstoneRequested(try RoomCode(from: &reader))
+        case .tombstone:
+            self = .tombstone(
+                try RoomCode(from: &reader),
+                Tombstone(
+                    obsoleteThrough: try reader.varint(), forgottenThrough: try reader.varint()))
         case .viewsRequested:
             self = .viewsRequested(from: try reader.varint(), through: try reader.varint())
         case .views:

@@ -16,6 +16,10 @@ public enum PeerFrame: Equatable, Sendable {
     case offer(RoomOffer)
     /// The sender has offered all of its copies for the view that this frame names.
     case offered
+    /// From a room's new owner to a former holder that has offered no copy. The receiver must have
+    /// `Capabilities.tombstones`.
+    case tombstoneRequested(RoomCode)
+    case tombstone(RoomCode, Tombstone)
     /// Requests the views with these numbers, as far as the receiver has them.
     case viewsRequested(from: UInt64, through: UInt64)
     case views([View])
@@ -30,6 +34,25 @@ public enum PeerFrame: Equatable, Sendable {
     /// To the owner of the lobby: a player that it sent to a room has a seat there, or no longer
     /// wants one.
     case arrived(SessionID)
+}
+
+/// What a server remembers of a room of which it has no copy.
+public struct Tombstone: Equatable, Sendable {
+    /// The room has ended or gone on after the copies up to this epoch; 0 if the server has no such
+    /// entry.
+    public var obsoleteThrough: UInt64
+    /// The server has deleted entries of rooms that ran in epochs up to this one; 0 if it has all.
+    public var forgottenThrough: UInt64
+
+    public init(obsoleteThrough: UInt64, forgottenThrough: UInt64) {
+        self.obsoleteThrough = obsoleteThrough
+        self.forgottenThrough = forgottenThrough
+    }
+}
+
+extension Capabilities {
+    /// A server answers `PeerFrame.tombstoneRequested`. Every release has both or neither.
+    package static let tombstones = taggedRequests
 }
 
 /// A room's state as sent to a successor.

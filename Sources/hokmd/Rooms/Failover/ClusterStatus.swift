@@ -12,6 +12,8 @@ struct ClusterStatus {
     var seesMajority = true
     /// The linked gateways without `Capabilities.wholeProfiles`.
     var olderGateways: Set<GatewayID> = []
+    /// The servers without `Capabilities.tombstones`.
+    var olderServers: Set<ServerInstance> = []
     private(set) var map: ServerMap
     private(set) var history: ViewHistory
     private(set) var replicated = ReplicationState()
@@ -59,6 +61,7 @@ struct ClusterStatus {
         invariant(view.number > map.number, "view numbers rise")
         let before = map.servers
         map.learn(view)
+        olderServers.formIntersection(connected)
         // No room is taken over so long after a loss.
         lostAt = lostAt.filter { now - $0.value <= RoomSettings.newestCopyWaitMax }
         history.installed(map, after: before, now: now)

@@ -2,9 +2,17 @@ internal import Game
 internal import Link
 
 /// From which copy a room continues on its new owner (docs/decisions/takeover.md).
+///
+/// A former holder offers nothing both if it never got the room and if the room has ended. For
+/// example, A is cut off, B and C play the match to its end, B dies, and A returns with the only copy.
+/// Only C's tombstone shows that this copy is obsolete.
 enum TakeoverDecision {
     /// Another server may still offer a newer copy.
     case wait
+    /// These former holders have offered nothing, and their tombstones are missing.
+    case ask(Set<ServerInstance>)
+    /// The room has ended or gone on after all copies, of which the newest has this epoch.
+    case obsolete(epoch: UInt64)
     /// No server has a copy: the room does not exist.
     case noCopy
     /// This is the best copy, but servers that are gone may have had a newer one.
@@ -12,13 +20,12 @@ enum TakeoverDecision {
     /// This copy is the newest.
     case takeOver(RoomOffer)
 
-    /// - Parameters:
-    ///   - ownCopy: the copy that this server holds itself.
-    ///   - own: this server.
+    /// - Parameter ownCopy: the copy that this server holds itself.
     init(
         on takeover: Takeover, of takeovers: Takeovers, ownCopy: RoomOffer?,
-        at own: ServerInstance, in map: ServerMap
+        ownTombstone: @autoclosure () -> Tombstone, in cluster: ClusterStatus
     ) {
+        let (own, map) = (cluster.own, cluster.map)
         let ownCopyIsNewest =
             ownCopy.map { Self.isNewest($0, takeovers, at: own, in: map) } ?? false
         guard ownCopyIsNewest || takeovers.hasAllOffers(in: map, at: own) else {
@@ -37,8 +44,36 @@ enum TakeoverDecision {
             self = .noCopy
             return
         }
-        let isStale = !ownCopyIsNewest && Self.isPossiblyStale(best, in: map)
-        self = isStale ? .possiblyStale(best) : .takeOver(best)
+        guard !ownCopyIsNewest else {
+            self = .takeOver(best)
+            return
+        }
+        let silent = Self.holders(since: best, in: map).filter {
+            map.contains($0) && ($0 == own ? ownCopy : takeover.offers[$0]) == nil
+        }
+        var tombstones = takeover.tombstones
+        if silent.contains(own) { tombstones[own] = ownTombstone() }
+        let unanswered = silent.subtracting(tombstones.keys).subtracting(cluster.olderServers)
+        if tombstones.values.contains(where: { $0.obsoleteThrough >= max(best.epoch, 1) }) {
+            self = .obsolete(epoch: best.epoch)
+        } else if !unanswered.isEmpty {
+            self = .ask(unanswered)
+        } else if Self.isPossiblyStale(best, tombstones, in: map) {
+            self = .possiblyStale(best)
+        } else {
+            self = .takeOver(best)
+        }
+    }
+
+    /// The views between the one in which the copy was validated and the current one.
+    private static func views(after copy: RoomOffer, in map: ServerMap) -> Range<UInt64> {
+        (copy.validated + 1)..<max(map.number, copy.validated + 1)
+    }
+
+    /// The copy's own holders, and those of the known views since.
+    private static func holders(since copy: RoomOffer, in map: ServerMap) -> Set<ServerInstance> {
+        let known = views(after: copy, in: map).suffix(ServerMap.entriesMax)
+        return Set(copy.pair + known.flatMap { map.holders(of: copy.room, in: $0) ?? [] })
     }
 
     /// Whether this server's own copy is the newest: it held the room in the previous view, and
@@ -56,12 +91,18 @@ enum TakeoverDecision {
     /// left with newer state.
     ///
     /// That is ruled out if, for each view since, one of the holders that it named is still
-    /// here: that server would have offered its copy. A view that listed none of the room's earlier
-    /// holders counts too, because servers outside of a view offer their copies as well.
-    private static func isPossiblyStale(_ offer: RoomOffer, in map: ServerMap) -> Bool {
-        ((offer.validated + 1)..<max(map.number, offer.validated + 1)).contains { number in
+    /// here and has deleted no tombstone of that time: that server would have sent a copy or a
+    /// tombstone. A view that listed none of the room's earlier holders counts too, because servers
+    /// outside of a view offer their copies as well.
+    private static func isPossiblyStale(
+        _ offer: RoomOffer, _ tombstones: [ServerInstance: Tombstone], in map: ServerMap
+    ) -> Bool {
+        views(after: offer, in: map).contains { number in
             guard let holders = map.holders(of: offer.room, in: number) else { return true }
-            return !holders.isEmpty && !holders.contains { map.contains($0) }
+            return !holders.isEmpty
+                && !holders.contains {
+                    map.contains($0) && tombstones[$0]?.forgottenThrough ?? 0 < number
+                }
         }
     }
 }

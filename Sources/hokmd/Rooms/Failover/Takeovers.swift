@@ -62,12 +62,18 @@ struct Takeovers {
             rooms.markChanged(running)
         } else if let epoch = copies.superseded.epoch(of: code), epoch >= offer.epoch {
             turn.send(.drop(code, epoch: epoch + 1), to: peer)
-        } else if cluster.isOwner(of: code), offer.validated < .max, offer.revision < .max {
-            // Both numbers are incremented later, which must not overflow.
+        } else if cluster.isOwner(of: code),
+            max(offer.epoch, offer.validated, offer.revision) < .max
+        {
+            // These numbers are incremented later, which must not overflow.
             pending[code, default: Takeover()].offers[peer] = offer
             return true
         }
         return false
+    }
+
+    mutating func add(_ tombstone: Tombstone, of code: RoomCode, from peer: ServerInstance) {
+        pending[code]?.tombstones[peer] = tombstone
     }
 
     mutating func dropOffers(of code: RoomCode, before epoch: UInt64, in turn: inout RoomsTurn) {
@@ -79,7 +85,10 @@ struct Takeovers {
 
     /// Handles a server's confirmation that it has offered all its copies.
     mutating func completeOffers(of peer: ServerInstance, _ rooms: inout RunningRooms) {
-        completedOffers.insert(peer)
+        if !completedOffers.insert(peer).inserted {
+            // The server confirms again on each new link. Requests may be lost with the former one.
+            for code in Array(pending.keys) { pending[code]?.asked.remove(peer) }
+        }
         for running in rooms.sorted(where: { $0.replication.awaited.contains(peer) }) {
             running.replication.stopAwaiting(peer)
             rooms.markChangedSoon(running)
@@ -160,9 +169,21 @@ struct Takeovers {
         }
         var stale: RoomOffer?
         switch TakeoverDecision(
-            on: takeover, of: self, ownCopy: copies[code]?.offer(of: code), at: own, in: map)
+            on: takeover, of: self, ownCopy: copies[code]?.offer(of: code),
+            ownTombstone: copies.tombstone(of: code, ended: rooms.ended), in: cluster)
         {
         case .wait: return []
+        case .ask(let holders):
+            for holder in holders.subtracting(takeover.asked).sorted() {
+                turn.send(.tombstoneRequested(code), to: holder)
+            }
+            pending[code]?.asked.formUnion(holders)
+            return []
+        case .obsolete(let epoch):
+            dropOffers(of: code, before: epoch + 1, in: &turn)
+            copies.drop(code, through: epoch + 1, now: turn.now)
+            pending[code]?.possiblyStaleSince = nil
+            return decide(code, &rooms, &copies, cluster, in: &turn)
         case .noCopy: break
         case .possiblyStale(let best): stale = best
         case .takeOver(let best):
@@ -268,6 +289,9 @@ struct Takeover {
     }
 
     var offers: [ServerInstance: RoomOffer] = [:]
+    /// The former holders whose tombstones were requested, and their answers.
+    var asked: Set<ServerInstance> = []
+    var tombstones: [ServerInstance: Tombstone] = [:]
     /// The frames of players who attach meanwhile, for each session from its attach on.
     var waiting: [WaitingFrame] = []
     /// Since when the best copy has possibly been stale; nil if it is the newest, or none is known.

@@ -201,6 +201,13 @@ public struct RoomManager {
             // These hold for one view only.
             guard view > map.number, !deferred.add(frame, from: peer, view: view) else { return }
             turn.effects.append(.closeMisbehavingLink(peer))
+        case .tombstoneRequested(let room):
+            turn.send(.tombstone(room, copies.tombstone(of: room, ended: rooms.ended)), to: peer)
+        case .tombstone(let room, let tombstone):
+            // Each view begins the takeover again, with new requests.
+            guard view >= map.number else { return }
+            takeovers.add(tombstone, of: room, from: peer)
+            decideTakeover(of: room)
         case .viewsRequested(let first, let last):
             cluster.send(map.views(from: first, through: last), to: peer, in: &turn)
         case .views(let views):
@@ -211,8 +218,11 @@ public struct RoomManager {
         }
     }
 
-    mutating func reached(_ peer: ServerInstance, now: Milliseconds) {
+    mutating func reached(
+        _ peer: ServerInstance, _ capabilities: Capabilities = .ours, now: Milliseconds
+    ) {
         turn.advance(to: now)
+        if !capabilities.contains(.tombstones) { cluster.olderServers.insert(peer) }
         copies.reached(peer, &rooms, cluster, in: &turn)
         cluster.connect(peer, in: &turn)
     }

@@ -70,6 +70,13 @@ struct RoomCopies {
         held[room] = nil
     }
 
+    /// - Parameter ended: the rooms that ended on this server.
+    func tombstone(of room: RoomCode, ended: EndedRooms) -> Tombstone {
+        Tombstone(
+            obsoleteThrough: max(ended.epoch(of: room) ?? 0, superseded.epoch(of: room) ?? 0),
+            forgottenThrough: max(ended.forgotten ?? 0, superseded.forgotten.map { $0 + 1 } ?? 0))
+    }
+
     /// Call this when a takeover has ended.
     mutating func remove(_ room: RoomCode) { held[room] = nil }
 

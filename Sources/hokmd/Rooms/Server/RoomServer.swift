@@ -191,7 +191,7 @@ public struct RoomServer {
         default:
             if let replaced = peers.connectedServer(link.peer.id) { lost(replaced, now: now) }
             guard let earlyBatches = peers.add(link) else { return }
-            manager.reached(link.peer, now: now)
+            manager.reached(link.peer, link.capabilities, now: now)
             manager.announceVacancies()
             finishTurn(now)
             announceIfReady()

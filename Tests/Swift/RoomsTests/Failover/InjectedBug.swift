@@ -37,6 +37,9 @@ enum InjectedBug: CaseIterable {
 
     // MARK: Between servers
 
+    /// An owner that waits for a server's tombstone would get that server's offers first.
+    var capabilitiesOfPeers: Capabilities { self == .offersNotAwaited ? .ofRelease03 : .ours }
+
     func sent(
         _ frame: PeerFrame, by server: ClusterStage.Server, to target: ServerInstance,
         in stage: ClusterStage

@@ -26,7 +26,7 @@ import Testing
 
     /// Seeds that find the rare bugs, for which a search takes ten to hundreds of runs.
     private static let knownSeeds: [InjectedBug: [UInt64]] = [
-        .ownCopyPreferred: [10_891_817], .stalePromoted: [69_225_870],
+        .ownCopyPreferred: [10_891_817], .stalePromoted: [17_803_931],
         .offersNotAwaited: [93_627_727], .acknowledgedBeforeTheSuccessor: [2_618_226],
         .toldBeforeTheCommit: [2_618_226], .acknowledgedAndNotKept: [2_618_226],
         .indexNotInTheRecord: [2_618_226], .pairNotChecked: [3_141_871],

@@ -122,6 +122,8 @@ final class RoomBugs {
                 .copied(copy.room, epoch: copy.epoch, revision: copy.revision)
             case .offer(let offer) where bug == .droppedWhenOffered:
                 .drop(offer.room, epoch: offer.epoch)
+            case .tombstoneRequested(let room) where bug == .offersNotAwaited:
+                .tombstone(room, Tombstone(obsoleteThrough: 0, forgottenThrough: 0))
             default: nil
             }
         }

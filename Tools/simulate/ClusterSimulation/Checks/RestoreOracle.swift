@@ -43,6 +43,8 @@ final class RestoreOracle {
         let at: Instant
         /// Whether a crash may cost no move.
         var isExact: Bool
+        /// Whether each store that the server was linked to had crashed already.
+        let followsCrash: Bool
     }
 
     private struct Room {
@@ -63,6 +65,8 @@ final class RestoreOracle {
     /// The players own this object.
     private unowned let clients: SimulatedPlayers
     private var rooms: [UInt64: Room] = [:]
+    /// The nodes whose keepers have begun a clean stop, and have not started again.
+    var stoppedKeepers: Set<NodeID> = []
 
     init(_ clients: SimulatedPlayers) { self.clients = clients }
 
@@ -93,9 +97,16 @@ final class RestoreOracle {
             }
         }
         if let deal = state.deal { room.seenDeals.insert(deal) }
-        let promise = Promise(state: state, version: version, at: clients.now, isExact: isExact)
+        let promise = Promise(
+            state: state, version: version, at: clients.now, isExact: isExact,
+            followsCrash: stores.allSatisfy(hasCrashed))
         (room.latest, room.informed) = (promise, stores)
         for store in stores { room.promises[store] = promise }
+    }
+
+    private func hasCrashed(_ contents: SimulatedStore.Contents) -> Bool {
+        guard let store = clients.storage.store(with: contents) else { return false }
+        return store.keptSince == .never && !stoppedKeepers.contains(store.node.id)
     }
 
     /// The room has a successor or a late keeper, so its records are checkpoints.
@@ -153,7 +164,8 @@ final class RestoreOracle {
             room.isExcused = true
         } else if stores.contains(where: room.informed.contains) {
             let storage = clients.storage
-            let wasStoppedCleanly = max(storage.lastCrash, storage.calmSince) < latest.at
+            let wasStoppedCleanly =
+                max(storage.lastCrash, storage.calmSince) < latest.at && !latest.followsCrash
             expect(isComplete || !isContinued, "continues a hand from an older state")
             expect(isComplete || !latest.isExact, "is not exact")
             expect(isComplete || !wasStoppedCleanly, "is not exact after clean stops")

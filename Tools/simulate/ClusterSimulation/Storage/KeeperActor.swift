@@ -32,6 +32,7 @@ final class KeeperActor {
         (self.clients, bugs) = (clients, StorageBugs(clients.bug))
         keeper = Keeper(node: own.id, hasDisk: store != nil)
         ledger = clients.site.flatMap { site in store.map { LedgerActor(beside: $0, site: site) } }
+        clients.restores.stoppedKeepers.remove(own.id)
         guard let file = store?.file, clients.bug != .storeNotRead else { return }
         do {
             keeper = try Keeper(node: own.id, header: file.header, records: file.records)
@@ -113,6 +114,7 @@ final class KeeperActor {
     func beginStop(now: Instant) {
         linkLocally(false, now: now)
         store?.keptSince = .never
+        clients.restores.stoppedKeepers.insert(own.id)
         run { $0.beginStop(now: now.milliseconds) }
     }
 

@@ -15,7 +15,9 @@ public struct Capabilities: OptionSet, Sendable {
     public static let taggedRequests = Self(rawValue: 1 << 1)
     /// A gateway's sessions keep their whole profile through a handover.
     public static let wholeProfiles = Self(rawValue: 1 << 2)
+    /// A server answers a request for the tombstone of a room.
+    public static let tombstones = Self(rawValue: 1 << 3)
 
     /// Those of this program.
-    public static let ours: Self = [.keepers, .taggedRequests, .wholeProfiles]
+    public static let ours: Self = [.keepers, .taggedRequests, .wholeProfiles, .tombstones]
 }

@@ -50,11 +50,6 @@ public struct Tombstone: Equatable, Sendable {
     }
 }
 
-extension Capabilities {
-    /// A server answers `PeerFrame.tombstoneRequested`. Every release has both or neither.
-    package static let tombstones = taggedRequests
-}
-
 /// A room's state as sent to a successor.
 public struct RoomCopy: Equatable, Sendable {
     public var room: RoomCode

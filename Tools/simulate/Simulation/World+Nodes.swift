@@ -14,7 +14,8 @@ extension World {
             showing: Instant(
                 nanoseconds: 1_000_000_000 + Int64(random.next() % 1_000_000_000_000)), at: now)
         clock.wallError = random.duration(in: .milliseconds(-50)...(.milliseconds(50)))
-        let disk = SimulatedDisk(id: random.next() | 1)
+        let isLaunched = modes == .server && LaunchedServer.isName(name)
+        let disk = SimulatedDisk(id: newDiskID(isLaunched: isLaunched))
         guard let key = Key(bytes: World.keyBytes) else {
             preconditionFailure("a key must have 32 bytes")
         }
@@ -33,10 +34,15 @@ extension World {
                     stored: Promises(disk: disk.id), now: .origin),
                 clock: clock, disk: disk, keyring: keyring, founders: founders,
                 generator: Randomness(seed: random.next())))
-        nodes[index].isLaunched = modes == .server && LaunchedServer.isName(name)
+        nodes[index].isLaunched = isLaunched
         indexOf[id] = index
         listening.append(nil)
         return index
+    }
+
+    /// As in the product, the id of a launched server's disk shows that its promises end with it.
+    private mutating func newDiskID(isLaunched: Bool) -> UInt64 {
+        isLaunched ? VoterID.newDisk(isVolatile: true, using: &random) : random.next() | 1
     }
 
     /// Adds a server like one that a scaler launches.
@@ -158,7 +164,8 @@ extension World {
     /// Gives a node that is down an empty disk.
     package mutating func loseDisk(_ index: Int) {
         precondition(!nodes[index].isAlive, "the node must be down")
-        nodes[index].disk.replace(id: random.next() | 1)
+        let newID = newDiskID(isLaunched: nodes[index].isLaunched)
+        nodes[index].disk.replace(id: newID)
         // A node without its former disk joins the cluster. It must not found another one.
         nodes[index].founders = 0
         viewCheck.lostDisk(index)
@@ -168,7 +175,8 @@ extension World {
     package mutating func restoreState(_ index: Int) {
         precondition(!nodes[index].isAlive, "the node must be down")
         trace.log(now, "n\(index) gets the state directory of a backup")
-        nodes[index].disk.restoreCopy(id: random.next() | 1)
+        let newID = newDiskID(isLaunched: nodes[index].isLaunched)
+        nodes[index].disk.restoreCopy(id: newID)
         nodes[index].founders = 0
         viewCheck.lostDisk(index)
     }

@@ -15,6 +15,8 @@ extension InjectedClusterBug {
         case .emptinessAssumed:
             for index in cluster.servers.indices where cluster.servers[index].state == .draining {
                 (cluster.servers[index].rooms, cluster.servers[index].isInView) = (0, false)
+                // Otherwise the scaler waits, and the drain is over by then.
+                cluster.servers[index].state = .left
             }
         case .everyScalerActs: cluster.scalers = [cluster.own]
         case .deathUnseen:

@@ -18,10 +18,10 @@ import Testing
                     {"cluster":"hokm","self":"b1","quorum":true,"members":[{"node":"b1","status":"alive",\
                     "modes":["balancer","scaler"],"state":"ready","zone":"a","version":"0.4.0",\
                     "gossip":"10.0.0.1:7946","link":"10.0.0.1:7947","players":"10.0.0.1:8080",\
-                    "admin":"127.0.0.1:7801","rooms":0,"connections":431},{"node":"s2",\
+                    "admin":"127.0.0.1:7801","rooms":0,"connections":431,"machine":null},{"node":"s2",\
                     "status":"failed","modes":["server"],"state":"joining","zone":"",\
                     "version":"0.3.9","gossip":"10.0.0.3:7946","link":"10.0.0.3:7947",\
-                    "players":null,"admin":null,"rooms":40,"connections":0}]}
+                    "players":null,"admin":null,"rooms":40,"connections":0,"machine":null}]}
 
                     """)
         }

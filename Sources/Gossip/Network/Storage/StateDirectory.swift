@@ -28,7 +28,7 @@ final class StateDirectory: Sendable {
     /// The version of the directory's layout and of its text files. Release 0.1.0 stored none, and
     /// has version 1 too.
     private static let format = 1
-    private static let promisesBytesMax = 64 * 1_024
+    private static let promisesBytesMax = 80 * 1_024
     private static let peersMax = 64
     /// Enough for the addresses and the names of the largest cluster.
     private static let textBytesMax = 128 * 1_024
@@ -130,7 +130,9 @@ final class StateDirectory: Sendable {
     }
 
     func save(_ promises: Promises) throws(SystemError) {
-        try AtomicFile.rewrite(promises.encode(), to: path + "/promises")
+        try SpaceReserve(path: path + "/reserve.spare").cover { () throws(SystemError) in
+            try AtomicFile.rewrite(promises.encode(), to: path + "/promises")
+        }
     }
 
     func save(instance: UInt64) throws(SystemError) {

@@ -169,6 +169,7 @@ final class TemporaryFolder: Sendable {
         for name in ["lock", "format", "owner", "promises", "instance", "peers", "probe", "keys"] {
             for end in ["", ".spare", ".former", ".old"] { unlink("\(path)/\(name)\(end)") }
         }
+        unlink(path + "/reserve.spare")
         rmdir(path)
     }
 

@@ -6,6 +6,8 @@ extension View {
     private static let regionalFormat: UInt8 = 2
     /// Adds `isSpot` as the next bit. Only views with spot servers have this format.
     private static let spotFormat: UInt8 = 3
+    /// Adds the store at the end. Only views with a store have this format.
+    private static let storeFormat: UInt8 = 4
     /// The most entries to reserve memory for. A larger count may be invalid input, so arrays then
     /// grow only as entries are read.
     private static let usualMax = 8
@@ -18,7 +20,7 @@ extension View {
 
     /// Writes the view. Equal views have equal bytes: each view has exactly one encoding.
     public func encode(into writer: inout WireWriter) {
-        let format = View.oldestFormat(for: servers)
+        let format = store == nil ? View.oldestFormat(for: servers) : View.storeFormat
         writer.byte(format)
         writer.varint(number)
         writer.fixed(lineage)
@@ -41,6 +43,7 @@ extension View {
             writer.fixed(voter.disk)
         }
         writer.count(voters.members.firstIndex { $0.node == voters.casting }.map { $0 + 1 } ?? 0)
+        store?.encode(into: &writer)
     }
 
     /// Reads a view and rejects everything that `encode` would not write. So no node votes for a
@@ -48,7 +51,7 @@ extension View {
     @_lifetime(reader: copy reader)
     public init(from reader: inout WireReader) throws(WireError) {
         let format = try reader.byte()
-        guard (View.format...View.spotFormat).contains(format) else { throw .badValue }
+        guard (View.format...View.storeFormat).contains(format) else { throw .badValue }
         let number = try reader.varint()
         let lineage: UInt64 = try reader.fixed()
         let count = try reader.count(max: GossipLimits.serversMax)
@@ -60,7 +63,8 @@ extension View {
             zones.append(zone)
         }
         let servers = try View.servers(zones: zones, hasFlags: format != View.format, from: &reader)
-        guard View.oldestFormat(for: servers) == format else { throw .badValue }
+        let hasStore = format == View.storeFormat
+        guard hasStore || View.oldestFormat(for: servers) == format else { throw .badValue }
         let voters = try View.voters(from: &reader)
         guard
             ViewRules.isWellFormed(
@@ -69,7 +73,8 @@ extension View {
         let casting = try reader.count(max: voters.count)
         self.init(
             number: number, lineage: lineage, servers: servers,
-            voters: Voters(voters, casting: casting == 0 ? nil : voters[casting - 1].node))
+            voters: Voters(voters, casting: casting == 0 ? nil : voters[casting - 1].node),
+            store: hasStore ? try StoreView(from: &reader) : nil)
     }
 
     @_lifetime(reader: copy reader)

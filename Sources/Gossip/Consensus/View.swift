@@ -62,13 +62,18 @@ public struct View: Equatable, Sendable {
     /// In ascending order of id, each id once.
     public let servers: [Server]
     public let voters: Voters
+    /// Nil in a cluster that was founded without the store.
+    public let store: StoreView?
 
     /// Sorts the servers by id. The caller must pass each id only once.
-    public init(number: UInt64, lineage: UInt64, servers: [Server], voters: Voters) {
+    public init(
+        number: UInt64, lineage: UInt64, servers: [Server], voters: Voters, store: StoreView? = nil
+    ) {
         self.number = number
         self.lineage = lineage
         self.servers = servers.sorted { $0.id < $1.id }
         self.voters = voters
+        self.store = store
     }
 
     public func server(_ id: NodeID) -> Server? {
@@ -78,9 +83,19 @@ public struct View: Equatable, Sendable {
     /// Whether placement follows regions.
     public var isRegional: Bool { servers.contains(where: \.isRegional) }
 
-    /// The ids of all servers and voters.
+    /// The ids of all servers, voters and replicas.
     public var nodes: Set<NodeID> {
-        Set(servers.map(\.id)).union(voters.members.map(\.node))
+        serversAndVoters.union(store?.replicas.map(\.node) ?? [])
+    }
+
+    var serversAndVoters: Set<NodeID> { Set(servers.map(\.id)).union(voters.members.map(\.node)) }
+
+    /// The newest instance of a node that the view names as a server, replica or departed server.
+    func instance(of id: NodeID) -> UInt64? {
+        guard let store else { return server(id)?.instance }
+        let departed = store.departed.filter { $0.node == id }.map(\.instance).max()
+        return [server(id)?.instance, store.replicas.first { $0.node == id }?.instance, departed]
+            .compactMap { $0 }.max()
     }
 
     /// Each zone once, in ascending order. A linear search suffices, since a cluster has few zones.

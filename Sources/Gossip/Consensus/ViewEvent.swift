@@ -25,6 +25,8 @@ public enum ViewEvent: Equatable, Sendable {
     /// An operator declared that these voters are lost for good (`hokmd recover`). The effect
     /// `recovery` has the result.
     case recover(lost: Set<NodeID>)
+    /// This node's store, as the primary, requests these replicas for the next view.
+    case replicas(ReplicaRequest)
     case message(ViewMessage, from: NodeID)
     /// The addresses of the nodes that this node is configured to join. `areAll` is false while
     /// some names are being looked up for the first time.

@@ -22,6 +22,7 @@ extension ViewMachine {
         proposer = nil
         recovery.consent = nil
         recovery.stalledSince = now
+        endStoreChanges(with: newer)
         schedule.restart(now: now)
         expectServers(now: now)
         // It is useless to wait for a disk that takes longer than the limit.
@@ -41,8 +42,8 @@ extension ViewMachine {
     }
 
     mutating func expectServers(now: Instant) {
-        evidence.expect(
-            (view?.servers.map(\.id) ?? []) + (view?.voters.members.map(\.node) ?? []), now: now)
+        evidence.expect(view?.nodes ?? [], now: now)
+        if let view { evidence.departed.observe(view, wait: timing.departure, now: now) }
         plan.isStale = true
     }
 
@@ -74,13 +75,13 @@ extension ViewMachine {
             evidence.presentIDs == [configuration.id], !view.voters.isQuorum({ $0 == voterID }),
             view.voters.members.allSatisfy({ $0 == voterID || ended.contains($0.node) })
         else { return }
-        let servers = ViewPlan(evidence: evidence, now: now).next(after: view)?.servers
+        let planned = ViewPlan(evidence: evidence, now: now).next(after: view) ?? view
         effects.append(.refounded(after: view.number))
         adopt(
             View(
                 number: view.number + 1,
                 lineage: .random(in: GossipLimits.lineageMin...(.max), using: &generator),
-                servers: servers ?? view.servers, voters: Voters([voterID])),
+                servers: planned.servers, voters: Voters([voterID]), store: planned.store),
             now: now)
     }
 
@@ -90,6 +91,7 @@ extension ViewMachine {
         now: Instant, using generator: inout some RandomNumberGenerator
     ) {
         viewGossip.deadline = now.advanced(by: view == nil ? timing.gossipJoining : timing.gossip)
+        reportEndedServers()
         guard !isVotingDisabled else { return }
         let others = evidence.presentIDs.filter { $0 != configuration.id }
         if let target = others.randomElement(using: &generator) {

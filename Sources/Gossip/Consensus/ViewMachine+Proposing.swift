@@ -23,21 +23,28 @@ extension ViewMachine {
             plan.deadline = .never
             return
         }
-        if let own = evidence.member(configuration.id), let server = view.server(own.id),
-            server.instance > own.incarnation.instance
+        if let own = evidence.member(configuration.id), let listed = view.instance(of: own.id),
+            listed > own.incarnation.instance
         {
-            effects.append(.adoptNewerInstance(server.instance))
+            effects.append(.adoptNewerInstance(listed))
         }
         plan.deadline = planning.deadline(for: view)
-        plan.view = isVoter && !isVotingDisabled ? planning.next(after: view) : nil
+        plan.change = storeChanges.received.flatMap {
+            ReplicaPlan(view: view, evidence: evidence, now: now).permits($0.change)
+                ? $0.change : nil
+        }
+        plan.view =
+            isVoter && !isVotingDisabled ? planning.next(after: view, with: plan.change) : nil
         if let planned = plan.view, !mayPropose(planned.voters, after: view.voters) {
-            plan.view = serverChanges(of: planned, after: view)
+            plan.view = keepingVoters(of: planned, after: view)
         }
         // A server that this node proposed to remove is present again, so the proposal is
         // withdrawn. In the second phase it has to continue, because other voters may have accepted
-        // it already.
+        // it already. The same applies to a recovery of the store that has timed out.
         if let proposer, case .preparing(let intended, _, _) = proposer.phase,
-            !ViewRules.voterAgrees(to: intended, after: view, evidence: evidence, now: now)
+            proposer.change != nil && plan.change == nil
+                || !ViewRules.voterAgrees(
+                    to: intended, after: view, with: proposer.change, evidence: evidence, now: now)
         {
             giveUp(now: now, using: &generator)
         }
@@ -60,12 +67,13 @@ extension ViewMachine {
         }
     }
 
-    /// The plan with the voters of `view`. Nil if it changes no server.
-    private func serverChanges(of plan: View, after view: View) -> View? {
-        guard plan.servers != view.servers else { return nil }
+    /// The plan with the voters of `view`. Nil if nothing else changes or was requested.
+    private func keepingVoters(of plan: View, after view: View) -> View? {
+        guard plan.servers != view.servers || plan.store != view.store || self.plan.change != nil
+        else { return nil }
         return View(
             number: plan.number, lineage: plan.lineage, servers: plan.servers,
-            voters: view.voters)
+            voters: view.voters, store: plan.store)
     }
 
     mutating func propose(
@@ -92,7 +100,7 @@ extension ViewMachine {
             view.map { Electorate.voters($0.voters) } ?? .founders(count: configuration.founders)
         proposer = Proposer(
             ballot: Ballot(round: round, proposer: configuration.id),
-            electorate: electorate, view: proposed)
+            electorate: electorate, view: proposed, change: plan.change)
         sendRequestToAll(now: now, using: &generator)
     }
 
@@ -101,7 +109,7 @@ extension ViewMachine {
     private mutating func confirmedPart(_ plan: View, now: Instant) -> View? {
         guard let view, let newcomer = unconfirmedVoter(of: plan, now: now) else { return plan }
         requestConfirmation([newcomer], now: now)
-        return serverChanges(of: plan, after: view)
+        return keepingVoters(of: plan, after: view)
     }
 
     /// The node that would become a voter by this plan, if it has not confirmed recently that it is
@@ -128,7 +136,11 @@ extension ViewMachine {
         // While the set of voters is being changed step by step, the loss of a single voter may
         // prevent every further change. So these views are proposed without delay.
         let isUrgent = removes || view.map { $0.voters != plan.voters } ?? false
-        return timing.stagger * rank + (isUrgent ? .zero : timing.batching)
+        // Commits wait for a change of the replicas.
+        let isAwaited =
+            self.plan.change != nil
+            || view.map { $0.store?.replicas != plan.store?.replicas } ?? false
+        return timing.stagger * rank + (isUrgent || isAwaited ? .zero : timing.batching)
     }
 
     /// Sends the current request to these voters. While a cluster is being founded, the list of

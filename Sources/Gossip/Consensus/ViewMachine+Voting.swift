@@ -15,9 +15,17 @@ extension ViewMachine {
             send(.recoveryAnswer(lineage: lineage, agrees: refusal == nil), to: source)
         case .recoveryAnswer(let lineage, let agrees):
             recordAnswer(to: lineage, agrees: agrees, from: source, now: now)
+        case .change(let change):
+            receive(change, from: source, now: now)
+        case .ended(let servers):
+            evidence.departed.recordEnded(servers)
+            plan.isStale = true
         case .prepare(let ballot, let intended):
             guard mayVote(intended.number, from: source) else { return }
             prepare(ballot, intended, from: source, now: now, using: &generator)
+        case .prepareChange(let ballot, let intended, let change):
+            guard mayVote(intended.number, from: source) else { return }
+            prepare(ballot, intended, with: change, from: source, now: now, using: &generator)
         case .accept(let ballot, let proposed):
             guard mayVote(proposed.number, from: source) else { return }
             accept(ballot, proposed, from: source, now: now, using: &generator)
@@ -67,13 +75,14 @@ extension ViewMachine {
     }
 
     private mutating func prepare(
-        _ ballot: Ballot, _ intended: View, from source: NodeID, now: Instant,
-        using generator: inout some RandomNumberGenerator
+        _ ballot: Ballot, _ intended: View, with change: StoreChange? = nil, from source: NodeID,
+        now: Instant, using generator: inout some RandomNumberGenerator
     ) {
         let agrees =
             source == configuration.id
             || (view.map {
-                ViewRules.voterAgrees(to: intended, after: $0, evidence: evidence, now: now)
+                ViewRules.voterAgrees(
+                    to: intended, after: $0, with: change, evidence: evidence, now: now)
             } ?? true)
         switch voter.prepare(ballot, agrees: agrees) {
         case .promise(let accepted):

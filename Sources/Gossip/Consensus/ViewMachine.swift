@@ -30,6 +30,8 @@ public struct ViewMachine: Sendable {
     /// The view that this node would propose next, as `ViewPlan` last computed it.
     struct CachedPlan: Sendable {
         var view: View?
+        /// The requested change that `view` contains.
+        var change: StoreChange?
         /// Whether the evidence or the current view has changed since.
         var isStale = true
         /// When the evidence changes without any new event.
@@ -65,6 +67,7 @@ public struct ViewMachine: Sendable {
     var proposer: Proposer?
 
     var recovery: RecoveryState
+    var storeChanges = PendingStoreChanges()
 
     /// - Parameter stored: the record from the state directory. If there was no readable record, a
     ///   new one with a random disk id.
@@ -165,16 +168,18 @@ public struct ViewMachine: Sendable {
             evidence.drop(id)
             expectServers(now: now)
         case .dismiss(let id):
-            evidence.dismiss(id, instance: view?.server(id)?.instance ?? 0)
+            evidence.dismiss(id, instance: view?.instance(of: id) ?? 0)
             plan.isStale = true
         case .ended(let ids):
             for id in ids where !evidence.isPresent(id) {
-                evidence.dismiss(id, instance: view?.server(id)?.instance ?? 0)
+                evidence.dismiss(id, instance: view?.instance(of: id) ?? 0)
             }
             plan.isStale = true
             refound(without: ids, now: now, using: &generator)
         case .recover(let lost):
             startRecovery(without: lost, now: now, using: &generator)
+        case .replicas(let request):
+            submit(request, now: now)
         case .message(let message, let source):
             receive(message, from: source, now: now, using: &generator)
         case .seeds(let addresses, let areAll):
@@ -202,7 +207,7 @@ public struct ViewMachine: Sendable {
         nextDeadline = min(
             plan.deadline, schedule.deadline, proposer?.resendDeadline ?? .never,
             viewGossip.deadline, confirmations.deadline,
-            writes.installDeadline, search.deadline, recovery.deadline)
+            writes.installDeadline, search.deadline, recovery.deadline, storeChanges.deadline)
         return effects
     }
 
@@ -211,6 +216,7 @@ public struct ViewMachine: Sendable {
         now: Instant, using generator: inout some RandomNumberGenerator
     ) {
         advanceRecovery(now: now)
+        advanceStoreChanges(now: now)
         updateMajority(now: now)
         if now >= plan.deadline { plan.isStale = true }
         if plan.isStale { makePlan(now: now, using: &generator) }
@@ -259,7 +265,8 @@ public struct ViewMachine: Sendable {
             if writes.storedNumber >= newer.number, !isVotingDisabled {
                 send(.have(writes.storedNumber), to: source)
             }
-        case .prepare, .promise, .accept, .accepted, .outbid, .disagree, .recover, .recoveryAnswer:
+        case .prepare, .promise, .accept, .accepted, .outbid, .disagree, .recover, .recoveryAnswer,
+            .change, .prepareChange, .ended:
             guard message.lineage == lineage else { return }
             deliver(message.body, from: source, now: now, using: &generator)
         }

@@ -34,9 +34,11 @@ enum ViewRules {
 
     // MARK: A view and the next one
 
-    /// The next view has the next number and belongs to the same cluster.
+    /// The next view has the next number and belongs to the same cluster. It neither gains nor
+    /// loses the store.
     static func mayFollow(_ next: View, after view: View) -> Bool {
         next.number == view.number + 1 && next.lineage == view.lineage
+            && (next.store == nil) == (view.store == nil)
             && mayFollow(next.voters, after: view.voters)
             && !view.servers.contains { returnsToWarming($0, in: next) }
     }
@@ -56,10 +58,17 @@ enum ViewRules {
     /// Whether a voter agrees that `proposal` follows `view`. This stops a wrong suspicion: by the
     /// voter's own evidence, each removed server must be gone or excluded for its broken links, no
     /// added one may be excluded, and each removed voter must be gone or no longer needed.
-    static func voterAgrees(to proposal: View, after view: View, evidence: Evidence, now: Instant)
-        -> Bool
-    {
+    /// `ReplicaPlan` checks the replicas.
+    static func voterAgrees(
+        to proposal: View, after view: View, with change: StoreChange? = nil, evidence: Evidence,
+        now: Instant
+    ) -> Bool {
         guard mayFollow(proposal, after: view) else { return false }
+        if let store = proposal.store,
+            !ReplicaPlan(view: view, evidence: evidence, now: now).agrees(to: store, with: change)
+        {
+            return false
+        }
         let excluded = evidence.excludedServers(after: view)
         for server in view.servers where proposal.server(server.id)?.instance != server.instance {
             guard excluded.contains(server.id) || evidence.isGone(server, from: view, now: now)

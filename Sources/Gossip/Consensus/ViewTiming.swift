@@ -45,6 +45,9 @@ public struct ViewTiming: Sendable {
     public var recoveryWait: Duration = .seconds(10)
     /// How long a recovery waits for the answers of the survivors.
     public var recoveryAnswerMax: Duration = .seconds(3)
+    /// How long a removed server counts as departed if it has not certainly ended. It MUST cover the
+    /// lease of its rooms, 120 s, and the time that the server takes to notice a cut.
+    public var departure: Duration = .seconds(150)
 
     public init() {}
 

@@ -165,7 +165,7 @@ public struct SWIM: Sendable {
 
     /// Handles a view that this node has installed, and announces its lineage.
     public mutating func viewInstalled(_ view: View, now: Instant) {
-        detector.isolation.isOnlyNodeInView = view.nodes == [node.id]
+        detector.isolation.isOnlyNodeInView = view.serversAndVoters == [node.id]
         var metadata = own.metadata
         guard metadata.lineage != view.lineage else { return }
         metadata.lineage = view.lineage

@@ -201,7 +201,7 @@ public final class GossipService: Sendable {
             driver.input { now in
                 let instance =
                     driver.swim.table[id]?.member.incarnation.instance
-                    ?? driver.views.installed?.server(id)?.instance ?? 0
+                    ?? driver.views.installed?.instance(of: id) ?? 0
                 driver.dismiss(id, instance: instance, now: now)
                 let envelope = Envelope.dismissal(id, instance: instance)
                 driver.swim.announce(envelope.bytes, now: now)
@@ -224,8 +224,19 @@ public final class GossipService: Sendable {
     }
 
     /// Reports servers that a provisioner launched and does not list any more, so they have ended.
-    public func reportEnded(_ ids: Set<NodeID>) {
-        run { driver in driver.input { _ in driver.viewInputs.append(.ended(ids)) } }
+    ///
+    /// - Parameter areCertain: false if they may run on the machine of another scaler. A cluster with
+    ///   a store ignores such a report, since it would restore their rooms at once.
+    public func reportEnded(_ ids: Set<NodeID>, areCertain: Bool = false) {
+        run { driver in
+            guard areCertain || driver.views.view?.store == nil else { return }
+            driver.input { _ in driver.viewInputs.append(.ended(ids)) }
+        }
+    }
+
+    /// Passes a request of this node's store to the voters, and repeats it until a later view exists.
+    public func request(_ request: ReplicaRequest) {
+        run { driver in driver.input { _ in driver.viewInputs.append(.replicas(request)) } }
     }
 
     /// Orders a node to give its rooms to other servers. An operator requested this. The node then

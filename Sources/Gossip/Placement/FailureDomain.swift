@@ -10,4 +10,10 @@ package enum FailureDomain: String, CaseIterable, Sendable {
         case .region: metadata.region.isEmpty ? nil : metadata.region
         }
     }
+
+    /// The number of groups that these members are in. A member that names none is a group of its own.
+    func count(among members: [Member]) -> Int {
+        let names = members.compactMap { name(of: $0.metadata) }
+        return Set(names).count + members.count - names.count
+    }
 }

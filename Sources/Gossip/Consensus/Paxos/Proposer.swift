@@ -29,22 +29,26 @@ struct Proposer: Equatable, Sendable {
 
     let ballot: Ballot
     let electorate: Electorate
+    /// The requested change that the intended view contains.
+    let change: StoreChange?
     private(set) var phase: Phase
     /// How often the requests were sent again.
     var repeats = 0
     /// When the voters that have not answered receive the request again.
     var resendDeadline = Instant.never
 
-    init(ballot: Ballot, electorate: Electorate, view: View) {
+    init(ballot: Ballot, electorate: Electorate, view: View, change: StoreChange? = nil) {
         self.ballot = ballot
         self.electorate = electorate
+        self.change = change
         phase = .preparing(view: view, promises: [:], opponents: [])
     }
 
     /// The request of the current phase.
     var request: ViewMessage.Body {
         switch phase {
-        case .preparing(let view, _, _): .prepare(ballot, view)
+        case .preparing(let view, _, _):
+            change.map { .prepareChange(ballot, view, $0) } ?? .prepare(ballot, view)
         case .accepting(let view, _): .accept(ballot, view)
         }
     }

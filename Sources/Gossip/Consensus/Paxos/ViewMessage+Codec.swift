@@ -12,6 +12,9 @@ extension ViewMessage {
         case disagree = 7
         case recover = 8
         case recoveryAnswer = 9
+        case change = 10
+        case prepareChange = 11
+        case ended = 12
     }
 
     public func encode() -> [UInt8] {
@@ -59,6 +62,16 @@ extension ViewMessage {
             writer.byte(Kind.recoveryAnswer.rawValue)
             writer.fixed(next)
             writer.byte(agrees ? 1 : 0)
+        case .change(let change):
+            writer.byte(Kind.change.rawValue)
+            change.encode(into: &writer)
+        case .prepareChange(let ballot, let view, let change):
+            writer.byte(Kind.prepareChange.rawValue)
+            Accepted(ballot: ballot, view: view).encode(into: &writer)
+            change.encode(into: &writer)
+        case .ended(let servers):
+            writer.byte(Kind.ended.rawValue)
+            servers.encode(into: &writer)
         }
         return writer.bytes
     }
@@ -97,7 +110,8 @@ extension ViewMessage {
             let next: UInt64 = try reader.fixed()
             let number = try reader.varint()
             let count = try reader.varint()
-            guard count <= GossipLimits.serversMax + GossipLimits.votersMax else { throw .badValue }
+            guard count <= GossipLimits.serversMax + GossipLimits.votersMax + StoreView.replicasMax
+            else { throw .badValue }
             var absent: [NodeID] = []
             for _ in 0..<count { absent.append(NodeID(rawValue: try reader.fixed())) }
             body = .recover(lineage: next, after: number, absent: absent)
@@ -106,6 +120,11 @@ extension ViewMessage {
             let answer = try reader.byte()
             guard answer <= 1 else { throw .badValue }
             body = .recoveryAnswer(lineage: next, agrees: answer == 1)
+        case .change: body = .change(try StoreChange(from: &reader))
+        case .prepareChange:
+            let proposal = try Accepted(from: &reader)
+            body = .prepareChange(proposal.ballot, proposal.view, try StoreChange(from: &reader))
+        case .ended: body = .ended(try [StoreView.Departed](from: &reader))
         }
         try reader.finish()
     }

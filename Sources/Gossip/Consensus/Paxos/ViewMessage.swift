@@ -35,5 +35,11 @@ public struct ViewMessage: Equatable, Sendable {
         /// lineage and without the absent nodes.
         case recover(lineage: UInt64, after: UInt64, absent: [NodeID])
         case recoveryAnswer(lineage: UInt64, agrees: Bool)
+        /// Requests a change of the store from a voter.
+        case change(StoreChange)
+        /// `prepare` for a view with a requested change, which the receiver may not have received.
+        case prepareChange(Ballot, View, StoreChange)
+        /// Reports departed servers that have certainly ended to a voter.
+        case ended([StoreView.Departed])
     }
 }

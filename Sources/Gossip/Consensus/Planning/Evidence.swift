@@ -44,6 +44,7 @@ struct Evidence: Sendable {
     /// this node.
     private var foundersLeft: Int
     private var foundingEnd = Instant.never
+    var departed = DepartedServers()
     let own: NodeID
     private let timing: ViewTiming
     private let start: Instant
@@ -111,6 +112,7 @@ struct Evidence: Sendable {
 
     /// Does not count towards a new member's stability a time in which this node did not run.
     mutating func discount(since: Instant, now: Instant) {
+        departed.discount(since: since, now: now)
         for (id, entry) in known where entry.stableFrom > since {
             known[id] = Known(
                 entry.member, receivedAt: entry.receivedAt, refused: entry.refused,
@@ -187,9 +189,13 @@ struct Evidence: Sendable {
     }
 
     /// Whether the member can take part in this view. A member that has a view of another cluster
-    /// adopts none of this one, so rooms that were assigned to it would never run.
+    /// adopts none of this one, so rooms that were assigned to it would never run. A view with
+    /// a store needs that capability.
     func mayTakePart(_ member: Member, in view: View) -> Bool {
-        member.metadata.lineage == view.lineage || member.metadata.lineage == 0
+        guard view.store == nil || member.metadata.capabilities.contains(.store) else {
+            return false
+        }
+        return member.metadata.lineage == view.lineage || member.metadata.lineage == 0
             || member.id == own
             || view.listsSurvivor(
                 member.id, instance: member.incarnation.instance, lineage: member.metadata.lineage)
@@ -211,7 +217,7 @@ struct Evidence: Sendable {
 
     /// When this instance of a server may be removed; nil if there is no reason to remove it.
     func gone(_ id: NodeID, instance: UInt64) -> Instant? {
-        if let until = dismissed[id], instance <= until { return .origin }
+        if isDismissed(id, instance: instance) { return .origin }
         guard let entry = known[id] else { return absent(id) }
         // The node has started again, so the older instance is over.
         if entry.member.incarnation.instance > instance { return .origin }
@@ -229,6 +235,18 @@ struct Evidence: Sendable {
             return entry.receivedAt.advanced(by: entry.silence(timing))
         }
         return entry.member.metadata.disk == voter.disk ? nil : .origin
+    }
+
+    /// Whether this instance has certainly ended. Silence does not show that.
+    func hasEnded(_ id: NodeID, instance: UInt64) -> Bool {
+        if isDismissed(id, instance: instance) { return true }
+        guard let member = member(id) else { return false }
+        return member.incarnation.instance > instance
+            || member.incarnation.instance == instance && member.status == .left
+    }
+
+    func isDismissed(_ id: NodeID, instance: UInt64) -> Bool {
+        dismissed[id].map { instance <= $0 } ?? false
     }
 
     private func isDismissed(_ member: Member) -> Bool {

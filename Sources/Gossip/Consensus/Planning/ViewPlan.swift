@@ -5,8 +5,9 @@ struct ViewPlan {
     let evidence: Evidence
     let now: Instant
 
-    /// The view that should follow `view`, or nil if nothing needs to change.
-    func next(after view: View) -> View? {
+    /// The view that should follow `view`, or nil if nothing needs to change. A requested change
+    /// always leads to a view, since its sender waits for one.
+    func next(after view: View, with change: StoreChange? = nil) -> View? {
         let present = evidence.present
         var servers = servers(after: view, of: present)
         for index in servers.indices {
@@ -14,10 +15,26 @@ struct ViewPlan {
         }
         CopyZones(evidence: evidence).assign(to: &servers)
         let step = VoterSelection(evidence: evidence, now: now).step(after: view, of: present)
-        guard servers != view.servers || step != nil else { return nil }
+        let store = store(after: view, servers: servers, with: change)
+        guard servers != view.servers || step != nil || store != view.store || change != nil else {
+            return nil
+        }
         return View(
             number: view.number + 1, lineage: view.lineage, servers: servers,
-            voters: step ?? view.voters)
+            voters: step ?? view.voters, store: store)
+    }
+
+    /// The store of the view that follows `view` and has these servers.
+    func store(after view: View, servers: [View.Server], with change: StoreChange? = nil)
+        -> StoreView?
+    {
+        guard view.store != nil else { return nil }
+        var store = ReplicaPlan(view: view, evidence: evidence, now: now).next(with: change)
+        store.departed = evidence.departed.next(after: view, servers: servers, now: now) {
+            if case .recovery(_, let lost) = change, lost.contains($0.node) { return true }
+            return evidence.hasEnded($0.node, instance: $0.instance)
+        }
+        return store
     }
 
     /// The first view of a new cluster, with all members that are present. Returns nil if no member
@@ -25,20 +42,24 @@ struct ViewPlan {
     func founding(lineage: UInt64) -> View? {
         let voters = VoterSelection(evidence: evidence, now: now).founding()
         guard !voters.isEmpty else { return nil }
-        var servers = evidence.present.filter { $0.metadata.lineage == 0 }
-            .compactMap { newServer($0, state: .serving) }
+        let hasStore = evidence.present.allSatisfy { $0.metadata.capabilities.contains(.store) }
+        let founders = evidence.present.filter { $0.metadata.lineage == 0 }
+        var servers = founders.compactMap { newServer($0, state: .serving) }
         CopyZones(evidence: evidence).assign(to: &servers)
         return View(
             number: 1, lineage: lineage, servers: Array(servers.prefix(GossipLimits.serversMax)),
-            voters: Voters(voters))
+            voters: Voters(voters), store: hasStore ? FoundingReplicas.store(among: founders) : nil)
     }
 
     /// The next time at which the evidence about this view changes without any new event.
     func deadline(for view: View) -> Instant {
         let servers = view.servers.compactMap { evidence.gone($0.id, instance: $0.instance) }
         let voters = view.voters.members.compactMap { evidence.gone($0) }
-        let gone = (servers + voters).filter { $0 > now }.min() ?? .never
-        return min(gone, evidence.nextStable(after: now))
+        let replicas = (view.store?.replicas ?? []).compactMap {
+            evidence.gone($0.node, instance: $0.instance)
+        }
+        let gone = (servers + voters + replicas).filter { $0 > now }.min() ?? .never
+        return min(gone, evidence.nextStable(after: now), evidence.departed.nextEnd(after: now))
     }
 
     private func servers(after view: View, of present: [Member]) -> [View.Server] {

@@ -24,10 +24,11 @@ public enum Lineage {
 }
 
 extension View {
-    /// Whether a server of this view is across a recovery from it. The survivors install the
+    /// Whether a server or replica of this view is across a recovery from it. The survivors install the
     /// recovered view one after the other, and stay one cluster meanwhile.
     func listsSurvivor(_ id: NodeID, instance: UInt64, lineage other: UInt64) -> Bool {
         (Lineage.supersedes(lineage, other) || Lineage.supersedes(other, lineage))
-            && server(id)?.instance == instance
+            && (server(id)?.instance == instance
+                || store?.replicas.contains { $0.node == id && $0.instance == instance } == true)
     }
 }

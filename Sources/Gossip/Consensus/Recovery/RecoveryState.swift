@@ -9,6 +9,8 @@ struct RecoveryState: Sendable {
         let number: UInt64
         /// The nodes of that view that are not present.
         let absent: [NodeID]
+        /// The nodes that the operator has named.
+        let lost: Set<NodeID>
         /// The survivors that have not agreed yet.
         var awaited: [NodeID]
         var nextRequest: Instant
@@ -36,7 +38,7 @@ public enum RecoveryRefusal: Error, Equatable, Sendable {
     case cannotVote
     /// The majority was seen too recently. The value is the time that is left.
     case tooEarly(Duration)
-    /// These voters are missing, and the operator has not named all of them as lost.
+    /// These voters or replicas are missing, and the operator has not named all of them as lost.
     case unconfirmed(missing: [NodeID])
     /// The operator named these nodes as lost, but they are present.
     case alive([NodeID])

@@ -8,15 +8,18 @@ extension ViewMachine {
     ) {
         guard let view else { return effects.append(.recovery(.failure(.noCluster))) }
         let lineage = Lineage.next(after: view.lineage, using: &generator)
+        if seesMajority, view.store != nil {
+            return startStoreRecovery(of: view, without: lost, now: now)
+        }
         let survivors = survivors(of: view)
         let absent = view.nodes.subtracting(survivors).sorted()
-        if let refusal = refusal(toLose: lost, of: view)
+        if let refusal = refusal(toLose: lost, of: view, now: now)
             ?? consent(to: lineage, after: view.number, absent: absent, now: now)
         {
             return effects.append(.recovery(.failure(refusal)))
         }
         recovery.attempt = RecoveryState.Attempt(
-            lineage: lineage, number: view.number, absent: absent,
+            lineage: lineage, number: view.number, absent: absent, lost: lost,
             awaited: survivors.filter { $0 != configuration.id }, nextRequest: now,
             end: now.advanced(by: timing.recoveryAnswerMax))
     }
@@ -26,14 +29,16 @@ extension ViewMachine {
     }
 
     /// Checks the operator's order. A voter that is back without its disk counts as lost.
-    private func refusal(toLose lost: Set<NodeID>, of view: View) -> RecoveryRefusal? {
+    private func refusal(toLose lost: Set<NodeID>, of view: View, now: Instant) -> RecoveryRefusal?
+    {
         guard !seesMajority else { return .hasMajority }
         guard !isVotingDisabled, !configuration.isLaunched,
             evidence.member(configuration.id)?.metadata.state != .draining
         else { return .cannotVote }
         let missing = view.voters.members.filter { !isReachable($0) }.map(\.node)
-        let alive = lost.subtracting(missing).filter(evidence.isPresent)
-        guard alive.isEmpty else { return .alive(alive.sorted()) }
+        let alive = ReplicaPlan(view: view, evidence: evidence, now: now)
+            .alive(among: lost, missingVoters: missing)
+        guard alive.isEmpty else { return .alive(alive) }
         return lost.isSuperset(of: missing) ? nil : .unconfirmed(missing: missing)
     }
 
@@ -93,11 +98,15 @@ extension ViewMachine {
             return endRecovery(.failure(refusal))
         }
         guard let view, !isVotingDisabled else { return endRecovery(.failure(.cannotVote)) }
-        let servers = ViewPlan(evidence: evidence, now: now).next(after: view)?.servers
+        let planning = ViewPlan(evidence: evidence, now: now)
+        let servers = (planning.next(after: view) ?? view).servers.filter {
+            !attempt.absent.contains($0.id)
+        }
+        let change = StoreChange.recovery(view: view.number, lost: attempt.lost)
         let recovered = View(
             number: view.number + 1, lineage: attempt.lineage,
-            servers: (servers ?? view.servers).filter { !attempt.absent.contains($0.id) },
-            voters: Voters([voterID]))
+            servers: servers, voters: Voters([voterID]),
+            store: planning.store(after: view, servers: servers, with: change))
         follow(recovered, now: now)
         for id in evidence.presentIDs where id != configuration.id {
             send(.chosen(recovered), to: id)

@@ -91,6 +91,11 @@ public struct Metadata: Equatable, Sendable {
     /// listed server without links would hold up every new room.
     public var canLink: Bool { capabilities.contains(.keepers) }
 
+    /// Whether the node can be a replica of the store.
+    public var hasStoreDisk: Bool {
+        capabilities.contains(.store) && disk != 0 && disk < VoterID.volatileMin
+    }
+
     /// Whether a view may add the node as a server or voter.
     var mayEnterView: Bool { state != .draining && canLink }
 

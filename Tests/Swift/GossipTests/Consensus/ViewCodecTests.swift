@@ -1,4 +1,6 @@
 import Core
+import Platform
+import TestSupport
 import Testing
 
 @testable import Gossip
@@ -13,6 +15,19 @@ import Testing
         ],
         voters: Voters([VoterID(node: NodeID(rawValue: 1), disk: 4)]))
 
+    private let store = StoreView(
+        replicas: [
+            .init(node: NodeID(rawValue: 3), instance: 7, state: .current),
+            .init(node: NodeID(rawValue: 1), instance: 8, state: .restarted),
+            .init(node: NodeID(rawValue: 2), instance: 300, state: .founding),
+        ], minimum: 2, departed: [.init(node: NodeID(rawValue: 5), instance: 6)])
+
+    private func withStore(_ store: StoreView) -> View {
+        View(
+            number: 9, lineage: view.lineage, servers: view.servers, voters: view.voters,
+            store: store)
+    }
+
     private var record: Promises {
         let ballot = Ballot(round: 3, proposer: NodeID(rawValue: 1))
         let next = View(number: 10, lineage: view.lineage, servers: [], voters: view.voters)
@@ -26,6 +41,31 @@ import Testing
         #expect(try Promises(decoding: record.encode()) == record)
         let empty = Promises(disk: 1)
         #expect(try Promises(decoding: empty.encode()) == empty)
+    }
+
+    @Test func `a view with a store keeps format 4`() throws {
+        let golden = try File.read("\(Checkout.fixtures)/Formats/view-4", bytesMax: 1_024)
+        var writer = WireWriter(reserving: 128)
+        withStore(store).encode(into: &writer)
+        #expect(writer.bytes == golden)
+        var reader = WireReader(golden.span.bytes)
+        let read = try View(from: &reader)
+        #expect(read == withStore(store))
+    }
+
+    @Test func `a malformed store or request is refused`() {
+        let stores = [
+            StoreView(minimum: 0), StoreView(minimum: 3),
+            StoreView(replicas: [store.replicas[0], store.replicas[0]]),
+            StoreView(departed: store.departed + store.departed),
+        ]
+        let empty = ReplicaRequest(view: 9, replicas: [], minimum: 1)
+        for body in stores.map({ ViewMessage.Body.chosen(withStore($0)) }) + [
+            .change(.replicas(empty))
+        ] {
+            let bytes = ViewMessage(lineage: view.lineage, body).encode()
+            #expect(throws: WireError.self) { try ViewMessage(decoding: bytes.span.bytes) }
+        }
     }
 
     @Test func `a damaged or cut record is never read as another`() {
@@ -59,6 +99,9 @@ import Testing
             .outbid(number: 9, ballot, by: ballot), .disagree(number: 9, ballot),
             .recover(lineage: 1 << 40, after: 9, absent: view.servers.map(\.id)),
             .recoveryAnswer(lineage: 1 << 40, agrees: true),
+            .chosen(withStore(store)), .ended(store.departed),
+            .change(.replicas(ReplicaRequest(view: 9, replicas: store.replicas, minimum: 2))),
+            .prepareChange(ballot, withStore(store), .recovery(view: 8, lost: view.nodes)),
         ]
         var random = Randomness(seed: 3)
         for body in bodies {

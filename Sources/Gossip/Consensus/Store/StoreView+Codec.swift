@@ -1,0 +1,111 @@
+internal import Core
+
+extension StoreView {
+    func encode(into writer: inout WireWriter) {
+        replicas.encode(into: &writer)
+        writer.count(minimum)
+        departed.encode(into: &writer)
+    }
+
+    @_lifetime(reader: copy reader)
+    init(from reader: inout WireReader) throws(WireError) {
+        replicas = try [Replica](from: &reader)
+        minimum = try reader.count(max: Self.minimumMax)
+        departed = try [Departed](from: &reader)
+        guard isWellFormed else { throw .badValue }
+    }
+}
+
+extension ReplicaRequest {
+    func encode(into writer: inout WireWriter) {
+        writer.varint(view)
+        replicas.encode(into: &writer)
+        writer.count(minimum)
+    }
+
+    @_lifetime(reader: copy reader)
+    init(from reader: inout WireReader) throws(WireError) {
+        view = try reader.varint()
+        replicas = try [StoreView.Replica](from: &reader)
+        minimum = try reader.count(max: StoreView.minimumMax)
+        guard isWellFormed else { throw .badValue }
+    }
+}
+
+extension [StoreView.Replica] {
+    fileprivate func encode(into writer: inout WireWriter) {
+        writer.count(count)
+        for replica in self {
+            writer.fixed(replica.node.rawValue)
+            writer.varint(replica.instance)
+            writer.byte(replica.state.rawValue)
+        }
+    }
+
+    @_lifetime(reader: copy reader)
+    fileprivate init(from reader: inout WireReader) throws(WireError) {
+        self = []
+        for _ in 0..<(try reader.count(max: StoreView.replicasMax)) {
+            let node = NodeID(rawValue: try reader.fixed())
+            let instance = try reader.varint()
+            guard let state = Element.State(rawValue: try reader.byte()) else { throw .badValue }
+            append(Element(node: node, instance: instance, state: state))
+        }
+    }
+}
+
+extension [StoreView.Departed] {
+    func encode(into writer: inout WireWriter) {
+        writer.count(count)
+        for server in self {
+            writer.fixed(server.node.rawValue)
+            writer.varint(server.instance)
+        }
+    }
+
+    @_lifetime(reader: copy reader)
+    init(from reader: inout WireReader) throws(WireError) {
+        self = []
+        for _ in 0..<(try reader.count(max: StoreView.departedMax)) {
+            let node = NodeID(rawValue: try reader.fixed())
+            append(Element(node: node, instance: try reader.varint()))
+        }
+    }
+}
+
+extension StoreChange {
+    private enum Kind: UInt8 {
+        case replicas = 0
+        case recovery = 1
+    }
+
+    func encode(into writer: inout WireWriter) {
+        switch self {
+        case .replicas(let request):
+            writer.byte(Kind.replicas.rawValue)
+            request.encode(into: &writer)
+        case .recovery(let view, let lost):
+            writer.byte(Kind.recovery.rawValue)
+            writer.varint(view)
+            writer.count(lost.count)
+            for id in lost.sorted() { writer.fixed(id.rawValue) }
+        }
+    }
+
+    @_lifetime(reader: copy reader)
+    init(from reader: inout WireReader) throws(WireError) {
+        guard let kind = Kind(rawValue: try reader.byte()) else { throw .badValue }
+        switch kind {
+        case .replicas: self = .replicas(try ReplicaRequest(from: &reader))
+        case .recovery:
+            let view = try reader.varint()
+            var lost: [NodeID] = []
+            for _ in 0..<(try reader.count(max: GossipLimits.membersMax)) {
+                let id = NodeID(rawValue: try reader.fixed())
+                if let last = lost.last, id <= last { throw .badValue }
+                lost.append(id)
+            }
+            self = .recovery(view: view, lost: Set(lost))
+        }
+    }
+}

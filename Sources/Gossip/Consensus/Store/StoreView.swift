@@ -1,0 +1,69 @@
+public import Core
+
+/// The part of a view that configures the store: which disks have every commit, and which former
+/// servers may still run rooms.
+///
+/// The views are the configuration service of PacificA (Lin et al., 2008). `ReplicaPlan` and
+/// `DepartedServers` decide how this part changes.
+public struct StoreView: Equatable, Sendable {
+    /// One instance of a node whose disk must sync each batch before it commits.
+    public struct Replica: Equatable, Sendable {
+        /// How far the replica's disk can be trusted.
+        public enum State: UInt8, Sendable, CaseIterable {
+            /// The voters listed the disk for a new or recovered store. No primary has confirmed it.
+            case founding
+            /// The node has restarted, so its disk may have been emptied or rolled back.
+            case restarted
+            /// A primary has confirmed that this instance has every commit.
+            case current
+        }
+
+        public var node: NodeID
+        public var instance: UInt64
+        public var state: State
+
+        public init(node: NodeID, instance: UInt64, state: State) {
+            self.node = node
+            self.instance = instance
+            self.state = state
+        }
+    }
+
+    /// A server of an earlier view that may still run rooms, for example behind a network cut.
+    public struct Departed: Hashable, Sendable {
+        public var node: NodeID
+        public var instance: UInt64
+
+        public init(node: NodeID, instance: UInt64) {
+            self.node = node
+            self.instance = instance
+        }
+    }
+
+    /// Replicas in a view: after the loss of one, a commit still reaches two disks.
+    public static let replicasMax = 3
+    /// Departed servers in a view: all servers of the largest cluster, in 8 KB.
+    static let departedMax = GossipLimits.serversMax
+    /// The highest `minimum`.
+    static let minimumMax = 2
+
+    /// The primary comes first. Empty while the cluster has never had a disk.
+    public var replicas: [Replica]
+    /// The number of machines that a commit needs: 1 or 2.
+    public var minimum: Int
+    /// The oldest comes first.
+    public var departed: [Departed]
+
+    public init(replicas: [Replica] = [], minimum: Int = 1, departed: [Departed] = []) {
+        self.replicas = replicas
+        self.minimum = minimum
+        self.departed = departed
+    }
+
+    /// Whether all limits hold, and no entry is listed twice.
+    var isWellFormed: Bool {
+        replicas.count <= Self.replicasMax && Set(replicas.map(\.node)).count == replicas.count
+            && (1...Self.minimumMax).contains(minimum)
+            && departed.count <= Self.departedMax && Set(departed).count == departed.count
+    }
+}

@@ -1,0 +1,128 @@
+import Core
+import Testing
+
+@testable import Gossip
+
+/// The view machines of a cluster with a store. Messages and writes take no time.
+///
+/// Nodes 0 to 4 are the voters, in the order in which they propose. Nodes 5 to 8 have no vote.
+final class StoreNodes {
+    var members: [Member]
+    var effects = [[ViewEffect]](repeating: [], count: 9)
+    var hungDisks: Set<Int> = []
+    var isLost: (_ from: Int, _ to: Int) -> Bool = { _, _ in false }
+    private var machines: [ViewMachine] = []
+    private var now = Instant.origin
+    private var random = Randomness(seed: 1)
+
+    /// - Parameter replicas: nil lets the nodes found their cluster.
+    init(
+        replicas: [Int]? = [5, 6, 7], state: StoreView.Replica.State = .current,
+        configure: (Int, inout Metadata) -> Void = { _, _ in }
+    ) {
+        let names = (0..<9).map { "n\($0)" }.sorted { NodeID(name: $0) < NodeID(name: $1) }
+        members = names.enumerated().map { index, name in
+            var metadata = Metadata(modes: .all, state: .ready, capacity: 1, disk: 1)
+            metadata.capabilities.insert(.store)
+            configure(index, &metadata)
+            return Member(
+                name: name, address: Network.address(1), incarnation: Incarnation(instance: 5),
+                metadata: metadata)
+        }
+        let view = replicas.map { replicas in
+            View(
+                number: 9, lineage: 1 << 40, servers: members.map { .init(id: $0.id, instance: 5) },
+                voters: Voters(members[..<5].map { VoterID(node: $0.id, disk: $0.metadata.disk) }),
+                store: StoreView(replicas: list(replicas, state), minimum: 2))
+        }
+        machines = members.map {
+            ViewMachine(
+                .init(id: $0.id, founders: 9), stored: Promises(disk: $0.metadata.disk, view: view),
+                now: now)
+        }
+        for index in running { handle(.start, at: index) }
+        change(running) { _ in }
+        pass(.seconds(4))
+    }
+
+    var view: View { machines[0].view! }
+    var store: StoreView { view.store! }
+    var replicas: [Int] { store.replicas.map { index(of: $0.node) } }
+    var states: [StoreView.Replica.State] { store.replicas.map(\.state) }
+    var departed: [Int] { store.departed.map { index(of: $0.node) } }
+    private var running: [Int] { members.indices.filter { members[$0].status.isPresent } }
+
+    func ids(_ indices: [Int]) -> [NodeID] { indices.map { members[$0].id } }
+    private func index(of id: NodeID) -> Int { members.firstIndex { $0.id == id }! }
+
+    func list(_ indices: [Int], _ state: StoreView.Replica.State = .current) -> [StoreView.Replica]
+    {
+        ids(indices).map { .init(node: $0, instance: 5, state: state) }
+    }
+
+    func change(_ subjects: [Int], _ body: (inout Member) -> Void) {
+        for subject in subjects { body(&members[subject]) }
+        deliver(
+            subjects.flatMap { subject in
+                running.map { (.member(members[subject], receivedAt: now), $0) }
+            })
+    }
+
+    func fail(_ subjects: [Int], as status: MemberStatus = .failed) {
+        change(subjects) { $0.status = status }
+        pass(.seconds(1))
+    }
+
+    func restart(_ subjects: [Int], instance: UInt64 = 6) {
+        change(subjects) { ($0.status, $0.incarnation) = (.alive, Incarnation(instance: instance)) }
+        pass(.seconds(1))
+    }
+
+    func request(_ indices: [Int], minimum: Int = 2, at index: Int = 5) {
+        handle(
+            .replicas(.init(view: view.number, replicas: list(indices), minimum: minimum)),
+            at: index)
+    }
+
+    func recover(_ lost: [Int], at index: Int = 8) -> RecoveryRefusal? {
+        effects[index] = []
+        handle(.recover(lost: Set(ids(lost))), at: index)
+        pass(.seconds(4))
+        for case .recovery(let result) in effects[index] {
+            if case .failure(let refusal) = result { return refusal }
+            return nil
+        }
+        Issue.record("the recovery has no result")
+        return nil
+    }
+
+    func pass(_ time: Duration) {
+        let end = now.advanced(by: time)
+        while let next = running.map({ machines[$0].nextDeadline }).min(), next <= end {
+            now = max(now, next)
+            for index in running where machines[index].nextDeadline <= now {
+                handle(.tick, at: index)
+            }
+        }
+        now = end
+    }
+
+    func handle(_ event: ViewEvent, at index: Int) { deliver([(event, index)]) }
+
+    private func deliver(_ events: [(ViewEvent, Int)]) {
+        var queue = events[...]
+        while let (event, source) = queue.popFirst() {
+            for effect in machines[source].handle(event, now: now, using: &random) {
+                effects[source].append(effect)
+                if case .persist(_, let token) = effect, !hungDisks.contains(source) {
+                    queue.append((.persisted(token: token), source))
+                }
+                guard case .send(let message, let id) = effect else { continue }
+                let (target, bytes) = (index(of: id), message.encode())
+                guard members[target].status.isPresent, !isLost(source, target) else { continue }
+                let received = try! ViewMessage(decoding: bytes.span.bytes)
+                queue.append((.message(received, from: members[source].id), target))
+            }
+        }
+    }
+}

@@ -83,10 +83,8 @@ extension Target {
 
 /// The folders in `Sources/hokmd` that are not part of the target `hokmd`.
 let otherFolders = [
-    "Admin", "Dashboard", "EmbeddedFiles", "Gateway", "HTTPClient", "Ledger", "Link", "Load",
-    "Referee",
-    "Rooms",
-    "Scaler", "Sockets", "Store", "WebClient",
+    "Admin", "ClusterStore", "Dashboard", "EmbeddedFiles", "Gateway", "HTTPClient", "Ledger",
+    "Link", "Load", "Referee", "Rooms", "Scaler", "Sockets", "Store", "StoreFile", "WebClient",
 ]
 
 /// A target imports only targets above it. docs/architecture.md describes each.
@@ -129,7 +127,10 @@ let sources: [Target] = [
     .module("Link", "Sources/hokmd/Link", ["PlayerProtocol", "Sockets"] + io),
     .module("Store", "Sources/hokmd/Store", ["CSQLite", "Gossip"]),
     .module("Ledger", "Sources/hokmd/Ledger", ["HTTPClient", "Link", "Store"] + io),
-    .module("Rooms", "Sources/hokmd/Rooms", ["CLZ4", "Ledger", "DequeModule", "HeapModule"] + io),
+    .module("ClusterStore", "Sources/hokmd/ClusterStore", ["Ledger", "DequeModule"]),
+    .module("StoreFile", "Sources/hokmd/StoreFile", ["ClusterStore"]),
+    .module(
+        "Rooms", "Sources/hokmd/Rooms", ["CLZ4", "ClusterStore", "DequeModule", "HeapModule"] + io),
     .module(
         "Gateway", "Sources/hokmd/Gateway",
         ["CZlib", "EmbeddedFiles", "Link", "DequeModule", "NIOHTTP1"] + io),
@@ -146,7 +147,7 @@ let sources: [Target] = [
     .program(
         "hokmd", "Sources/hokmd",
         [
-            "Admin", "CKernel", "Load", "Scaler", "Store", "ArgumentParser", "ServiceLifecycle",
+            "Admin", "CKernel", "Load", "Scaler", "StoreFile", "ArgumentParser", "ServiceLifecycle",
             "UnixSignals",
         ],
         exclude: otherFolders),
@@ -218,6 +219,8 @@ let tests: [Target] = [
     .tests("LinkTests", ["Link", "hokmd-bench", "NIOEmbedded"]),
     .tests("StoreTests", ["Store"]),
     .tests("LedgerTests", ["Ledger", "hokmd-bench"]),
+    .tests("ClusterStoreTests", ["ClusterStore"]),
+    .tests("StoreFileTests", ["StoreFile"]),
     .tests("RoomsTests", ["Rooms"]),
     .tests("GatewayTests", ["Gateway", "NIOEmbedded"]),
     .tests("ScalerTests", ["Scaler", "NIOHTTP1"]),

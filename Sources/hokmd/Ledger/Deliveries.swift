@@ -18,11 +18,18 @@ public enum DeliveryOutcome: Equatable, Sendable {
     }
 }
 
+/// The stored entries, as far as `Deliveries` reads them.
+public protocol DeliverySource {
+    func entry(_ key: String) throws(LedgerFailure) -> LedgerEntry?
+    /// The keys of the entries that are to be sent, the earliest first.
+    func schedule(limit: Int) throws(LedgerFailure) -> [(key: String, due: Milliseconds)]
+}
+
 /// Decides which entries a sender posts to the site now.
 ///
 /// A new entry goes first, and has connections that the backlog can't take. So events that always
 /// fail delay no other one, even if they make the site seem down.
-struct Deliveries {
+package struct Deliveries {
     private var inFlight: Set<String> = []
     /// The latest entries that have had no attempt. The schedule has them too.
     private var fresh: [String] = []
@@ -32,11 +39,11 @@ struct Deliveries {
     /// Since when the site has accepted no request.
     private var failingSince: Milliseconds?
     /// The end of the pause that the site has asked for.
-    private(set) var pausedUntil = Milliseconds.min
-    private(set) var lastFailure: String?
-    private(set) var isRejected = false
+    package private(set) var pausedUntil = Milliseconds.min
+    package private(set) var lastFailure: String?
+    package private(set) var isRejected = false
     /// When `start` must be called next.
-    private(set) var deadline: Milliseconds?
+    package private(set) var deadline: Milliseconds?
 
     static let inFlightMax = 16
     private static let backlogInFlightMax = 12
@@ -47,13 +54,16 @@ struct Deliveries {
     /// After this long, another ledger tries: only this node's firewall may be wrong.
     private static let rejectedAfter: Milliseconds = 30_000
 
-    mutating func add(_ key: String) {
+    package init() {}
+
+    package mutating func add(_ key: String) {
         if fresh.count == Self.freshMax { fresh.removeFirst() }
         fresh.append(key)
     }
 
     /// Returns the entries to send now.
-    mutating func start(in storage: any LedgerStorage, now: Milliseconds) throws(LedgerFailure)
+    package mutating func start(in storage: any DeliverySource, now: Milliseconds)
+        throws(LedgerFailure)
         -> [LedgerEntry]
     {
         deadline = pausedUntil > now ? pausedUntil : nil
@@ -82,23 +92,23 @@ struct Deliveries {
     }
 
     /// Call this when the entries from `start` are really sent.
-    mutating func sent(_ key: String) {
+    package mutating func sent(_ key: String) {
         invariant(!inFlight.contains(key), "an event has one request at a time")
         invariant(inFlight.count < Self.inFlightMax, "the requests to the site are limited")
         inFlight.insert(key)
     }
 
     /// Call this while another ledger is the sender.
-    mutating func standBy(hasBacklog: Bool) {
+    package mutating func standBy(hasBacklog: Bool) {
         (deadline, fresh) = (nil, [])
         if !hasBacklog { forgetFailures() }
     }
 
     /// Ends a pause, and treats the site as working again.
-    mutating func resume() { (pausedUntil, failures) = (.min, 0) }
+    package mutating func resume() { (pausedUntil, failures) = (.min, 0) }
 
     /// Records the end of a request.
-    mutating func finish(_ key: String, _ outcome: DeliveryOutcome, now: Milliseconds) {
+    package mutating func finish(_ key: String, _ outcome: DeliveryOutcome, now: Milliseconds) {
         inFlight.remove(key)
         switch outcome {
         case .accepted: return forgetFailures()

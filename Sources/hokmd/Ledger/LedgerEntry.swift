@@ -72,7 +72,7 @@ public struct LedgerEntry: Equatable, Sendable {
     public var isResult: Bool { event == .matchEnded }
 
     /// Whether this is the result of an order or of a pool, on which a site may pay out.
-    var hasStake: Bool {
+    package var hasStake: Bool {
         isResult && (digest != 0 || (try? JSONValue.parse(data))?["pool"]?.string != nil)
     }
 

@@ -12,14 +12,13 @@ public struct LedgerFailure: Error, Equatable, Sendable {
 /// failure undoes the changes since the last commit.
 ///
 /// Times are monotonic milliseconds.
-public protocol LedgerStorage: AnyObject {
+public protocol LedgerStorage: AnyObject, DeliverySource {
     /// A random number that changes when entries are lost.
     var identity: UInt64 { get }
     /// The number of the latest change; 0 before the first. The numbers rise, also after a backup
     /// was restored.
     var head: UInt64 { get }
 
-    func entry(_ key: String) throws(LedgerFailure) -> LedgerEntry?
     /// Adds or replaces an entry, as a new change.
     ///
     /// - Parameter due: when to send it to the site; nil for never.
@@ -29,8 +28,6 @@ public protocol LedgerStorage: AnyObject {
     /// The orders without a result that follow this key, in the order of their keys.
     func orders(after key: String, limit: Int) throws(LedgerFailure) -> [LedgerEntry]
 
-    /// The keys of the entries that are to be sent, the earliest first.
-    func schedule(limit: Int) throws(LedgerFailure) -> [(key: String, due: Milliseconds)]
     /// This is no change: each ledger has its own schedule.
     ///
     /// - Parameter waited: the sum of the delays between its attempts, up to `due`.

@@ -1,15 +1,15 @@
-internal import Game
+package import Game
 
 /// Decides when an entry is sent again, and when it is given up.
 ///
 /// An entry's age is the sum of its delays, so no time of day is involved. The schedule is in the
 /// storage, so a backlog needs no memory.
-struct RetrySchedule {
+package struct RetrySchedule {
     let storage: any LedgerStorage
     let now: Milliseconds
 
     /// An entry waits a quarter of its age, within these limits.
-    static let delays: ClosedRange<Milliseconds> = 2_000...3_600_000
+    package static let delays: ClosedRange<Milliseconds> = 2_000...3_600_000
     /// The first failure after this age is the last, unless the entry has a stake.
     private static let ageMax: Milliseconds = 3 * 86_400_000
     private static let overduePerTurn = 16
@@ -23,7 +23,16 @@ struct RetrySchedule {
             entry.isDelivered = true
             return try storage.put(entry, due: nil)
         }
-        let age = try age(of: key)
+        let next = Self.retry(of: entry, after: outcome, waited: try storage.waited(key), now: now)
+        try storage.reschedule(key, due: next.due, waited: next.waited)
+    }
+
+    /// The time of the next attempt after a failed one, if there is one, and the entry's age then.
+    package static func retry(
+        of entry: LedgerEntry, after outcome: DeliveryOutcome, waited: Milliseconds,
+        now: Milliseconds
+    ) -> (due: Milliseconds?, waited: Milliseconds) {
+        let (key, age) = (entry.key, min(waited, ageMax))
         var delay = min(max(age / 4, Self.delays.lowerBound), Self.delays.upperBound)
         // The jitter keeps entries that have failed together from returning together.
         delay -= Milliseconds(ShortHash.number(of: Array("\(key) \(now)".utf8)) % UInt64(delay / 4))
@@ -31,7 +40,7 @@ struct RetrySchedule {
             delay = max(delay, min(wait, Self.delays.upperBound))
         }
         let isOver = age >= Self.ageMax && !entry.hasStake
-        try storage.reschedule(key, due: isOver ? nil : now + delay, waited: age + delay)
+        return (isOver ? nil : now + delay, age + delay)
     }
 
     /// Ages the entries of a ledger that is not the sender, once an hour.

@@ -59,11 +59,18 @@ enum Layers {
                 "CSodium", "CSQLite", "Sockets",
             ], isShell: true),
         Row(
+            "ClusterStore", "Sources/hokmd/ClusterStore",
+            ["Core", "Game", "Gossip", "Link", "Ledger"]),
+        Row(
+            "StoreFile", "Sources/hokmd/StoreFile",
+            ["Core", "Game", "Gossip", "Link", "Ledger", "Platform", "Store", "ClusterStore"],
+            isShell: true),
+        Row(
             "Rooms", "Sources/hokmd/Rooms",
             [
                 "Core", "Game", "PlayerProtocol", "Gossip", "Link", "Sockets", "Platform", "JSON",
                 "CSodium",
-                "CLZ4", "Store", "Ledger", "Requests",
+                "CLZ4", "Store", "Ledger", "ClusterStore", "Requests",
             ],
             isShell: true),
         Row(
@@ -92,7 +99,7 @@ enum Layers {
             [
                 "Core",
                 "Simulation", "Game", "PlayerProtocol", "Gossip", "Link", "Rooms", "Gateway",
-                "Scaler", "Policy", "Referee", "JSON", "Ledger", "CSodium",
+                "Scaler", "Policy", "Referee", "JSON", "Ledger", "ClusterStore", "CSodium",
             ]),
         Row(
             "Admin", "Sources/hokmd/Admin",
@@ -114,7 +121,7 @@ enum Layers {
                 "Sockets", "Platform",
                 "Rooms",
                 "Gateway", "Scaler", "Admin", "CKernel", "Load", "Text", "Store", "Ledger",
-                "HTTPClient",
+                "ClusterStore", "StoreFile", "HTTPClient",
             ], isShell: true),
     ]
 

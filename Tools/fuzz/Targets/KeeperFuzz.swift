@@ -1,3 +1,4 @@
+import ClusterStore
 internal import Core
 import Link
 import Rooms
@@ -6,11 +7,22 @@ enum KeeperFuzz {
     static func decode(_ bytes: [UInt8]) {
         roundTrip(FeedFrame.self, bytes)
         roundTrip(KeeperFrame.self, bytes)
+        roundTrip(StoreFrame.self, bytes)
+        relay(bytes)
         var reader = WireReader(bytes.span.bytes)
         guard let header = try? reader.bytes(max: bytes.count),
             let record = try? reader.bytes(max: bytes.count)
         else { return }
         _ = try? Keeper(node: NodeID(rawValue: 1), header: header, records: [0: record])
+    }
+
+    /// Passes the bytes to a node as the message of another one.
+    private static func relay(_ bytes: [UInt8]) {
+        let peer = ServerInstance(id: NodeID(rawValue: 2), instance: 1)
+        var node = StoreNode(ServerInstance(id: NodeID(rawValue: 1), instance: 1), stamp: 1)
+        node.linkUp(.local, to: peer, now: 0)
+        node.receive(
+            FrameBatch(view: 0, frames: [.relayed(peer: peer.id, bytes)]), on: .local, now: 0)
     }
 
     private static func roundTrip<Frame: BatchedFrame>(_: Frame.Type, _ bytes: [UInt8]) {

@@ -63,4 +63,6 @@ extension FrameType {
     public static let ledger = FrameType(rawValue: 26)
     /// From the lobby's server to the others: a `LoadDigest`.
     public static let loads = FrameType(rawValue: 27)
+    /// Between a server and a node with a disk: a batch of `StoreFrame`.
+    public static let store = FrameType(rawValue: 28)
 }

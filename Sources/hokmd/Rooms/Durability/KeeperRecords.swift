@@ -1,3 +1,4 @@
+internal import ClusterStore
 internal import Core
 internal import Game
 internal import Gossip

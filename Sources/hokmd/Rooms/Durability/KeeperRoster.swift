@@ -1,3 +1,4 @@
+internal import ClusterStore
 public import Core
 public import Gossip
 internal import Link
@@ -75,12 +76,13 @@ public struct KeeperRoster: Equatable, Sendable {
             || nodes.values.contains { $0.hasDisk && $0.takesPart(in: view) }
     }
 
+    var hasWebhook: Bool { nodes.values.contains(where: \.deliversResults) }
+
     /// Whether a node posts results to a site. One that is away may only be restarting.
     ///
     /// - Parameter ifUnknown: the answer for a voter that gossip has forgotten.
     func deliversResults(in view: View, ifUnknown: Bool) -> Bool {
-        nodes.values.contains(where: \.deliversResults)
-            || (ifUnknown && view.voters.members.contains { nodes[$0.node] == nil })
+        hasWebhook || (ifUnknown && view.voters.members.contains { nodes[$0.node] == nil })
     }
 
     /// Whether undelivered results fill the space of a keeper that runs.

@@ -69,13 +69,6 @@ public struct WriterProgress: Equatable, Sendable {
     var hasEnded = false
 }
 
-extension Lineage {
-    /// Whether both belong to one cluster, also across recoveries.
-    static func areRelated(_ one: UInt64, _ other: UInt64) -> Bool {
-        one == other || supersedes(one, other) || supersedes(other, one)
-    }
-}
-
 // MARK: Encoding, the same on links and in the store
 
 extension StoredRoom {

@@ -1,0 +1,91 @@
+internal import Core
+
+extension ReplicaMessage: WireValue {
+    func write(to writer: inout WireWriter) {
+        switch self {
+        case .call(let call): writer.put(case: 0, call)
+        case .answer(let ticket, let instance, let progress):
+            writer.put(case: 1, ticket, instance, progress)
+        case .closed: writer.byte(2)
+        }
+    }
+
+    @_lifetime(reader: copy reader)
+    init(from reader: inout WireReader) throws(WireError) {
+        switch try reader.byte() {
+        case 0: self = try .call(reader.next())
+        case 1:
+            self = try .answer(
+                ticket: reader.next(), instance: reader.next(), progress: reader.next())
+        case 2: self = .closed
+        default: throw .badValue
+        }
+    }
+}
+
+extension ReplicaCall: WireValue {
+    func write(to writer: inout WireWriter) {
+        writer.put(ticket, lineage, view, update)
+    }
+
+    @_lifetime(reader: copy reader)
+    init(from reader: inout WireReader) throws(WireError) {
+        try self.init(
+            ticket: reader.next(), lineage: reader.next(), view: reader.next(),
+            update: reader.next())
+    }
+}
+
+extension ReplicaProgress: WireValue {
+    func write(to writer: inout WireWriter) {
+        writer.put(disk, draft)
+    }
+
+    @_lifetime(reader: copy reader)
+    init(from reader: inout WireReader) throws(WireError) {
+        try self.init(disk: reader.next(), draft: reader.next())
+    }
+}
+
+extension ReplicaProgress.Draft: WireValue {
+    func write(to writer: inout WireWriter) {
+        writer.put(position, through)
+    }
+
+    @_lifetime(reader: copy reader)
+    init(from reader: inout WireReader) throws(WireError) {
+        try self.init(position: reader.next(), through: reader.next())
+    }
+}
+
+extension ReplicaUpdate: WireValue {
+    func write(to writer: inout WireWriter) {
+        writer.put(expected, step)
+    }
+
+    @_lifetime(reader: copy reader)
+    init(from reader: inout WireReader) throws(WireError) {
+        try self.init(expected: reader.next(), step: reader.next())
+    }
+}
+
+extension ReplicaUpdate.Step: WireValue {
+    func write(to writer: inout WireWriter) {
+        switch self {
+        case .append(let batches): writer.put(case: 0, batches)
+        case .refill(let rows, let to, let begins, let isLast):
+            writer.put(case: 1, rows, to, begins, isLast)
+        }
+    }
+
+    @_lifetime(reader: copy reader)
+    init(from reader: inout WireReader) throws(WireError) {
+        switch try reader.byte() {
+        case 0: self = try .append(reader.next())
+        case 1:
+            self = try .refill(
+                reader.next(), to: reader.next(), begins: reader.next(), isLast: reader.next())
+        default: throw .badValue
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package import Core
+package import Game
+package import Ledger
+package import Link
+
+/// A value with one encoding, the same on links and in the store's file.
+package protocol WireValue {
+    func write(to writer: inout WireWriter)
+    @_lifetime(reader: copy reader)
+    init(from reader: inout WireReader) throws(WireError)
+}
+
+extension WireWriter {
+    /// Writes the number of an enumeration's case, and its values.
+    mutating func put<each Value: WireValue>(case kind: UInt8, _ values: repeat each Value) {
+        byte(kind)
+        put(repeat each values)
+    }
+
+    mutating func put<each Value: WireValue>(_ values: repeat each Value) {
+        for value in repeat each values { value.write(to: &self) }
+    }
+}
+
+extension WireReader {
+    @_lifetime(self: copy self)
+    mutating func next<Value: WireValue>() throws(WireError) -> Value { try Value(from: &self) }
+}
+
+extension LedgerEntry: WireValue {}
+extension ServerInstance: WireValue {}
+
+extension RoomCode: WireValue {
+    package func write(to writer: inout WireWriter) { writer.fixed(number) }
+}
+
+extension UInt64: WireValue {
+    package func write(to writer: inout WireWriter) { writer.varint(self) }
+
+    @_lifetime(reader: copy reader)
+    package init(from reader: inout WireReader) throws(WireError) {
+        self = try reader.varint()
+    }
+}
+
+/// A time of the store. It is never negative, and leaves room for additions.
+extension Int64: WireValue {
+    package func write(to writer: inout WireWriter) { writer.varint(UInt64(clamping: self)) }
+
+    @_lifetime(reader: copy reader)
+    package init(from reader: inout WireReader) throws(WireError) {
+        self = Int64(try reader.count(max: 1 << 60))
+    }
+}
+
+extension Bool: WireValue {
+    package func write(to writer: inout WireWriter) { writer.byte(self ? 1 : 0) }
+
+    @_lifetime(reader: copy reader)
+    package init(from reader: inout WireReader) throws(WireError) {
+        self = try reader.count(max: 1) == 1
+    }
+}
+
+/// The key of an entry.
+extension String: WireValue {
+    package func write(to writer: inout WireWriter) { writer.text(self) }
+
+    @_lifetime(reader: copy reader)
+    package init(from reader: inout WireReader) throws(WireError) {
+        self = try reader.text(maxBytes: LedgerEntry.keyBytesMax)
+    }
+}
+
+extension Optional: WireValue where Wrapped: WireValue {
+    package func write(to writer: inout WireWriter) {
+        writer.put(self != nil)
+        self?.write(to: &writer)
+    }
+
+    @_lifetime(reader: copy reader)
+    package init(from reader: inout WireReader) throws(WireError) {
+        self = try Bool(from: &reader) ? try Wrapped(from: &reader) : nil
+    }
+}
+
+extension Array: WireValue where Element: WireValue {
+    package func write(to writer: inout WireWriter) {
+        writer.count(count)
+        for element in self { element.write(to: &writer) }
+    }
+
+    @_lifetime(reader: copy reader)
+    package init(from reader: inout WireReader) throws(WireError) {
+        self = []
+        for _ in 0..<(try reader.count(max: reader.remaining)) { append(try reader.next()) }
+    }
+}

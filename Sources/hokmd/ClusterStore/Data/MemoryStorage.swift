@@ -1,0 +1,214 @@
+package import Game
+package import Ledger
+
+/// A replica's disk in memory, for the simulator and for tests. It is deterministic.
+package final class MemoryStorage: ReplicaStorage {
+    /// All that outlives a process. A copy of the value is a backup.
+    package struct Contents: Sendable {
+        package fileprivate(set) var state = DiskState()
+        package private(set) var header = StoreHeader()
+        package private(set) var rooms: [RoomCode: SavedRoom] = [:]
+        package private(set) var entries: [String: StoredEntry] = [:]
+        fileprivate var log: (batches: ArraySlice<StoreBatch>, bytes: Int) = ([], 0)
+        fileprivate var usage = StoreUsage()
+        fileprivate var schedule = Index()
+        fileprivate var ages: [StoredEntry.Stage: Index] = [:]
+
+        package init() {}
+
+        /// Leaves what the salvage of a damaged file would. A disk without a batch stays as it is.
+        ///
+        /// - Parameter keeping: called for each room and each entry, in their order.
+        package mutating func damage(stamp: UInt64, keeping: (StoreRow.Key) -> Bool) {
+            guard state.position != nil else { return }
+            for code in codes where !keeping(.room(code.number)) { put(.room(code, nil)) }
+            for key in entries.keys.sorted() where !keeping(.entry(key)) { put(.entry(key, nil)) }
+            state.position?.stamp = stamp
+            (state.isDamaged, log) = (true, ([], 0))
+        }
+
+        fileprivate var codes: [RoomCode] { rooms.keys.sorted { $0.number < $1.number } }
+
+        fileprivate mutating func put(_ row: StoreRow) {
+            switch row {
+            case .header(let new): header = new
+            case .room(let code, let room): rooms[code] = room
+            case .entry(let key, let new):
+                for case (let stored?, let sign) in [(entries[key], -1), (new, 1)] {
+                    usage.count(stored, times: sign)
+                    ages[stored.stage, default: Index()].toggle(stored.storedAt, key)
+                    if stored.stage == .scheduled, let due = stored.due {
+                        schedule.toggle(due, key)
+                    }
+                }
+                entries[key] = new
+            }
+        }
+    }
+
+    /// Keys in the order of a time.
+    fileprivate struct Index {
+        private(set) var items: [(time: Milliseconds, key: String)] = []
+
+        /// Inserts the item, or removes it if it is present.
+        mutating func toggle(_ time: Milliseconds, _ key: String) {
+            var (low, high) = (0, items.count)
+            while low < high {
+                let middle = (low + high) / 2
+                if items[middle] < (time, key) { low = middle + 1 } else { high = middle }
+            }
+            if low < items.count, items[low] == (time, key) {
+                items.remove(at: low)
+            } else {
+                items.insert((time, key), at: low)
+            }
+        }
+    }
+
+    package var contents: Contents
+    /// While it is set, each write throws it and changes nothing.
+    package var writeFailure: LedgerFailure?
+    /// While it is set, each read throws it.
+    package var readFailure: LedgerFailure?
+    package var logBytesMax = 16 << 20
+    package var entryBytesMax = 1 << 30
+    private var draft: Contents?
+
+    package init(_ contents: Contents = .init()) { self.contents = contents }
+
+    package func state() throws(LedgerFailure) -> DiskState { try read().state }
+    package func header() throws(LedgerFailure) -> StoreHeader { try read().header }
+    package func roomCodes() throws(LedgerFailure) -> [RoomCode] { try read().codes }
+    package func room(_ code: RoomCode) throws(LedgerFailure) -> SavedRoom? {
+        try read().rooms[code]
+    }
+
+    package func entry(_ key: String) throws(LedgerFailure) -> StoredEntry? {
+        try read().entries[key]
+    }
+
+    package func orders(after key: String, limit: Int) throws(LedgerFailure) -> [LedgerEntry] {
+        let keys = try read().ages[.order]?.items.map(\.key) ?? []
+        return keys.filter { $0 > key }.sorted().prefix(limit).compactMap {
+            contents.entries[$0]?.entry
+        }
+    }
+
+    package func schedule(limit: Int) throws(LedgerFailure) -> [(key: String, due: Milliseconds)] {
+        try read().schedule.items.prefix(limit).map { ($0.key, $0.time) }
+    }
+
+    package func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int)
+        throws(LedgerFailure) -> [StoredEntry]
+    {
+        let items = try read().ages[stage]?.items ?? []
+        return items.prefix(limit).prefix { $0.time < before }.compactMap {
+            contents.entries[$0.key]
+        }
+    }
+
+    package func usage() throws(LedgerFailure) -> StoreUsage {
+        var usage = try read().usage
+        usage.rooms = contents.rooms.count
+        usage.excessBytes -= entryBytesMax
+        return usage
+    }
+
+    package func batches(after position: StorePosition, bytesMax: Int) throws(LedgerFailure)
+        -> [StoreBatch]?
+    {
+        let log = try read().log.batches
+        return log.lastIndex { $0.base == position }.map {
+            Self.page(of: log[$0...], bytesMax, \.byteCount)
+        }
+    }
+
+    package func rows(after key: StoreRow.Key?, bytesMax: Int) throws(LedgerFailure) -> [StoreRow] {
+        var rows = [StoreRow.header(try header())]
+        rows += contents.codes.map { .room($0, contents.rooms[$0]) }
+        rows += contents.entries.keys.sorted().map { .entry($0, contents.entries[$0]) }
+        let rest = rows.drop { row in key.map { row.key <= $0 } ?? false }
+        return Self.page(of: rest, bytesMax, \.byteCount)
+    }
+
+    package func write(_ batches: [StoreBatch], keepsLog: Bool) throws(LedgerFailure) {
+        if let writeFailure { throw writeFailure }
+        try contents.state.requireBase(of: batches)
+        draft = nil
+        for batch in batches {
+            for row in batch.rows { contents.put(row) }
+            contents.state = DiskState(position: batch.position)
+            contents.log.batches.append(batch)
+            contents.log.bytes += batch.byteCount
+        }
+        if !keepsLog { contents.log = ([], 0) }
+        while contents.log.bytes > logBytesMax, contents.log.batches.count > 1 {
+            contents.log.bytes -= contents.log.batches.removeFirst().byteCount
+        }
+    }
+
+    package func writeDraft(_ rows: [StoreRow], begins: Bool) throws(LedgerFailure) {
+        if let writeFailure { throw writeFailure }
+        if begins { draft = Contents() }
+        guard draft != nil else { throw .noDraft }
+        for row in rows { draft?.put(row) }
+    }
+
+    package func installDraft(at position: StorePosition) throws(LedgerFailure) {
+        if let writeFailure { throw writeFailure }
+        guard let complete = draft.take() else { throw .noDraft }
+        contents = complete
+        contents.state = DiskState(position: position)
+    }
+
+    private func read() throws(LedgerFailure) -> Contents {
+        if let readFailure { throw readFailure }
+        return contents
+    }
+
+    private static func page<Item>(
+        of items: ArraySlice<Item>, _ bytesMax: Int, _ size: (Item) -> Int
+    ) -> [Item] {
+        var (page, bytes) = ([Item](), 0)
+        for item in items {
+            page.append(item)
+            bytes += size(item)
+            if bytes >= bytesMax { break }
+        }
+        return page
+    }
+}
+
+// MARK: Rules that all storages share
+
+extension StoreUsage {
+    /// Adds an entry, or with -1 removes it. `store.db` has the sums, so this is part of its format.
+    package mutating func count(_ stored: StoredEntry, times sign: Int) {
+        let entry = stored.entry
+        // The indexes repeat the key, and about a quarter of each page stays unused.
+        excessBytes +=
+            sign * (256 + 6 * entry.key.utf8.count + (entry.data.count + entry.ref.count) * 4 / 3)
+        guard !entry.isPruned else { return }
+        entries += sign
+        guard !entry.isOrder, !entry.isDelivered else { return }
+        undelivered += sign
+        if entry.hasStake { undeliveredStakes += sign }
+    }
+}
+
+extension DiskState {
+    /// Throws unless the batches continue this disk without a gap.
+    package func requireBase(of batches: [StoreBatch]) throws(LedgerFailure) {
+        var last = position
+        for batch in batches {
+            guard batch.base == last else {
+                throw LedgerFailure("a batch does not follow the stored ones")
+            }
+            last = batch.position
+        }
+    }
+}
+
+extension LedgerFailure {
+    package static let noDraft = LedgerFailure("the copying of the store was interrupted")
+}

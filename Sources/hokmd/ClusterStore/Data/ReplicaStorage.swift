@@ -1,0 +1,106 @@
+public import Game
+public import Ledger
+
+/// What the state machine reads: the rows after the latest batch. Every method may block.
+public protocol StoreContents: AnyObject {
+    /// An empty store has the default header.
+    func header() throws(LedgerFailure) -> StoreHeader
+    func room(_ code: RoomCode) throws(LedgerFailure) -> SavedRoom?
+    /// In ascending order.
+    func roomCodes() throws(LedgerFailure) -> [RoomCode]
+    func entry(_ key: String) throws(LedgerFailure) -> StoredEntry?
+    /// The orders that follow this key, in the order of their keys.
+    func orders(after key: String, limit: Int) throws(LedgerFailure) -> [LedgerEntry]
+    /// The scheduled entries, by `due` and then by key.
+    func schedule(limit: Int) throws(LedgerFailure) -> [(key: String, due: Milliseconds)]
+    /// The entries of a stage that were stored before that time, by `storedAt` and then by key.
+    func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int) throws(LedgerFailure)
+        -> [StoredEntry]
+    /// It takes constant time.
+    func usage() throws(LedgerFailure) -> StoreUsage
+}
+
+/// The disk of a replica. Every method may block, and a write returns when it is synced.
+///
+/// After a failed write, `state` tells whether it has happened. No write happens in part.
+public protocol ReplicaStorage: StoreContents {
+    func state() throws(LedgerFailure) -> DiskState
+    /// Applies consecutive batches, of which the first has the present position as its base. That
+    /// clears `DiskState.isDamaged`.
+    ///
+    /// - Parameter keepsLog: whether they are added to the log. Otherwise the log is emptied.
+    func write(_ batches: [StoreBatch], keepsLog: Bool) throws(LedgerFailure)
+    /// The batches that follow an earlier position, up to the first with which they reach `bytesMax`.
+    /// Nil if the log, which has only the latest batches, has none with that base.
+    func batches(after: StorePosition, bytesMax: Int) throws(LedgerFailure) -> [StoreBatch]?
+    /// The rows that follow a key, up to the first with which they reach `bytesMax`.
+    func rows(after: StoreRow.Key?, bytesMax: Int) throws(LedgerFailure) -> [StoreRow]
+
+    /// Writes to the *draft*: a second set of rows, which need not survive a crash.
+    ///
+    /// - Parameter begins: whether it is emptied first.
+    func writeDraft(_ rows: [StoreRow], begins: Bool) throws(LedgerFailure)
+    /// Replaces all rows by those of the draft, and empties the log.
+    func installDraft(at position: StorePosition) throws(LedgerFailure)
+}
+
+public struct DiskState: Equatable, Sendable {
+    /// Nil if the disk has had no batch.
+    public var position: StorePosition?
+    /// Whether rows may be missing. The position then has a new stamp, and the log is empty.
+    public var isDamaged: Bool
+
+    public init(position: StorePosition? = nil, isDamaged: Bool = false) {
+        (self.position, self.isDamaged) = (position, isDamaged)
+    }
+}
+
+public struct StoreUsage: Equatable, Sendable {
+    public var rooms = 0
+    /// The entries that are not pruned.
+    public var entries = 0
+    /// The events that the site has not accepted, and the results with a stake among them.
+    public var undelivered = 0
+    public var undeliveredStakes = 0
+    /// By how much the entries exceed `results-size`; not positive if they fit.
+    public var excessBytes = 0
+
+    public init() {}
+}
+
+/// Names a batch, and so the rows after it. Two disks at one position have the same rows.
+public struct StorePosition: Hashable, Sendable {
+    public var lineage: UInt64
+    public var view: UInt64
+    /// One more than that of the batch's base.
+    public var number: UInt64
+    /// A random number of the primary's process. Views repeat if the voters' disks are rolled back.
+    public var stamp: UInt64
+
+    public init(lineage: UInt64, view: UInt64, number: UInt64, stamp: UInt64) {
+        (self.lineage, self.view, self.number, self.stamp) = (lineage, view, number, stamp)
+    }
+
+    func isNewer(than other: StorePosition?) -> Bool {
+        other.map { ($0.lineage, $0.view, $0.number) < (lineage, view, number) } ?? true
+    }
+}
+
+/// The changes of one transaction.
+public struct StoreBatch: Equatable, Sendable {
+    /// Nil for the first batch of a store.
+    public var base: StorePosition?
+    public var position: StorePosition
+    public var rows: [StoreRow]
+
+    /// The size at which a batch, or a step of catching up, is closed. Three times as much and a
+    /// command still fit into a frame.
+    static let bytesMax = 224 << 10
+
+    public init(base: StorePosition?, position: StorePosition, rows: [StoreRow]) {
+        (self.base, self.position, self.rows) = (base, position, rows)
+    }
+
+    /// At least the size of the encoded batch.
+    public var byteCount: Int { rows.reduce(80) { $0 + $1.byteCount } }
+}

@@ -1,0 +1,107 @@
+public import Game
+public import Ledger
+public import Link
+
+/// One row of the store with its new contents. Nil deletes it.
+public enum StoreRow: Equatable, Sendable {
+    /// Rows are ordered as these cases are, and the keys of entries by their bytes.
+    public enum Key: Hashable, Comparable, Sendable {
+        case header
+        case room(UInt32)
+        case entry(String)
+    }
+
+    case header(StoreHeader)
+    case room(RoomCode, SavedRoom?)
+    case entry(String, StoredEntry?)
+
+    public var key: Key {
+        switch self {
+        case .header: .header
+        case .room(let code, _): .room(code.number)
+        case .entry(let key, _): .entry(key)
+        }
+    }
+
+    /// At least the size of the encoded row.
+    public var byteCount: Int {
+        switch self {
+        case .header(let header): 48 + 18 * header.stopped.count
+        case .room(_, let room): 48 + (room?.record.count ?? 0)
+        case .entry(let key, nil): 8 + key.utf8.count
+        case .entry(_, let stored?): 512 + stored.entry.data.count + stored.entry.ref.count
+        }
+    }
+}
+
+/// What the store has besides rooms and entries.
+public struct StoreHeader: Equatable, Sendable {
+    /// The store's clock: the time for which it has had a primary. Primaries measure it with their
+    /// monotonic clocks, so a wrong time of day deletes nothing.
+    public var time: Milliseconds = 0
+    /// How far the clock of the webhooks' schedule is ahead of `time`. A new primary advances it, so
+    /// that all retries are due at once.
+    public var scheduleLead: Milliseconds = 0
+    /// Undelivered events are owed to a site until this `time`, which a node with a webhook extends.
+    public var owesUntil: Milliseconds = 0
+    /// The servers that run no room any more, as long as the view still names them.
+    public var stopped: [ServerInstance] = []
+
+    public init() {}
+
+    var scheduleTime: Milliseconds { time + scheduleLead }
+}
+
+/// A revision of a room that all its holders have had.
+public struct SavedRoom: Equatable, Sendable {
+    /// Distinguishes the room from others with its code.
+    public var instance: UInt64
+    public var revision: UInt64
+    /// Whether players see no later revision before that one is stored.
+    public var isExact: Bool
+    /// Seconds since 1970.
+    public var savedAt: UInt64
+    public var record: [UInt8]
+
+    public init(instance: UInt64, revision: UInt64, isExact: Bool, savedAt: UInt64, record: [UInt8])
+    {
+        (self.instance, self.revision, self.isExact) = (instance, revision, isExact)
+        (self.savedAt, self.record) = (savedAt, record)
+    }
+}
+
+/// An order, a result or another event, with the state of its delivery.
+public struct StoredEntry: Equatable, Sendable {
+    public enum Stage: UInt8, Sendable {
+        case order
+        /// The event is to be sent.
+        case scheduled
+        /// The event was delivered or given up.
+        case settled
+        /// Only the ID of the ordered match is left, which stays used.
+        case pruned
+    }
+
+    public var entry: LedgerEntry
+    /// By `StoreHeader.time`.
+    public var storedAt: Milliseconds
+    /// The next attempt, by the clock of the schedule.
+    public var due: Milliseconds?
+    /// The sum of the delays between its attempts.
+    public var waited: Milliseconds
+
+    public init(
+        _ entry: LedgerEntry, storedAt: Milliseconds, due: Milliseconds?, waited: Milliseconds = 0
+    ) {
+        (self.entry, self.storedAt, self.due, self.waited) = (entry, storedAt, due, waited)
+    }
+
+    public var stage: Stage {
+        entry.isOrder ? .order : entry.isPruned ? .pruned : due == nil ? .settled : .scheduled
+    }
+}
+
+extension LedgerEntry {
+    /// Whether this stands for a result that was deleted for space.
+    public var isPruned: Bool { isResult && data.isEmpty }
+}

@@ -1,0 +1,49 @@
+public import Game
+public import Ledger
+public import Link
+
+/// A request to the store. It is answered when its batch has committed, also if it only reads.
+public enum StoreCommand: Equatable, Sendable {
+    // From the server that owns the room.
+
+    /// Stores a room together with its order, its result or another event.
+    case save(RoomCode, SavedRoom, LedgerEntry?)
+    /// Deletes a room that has ended, or that a server with `durability: off` runs.
+    case remove(RoomCode, instance: UInt64, LedgerEntry?)
+    case load(RoomCode)
+    /// Returns the stored rooms that this server owns.
+    case list(ServerInstance)
+    /// Records that this server will run no room any more.
+    case stopped(ServerInstance)
+
+    // From any sender.
+
+    case lookUp(String)
+    /// Stores an event that belongs to no room.
+    case post(LedgerEntry)
+    /// Has an event sent again: before the backlog, or after it.
+    case resend(String, isFirst: Bool)
+    case giveUp(String)
+    /// Does nothing. Its answer proves that all earlier batches have committed.
+    case barrier
+
+    /// False if no player would notice a delay of some milliseconds.
+    var isUrgent: Bool {
+        switch self {
+        case .save(_, let room, let event): room.isExact || event != nil
+        case .remove(_, _, let event): event != nil
+        case .load, .list, .stopped, .lookUp, .post, .resend, .giveUp, .barrier: true
+        }
+    }
+}
+
+public enum StoreReply: Equatable, Sendable {
+    case done
+    /// Nothing has changed: the match has another order or result, or there is no such event.
+    case refused
+    /// Nothing has changed, because another room has the code.
+    case codeTaken
+    case room(SavedRoom?)
+    case rooms([RoomCode], stopped: [ServerInstance])
+    case entry(LedgerEntry?)
+}

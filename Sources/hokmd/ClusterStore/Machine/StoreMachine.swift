@@ -1,0 +1,172 @@
+internal import Game
+internal import Gossip
+internal import Ledger
+
+/// What a primary asks for when all its batches have committed.
+struct Proposal: Equatable, Sendable {
+    let view: View
+    /// The position that the disk must have, and that of the new batch.
+    let base: StorePosition?
+    let position: StorePosition
+    let commands: [StoreCommand]
+    let outcomes: [Outcome]
+    /// Whether any node of the cluster has a webhook.
+    let hasWebhook: Bool
+
+    struct Outcome: Equatable, Sendable {
+        let key: String
+        let outcome: DeliveryOutcome
+    }
+
+    /// Whether this is the first batch of its primary in this view. The base may be uncommitted then.
+    var isFirst: Bool { base?.view != position.view || base?.stamp != position.stamp }
+}
+
+struct PreparedBatch: Equatable, Sendable {
+    /// Nil if nothing changes.
+    var batch: StoreBatch?
+    /// For the first commands: as many as have fit.
+    var replies: [StoreReply] = []
+    /// Committed events to send to the site now.
+    var due: [LedgerEntry] = []
+    /// Orders that have neither a result nor a stored room.
+    var orphanedOrders: [LedgerEntry] = []
+    /// The time until the next proposal is due without a command.
+    var idleTime: Milliseconds = 0
+    var site = SiteStatus()
+}
+
+/// How a primary gets on with the site, for metrics and alarms.
+public struct SiteStatus: Equatable, Sendable {
+    public var lastFailure: String?
+    /// The rest of the pause that the site has asked for.
+    public var pausedSeconds: Int?
+    public var pruned = 0
+    /// Whether undelivered results with a stake fill `results-size`, so that orders are refused.
+    /// Guests' results do not count, or guests could keep a site from ordering.
+    public var isFull = false
+}
+
+/// Prepares a primary's batches, and finds what is due: webhooks, pruning, and orders without a room.
+struct StoreMachine {
+    private let contents: any StoreContents
+    private let events: Set<WebhookEvent>
+    private var deliveries = Deliveries()
+    private var site = SiteStatus()
+    /// `StoreHeader.time` minus this node's monotonic time.
+    private var clockOffset: Milliseconds = 0
+    private var upkeepAt = Milliseconds.min
+    /// The key up to which the present round has checked the orders.
+    private var checkedOrder = ""
+
+    private static let upkeepInterval: Milliseconds = 1_000
+    /// A change of the primary loses at most this much of the store's time.
+    private static let unwrittenTimeMax: Milliseconds = 600_000
+    /// A round over 25,000 matches takes two minutes.
+    private static let ordersPerStep = 200
+
+    init(_ contents: any StoreContents, events: Set<WebhookEvent>) {
+        (self.contents, self.events) = (contents, events)
+    }
+
+    /// Ends a pause that the site has asked for.
+    mutating func resumeDeliveries() { deliveries.resume() }
+
+    mutating func prepare(_ proposal: Proposal, now: Milliseconds) throws(LedgerFailure)
+        -> PreparedBatch
+    {
+        let stored = try contents.header()
+        let header = advance(stored, for: proposal, now: now)
+        var transaction = Transaction(
+            on: contents, header: header, in: proposal.view, events: events)
+        var prepared = PreparedBatch(site: site)
+        for each in proposal.outcomes { try transaction.record(each.outcome, of: each.key) }
+        if upkeepAt <= now, !proposal.isFirst, transaction.byteCount < StoreBatch.bytesMax {
+            try prune(&transaction, now: now)
+            prepared.orphanedOrders = try checkOrders()
+        }
+        for command in proposal.commands where transaction.byteCount < StoreBatch.bytesMax {
+            prepared.replies.append(try transaction.apply(command))
+        }
+        if proposal.isFirst || transaction.hasChanges
+            || header.time - stored.time > Self.unwrittenTimeMax
+        {
+            prepared.batch = StoreBatch(
+                base: proposal.base, position: proposal.position, rows: transaction.rows)
+        }
+        guard !proposal.isFirst else { return prepared }
+        prepared.idleTime = max(0, upkeepAt - now)
+        if !events.isEmpty {
+            prepared.due = try deliver(after: proposal.outcomes, now: header.scheduleTime)
+            for key in transaction.posted { deliveries.add(key) }
+            let changesEntries = transaction.rows.contains { $0.key >= .entry("") }
+            let next = changesEntries ? 0 : deliveries.deadline.map { $0 - header.scheduleTime }
+            prepared.idleTime = min(prepared.idleTime, next ?? .max)
+        }
+        prepared.site = site
+        return prepared
+    }
+
+    private mutating func advance(_ stored: StoreHeader, for proposal: Proposal, now: Milliseconds)
+        -> StoreHeader
+    {
+        var header = stored
+        if proposal.base?.stamp != proposal.position.stamp {
+            clockOffset = header.time - now
+            header.scheduleLead += RetrySchedule.delays.upperBound + Self.unwrittenTimeMax
+        }
+        header.time = max(header.time, now + clockOffset)
+        if proposal.hasWebhook { header.owesUntil = header.time + Transaction.keptTime }
+        return header
+    }
+
+    private mutating func prune(_ transaction: inout Transaction, now: Milliseconds)
+        throws(LedgerFailure)
+    {
+        let (count, usage) = (try transaction.prune(), try contents.usage())
+        upkeepAt = count > 0 ? now : now + Self.upkeepInterval
+        site.pruned += count
+        site.isFull =
+            count == 0 && transaction.header.time < transaction.header.owesUntil
+            && usage.excessBytes > 0 && 2 * usage.undeliveredStakes > usage.entries
+    }
+
+    /// Such orders come from servers with `durability: off`, and from rooms that are unreadable.
+    private mutating func checkOrders() throws(LedgerFailure) -> [LedgerEntry] {
+        let orders = try contents.orders(after: checkedOrder, limit: Self.ordersPerStep)
+        checkedOrder = orders.count < Self.ordersPerStep ? "" : orders[orders.count - 1].key
+        var orphaned: [LedgerEntry] = []
+        for order in orders {
+            if let code = order.room, try contents.room(code) == nil { orphaned.append(order) }
+        }
+        return orphaned
+    }
+
+    private mutating func deliver(after outcomes: [Proposal.Outcome], now: Milliseconds)
+        throws(LedgerFailure) -> [LedgerEntry]
+    {
+        for each in outcomes { deliveries.finish(each.key, each.outcome, now: now) }
+        let source = CommittedEvents(contents: contents, finished: Set(outcomes.map(\.key)))
+        let due = try deliveries.start(in: source, now: now)
+        for entry in due { deliveries.sent(entry.key) }
+        site.lastFailure = deliveries.lastFailure
+        site.pausedSeconds =
+            deliveries.pausedUntil > now ? Int(deliveries.pausedUntil - now + 999) / 1_000 : nil
+        return due
+    }
+}
+
+/// The stored events, without those whose requests have just ended.
+private struct CommittedEvents: DeliverySource {
+    let contents: any StoreContents
+    let finished: Set<String>
+
+    func entry(_ key: String) throws(LedgerFailure) -> LedgerEntry? {
+        guard !finished.contains(key), let stored = try contents.entry(key) else { return nil }
+        return stored.stage == .scheduled ? stored.entry : nil
+    }
+
+    func schedule(limit: Int) throws(LedgerFailure) -> [(key: String, due: Milliseconds)] {
+        try contents.schedule(limit: limit + finished.count).filter { !finished.contains($0.key) }
+    }
+}

@@ -1,0 +1,172 @@
+internal import Core
+internal import Game
+internal import Gossip
+internal import Ledger
+internal import Link
+
+/// The store's state machine: it turns the commands of one batch into changed rows. It writes
+/// nothing, reads no clock, and has no part in replication.
+struct Transaction {
+    private let contents: any StoreContents
+    private let view: View
+    /// The events that the site wants. Orders and results are stored in any case.
+    private let events: Set<WebhookEvent>
+    private(set) var header: StoreHeader
+    private var changes: [StoreRow.Key: StoreRow] = [:]
+    /// The stored codes by their owners, once a command has needed them.
+    private var owned: [NodeID?: [RoomCode]]?
+    private(set) var byteCount = 0
+    /// The keys of the new events.
+    private(set) var posted: [String] = []
+
+    static let keptTime: Milliseconds = 30 * 86_400_000
+    /// In this time the site gets the answer to the request that has caused a result.
+    private static let keptTimeMin: Milliseconds = 10_000
+    /// Deleting so many entries takes a few milliseconds.
+    private static let prunedMax = 128
+
+    init(
+        on contents: any StoreContents, header: StoreHeader, in view: View,
+        events: Set<WebhookEvent>
+    ) {
+        (self.contents, self.header, self.view, self.events) = (contents, header, view, events)
+    }
+
+    var hasChanges: Bool { !changes.isEmpty }
+
+    /// The changed rows and the header, in their order.
+    var rows: [StoreRow] {
+        [.header(header)]
+            + changes.sorted { $0.key < $1.key }.drop { $0.key == .header }.map(\.value)
+    }
+
+    mutating func apply(_ command: StoreCommand) throws(LedgerFailure) -> StoreReply {
+        switch command {
+        case .save(let code, let room, let event):
+            return try replace(code, instance: room.instance, by: room, with: event)
+        case .remove(let code, let instance, let event):
+            return try replace(code, instance: instance, by: nil, with: event)
+        case .load(let code): return .room(try room(code))
+        case .list(let server): return .rooms(try rooms(of: server.id), stopped: header.stopped)
+        case .stopped(let server):
+            header.stopped =
+                header.stopped.filter { $0 != server && view.mayRunRooms($0) } + [server]
+            put(.header(header))
+        case .lookUp(let key): return .entry(try entry(key)?.entry)
+        case .post(let event): return try add(event) ? .done : .refused
+        case .resend(let key, let isFirst):
+            guard var stored = try event(key) else { return .refused }
+            (stored.due, stored.waited) = (isFirst ? 0 : header.scheduleTime, 0)
+            put(.entry(key, stored))
+        case .giveUp(let key):
+            guard try event(key)?.entry.isDelivered == false else { return .refused }
+            try record(.accepted, of: key)
+        case .barrier: break
+        }
+        return .done
+    }
+
+    /// Stores the end of a request to the site.
+    mutating func record(_ outcome: DeliveryOutcome, of key: String) throws(LedgerFailure) {
+        guard var stored = try event(key) else { return }
+        if outcome == .accepted || stored.entry.isDelivered {
+            (stored.entry.isDelivered, stored.due, stored.waited) = (true, nil, 0)
+        } else {
+            (stored.due, stored.waited) = RetrySchedule.retry(
+                of: stored.entry, after: outcome, waited: stored.waited, now: header.scheduleTime)
+        }
+        put(.entry(key, stored))
+    }
+
+    /// Deletes some of the oldest events if they have expired or take too much space. It deletes no
+    /// order and no event that is owed to the site, and an ordered ID stays used until it expires.
+    ///
+    /// - Returns: how many it has deleted.
+    mutating func prune() throws(LedgerFailure) -> Int {
+        let expiry = header.time - Self.keptTime
+        var (excess, count) = (try contents.usage().excessBytes, 0)
+        let isOwed = header.time < header.owesUntil
+        for stage: StoredEntry.Stage in [.pruned, .settled] + (isOwed ? [] : [.scheduled]) {
+            let end = excess > 0 && stage != .pruned ? header.time - Self.keptTimeMin : expiry
+            for var stored in try contents.oldest(stage, before: end, limit: Self.prunedMax)
+            where changes[.entry(stored.entry.key)] == nil
+                && (excess > 0 || stored.storedAt < expiry)
+            {
+                let keepsID = stored.entry.digest != 0 && stored.storedAt >= expiry
+                excess -= stored.entry.data.count
+                (stored.entry.data, stored.entry.ref, stored.entry.isDelivered) = ([], [], true)
+                stored.due = nil
+                put(.entry(stored.entry.key, keepsID ? stored : nil))
+                if stage != .pruned { count += 1 }
+            }
+        }
+        return count
+    }
+
+    private mutating func replace(
+        _ code: RoomCode, instance: UInt64, by newer: SavedRoom?, with event: LedgerEntry?
+    ) throws(LedgerFailure) -> StoreReply {
+        let stored = try room(code)
+        guard stored?.instance ?? instance == instance else { return .codeTaken }
+        if let event, try !add(event) { return .refused }
+        if stored != nil || newer != nil { put(.room(code, newer)) }
+        return .done
+    }
+
+    /// The first order and the first result of an ID win. A repeat changes nothing.
+    ///
+    /// - Returns: false if the ID has another order or result.
+    private mutating func add(_ new: LedgerEntry) throws(LedgerFailure) -> Bool {
+        if let type = new.event, !new.isResult, !events.contains(type) { return true }
+        if let stored = try entry(new.key)?.entry {
+            guard stored.webhookID == new.webhookID else { return false }
+            guard stored.isOrder, new.isResult else {
+                return new.isOrder || stored.fingerprint == new.fingerprint
+            }
+        }
+        let due = new.isOrder ? nil : header.scheduleTime
+        put(.entry(new.key, StoredEntry(new, storedAt: header.time, due: due)))
+        if due != nil { posted.append(new.key) }
+        return true
+    }
+
+    // MARK: Rows
+
+    private mutating func put(_ row: StoreRow) {
+        changes[row.key] = row
+        byteCount += row.byteCount
+    }
+
+    private func room(_ code: RoomCode) throws(LedgerFailure) -> SavedRoom? {
+        if case .room(_, let room)? = changes[.room(code.number)] { return room }
+        return try contents.room(code)
+    }
+
+    private func entry(_ key: String) throws(LedgerFailure) -> StoredEntry? {
+        if case .entry(_, let entry)? = changes[.entry(key)] { return entry }
+        return try contents.entry(key)
+    }
+
+    /// The entry, if it can be sent to the site.
+    private func event(_ key: String) throws(LedgerFailure) -> StoredEntry? {
+        try entry(key).flatMap { $0.stage == .scheduled || $0.stage == .settled ? $0 : nil }
+    }
+
+    /// A server lists before all its other commands, so this batch has changed none of its rooms.
+    private mutating func rooms(of server: NodeID) throws(LedgerFailure) -> [RoomCode] {
+        if owned == nil {
+            let placement = Rendezvous(view)
+            owned = Dictionary(grouping: try contents.roomCodes()) {
+                placement.owner(of: PlacementKey(code: $0.number))
+            }
+        }
+        return owned?[server] ?? []
+    }
+}
+
+extension View {
+    fileprivate func mayRunRooms(_ other: ServerInstance) -> Bool {
+        server(other.id)?.instance == other.instance
+            || store?.departed.contains(.init(node: other.id, instance: other.instance)) == true
+    }
+}

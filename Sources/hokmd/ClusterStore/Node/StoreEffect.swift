@@ -1,0 +1,39 @@
+public import Core
+public import Game
+public import Gossip
+public import Ledger
+public import Link
+
+/// What the caller of `StoreNode` has to carry out.
+public enum StoreEffect: Equatable, Sendable {
+    case send(FrameBatch<StoreFrame>, on: LinkID)
+    /// Pass this to the `StoreDisk` after all earlier jobs, and its result to `finished`.
+    case run(DiskJob)
+    /// Post this to the site, and then call `delivered`.
+    case deliver(LedgerEntry)
+    /// Pass this to the voters.
+    case request(ReplicaRequest)
+    /// Keep a link to exactly these servers from now on. The node's own may be among them.
+    case link(to: Set<NodeID>)
+    /// That node has a newer view.
+    case fetchView(UInt64, from: NodeID)
+    /// Answers `submit`. Without a reply, the command may or may not have been carried out.
+    case answered(UInt64, StoreReply?)
+}
+
+/// A node's part in the store, for reports and alarms.
+public struct StoreStatus: Equatable, Sendable {
+    public var isListed = false
+    public var isPrimary = false
+    /// The view in which this node takes commands; nil if it takes none.
+    public var servingView: UInt64?
+    /// For how long the primary has been unable to commit, and the replicas that it waits for.
+    public var stalledFor: Milliseconds = 0
+    public var awaited: [NodeID] = []
+    /// The disks that are catching up, and those that have failed lately.
+    public var learners: [NodeID] = []
+    public var failed: [NodeID] = []
+    public var site = SiteStatus()
+
+    public init() {}
+}

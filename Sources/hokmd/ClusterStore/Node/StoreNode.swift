@@ -1,0 +1,227 @@
+public import Core
+internal import DequeModule
+public import Game
+public import Gossip
+public import Ledger
+public import Link
+
+/// The store on a node with a disk, as a state machine without I/O (docs/decisions/store.md). It
+/// follows the primary of the newest view, and is that primary if the view says so.
+///
+/// After each call the caller carries out the effects from `popEffect`. It calls `advance` at
+/// `nextDeadline`.
+public struct StoreNode {
+    private var turn: StoreTurn
+    private var view: View?
+    private var backup = Backup()
+    private var primary: Primary?
+    private var site = SiteStatus()
+    private var linked: Set<NodeID> = []
+    private var stop = StoreStop.running
+
+    /// Several commits of `hokmd webhooks resend`.
+    private static let submittedMax = 4_096
+
+    /// - Parameter stamp: a random number, new for each process.
+    public init(_ own: ServerInstance, stamp: UInt64) { turn = StoreTurn(own: own, stamp: stamp) }
+
+    public mutating func popEffect() -> StoreEffect? { turn.effects.popFirst() }
+
+    public var nextDeadline: Milliseconds? {
+        [primary?.deadline, turn.health.deadline, stop.deadline].compactMap { $0 }.filter {
+            $0 < .max
+        }.min()
+            .map { max($0, turn.now) }
+    }
+
+    public var status: StoreStatus {
+        var status = StoreStatus()
+        (status.isListed, status.isPrimary) = (isListed, primary != nil)
+        (status.failed, status.site) = (turn.health.failed, site)
+        guard let primary else { return status }
+        status.servingView = primary.isServing ? turn.view : nil
+        status.stalledFor = primary.isServing && primary.isIdle ? 0 : turn.now - primary.since
+        (status.awaited, status.learners) = (primary.replicas.missing, primary.replicas.learners)
+        return status
+    }
+
+    private var isListed: Bool { view?.store?.replica(turn.own.id) != nil }
+
+    /// Does everything that is due.
+    public mutating func advance(to now: Milliseconds) {
+        turn.now = now
+        turn.health.advance(to: now, at: turn.own)
+        repeat {
+            while let message = turn.loopback.popFirst() {
+                handle(message, from: turn.own.id, on: nil)
+            }
+            primary?.advance(in: &turn)
+        } while !turn.loopback.isEmpty
+        stop.advance(in: view, primary, in: &turn)
+        if let primary, primary.isServing {
+            var state = PrimaryState()
+            (state.isStopping, state.isFull) = (stop.isLast, site.isFull)
+            state.isFlushed = turn.links.isFlushed(primary.replicas.view)
+            turn.links.announce(state)
+        }
+        turn.links.flush(view: turn.view, into: &turn.effects)
+    }
+
+    // MARK: The cluster
+
+    /// Handles a change of the view or of the members.
+    public mutating func update(
+        view newer: View?, roster: StoreRoster, seesMajority: Bool, now: Milliseconds
+    ) {
+        let dismissed = turn.roster.dismissed.filter {
+            !roster.isPresent($0) && (roster.nodes[$0] != nil || newer?.store?.replica($0) != nil)
+        }
+        (turn.now, turn.roster, turn.seesMajority) = (now, roster, seesMajority)
+        turn.roster.dismissed = dismissed
+        guard let newer, let list = newer.store else { return }
+        let own = turn.own
+        turn.own = ServerInstance(
+            id: own.id, instance: max(own.instance, roster.nodes[own.id]?.instance ?? 0))
+        if newer.number != turn.view || newer.lineage != turn.lineage || own != turn.own {
+            (view, turn.view, turn.lineage) = (newer, newer.number, newer.lineage)
+            for number in exchange(&turn.submitted, with: []).sorted() {
+                turn.effects.append(.answered(number, nil))
+            }
+            turn.links.beginView()
+            let first = list.replicas.first.map {
+                ServerInstance(id: $0.node, instance: $0.instance)
+            }
+            primary = first == turn.own ? Primary(list, in: newer, turn) : nil
+        }
+        let servers = roster.servers(in: newer)
+        if exchange(&linked, with: servers) != servers { turn.effects.append(.link(to: servers)) }
+        primary?.requestReview()
+        advance(to: now)
+    }
+
+    /// Records that an operator or a provisioner has declared an absent node gone.
+    public mutating func dismiss(_ node: NodeID, now: Milliseconds) {
+        if !turn.roster.isPresent(node) { turn.roster.dismissed.insert(node) }
+        primary?.requestReview()
+        advance(to: now)
+    }
+
+    /// Call this while the node drains, and keep it a member until `hasStopped`.
+    public mutating func beginStop(now: Milliseconds) {
+        if stop == .running { stop = .awaitingDisk }
+        advance(to: now)
+    }
+
+    /// Whether another disk has this one's place, or waiting would not bring that about.
+    public var hasStopped: Bool { stop == .over }
+
+    // MARK: Servers
+
+    public mutating func linkUp(_ link: LinkID, to server: ServerInstance, now: Milliseconds) {
+        // With one link to a server, its commands arrive in their order.
+        for old in turn.links.servers where old.link == link || old.instance.id == server.id {
+            linkDown(old.link, now: now)
+        }
+        turn.links.add(link, to: server)
+        advance(to: now)
+    }
+
+    public mutating func linkDown(_ link: LinkID, now: Milliseconds) {
+        turn.links.servers.removeAll { $0.link == link }
+        primary?.linkDown(link)
+        routesChanged()
+        advance(to: now)
+    }
+
+    public mutating func receive(
+        _ batch: FrameBatch<StoreFrame>, on link: LinkID, now: Milliseconds
+    ) {
+        turn.now = now
+        guard let index = turn.links.servers.firstIndex(where: { $0.link == link }) else { return }
+        let server = turn.links.servers[index].instance
+        if batch.view > turn.view { turn.effects.append(.fetchView(batch.view, from: server.id)) }
+        for frame in batch.frames {
+            switch frame {
+            case .command(let number, let command):
+                guard batch.view == turn.view else { continue }
+                if case .stopped = command { turn.links.servers[index].hasStopped = true }
+                primary?.add(.init(link: link, number: number, command: command))
+            case .peers(let peers):
+                turn.links.servers[index].peers = peers
+                routesChanged()
+            case .flushed: turn.links.servers[index].hasFlushed = batch.view == turn.view
+            case .relayed(let peer, let bytes):
+                var reader = WireReader(bytes.span.bytes)
+                if let message = try? ReplicaMessage(from: &reader) {
+                    handle(message, from: peer, on: link)
+                }
+            case .primary, .reply, .check: break
+            }
+        }
+        advance(to: now)
+    }
+
+    private mutating func routesChanged() {
+        primary?.replicas.repeatCalls(in: &turn)
+        primary?.requestReview()
+    }
+
+    private mutating func handle(_ message: ReplicaMessage, from node: NodeID, on link: LinkID?) {
+        switch message {
+        case .call(let call): backup.receive(.init(call: call, node: node, link: link), in: &turn)
+        case .answer(let ticket, let instance, let progress):
+            primary?.answered(
+                ticket, by: ServerInstance(id: node, instance: instance), with: progress, in: &turn)
+        case .closed: if stop.isLast { stop = .over }
+        }
+    }
+
+    // MARK: This node
+
+    /// Takes commands of this node, each with a number for its `answered` effect. Only a primary
+    /// that serves carries them out.
+    public mutating func submit(
+        _ commands: [(number: UInt64, command: StoreCommand)], now: Milliseconds
+    ) {
+        for (number, command) in commands {
+            if primary?.isServing == true, turn.submitted.count < Self.submittedMax {
+                turn.submitted.insert(number)
+                primary?.add(.init(link: nil, number: number, command: command))
+            } else {
+                turn.effects.append(.answered(number, nil))
+            }
+        }
+        advance(to: now)
+    }
+
+    /// Handles the end of the request that a `deliver` effect asked for.
+    public mutating func delivered(_ key: String, _ outcome: DeliveryOutcome, now: Milliseconds) {
+        turn.outcomes.append(.init(key: key, outcome: outcome))
+        primary?.wake()
+        advance(to: now)
+    }
+
+    public mutating func finished(_ result: DiskResult, now: Milliseconds) {
+        turn.now = now
+        turn.health.finished(hasFailed: result.failure != nil, now: now)
+        if case .prepared(let prepared) = result.value { carryOut(prepared) }
+        backup.finished(result, in: &turn)
+        primary?.finished(result, in: &turn)
+        advance(to: now)
+    }
+
+    /// These follow from committed rows, so they hold even if the view has changed meanwhile.
+    private mutating func carryOut(_ prepared: PreparedBatch) {
+        site = prepared.site
+        turn.effects.append(contentsOf: prepared.due.map { .deliver($0) })
+        guard let view, !prepared.orphanedOrders.isEmpty else { return }
+        let placement = Rendezvous(view)
+        for order in prepared.orphanedOrders {
+            guard let room = order.room,
+                let owner = placement.owner(of: PlacementKey(code: room.number)),
+                let server = turn.links.servers.first(where: { $0.instance.id == owner })
+            else { continue }
+            turn.links.send(.check(id: order.key, room), on: server.link)
+        }
+    }
+}

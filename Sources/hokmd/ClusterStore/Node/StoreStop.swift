@@ -1,0 +1,42 @@
+internal import Core
+internal import Game
+internal import Gossip
+internal import Link
+
+/// Decides when a replica that drains may stop: when another disk has its place or, for the last
+/// replicas, when the servers have stored their rooms exactly.
+enum StoreStop: Equatable {
+    case running
+    /// Another disk stays. Only the caller limits this wait, since a refill can take minutes.
+    case awaitingDisk
+    case awaitingServers(until: Milliseconds)
+    case over
+
+    /// Servers that stop too take a view and a commit.
+    private static let serversAwaitedMax: Milliseconds = 3_000
+
+    var deadline: Milliseconds? {
+        if case .awaitingServers(let until) = self { until } else { nil }
+    }
+    var isLast: Bool { deadline != nil || self == .over }
+
+    mutating func advance(in view: View?, _ primary: Primary?, in turn: inout StoreTurn) {
+        guard self != .running, self != .over else { return }
+        // Without a server, no message reaches another disk.
+        guard let view, let list = view.store, list.replica(turn.own.id) != nil,
+            !turn.roster.servers(in: view).isEmpty
+        else { return self = .over }
+        let hasHeir = turn.roster.disks(in: view).contains {
+            $0 != turn.own.id && turn.roster.isPresent($0) && !turn.roster.isLeaving($0)
+        }
+        guard !hasHeir || !turn.seesMajority else { return self = .awaitingDisk }
+        let until = deadline ?? turn.now + Self.serversAwaitedMax
+        self = until <= turn.now ? .over : .awaitingServers(until: until)
+        let hasAllRooms = turn.links.servers.allSatisfy {
+            $0.hasStopped || $0.hasFlushed && !turn.roster.isLeaving($0.instance.id)
+        }
+        guard hasAllRooms, primary?.hasCommands == false else { return }
+        for each in list.replicas.dropFirst() { turn.send(.closed, to: each.node) }
+        self = .over
+    }
+}

@@ -1,0 +1,164 @@
+internal import Core
+internal import Game
+internal import Gossip
+internal import Link
+
+/// The disks that a primary writes to in one view: the listed replicas, and those that catch up.
+struct ReplicaSet {
+    let view: View
+    let list: StoreView
+    /// The primary's own disk is the first.
+    private var followers: [Follower]
+    private var choice: ReplicaChoice
+    /// The list that was requested for the next view. It may be chosen at any time, so commits wait
+    /// for its replicas too.
+    private var requested: StoreView?
+    /// The latest batch, and the ticket after which its present round began.
+    private(set) var batch: StoreBatch?
+    private var round: UInt64 = 0
+
+    init(_ list: StoreView, in view: View, _ roster: StoreRoster) {
+        (self.view, self.list) = (view, list)
+        followers = list.replicas.map {
+            Follower(ServerInstance(id: $0.node, instance: $0.instance))
+        }
+        choice = ReplicaChoice(list, in: view, roster) { _ in true }
+    }
+
+    var deadline: Milliseconds? { followers.compactMap(\.deadline).min() }
+
+    var answers: [NodeID: DiskState] {
+        followers.reduce(into: [:]) { $0[$1.peer.id] = $1.progress?.disk }
+    }
+
+    /// The replicas that the present round waits for.
+    var missing: [NodeID] { followers.filter { isAwaited($0) && !hasConfirmed($0) }.map(\.peer.id) }
+    /// The unlisted disks that are catching up.
+    var learners: [NodeID] { followers.map(\.peer.id).filter { list.replica($0) == nil } }
+
+    /// Under load, a disk only gets level with the primary if a batch waits for its last step.
+    var awaitsLearner: Bool {
+        requested == nil && followers.contains { $0.isClose && !isAwaited($0) && !isSynced($0) }
+    }
+
+    private func isAwaited(_ follower: Follower) -> Bool {
+        list.replica(follower.peer.id) != nil || requested?.replica(follower.peer.id) != nil
+    }
+
+    private func isSynced(_ follower: Follower) -> Bool {
+        batch.map { follower.isAt($0.position) } ?? false
+    }
+
+    private func hasConfirmed(_ follower: Follower) -> Bool {
+        follower.confirmed > round && (batch == nil ? follower.progress != nil : isSynced(follower))
+    }
+
+    /// Has all replicas write a batch or, without one, confirm the view.
+    mutating func beginRound(with newer: StoreBatch?, in turn: inout StoreTurn) {
+        (batch, round) = (newer ?? batch, turn.nextTicket())
+    }
+
+    /// Empties the primary's disk, which has the store of another cluster.
+    mutating func replaceOwnDisk(at position: StorePosition, in turn: inout StoreTurn) {
+        guard let progress = followers[0].progress, followers[0].deadline == nil else { return }
+        let step = ReplicaUpdate.Step.refill(
+            [], to: .init(position: position), begins: true, isLast: true)
+        followers[0].call(ReplicaUpdate(expected: progress, step: step), in: &turn)
+    }
+
+    mutating func advance(in turn: inout StoreTurn) {
+        let source = followers[0].progress?.disk.position
+        // The primary writes last, so that after its crash its disk is seldom the only one ahead.
+        for index in followers.indices.reversed() {
+            followers[index].advance(to: batch, after: round, source: source, in: &turn)
+        }
+    }
+
+    func repeatCalls(in turn: inout StoreTurn) {
+        for follower in followers.dropFirst() { follower.repeatCall(in: &turn) }
+    }
+
+    mutating func answered(
+        _ ticket: UInt64, by peer: ServerInstance, with progress: ReplicaProgress?,
+        in turn: inout StoreTurn
+    ) {
+        guard let index = followers.firstIndex(where: { $0.peer == peer }) else { return }
+        followers[index].answered(ticket, with: progress, in: &turn)
+    }
+
+    mutating func finished(_ result: DiskResult, in turn: inout StoreTurn) {
+        for index in followers.indices { followers[index].finished(result, in: &turn) }
+    }
+
+    // MARK: The next list
+
+    /// Chooses the disks anew, and requests another list if one is due.
+    ///
+    /// - Parameter isLate: whether the round has taken too long.
+    mutating func review(isLate: Bool, in turn: inout StoreTurn) {
+        let roster = turn.roster
+        func peer(_ node: NodeID) -> ServerInstance {
+            ServerInstance(id: node, instance: roster.nodes[node]?.instance ?? 0)
+        }
+        func follow(_ nodes: [NodeID]) {
+            let peers = nodes.map(peer)
+            followers = followers.filter { isAwaited($0) || peers.contains($0.peer) }
+            followers += peers.filter { new in !followers.contains { $0.peer.id == new.id } }.map(
+                Follower.init)
+        }
+        guard batch != nil else { return follow(roster.disks(in: view).filter(roster.isPresent)) }
+        let missing = missing
+        let blocking = followers.prefix(list.replicas.count).filter {
+            !roster.isPresent($0.peer.id) || $0.peer == turn.own && turn.health.isOwnDiskDown
+                || !hasConfirmed($0) && (isLate || $0.hasFailed)
+        }.map(\.peer.id)
+        func isAvoided(_ node: NodeID) -> Bool { turn.health.hasFailed(peer(node)) }
+        choice = ReplicaChoice(list, in: view, roster) { [list] node in
+            list.replica(node) == nil
+                ? !isAvoided(node) && turn.links.reaches(node) : !blocking.contains(node)
+        }
+        follow(choice.desired)
+        guard missing.allSatisfy(blocking.contains) else { return }
+        let synced = followers.filter { isSynced($0) && !blocking.contains($0.peer.id) }
+        let instances = Dictionary(
+            uniqueKeysWithValues: synced.map { ($0.peer.id, $0.peer.instance) })
+        if let next = choice.next(
+            synced: instances, blocking: Set(blocking),
+            isAvoided: { [view] in isAvoided($0) || roster.isExcluded($0, from: view) })
+        {
+            request(next, in: &turn)
+        }
+    }
+
+    /// Whether `review` may find something that no timer and no change of the cluster announces.
+    var isChanging: Bool {
+        requested == nil
+            && (choice.desired.count != list.replicas.count
+                || list.replicas.contains {
+                    $0.state != .current || !choice.desired.contains($0.node)
+                })
+    }
+
+    /// Asks for another primary. An unlisted one must have a newer disk than all listed ones.
+    mutating func yield(to node: NodeID, in turn: inout StoreTurn) {
+        var next = list
+        if list.replica(node) == nil,
+            let peer = followers.first(where: { $0.peer.id == node })?.peer
+        {
+            next.replicas =
+                next.replicas.prefix(StoreView.replicasMax - 1) + [
+                    .init(node: node, instance: peer.instance, state: .restarted)
+                ]
+        }
+        next.promote(node)
+        request(next, in: &turn)
+    }
+
+    private mutating func request(_ next: StoreView, in turn: inout StoreTurn) {
+        guard requested == nil, turn.seesMajority else { return }
+        requested = next
+        turn.effects.append(
+            .request(
+                ReplicaRequest(view: view.number, replicas: next.replicas, minimum: next.minimum)))
+    }
+}

@@ -1,0 +1,146 @@
+internal import Core
+public import Game
+package import Gossip
+public import Ledger
+
+/// Work that a `StoreNode` has for its `StoreDisk`.
+public struct DiskJob: Equatable, Sendable {
+    enum Work: Equatable {
+        case serve(ReplicaCall, keepsLog: Bool)
+        /// Reads the next step for another disk. This one must be at one of these positions.
+        case read(for: ReplicaProgress, at: [StorePosition?])
+        case prepare(Proposal)
+    }
+
+    let ticket: UInt64
+    let work: Work
+
+    /// Whether the job syncs a file.
+    public var isWrite: Bool {
+        if case .serve(let call, _) = work { call.update != nil } else { false }
+    }
+}
+
+public struct DiskResult: Equatable, Sendable {
+    enum Value: Equatable {
+        /// Nil if the disk has a batch of a later view than the call's.
+        case served(ReplicaProgress?)
+        /// Nil if both disks are equal.
+        case read(ReplicaUpdate?)
+        case prepared(PreparedBatch)
+        /// The disk is no longer where its primary has left it: it was damaged.
+        case moved
+        case failed(LedgerFailure)
+    }
+
+    let ticket: UInt64
+    let value: Value
+
+    public var failure: LedgerFailure? {
+        if case .failed(let failure) = value { failure } else { nil }
+    }
+}
+
+/// The part of a node's store that uses the disk. Its jobs block, and must run in their order.
+public struct StoreDisk {
+    private let storage: any ReplicaStorage
+    private var machine: StoreMachine
+    private var draft: ReplicaProgress.Draft?
+
+    /// - Parameter events: those that this node's webhook takes; none without a webhook.
+    public init(_ storage: any ReplicaStorage, events: Set<WebhookEvent>) {
+        (self.storage, machine) = (storage, StoreMachine(storage, events: events))
+    }
+
+    /// Ends a pause that the site has asked for.
+    public mutating func resumeDeliveries() { machine.resumeDeliveries() }
+
+    /// - Parameter now: a monotonic time.
+    public mutating func run(_ job: DiskJob, now: Milliseconds) -> DiskResult {
+        do { return DiskResult(ticket: job.ticket, value: try run(job.work, now: now)) } catch {
+            draft = nil
+            return DiskResult(ticket: job.ticket, value: .failed(error))
+        }
+    }
+
+    private mutating func run(_ work: DiskJob.Work, now: Milliseconds) throws(LedgerFailure)
+        -> DiskResult.Value
+    {
+        let position = try storage.state().position
+        switch work {
+        case .serve(let call, let keepsLog):
+            // A process that has restarted may not know yet which views it has seen before.
+            if let position, position.isRelated(to: call.lineage),
+                (position.lineage, position.view) > (call.lineage, call.view)
+            {
+                return .served(nil)
+            }
+            if let update = call.update, try update.expected == progress() {
+                try apply(update.step, keepsLog: keepsLog)
+            }
+            return .served(try progress())
+        case .read(let other, let expected):
+            guard expected.contains(position) else { return .moved }
+            guard let position, other.disk.position != position else { return .read(nil) }
+            return .read(ReplicaUpdate(expected: other, step: try step(for: other, to: position)))
+        case .prepare(let proposal):
+            guard position == proposal.base else { return .moved }
+            return .prepared(try machine.prepare(proposal, now: now))
+        }
+    }
+
+    private func progress() throws(LedgerFailure) -> ReplicaProgress {
+        ReplicaProgress(disk: try storage.state(), draft: draft)
+    }
+
+    private mutating func apply(_ step: ReplicaUpdate.Step, keepsLog: Bool) throws(LedgerFailure) {
+        switch step {
+        case .append(let batches):
+            try storage.write(batches, keepsLog: keepsLog)
+            draft = nil
+        case .refill(let rows, let next, let begins, let isLast):
+            try storage.writeDraft(rows, begins: begins)
+            if isLast { try storage.installDraft(at: next.position) }
+            draft = isLast ? nil : next
+        }
+    }
+
+    /// A disk gets the batches that it lacks if the log has them, and otherwise a refill.
+    ///
+    /// Commits go on during a refill. So each step first brings the draft to the present position,
+    /// and only then adds rows. The sender needs no memory for that, and may change on the way.
+    private func step(for other: ReplicaProgress, to head: StorePosition) throws(LedgerFailure)
+        -> ReplicaUpdate.Step
+    {
+        let limit = StoreBatch.bytesMax
+        func batches(after position: StorePosition?) throws(LedgerFailure) -> [StoreBatch]? {
+            guard let position else { return nil }
+            return position == head ? [] : try storage.batches(after: position, bytesMax: limit)
+        }
+        if let missing = try batches(after: other.disk.position) { return .append(missing) }
+        let missing = try batches(after: other.draft?.position)
+        let changes = missing?.flatMap(\.rows) ?? []
+        var next = ReplicaProgress.Draft(
+            position: missing?.last?.position ?? head,
+            through: missing == nil ? nil : other.draft?.through)
+        guard next.position == head, changes.reduce(0, { $0 + $1.byteCount }) < 2 * limit else {
+            return .refill(changes, to: next, begins: false, isLast: false)
+        }
+        let page = try storage.rows(after: next.through, bytesMax: limit)
+        next.through = page.last?.key
+        let isLast = page.reduce(0) { $0 + $1.byteCount } < limit
+        return .refill(changes + page, to: next, begins: missing == nil, isLast: isLast)
+    }
+}
+
+extension StorePosition {
+    /// Whether the batch belongs to this cluster, also across recoveries.
+    func isRelated(to other: UInt64) -> Bool { Lineage.areRelated(lineage, other) }
+}
+
+extension Lineage {
+    /// Whether both belong to one cluster, also across recoveries.
+    package static func areRelated(_ one: UInt64, _ other: UInt64) -> Bool {
+        one == other || supersedes(one, other) || supersedes(other, one)
+    }
+}

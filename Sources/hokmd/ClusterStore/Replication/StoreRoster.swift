@@ -1,0 +1,72 @@
+public import Core
+public import Gossip
+
+/// The members of the cluster, as far as the store depends on them.
+public struct StoreRoster: Equatable, Sendable {
+    struct Node: Equatable {
+        let instance: UInt64
+        let status: MemberStatus
+        let lineage: UInt64
+        let isServer: Bool
+        let isDraining: Bool
+        let hasDisk: Bool
+        let hasWebhook: Bool
+        /// Its region, zone and machine.
+        let domains: [String]
+    }
+
+    private(set) var nodes: [NodeID: Node] = [:]
+    /// The absent nodes that an operator or a provisioner has declared gone.
+    var dismissed: Set<NodeID> = []
+
+    public init() {}
+
+    public init(_ members: [ClusterMember]) {
+        for each in members { update(each.id, instance: each.instance, each.status, each.metadata) }
+    }
+
+    public mutating func update(
+        _ id: NodeID, instance: UInt64, _ status: MemberStatus, _ metadata: Metadata
+    ) {
+        nodes[id] = Node(
+            instance: instance, status: status, lineage: metadata.lineage,
+            isServer: metadata.modes.contains(.server), isDraining: metadata.state == .draining,
+            hasDisk: metadata.hasStoreDisk, hasWebhook: metadata.deliversResults,
+            domains: [
+                metadata.region, metadata.location.name,
+                FailureDomain.machine.name(of: metadata) ?? "\(id)",
+            ])
+    }
+
+    var hasWebhook: Bool { nodes.values.contains(where: \.hasWebhook) }
+
+    func isPresent(_ id: NodeID) -> Bool { nodes[id]?.status.isPresent ?? false }
+
+    /// Whether the node is stopping or gone by an operator's decision.
+    func isLeaving(_ id: NodeID) -> Bool {
+        dismissed.contains(id) || nodes[id].map { $0.isDraining || $0.status == .left } ?? false
+    }
+
+    /// Whether the view leaves this server out for its broken links. The voters replace such a primary.
+    func isExcluded(_ id: NodeID, from view: View) -> Bool {
+        nodes[id]?.isServer == true && view.server(id) == nil
+    }
+
+    /// The nodes of this cluster that have a disk, also absent ones.
+    func disks(in view: View) -> [NodeID] {
+        nodes.filter { $1.hasDisk && Lineage.areRelated($1.lineage, view.lineage) }.keys.sorted()
+    }
+
+    /// The servers to link to. A new one is dialled before it has announced a view.
+    func servers(in view: View) -> Set<NodeID> {
+        let servers = nodes.filter { _, node in
+            node.isServer && node.status.isPresent
+                && (node.lineage == 0 || Lineage.areRelated(node.lineage, view.lineage))
+        }
+        return Set(servers.keys)
+    }
+
+    func machineCount(of ids: some Sequence<NodeID>) -> Int {
+        Set(ids.map { nodes[$0]?.domains.last ?? "\($0)" }).count
+    }
+}

@@ -1,0 +1,107 @@
+import Core
+import FaultInjection
+import Gossip
+import Ledger
+import Testing
+
+@testable import ClusterStore
+
+@Suite struct StoreReplicationTests {
+    @Test(arguments: TestSeed.series(count: 12))
+    func `a result is never lost, changed or denied under random faults`(seed: UInt64) {
+        let stage = StoreStage(seed: seed)
+        stage.run(for: 1_000)
+        var backups = stage.nodes.map(\.disk.contents)
+        stage.isLossy = true
+        for step in 0..<300 {
+            stage.post("m\(step / 6)")
+            stage.lookUp("m\(step / 6 - step % 2)")
+            let index = Int(stage.random.next() % 4)
+            let node = stage.nodes[index]
+            switch stage.random.next() % 40 {
+            case 0: stage.restart(node)
+            case 1...4: stage.choose(stage.replicas.shuffled(using: &stage.random))
+            case 5: node.asleepUntil = stage.now + 2_000
+            case 6: node.disk.writeFailure = LedgerFailure("full")
+            case 7...20: node.disk.writeFailure = nil
+            case 21...24: backups[index] = stage.chance(3) ? .init() : node.disk.contents
+            // One disk at a time loses data.
+            case 25 where stage.replicas.allSatisfy { $0.state == .current }:
+                node.disk.contents = backups[index]
+                for each in stage.chance(2) ? stage.nodes : [node] { stage.restart(each) }
+            default: break
+            }
+            stage.run(for: stage.chance(3) ? 300 : 5)
+        }
+        stage.isLossy = false
+        for node in stage.nodes { node.disk.writeFailure = nil }
+        stage.run(for: 20_000)
+        stage.post("last")
+        stage.run(for: 1_000)
+        #expect(stage.replicas.count == 3 && stage.seen["last"] != nil)
+        #expect(stage.delivered == Set(stage.seen.keys))
+        for replica in stage.replicas {
+            #expect(
+                stage.node(replica.node).disk.contents.entries.mapValues(\.entry.fingerprint)
+                    == stage.seen)
+        }
+    }
+
+    @Test func `a new disk catches up while commits go on`() {
+        let stage = StoreStage(seed: 1)
+        for node in stage.nodes { node.disk.logBytesMax = 1 << 20 }
+        stage.run(for: 1_000)
+        for number in 0..<200 { stage.post("old\(number)") }
+        stage.run(for: 5_000)
+        stage.nodes[2].disk.writeFailure = LedgerFailure("full")
+        var count = 0
+        while count < 200, !stage.replicas.contains(where: { $0.node == stage.nodes[3].id }) {
+            count += 1
+            stage.post("new\(count)")
+            stage.run(for: 10)
+        }
+        #expect(count < 200 && stage.seen.count > 205)
+        #expect(Set(stage.nodes[3].disk.contents.entries.keys).isSuperset(of: stage.seen.keys))
+    }
+
+    @Test func `an emptied and a rolled-back disk wait for the third`() {
+        let stage = StoreStage(seed: 1)
+        stage.run(for: 1_000)
+        let backup = stage.nodes[0].disk.contents
+        stage.post("m1")
+        stage.run(for: 1_000)
+        (stage.nodes[0].disk.contents, stage.nodes[1].disk.contents) = (backup, .init())
+        for node in stage.nodes { stage.restart(node) }
+        stage.nodes[2].asleepUntil = stage.now + 20_000
+        stage.run(for: 19_000)
+        #expect(stage.nodes.allSatisfy { $0.machine.status.servingView == nil })
+        stage.run(for: 5_000)
+        #expect(
+            stage.replicas.allSatisfy { stage.node($0.node).disk.contents.entries["m1"] != nil })
+    }
+
+    @Test func `rolled-back replicas do not overwrite a newer unlisted disk`() {
+        let stage = StoreStage(seed: 1)
+        stage.run(for: 1_000)
+        let backup = stage.nodes[0].disk.contents
+        stage.post("m1")
+        stage.run(for: 1_000)
+        stage.choose(Array(stage.replicas.prefix(2)))
+        (stage.nodes[0].disk.contents, stage.nodes[1].disk.contents) = (backup, backup)
+        for node in stage.nodes { stage.restart(node) }
+        stage.run(for: 20_000)
+        #expect(stage.nodes.allSatisfy { $0.machine.status.servingView == nil })
+        #expect(stage.nodes[2].disk.contents.entries["m1"] != nil)
+    }
+
+    @Test func `empty disks do not found the store again`() {
+        let stage = StoreStage(seed: 1)
+        stage.run(for: 1_000)
+        for node in stage.nodes {
+            node.disk.contents = .init()
+            stage.restart(node)
+        }
+        stage.run(for: 20_000)
+        #expect(stage.nodes.allSatisfy { $0.disk.contents.state.position == nil })
+    }
+}

@@ -1,0 +1,76 @@
+import Game
+import Gossip
+import Ledger
+import Testing
+
+@testable import ClusterStore
+
+@Suite struct TransactionTests {
+    private let disk = MemoryStorage()
+    private let code = RoomCode("ABC234")!
+    private let day: Milliseconds = 86_400_000
+
+    private func room(_ instance: UInt64, revision: UInt64 = 1) -> SavedRoom {
+        SavedRoom(instance: instance, revision: revision, isExact: false, savedAt: 1, record: [1])
+    }
+
+    @discardableResult
+    private func commit<Value>(
+        at time: Milliseconds = 0, isOwed: Bool = true, _ body: (inout Transaction) throws -> Value
+    ) throws -> Value {
+        var header = StoreHeader()
+        (header.time, header.owesUntil) = (time, isOwed ? time + 1 : 0)
+        let view = View(
+            number: 1, lineage: GossipLimits.lineageMin, servers: [], voters: Voters([]))
+        var transaction = Transaction(on: disk, header: header, in: view, events: [.matchEnded])
+        let value = try body(&transaction)
+        let base = disk.contents.state.position
+        let position = StorePosition(lineage: 1, view: 1, number: (base?.number ?? 0) + 1, stamp: 1)
+        try disk.write(
+            [StoreBatch(base: base, position: position, rows: transaction.rows)], keepsLog: false)
+        return value
+    }
+
+    private func apply(_ commands: StoreCommand...) throws -> [StoreReply] {
+        try commit { transaction in try commands.map { try transaction.apply($0) } }
+    }
+
+    @Test func `the first result wins, and a room with another one is not stored`() throws {
+        var order = LedgerEntry.result("m1", fingerprint: 7)
+        order.event = nil
+        let replies = try apply(
+            .save(code, room(1), order), .save(code, room(1, revision: 2), .result("m1")),
+            .post(order), .post(.result("m1")),
+            .save(code, room(1, revision: 3), .result("m1", fingerprint: 2)))
+        #expect(replies == [.done, .done, .done, .done, .refused])
+        #expect(
+            try apply(.load(code), .lookUp("m1")) == [
+                .room(room(1, revision: 2)), .entry(.result("m1")),
+            ])
+    }
+
+    @Test func `a new room with the same code changes nothing`() throws {
+        let replies = try apply(
+            .save(code, room(1), nil), .save(code, room(2), .result("m2")),
+            .remove(code, instance: 2, nil))
+        #expect(replies == [.done, .codeTaken, .codeTaken])
+        #expect(disk.contents.rooms == [code: room(1)] && disk.contents.entries.isEmpty)
+    }
+
+    @Test func `pruning keeps what is owed, and ordered IDs for 30 days`() throws {
+        _ = try apply(
+            .post(.result("owed")), .post(.result("ordered")), .post(.result("guest", digest: 0)),
+            .giveUp("ordered"), .giveUp("guest"))
+        func prune(at time: Milliseconds, isOwed: Bool = true) throws -> [String: StoredEntry.Stage]
+        {
+            try commit(at: time, isOwed: isOwed) { try $0.prune() }
+            return disk.contents.entries.mapValues(\.stage)
+        }
+        #expect(try prune(at: 28 * day).count == 3)
+        disk.entryBytesMax = 0
+        #expect(try prune(at: 29 * day) == ["owed": .scheduled, "ordered": .pruned])
+        #expect(try apply(.resend("ordered", isFirst: true)) == [.refused])
+        #expect(try prune(at: 31 * day) == ["owed": .scheduled])
+        #expect(try prune(at: 31 * day, isOwed: false).isEmpty)
+    }
+}

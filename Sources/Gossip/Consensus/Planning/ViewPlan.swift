@@ -104,6 +104,12 @@ struct ViewPlan {
                 servers[index].state = .serving
             }
         }
+        // The last servers keep their rooms and store them. Those that drained earlier may have stopped.
+        if view.store != nil, !servers.contains(where: { $0.state == .serving }) {
+            for index in servers.indices where view.server(servers[index].id)?.state == .serving {
+                servers[index].state = .serving
+            }
+        }
         return servers.sorted { $0.id < $1.id }
     }
 

@@ -7,7 +7,7 @@ internal import Link
 
 /// A server's side of the keepers (docs/decisions/durability.md). Its rooms go to them, and come back
 /// if no other server has a copy. `RoomServer` passes it the links and the turns.
-final class KeeperClient: RoomStore {
+final class KeeperClient: ServerStore {
     private let settings: RoomSettings
     // These never call back into this class, and checks for that would cost each turn 4 %.
     @exclusivity(unchecked) private var feed: KeeperFeed
@@ -22,9 +22,6 @@ final class KeeperClient: RoomStore {
 
     /// Within this time a server that has a missing view sends it, or is removed for its broken link.
     private static let viewsAwaitedMax: Milliseconds = 10_000
-    /// An older record is not restored: a day without a server, and the lifetime of a deserted room.
-    private static let recordAgeMaxSeconds =
-        RoomSettings.downtimeMaxSeconds + UInt64(RoomSettings.endAfterDesertion / 1_000)
 
     init(_ settings: RoomSettings) {
         (self.settings, feed) = (settings, KeeperFeed(settings.durability))
@@ -32,6 +29,8 @@ final class KeeperClient: RoomStore {
 
     var storesRooms: Bool { settings.durability != .off }
     var isIdle: Bool { ledgers.isIdle }
+    var copiesEnds: Bool { false }
+    func mayHave(_ code: RoomCode) -> Bool { false }
 
     func status(of manager: RoomManager) -> StorageStatus {
         var status = StorageStatus()
@@ -88,9 +87,17 @@ final class KeeperClient: RoomStore {
     }
 
     func receive(
-        _ batch: FrameBatch<KeeperFrame>, on link: LinkID, from node: NodeID, now: Milliseconds
+        _ message: ServerLinkMessage, on link: LinkID, from node: NodeID,
+        _ manager: inout RoomManager
     ) {
-        guard feed.links.contains(where: { $0.id == link }) else { return }
+        let now = manager.turn.now
+        if case .ledger(let batch) = message {
+            for frame in batch.frames {
+                ledgers.receive(frame, view: batch.view, on: link, now: now)
+            }
+        }
+        guard case .keeper(let batch) = message, feed.links.contains(where: { $0.id == link })
+        else { return }
         for frame in batch.frames {
             switch frame {
             case .status(let disk, let isStopping):
@@ -102,10 +109,6 @@ final class KeeperClient: RoomStore {
                     header, orphanCount: orphans, view: batch.view, on: link, from: node)
             }
         }
-    }
-
-    func receive(_ batch: FrameBatch<LedgerFrame>, on link: LinkID, now: Milliseconds) {
-        for frame in batch.frames { ledgers.receive(frame, view: batch.view, on: link, now: now) }
     }
 
     // MARK: Turns
@@ -224,7 +227,9 @@ final class KeeperClient: RoomStore {
     }
 
     /// Stores all copies of a parked server as they are.
-    func park(_ manager: RoomManager) {
+    func park(_ manager: inout RoomManager) {
+        guard storesRooms, !manager.isParked else { return }
+        manager.park(now: manager.turn.now)
         feed.end()
         for stored in allRecords(of: manager) { feed.put(stored) }
     }
@@ -242,10 +247,7 @@ final class KeeperClient: RoomStore {
     // MARK: Orders and results
 
     func refusal(ofOrder isOrder: Bool) -> String? {
-        guard hasLedger else { return "no node can store matches: give one a state-dir" }
-        guard isOrder, roster.hasFullLedger else { return nil }
-        return
-            "results that the webhook has not accepted fill results-size; see hokmd webhooks status"
+        !hasLedger ? StoreRefusal.noDisk : isOrder && roster.hasFullLedger ? StoreRefusal.full : nil
     }
 
     func post(from running: ReplicatedRoom) { ledgers.posting.append(running) }
@@ -281,7 +283,7 @@ final class KeeperClient: RoomStore {
         if let newer = restorer.horizon, newer != horizon {
             for link in feed.links { feed.send(.horizon(newer), on: link.id) }
         }
-        // The keepers' status may have arrived in this
+        // The keepers' status may have arrived in this turn.
         wakeRooms(&manager)
         for stored in outdated
         where manager.rooms[stored.room] == nil && !isReplacedByCopy(stored, at: manager) {
@@ -327,10 +329,6 @@ final class KeeperClient: RoomStore {
             return .ended(epoch: max(stored.epoch, missing.endedIn ?? 0))
         }
         invariant(restorer.unproven.isEmpty, "no former holder of a restored room can play on")
-        turn.counters.roomsRestored += 1
-        if room.state.restoration.isDealtAnew, room.state.restoration.wasOutdated {
-            turn.counters.roomsDealtAnew += 1
-        }
         return .restored(room)
     }
 
@@ -375,15 +373,6 @@ final class KeeperClient: RoomStore {
             turn.counters.recordsUnusable += 1
             return nil
         }
-        let expiry = stored.savedAt + Self.recordAgeMaxSeconds
-        guard expiry <= turn.tokens.wallClock else { return room }
-        // The writer's clock may have been wrong too, so a match with a stake is never given up.
-        let isKept = expiry > turn.tokens.earliest || !room.state.isOpen
-        if isKept {
-            turn.counters.roomsKeptPastExpiry += 1
-        } else {
-            turn.counters.roomsStoredTooLong += 1
-        }
-        return isKept ? room : nil
+        return StoredRooms.admits(room, savedAt: stored.savedAt, in: &turn) ? room : nil
     }
 }

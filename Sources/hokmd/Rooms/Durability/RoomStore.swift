@@ -2,8 +2,8 @@ internal import Game
 internal import Ledger
 internal import Link
 
-/// All that rooms, copies, takeovers and the site's requests need from disks. `KeeperClient`
-/// implements it, and no other part of a server deals with keepers or ledgers.
+/// All that rooms, copies, takeovers and the site's requests need from disks. `KeeperClient` and
+/// `StoreClient` implement it.
 protocol RoomStore: AnyObject {
     /// - Parameter before: the servers of the previous view.
     func installed(_ cluster: ClusterStatus, after before: [ServerInstance], now: Milliseconds)
@@ -15,9 +15,13 @@ protocol RoomStore: AnyObject {
     func save(
         _ copy: inout HeldCopy, of code: RoomCode, _ cluster: ClusterStatus, in turn: RoomsTurn)
     func remove(_ code: RoomCode, through epoch: UInt64)
+    /// Whether a room that has ended stays until its successors and the store have its end.
+    var copiesEnds: Bool { get }
 
     /// Whether stored rooms may still turn up in this view. They come by `RoomManager.expect`.
     var isSearching: Bool { get }
+    /// Whether the room may be in a store that does not answer.
+    func mayHave(_ code: RoomCode) -> Bool
     /// Whether no room can return any more, from a disk or with a server that was cut off.
     func hasAllRooms(in map: ServerMap) -> Bool
     func restore(_ missing: MissingRoom, by map: ServerMap, in turn: inout RoomsTurn)
@@ -46,6 +50,8 @@ struct MissingRoom {
     let isOwnCopyStored: Bool
     /// The epoch in which the room is known to have ended.
     let endedIn: UInt64?
+    /// Whether other servers may still send views that this one has missed.
+    let awaitsViews: Bool
 }
 
 enum RestoreOutcome {

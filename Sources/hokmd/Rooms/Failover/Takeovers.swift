@@ -198,11 +198,16 @@ struct Takeovers {
         let missing = MissingRoom(
             code: code, takeover: takeover, copy: stale,
             isOwnCopyStored: copies[code]?.storedIn != nil,
-            endedIn: rooms.ended.epoch(of: code))
+            endedIn: rooms.ended.epoch(of: code), awaitsViews: cluster.history.awaitedUntil != nil)
         switch store.restore(missing, by: map, in: &turn) {
         case .restored(let room): return start(room, formerHolders: [])
         case .ended(let epoch): rooms.recordEnd(of: code, epoch: epoch, in: &turn)
         case .wait: if stale == nil { return [] }
+        // No server is left that could have a newer copy.
+        case .notStored
+        where stale != nil && settings.usesStore && store.hasAllRooms(in: map)
+            && !missing.awaitsViews:
+            return giveUp(code, &rooms, &copies, in: &turn)
         case .notStored: break
         }
         guard let stale else { return pending.removeValue(forKey: code)?.waiting ?? [] }

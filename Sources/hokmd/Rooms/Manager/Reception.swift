@@ -25,6 +25,10 @@ struct Reception {
         _ attach: Attach, of arrival: Arrival, to code: RoomCode, _ rooms: inout RunningRooms,
         _ cluster: ClusterStatus, in turn: inout RoomsTurn
     ) {
+        // The answer depends on the commit of the room's end, so the gateway must ask again.
+        guard rooms[code]?.room.hasEnded != true else {
+            return turn.send(.moved(arrival.session), to: arrival.gateway)
+        }
         var refusal: ErrorCode?
         do throws(ErrorCode) {
             guard try prepare(for: attach, of: arrival, to: code, &rooms, cluster, in: &turn) else {
@@ -126,7 +130,7 @@ struct Reception {
             try Level1.requireSupport(of: options, by: arrival)
         case .rejoin(let rejoin):
             guard rooms[code]?.room.state.instance != rejoin.roomInstance else { break }
-            let isGone = options != nil || cluster.canConfirmAbsence(code)
+            let isGone = options != nil || cluster.canConfirmAbsence(code) && !store.mayHave(code)
             if isGone, rooms.ended.epoch(of: code) == nil {
                 countVanished(code, rejoin.roomInstance, cluster, in: &turn)
             }
@@ -152,7 +156,7 @@ struct Reception {
     func mayReturn(
         _ code: RoomCode, _ ended: EndedRooms, _ cluster: ClusterStatus, now: Milliseconds
     ) -> Bool {
-        guard cluster.canConfirmAbsence(code) else { return true }
+        guard cluster.canConfirmAbsence(code), !store.mayHave(code) else { return true }
         return ended.epoch(of: code) == nil && !store.hasAllRooms(in: cluster.map)
             && cluster.history.mayHaveLost(code, in: cluster, now: now)
     }

@@ -250,7 +250,11 @@ public struct RoomManager {
     /// Installs a newer view. Rooms whose owner changes stop, and their copies are offered to the
     /// new owner. This server takes over the rooms that the view assigns to it.
     mutating func install(_ view: View, now: Milliseconds) {
-        guard view.number > map.number, !isParked else { return }
+        // A parked server stays in the view while its node hands the store over, and must confirm that
+        // it has no offer.
+        guard view.number > map.number, !isParked || settings.usesStore && holdsNothing else {
+            return
+        }
         turn.advance(to: now)
         let (previous, before) = (map.number, map.servers)
         cluster.install(view, now: turn.now)
@@ -311,7 +315,7 @@ public struct RoomManager {
         }
     }
 
-    private mutating func decideTakeover(of code: RoomCode) {
+    mutating func decideTakeover(of code: RoomCode) {
         invariant(!isParked, "a parked server takes no room over")
         handle(takeovers.decide(code, &rooms, &copies, cluster, in: &turn))
     }

@@ -58,6 +58,8 @@ struct RunningRooms {
         running.room.state.audience.markChanged()
         all[running.code] = running
         unreplicated.insert(running.code)
+        if store.copiesEnds { ended.forget(running.code) }
+        guard !running.room.hasEnded else { return markChanged(running) }
         running.room.begin(at: turn.now, tokens: turn.tokens)
         finishChange(of: running, since: nil, in: &turn)
     }
@@ -155,7 +157,7 @@ struct RunningRooms {
     mutating func change(
         _ code: RoomCode, in turn: inout RoomsTurn, _ body: (inout Room, inout SplitMix64) -> Void
     ) {
-        guard let running = all[code] else { return }
+        guard let running = all[code], !running.room.hasEnded else { return }
         let before = running.room.metrics()
         running.room.begin(at: turn.now, tokens: turn.tokens)
         body(&running.room, &generator)
@@ -191,7 +193,12 @@ struct RunningRooms {
             running.matches.record(
                 isStart: after.isInMatch, in: running.room.state.audience.revision + 1)
         }
-        if running.room.hasEnded {
+        if running.room.hasEnded, store.copiesEnds {
+            (running.room.state.duty, running.room.state.needsCheckpoint) = (.remove, true)
+            abandoned.remove(running.code)
+            running.room.state.audience.markChanged()
+            markChanged(running)
+        } else if running.room.hasEnded {
             end(running, in: &turn)
         } else {
             markChanged(running)
@@ -276,7 +283,11 @@ struct RunningRooms {
     /// Replicates every room that changed in this turn.
     mutating func replicateChanges(in turn: inout RoomsTurn) {
         guard !changed.isEmpty else { return }
-        for running in changed {
+        var next = 0
+        // A room that ends here is added again.
+        while next < changed.count {
+            let running = changed[next]
+            next += 1
             running.isMarkedChanged = false
             let code = running.code
             guard !running.hasStopped else { continue }
@@ -287,7 +298,11 @@ struct RunningRooms {
             gauges.replace(&running.gauges, by: RoomGauges(of: running))
             running.plannedDeadline = running.nextDeadline
             timers.schedule(code, at: running.plannedDeadline)
-            if running.room.canEnd() { change(code, in: &turn) { _, _ in } }
+            if running.room.hasEnded {
+                if running.isSettled { end(running, in: &turn) }
+            } else if running.room.canEnd() {
+                change(code, in: &turn) { _, _ in }
+            }
         }
         changed.removeAll(keepingCapacity: true)
     }

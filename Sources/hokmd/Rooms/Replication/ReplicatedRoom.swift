@@ -10,6 +10,7 @@ final class ReplicatedRoom {
     var room: Room
     var replication: RoomReplication
     var storage = RoomStorage()
+    var saves = RoomSaves()
     /// Whether the room has ended or left this server.
     var hasStopped = false
     /// Whether the players were told that the room is paused.
@@ -27,7 +28,7 @@ final class ReplicatedRoom {
     var gauges = RoomGauges()
     var matches = MatchTally()
     /// Whether the room's first event for the ledgers is on its way.
-    private var isPosting = false
+    var isPosting = false
     /// Since when the players have waited for the ledgers.
     private(set) var heldSince: Milliseconds?
 
@@ -37,7 +38,7 @@ final class ReplicatedRoom {
 
     /// Since when the game has been paused because a copy, a record or a result is unacknowledged.
     var pendingSince: Milliseconds? {
-        replication.pendingSince ?? storage.pendingSince ?? heldSince
+        replication.pendingSince ?? storage.pendingSince ?? saves.pendingSince ?? heldSince
     }
 
     /// The next time at which the room needs attention.
@@ -48,6 +49,18 @@ final class ReplicatedRoom {
             return notice ?? replication.retryAt
         }
         return min(notice, retry)
+    }
+
+    /// Whether the successors and the store have all that they need.
+    var isSettled: Bool {
+        replication.isSafe && replication.pendingSince == nil && saves.unstored == nil
+    }
+
+    /// The record of the committed revision; nil if the room has changed since and has no successor.
+    func committedRecord(at now: Milliseconds) -> [UInt8]? {
+        replication.committedRecord
+            ?? (room.state.audience.newestRevision == replication.committed
+                ? room.ownRecord(at: now) : nil)
     }
 
     /// Tells the sessions that the room no longer runs here.
@@ -92,7 +105,7 @@ final class ReplicatedRoom {
     /// former holders are told to drop their copies.
     private func releaseCommitted(store: any RoomStore, in turn: inout RoomsTurn) {
         invariant(replication.committed <= room.state.audience.revision, "a commit has a state")
-        var released = min(replication.committed, storage.released)
+        var released = min(replication.committed, min(storage.released, saves.released))
         if let first = room.state.site?.unstored.first?.revision {
             if first <= released, replication.isSafe, !isPosting {
                 isPosting = true

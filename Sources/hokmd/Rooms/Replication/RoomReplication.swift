@@ -78,6 +78,11 @@ struct RoomReplication {
 
     var hasSuccessor: Bool { !successors.isEmpty }
 
+    /// The record of the committed revision, if a successor holds it.
+    var committedRecord: [UInt8]? {
+        successors.first { $0.acknowledged?.revision == committed }?.acknowledged?.record
+    }
+
     /// When the next copy may be sent to a successor that refused one.
     var retryAt: Milliseconds? {
         successors.compactMap { $0.retryAt }.min()

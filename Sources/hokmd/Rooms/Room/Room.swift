@@ -25,6 +25,7 @@ struct Room {
 
     init(state: RoomState, bots: Bots, expiry: RoomExpiry, occupancy: Occupancy) {
         (self.state, self.bots, self.expiry, self.occupancy) = (state, bots, expiry, occupancy)
+        hasEnded = state.duty == .remove
     }
 
     init(_ identity: TableIdentity, settings: RoomSettings, now: Milliseconds) {

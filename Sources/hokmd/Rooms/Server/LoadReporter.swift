@@ -72,7 +72,7 @@ struct LoadReporter {
             effects.append(.sendToLocalScaler(message))
             sendToScalers(.scaler, encoded, except: link, effects: &effects)
         case .weight(let factor): weightFactor = factor
-        case .sessions, .peers, .keeper, .ledger, .role, .unknown:
+        case .sessions, .peers, .keeper, .ledger, .store, .role, .unknown:
             preconditionFailure("this message is no report")
         }
     }

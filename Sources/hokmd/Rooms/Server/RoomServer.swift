@@ -15,7 +15,7 @@ public import PlayerProtocol
 /// for each receiver become one batch.
 public struct RoomServer {
     public private(set) var manager: RoomManager
-    private let store: KeeperClient
+    private let store: any ServerStore
     private var desk: SiteDesk
     var reporter: LoadReporter
     private var lobby: LobbyService
@@ -33,7 +33,7 @@ public struct RoomServer {
         wasSingleNode: Bool = false, using random: inout some RandomNumberGenerator,
         newSecret: @escaping @Sendable () -> Game.Seed
     ) {
-        store = KeeperClient(settings)
+        store = settings.usesStore ? StoreClient(settings) : KeeperClient(settings)
         desk = SiteDesk(store: store)
         reporter = LoadReporter(settings: settings)
         lobby = LobbyService(on: instance.id, seed: random.next())
@@ -164,9 +164,8 @@ public struct RoomServer {
 
     /// Stops all rooms for good and sends them to the keepers. Wait for `hasParked` afterwards.
     public mutating func park(now: Milliseconds) {
-        guard store.storesRooms, !manager.isParked else { return finishTurn(now) }
-        manager.park(now: now)
-        store.park(manager)
+        manager.turn.advance(to: now)
+        store.park(&manager)
         finishTurn(now)
     }
 
@@ -227,12 +226,9 @@ public struct RoomServer {
                     .closeLink(link, reason: "too many frames before both links were up"))
             case (.kept, _)?, nil: break
             }
-        case .keeper(let batch):
-            store.receive(batch, on: link, from: node, now: now)
-            finishTurn(now)
-        case .ledger(let batch):
-            store.receive(batch, on: link, now: now)
+        case .keeper, .ledger, .store:
             manager.turn.advance(to: now)
+            store.receive(message, on: link, from: node, &manager)
             desk.handleAnswers(&manager)
             finishTurn(now)
         case .load, .loads, .nodeReport, .scaler, .weight:

@@ -1,3 +1,4 @@
+public import ClusterStore
 public import Core
 public import Game
 public import Gossip
@@ -22,6 +23,7 @@ public enum RoomServerEffect: Equatable, Sendable {
     case sendToPeer(FrameBatch<PeerFrame>, ServerInstance, on: LinkID)
     case sendToKeeper(FrameBatch<FeedFrame>, on: LinkID)
     case sendToLedger(FrameBatch<LedgerFrame>, on: LinkID)
+    case sendToStore(FrameBatch<StoreFrame>, on: LinkID)
     /// Answers the `MatchRequest` with this ticket.
     indirect case answer(ticket: UInt64, MatchAnswer)
     /// Sends a frame that is encoded already.

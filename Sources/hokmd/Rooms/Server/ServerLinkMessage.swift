@@ -1,3 +1,4 @@
+public import ClusterStore
 public import Core
 public import Ledger
 public import Link
@@ -11,6 +12,7 @@ public enum ServerLinkMessage: Sendable {
     case peers(FrameBatch<PeerFrame>)
     case keeper(FrameBatch<KeeperFrame>)
     case ledger(FrameBatch<LedgerFrame>)
+    case store(FrameBatch<StoreFrame>)
     indirect case load(NodeReport.Load)
     case loads(LoadDigest)
     indirect case nodeReport(NodeReport, encoded: [UInt8])
@@ -26,6 +28,7 @@ public enum ServerLinkMessage: Sendable {
         case .peers: self = .peers(try FrameBatch(decoding: bytes))
         case .keeper: self = .keeper(try FrameBatch(decoding: bytes))
         case .ledger: self = .ledger(try FrameBatch(decoding: bytes))
+        case .store: self = .store(try FrameBatch(decoding: bytes))
         case .load: self = .load(try NodeReport.Load(decoding: bytes))
         case .loads: self = .loads(try LoadDigest(decoding: bytes))
         case .nodeReport:
@@ -45,6 +48,7 @@ public enum ServerLinkMessage: Sendable {
         case .peers(let batch): batch.view
         case .keeper(let batch): batch.view
         case .ledger(let batch): batch.view
+        case .store(let batch): batch.view
         case .load, .loads, .nodeReport, .scaler, .weight, .role, .unknown: 0
         }
     }

@@ -1,3 +1,4 @@
+internal import ClusterStore
 internal import Core
 internal import DequeModule
 internal import Game
@@ -145,6 +146,10 @@ struct SiteDesk {
         let (request, code) = (query.request, query.request.room)
         if case .order(let order) = request.action, let stored, stored.digest != order.digest {
             return answer(query, .conflict(Self.otherOrder))
+        }
+        if stored?.isPruned == true {
+            return answer(
+                query, request.action == .get ? .notFound : .conflict("the match has ended"))
         }
         if let stored, stored.isResult {
             let isLate = request.action == .cancel && !MatchJSON.isCancelled(stored)

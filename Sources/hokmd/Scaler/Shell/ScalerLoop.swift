@@ -269,6 +269,7 @@ final class ScalerLoop {
         disk.runIfActive(eventLoop: loop) { [provisioner] in provisioner.responsible(for: servers) }
             .assumeIsolated().whenSuccess { [self] ended in
                 let snapshot = gossip.snapshot
+                if snapshot.view?.store != nil { gossip.reportEnded(ended, areCertain: true) }
                 let awaited = reports.awaitedServers(in: snapshot)
                 for id in ended where !isStopped {
                     let isNews = snapshot[id] == nil && announcedEnds.insert(id).inserted

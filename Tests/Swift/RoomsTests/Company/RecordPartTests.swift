@@ -48,6 +48,7 @@ private enum LaterPart: RecordPart {
         stage.watch(name: "Bo")
         _ = stage.room.state.register(user: "u1")
         stage.room.state.restoration.informed = 5
+        stage.room.state.duty = .save
         for part in later.all { #expect(part.isNeeded(by: stage.room.state) == true) }
         let parts = RecordParts(format: format, all: later.all.reversed())
         let read = try room(stage.room.record(at: stage.now, parts: parts))

@@ -44,6 +44,8 @@ final class DiskStage {
         var token = ""
         var version: UInt64 = 0
         var inputs: UInt64 = 0
+        /// Whether the latest `joined` had the whole state.
+        var gotState = false
         var refusal: ErrorCode?
         var notices: [String] = []
     }
@@ -60,8 +62,12 @@ final class DiskStage {
     var voters: [Node] = []
     var players: [Player] = []
     let ledgers: StageLedgers?
+    /// Takes the place of keepers and ledgers. Set it before the first node.
+    var store: StageStore?
+    /// These nodes learn no view, and get no frames of other servers.
+    var isolated: Set<NodeID> = []
     private(set) var answers: [UInt64: MatchAnswer] = [:]
-    private var view: View?
+    private(set) var view: View?
     private var sessions: UInt64 = 0
     private let gateway = GatewayID(1)
     private let secrets = StageSecrets()
@@ -88,9 +94,10 @@ final class DiskStage {
             node.header.flatMap { try? Keeper(node: node.id, header: $0, records: node.records) }
             ?? Keeper(node: node.id, hasDisk: node.hasDisk)
         if node.hasDisk { ledgers?.start(node.id, now: now) }
+        store?.start(node)
         guard node.isServer else { return }
         var settings = RoomSettings()
-        settings.durability = durability
+        (settings.durability, settings.usesStore) = (durability, store != nil)
         var generator = SplitMix64(seed: 1)
         node.server = RoomServer(
             settings: settings, tokens: tokens, instance: node.instance,
@@ -112,6 +119,7 @@ final class DiskStage {
             (node.server, node.keeper, node.unfinished) = (nil, nil, nil)
             (node.status, node.dialled) = (.failed, [])
             ledgers?.kill(node.id)
+            store?.kill(node)
             for other in nodes {
                 other.server?.linkDown(peerLink(to: node, .dialled), now: now)
                 other.server?.linkDown(keeperLink(from: node), now: now)
@@ -134,7 +142,7 @@ final class DiskStage {
     }
 
     func restart(_ all: Node...) {
-        for node in all where node.keeper != nil { kill(node) }
+        for node in all where node.status == .alive { kill(node) }
         // The keepers learn of the old instances' end before they dial the new ones.
         announce()
         for node in all { start(node) }
@@ -143,14 +151,21 @@ final class DiskStage {
 
     /// Installs a view with these servers, or else with all running ones.
     func agree(on servers: [Node]? = nil) {
-        view = View(
-            number: (view?.number ?? 0) + 1, lineage: lineage,
-            servers: (servers ?? nodes.filter { $0.server != nil }).map {
-                .init(id: $0.id, instance: $0.number)
-            },
-            voters: Voters(voters.map { VoterID(node: $0.id, disk: $0.disk) }))
-        announce()
+        choose(servers ?? nodes.filter { $0.server != nil })
         wait(100)
+    }
+
+    func choose(_ servers: [Node]) {
+        let servers = servers.map {
+            View.Server(
+                id: $0.id, instance: $0.number,
+                state: store != nil && draining.contains($0.instance) ? .draining : .serving)
+        }
+        view = View(
+            number: (view?.number ?? 0) + 1, lineage: lineage, servers: servers,
+            voters: Voters(voters.map { VoterID(node: $0.id, disk: $0.disk) }),
+            store: store?.list(after: view, with: servers))
+        announce()
     }
 
     /// Passes the members and the view to all nodes.
@@ -163,7 +178,8 @@ final class DiskStage {
             metadata.deliversResults = node.hasDisk && ledgers?.hasWebhook == true
             roster.update(node.id, instance: node.number, node.status, metadata)
         }
-        for node in nodes {
+        store?.announce()
+        for node in nodes where !isolated.contains(node.id) {
             node.server?.updateCluster(
                 views: view.map { [$0] } ?? [], draining: draining, seesMajority: seesMajority,
                 roster: roster, now: now)
@@ -180,7 +196,7 @@ final class DiskStage {
         repeat {
             deliver()
             var next = nodes.flatMap { [$0.server?.nextDeadline, $0.keeper?.nextDeadline] }
-            next.append(ledgers?.nextDeadline)
+            next += [ledgers?.nextDeadline, store?.nextDeadline]
             now = min(end, max(now + 1, next.compactMap { $0 }.min() ?? end))
             for node in nodes {
                 node.server?.advance(to: now)
@@ -192,7 +208,11 @@ final class DiskStage {
 
     // MARK: Players
 
-    var owner: Node { nodes.first { $0.server?.manager.cluster.isOwner(of: code) == true }! }
+    /// Set it while two servers count themselves as the owner.
+    var preferredOwner: Node?
+    var owner: Node {
+        preferredOwner ?? nodes.first { $0.server?.manager.cluster.isOwner(of: code) == true }!
+    }
     var table: Table? { nodes.lazy.compactMap { $0.server?.manager.table(of: self.code) }.first }
     var counters: RoomCounters { owner.server!.manager.counters }
 
@@ -214,36 +234,10 @@ final class DiskStage {
 
     func disconnect(_ player: Int) { send(.detach(players[player].session, code)) }
 
-    func resume(_ player: Int, version: UInt64? = nil) {
-        let claim = tokens.open(players[player].token)!
-        attach(player, .resume(claim, version: version ?? players[player].version))
-    }
-
-    func resumeAll() { for player in players.indices { resume(player) } }
-
     func input(_ player: Int, _ input: RoomInput) {
         players[player].inputs += 1
         send(.input(players[player].session, id: 1, code, index: players[player].inputs, input))
     }
-
-    func play(_ count: Int = 1) {
-        for _ in 0..<count {
-            guard let turn = table?.turn, let hand = table?.position.hand else { return }
-            let move: RoomInput =
-                turn.kind == .trump
-                ? .trump(hand.firstPacket.lowest!.suit)
-                : .play(hand.legalPlays(of: turn.seat).lowest!, turn.mark)
-            input(turn.seat.index, move)
-        }
-    }
-
-    func finishHand() {
-        let number = table?.position.handNumber
-        for _ in 0..<60 where table?.position.handNumber == number { play() }
-    }
-
-    /// Whether the players have been sent the room's newest state.
-    var isShown: Bool { players.allSatisfy { $0.version == table?.version } }
 
     private func send(_ frame: GatewayFrame) {
         let owner = owner
@@ -256,6 +250,7 @@ final class DiskStage {
             switch frame {
             case .attached(players[index].session, let attached, let message?):
                 players[index].version = attached.version
+                players[index].gotState = (try? JSONValue.parse(message))?["state"]?["seats"] != nil
                 players[index].token = (try? JSONValue.parse(message))?["token"]?.string ?? ""
             case .refused(players[index].session, let code): players[index].refusal = code
             case .output(let audience, let version, let message)
@@ -275,7 +270,7 @@ final class DiskStage {
         return ServerLink(id: id, peer: peer.instance, purpose: .node, direction: direction)
     }
 
-    private func keeperLink(from node: Node) -> ServerLink {
+    func keeperLink(from node: Node) -> ServerLink {
         ServerLink(
             id: LinkID(node.id.rawValue), peer: node.instance, purpose: .keeper,
             direction: .accepted)
@@ -286,7 +281,7 @@ final class DiskStage {
     private func deliver() {
         var isBusy = true
         while isBusy {
-            isBusy = false
+            isBusy = store?.run() ?? false
             for node in nodes {
                 while let effect = node.server?.popEffect() {
                     perform(effect, of: node)
@@ -310,7 +305,8 @@ final class DiskStage {
             node.server?.setWallClock(wallClock)
             node.server?.processBacklog(now: now) { true }
         case .sendToGateway(let batch, _): batch.frames.forEach(receive)
-        case .sendToPeer(let batch, let peer, _):
+        case .sendToStore(let batch, let link): store?.receive(sent(batch), from: node, on: link)
+        case .sendToPeer(let batch, let peer, _) where !isolated.contains(peer.id):
             self.node(peer.id.rawValue).server?.receive(batch, from: node.instance, now: now)
         case .sendToKeeper(let batch, let link):
             self.node(link.rawValue).keeper?
@@ -357,7 +353,7 @@ final class DiskStage {
         }
     }
 
-    private func sent<Frame>(_ batch: FrameBatch<Frame>) -> FrameBatch<Frame> {
+    func sent<Frame>(_ batch: FrameBatch<Frame>) -> FrameBatch<Frame> {
         let bytes = FrameBatch.encode(batch.frames, view: batch.view)[0]
         let decoded = try? FrameBatch<Frame>(decoding: bytes.span.bytes)
         #expect(decoded == batch)

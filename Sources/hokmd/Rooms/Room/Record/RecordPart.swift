@@ -18,7 +18,7 @@ struct RecordParts {
     var format = RecordFormat.release03
     /// A new part goes at the end, since release 0.3.0 reads nothing after a part that it lacks.
     var all: [any RecordPart.Type] = [
-        SiteRecord.self, SpectatorRecord.self, TableNotes.self, Subscribers.self,
+        SiteRecord.self, SpectatorRecord.self, TableNotes.self, Subscribers.self, StoreDuty.self,
     ]
 
     static let current = RecordParts()

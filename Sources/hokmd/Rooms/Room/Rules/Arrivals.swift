@@ -118,7 +118,8 @@ enum Arrivals {
         room.setOnline(true, seat)
         // A client whose level, seat or match has changed starts from the present state.
         let number = room.position.number(on: seat)
-        guard wasReached, version > room.players[seat]?.needsStateThrough ?? 0,
+        guard wasReached, !room.restoration.isForked(version, on: seat),
+            version > room.players[seat]?.needsStateThrough ?? 0,
             let missed = room.table.commits(after: version),
             !missed.contains(where: { $0.isRematch || $0.changesSeat(of: number) })
         else { return welcome(arrival, to: seat, in: &room) }
@@ -181,6 +182,11 @@ enum Arrivals {
         let (session, gateway) = (arrival.session, arrival.gateway)
         // The seat may have changed since the gateway learned it.
         var seat = room.players.seat(of: session)
+        if room.restoration.isForked(rejoin.version, on: seat),
+            seat != nil || rejoin.version > room.table.version
+        {
+            return room.audience.put(.close(session, .restart), to: gateway)
+        }
         if arrival.level == 1 {
             seat = try Level1.seat(of: session, claimed: rejoin.viewer, in: room)
         } else if seat == nil, room.spectators[session] == nil,
@@ -233,6 +239,7 @@ enum Arrivals {
         _ arrival: Arrival, to seat: Seat?, version: UInt64, answer: [UInt8]?,
         in room: inout RoomState
     ) {
+        if let seat { room.restoration.fork?.seats.remove(seat) }
         var connection = arrival.connection(to: seat)
         connection.hasExtras = Subscribers.register(arrival, in: &room)
         let attached = Attached(

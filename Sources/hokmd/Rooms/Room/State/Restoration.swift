@@ -23,6 +23,9 @@ struct Restoration {
     /// Until when the room's time stands still, unless a player returns first.
     var heldUntil: Milliseconds?
     var doubt: Doubt?
+    /// The version of the exact record, and the seats whose players have not had the state since. If the
+    /// table had played on without the store, their later versions belong to another history.
+    var fork: (version: UInt64, seats: Set<Seat>)?
     /// The seats that were told of the new deal, as bits.
     var informed: UInt8 = 0
 
@@ -32,6 +35,11 @@ struct Restoration {
     static let versionStep: UInt64 = 1 << 20
     static let notice =
         "the server restarted during the hand, so it is dealt anew; the score stands"
+
+    /// Whether a returning player needs the whole state, because no events lead there from this version.
+    func isForked(_ version: UInt64, on seat: Seat?) -> Bool {
+        fork.map { version > $0.version && seat.map($0.seats.contains) != false } ?? false
+    }
 
     /// Far more players than sit down between two records. The count depends on the view, because the
     /// same record may be restored twice.

@@ -23,6 +23,7 @@ struct RoomState {
     var isDealFresh = false
     /// Set by a change that no restart may undo, until the room's record is written.
     var needsCheckpoint = false
+    var duty = StoreDuty.nothing
     var restoration = Restoration()
     var site: SiteState?
     /// Nil until the room has something to note.

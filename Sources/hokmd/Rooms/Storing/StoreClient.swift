@@ -1,0 +1,350 @@
+internal import ClusterStore
+internal import Core
+internal import DequeModule
+internal import Game
+internal import Gossip
+internal import Ledger
+internal import Link
+
+/// A server's side of the store (docs/decisions/store.md). Its rooms, orders and results go there,
+/// and a room comes back if no server has a sure copy.
+final class StoreClient: ServerStore {
+    private enum Purpose {
+        case save(RoomSaver.Save)
+        case list
+        case load(RoomCode)
+        case lookUp(query: UInt64)
+        case removal
+        case stop
+    }
+
+    private enum Stop: Equatable {
+        case running
+        /// The rooms are being stored exactly, here and on the servers that stop too.
+        case flushing(until: Milliseconds)
+        case reporting
+        case over
+    }
+
+    private let settings: RoomSettings
+    // These never call back into this class, and checks for that would cost each turn 4 %.
+    @exclusivity(unchecked) private var connection = StoreConnection<Purpose>()
+    @exclusivity(unchecked) private var saver: RoomSaver
+    private var stored = StoredRooms()
+    private var lease = RoomLease()
+    /// The IDs of the site's queries that have no answer yet.
+    private var lookUps: [UInt64: String] = [:]
+    private var answers: Deque<StoreAnswer> = []
+    private var stop = Stop.running
+    private var hasFlushed = false
+    /// Whether the view, a link or the primary's state has changed.
+    private var needsReview = false
+    private var hasReplicas = false
+    private var hasWebhook = false
+
+    /// The other servers of a cluster that stops take a commit or two.
+    private static let flushTimeMax: Milliseconds = 2_000
+
+    init(_ settings: RoomSettings) {
+        (self.settings, saver) = (settings, RoomSaver(settings.durability))
+    }
+
+    var isIdle: Bool { lookUps.isEmpty }
+    var copiesEnds: Bool { true }
+
+    func status(of manager: RoomManager) -> StorageStatus {
+        var status = StorageStatus()
+        let since = saver.unstored.values.lazy.filter { !$0.hasStopped }.compactMap(\.heldSince)
+            .min()
+        status.resultsWaitedFor = since.map { manager.turn.now - $0 } ?? 0
+        guard settings.durability != .off else { return status }
+        let replicas = manager.map.view?.store?.replicas.map(\.node).sorted() ?? []
+        status.unlinkedKeepers = replicas.filter { !connection.linkedNodes.contains($0) }
+        if connection.isStalled {
+            status.lateKeepers = status.unlinkedKeepers.isEmpty ? replicas : []
+        } else {
+            status.keepers = replicas
+        }
+        status.heldRooms = stored.unproven.isEmpty ? 0 : stored.orphans.count
+        (status.unprovenServers, status.isLeaseOver) = (stored.unproven, saver.policy.isLeaseOver)
+        return status
+    }
+
+    // MARK: The cluster
+
+    func update(_ roster: KeeperRoster, in view: View?) {
+        needsReview = true
+        hasWebhook =
+            view.map { roster.deliversResults(in: $0, ifUnknown: hasWebhook) } ?? roster.hasWebhook
+    }
+
+    func installed(_ cluster: ClusterStatus, after before: [ServerInstance], now: Milliseconds) {
+        (stored, needsReview) = (StoredRooms(), true)
+        guard let view = cluster.map.view, view.store?.replicas.isEmpty == false else { return }
+        // No view can be chosen without the only voter, so that node needs no lease.
+        if view.voters.members.map(\.node) == [cluster.own.id] {
+            lease = RoomLease()
+        } else {
+            lease.begin(now: now)
+        }
+        hasReplicas = true
+    }
+
+    func instanceChanged() {}
+    func majorityChanged() { lease.loseMajority() }
+
+    func linkUp(_ link: LinkID, from node: NodeID, at own: ServerInstance) {
+        connection.linkUp(link, from: node)
+        needsReview = true
+    }
+
+    func linkDown(_ link: LinkID) {
+        connection.linkDown(link)
+        needsReview = true
+    }
+
+    func receive(
+        _ message: ServerLinkMessage, on link: LinkID, from node: NodeID,
+        _ manager: inout RoomManager
+    ) {
+        guard case .store(let batch) = message else { return }
+        let wasStalled = connection.isStalled
+        for frame in batch.frames {
+            if case .check(let id, let room) = frame { answers.append(.check(id: id, room)) }
+            if case .primary = frame { needsReview = true }
+            guard
+                let (purpose, reply) = connection.receive(
+                    frame, view: batch.view, on: link, now: manager.turn.now)
+            else { continue }
+            handle(reply, for: purpose, &manager)
+        }
+        if wasStalled != connection.isStalled { needsReview = true }
+    }
+
+    private func handle(_ reply: StoreReply, for purpose: Purpose, _ manager: inout RoomManager) {
+        switch (purpose, reply) {
+        case (.stop, _): stop = .over
+        case _ where manager.isParked: break
+        case (.save(let save), _) where !save.running.hasStopped: saved(save, reply, &manager)
+        case (.list, .rooms(let codes, let stopped)):
+            stored = StoredRooms(codes, stopped: stopped, at: manager)
+            // The store lacks a running room after `hokmd recover`.
+            for running in manager.rooms.sorted(where: {
+                $0.saves.unstored == nil
+                    && stored.listed?.contains($0.code) == (settings.durability == .off)
+            }) {
+                running.room.state.needsCheckpoint = true
+                manager.wake(running)
+            }
+            for code in stored.orphans.keys { manager.expect(code) }
+            manager.decideTakeovers()
+        case (.load(let code), .room(let room)):
+            guard manager.rooms[code] == nil else { return }
+            stored.orphans[code] = room.map { .loaded($0) }
+            manager.expect(code)
+            manager.decideTakeover(of: code)
+        case (.lookUp(let query), .entry(let entry)):
+            lookUps[query] = nil
+            answers.append(.found(entry, query: query, view: manager.map.number))
+        case (.save, _), (.list, _), (.load, _), (.lookUp, _), (.removal, _): break
+        }
+    }
+
+    private func saved(_ save: RoomSaver.Save, _ reply: StoreReply, _ manager: inout RoomManager) {
+        let (running, now) = (save.running, manager.turn.now)
+        guard reply == .done || running.room.hasEnded else {
+            // The store has another room with this code, or another outcome of this match.
+            connection.send(
+                .remove(running.code, instance: running.room.state.instance, nil), for: .removal,
+                now: now)
+            connection.send(.load(running.code), for: .load(running.code), now: now)
+            return answers.append(.posted(running, isContradicted: true))
+        }
+        saver.stored(save, in: &manager.turn)
+        manager.wake(running)
+        guard save.hasEvent else { return }
+        running.isPosting = true
+        answers.append(.posted(running, isContradicted: false))
+    }
+
+    // MARK: Turns
+
+    func deadline(after now: Milliseconds) -> Milliseconds {
+        let next = min(connection.deadline, lease.deadline ?? .max)
+        if case .flushing(let until) = stop { return min(next, until) }
+        return next
+    }
+
+    func advance(_ manager: inout RoomManager) {
+        let now = manager.turn.now
+        guard hasReplicas, exchange(&needsReview, with: false) || deadline(after: now) <= now else {
+            return
+        }
+        lease.renew(seesMajority: manager.cluster.seesMajority, now: now)
+        let wasSearching = isSearching
+        if connection.update(view: manager.isParked ? nil : manager.map.number, now: now) {
+            beginSession(&manager)
+        }
+        guard !manager.isParked else { return }
+        var policy = RoomSaver.Policy(isActive: true, isLeaseOver: lease.isOver(at: now))
+        let allDrain = manager.map.servers.allSatisfy(manager.cluster.draining.contains)
+        policy.isStopping = allDrain || stop != .running || connection.primary.isStopping
+        policy.playsOn =
+            connection.isStalled && settings.durability == .auto && !policy.isLeaseOver
+            && stop == .running
+        if exchange(&saver.policy, with: policy) != policy {
+            for running in manager.rooms.sorted() { manager.wake(running) }
+        }
+        if wasSearching, !isSearching { manager.decideTakeovers() }
+    }
+
+    private func beginSession(_ manager: inout RoomManager) {
+        let now = manager.turn.now
+        (stored, hasFlushed) = (StoredRooms(), false)
+        saver.startOver()
+        guard !manager.isParked else {
+            return connection.send(.stopped(manager.instance), for: .stop, now: now)
+        }
+        connection.send(.list(manager.instance), for: .list, now: now)
+        for (query, id) in lookUps.sorted(by: <) {
+            connection.send(.lookUp(id), for: .lookUp(query: query), now: now)
+        }
+    }
+
+    func endTurn(_ manager: inout RoomManager) {
+        if connection.session == nil { saver.skipTurn() }
+        while let (command, save) = saver.popSave(in: manager.turn) {
+            connection.send(command, for: .save(save), now: manager.turn.now)
+        }
+        guard saver.policy.isStopping else { return }
+        if let session = connection.session, !hasFlushed, isFlushed(manager) {
+            hasFlushed = true
+            connection.send(.flushed, on: session.link)
+        }
+        guard case .flushing(let until) = stop, until <= manager.turn.now || mayPark(manager) else {
+            return
+        }
+        manager.park(now: manager.turn.now)
+        connection.send(.stopped(manager.instance), for: .stop, now: manager.turn.now)
+        stop = .reporting
+    }
+
+    func takeOutgoing(view: UInt64, effects: inout Deque<RoomServerEffect>) {
+        connection.takeOutgoing(view: view, effects: &effects)
+    }
+
+    // MARK: Stopping
+
+    func park(_ manager: inout RoomManager) {
+        guard stop == .running else { return }
+        (stop, needsReview) = (
+            hasReplicas ? .flushing(until: manager.turn.now + Self.flushTimeMax) : .over, true
+        )
+    }
+
+    /// A server that the view gives no rooms may stop when it holds none. The last servers need their
+    /// successors until all rooms are exact, which the primary announces.
+    private func mayPark(_ manager: borrowing RoomManager) -> Bool {
+        let map = manager.map
+        let isRelieved =
+            !manager.cluster.isInView
+            || map.isDraining(manager.instance) && !map.servers.allSatisfy(map.isDraining)
+        return manager.holdsNothing && (isRelieved || connection.isStalled)
+            || hasFlushed && connection.primary.isFlushed
+    }
+
+    /// Once all offers are decided, a takeover that still waits has no sure copy to store.
+    private func isFlushed(_ manager: borrowing RoomManager) -> Bool {
+        settings.durability == .off
+            || manager.rooms.all.values.allSatisfy { $0.saves.isExact && !$0.room.hasEnded }
+                && (!manager.cluster.isInView
+                    || manager.takeovers.hasAllOffers(in: manager.map, at: manager.instance))
+                && !manager.takeovers.hasQueue
+                && manager.takeovers.pending.values.allSatisfy {
+                    $0.asked.count <= $0.tombstones.count
+                }
+    }
+
+    func hasParked(_ manager: RoomManager) -> Bool {
+        stop == .over || stop == .reporting && connection.isStalled
+    }
+
+    // MARK: Rooms
+
+    func save(_ running: ReplicatedRoom, in turn: inout RoomsTurn) {
+        saver.update(running, isListed: stored.listed?.contains(running.code), in: &turn)
+    }
+
+    /// A copy is never stored: the store has the room from its owner.
+    func save(
+        _ copy: inout HeldCopy, of code: RoomCode, _ cluster: ClusterStatus, in turn: RoomsTurn
+    ) {}
+
+    /// Only a room's own end deletes its record.
+    func remove(_ code: RoomCode, through epoch: UInt64) {
+        if saver.unstored[code]?.hasStopped == true { saver.forget(code) }
+    }
+
+    var isSearching: Bool { hasReplicas && stored.listed == nil && !connection.isStalled }
+
+    func mayHave(_ code: RoomCode) -> Bool {
+        hasReplicas && (stored.listed == nil || stored.orphans[code] != nil)
+    }
+
+    func hasAllRooms(in map: ServerMap) -> Bool {
+        stored.listed != nil && stored.unproven.isEmpty && settings.durability != .off
+    }
+
+    func forget(_ code: RoomCode) { stored.orphans[code] = nil }
+
+    func restore(_ missing: MissingRoom, by map: ServerMap, in turn: inout RoomsTurn)
+        -> RestoreOutcome
+    {
+        let code = missing.code
+        guard let orphan = stored.orphans[code] else { return .notStored }
+        // The views that this server has missed may still show that a copy is sure.
+        guard stored.unproven.isEmpty, missing.copy == nil || !missing.awaitsViews else {
+            return .wait
+        }
+        switch orphan {
+        case .listed:
+            stored.orphans[code] = .loading
+            connection.send(.load(code), for: .load(code), now: turn.now)
+        case .loading: break
+        case .loaded(let saved):
+            forget(code)
+            if let room = StoredRooms.room(from: saved, view: map.number, settings, in: &turn) {
+                return .restored(room)
+            }
+            connection.send(
+                .remove(code, instance: saved.instance, nil), for: .removal, now: turn.now)
+            return .ended(epoch: map.number)
+        }
+        return .wait
+    }
+
+    // MARK: Orders and results
+
+    var reportsResults: Bool { hasReplicas && (hasWebhook || settings.reportsResults) }
+
+    func refusal(ofOrder isOrder: Bool) -> String? {
+        !hasReplicas
+            ? StoreRefusal.noDisk : isOrder && connection.primary.isFull ? StoreRefusal.full : nil
+    }
+
+    /// An event goes to the store with its room.
+    func post(from running: ReplicatedRoom) {}
+
+    func lookUp(_ id: String, query: UInt64, now: Milliseconds) {
+        lookUps[query] = id
+        // The site repeats its requests, which would pile up behind a batch that can't commit.
+        guard now - (connection.waitingSince ?? now) < SiteDesk.queryTimeMax else { return }
+        connection.send(.lookUp(id), for: .lookUp(query: query), now: now)
+    }
+
+    func review(now: Milliseconds, isNeeded: (UInt64) -> Bool) {
+        lookUps = lookUps.filter { isNeeded($0.key) }
+    }
+
+    func popAnswer(now: Milliseconds) -> StoreAnswer? { answers.popFirst() }
+}

@@ -1,0 +1,75 @@
+internal import ClusterStore
+internal import Core
+internal import Game
+internal import Gossip
+internal import Link
+
+/// The stored rooms that a server owns but does not run. They are the last resort of a takeover.
+///
+/// No other server changes them in this view, so one list holds for a whole session.
+struct StoredRooms {
+    enum Orphan {
+        case listed
+        case loading
+        case loaded(SavedRoom)
+    }
+
+    var orphans: [RoomCode: Orphan] = [:]
+    /// The rooms of the list; nil until it has arrived.
+    private(set) var listed: Set<RoomCode>?
+    /// The servers of earlier views that may still run rooms. No room is restored meanwhile.
+    private(set) var unproven: [NodeID] = []
+
+    init() {}
+
+    init(_ codes: [RoomCode], stopped: [ServerInstance], at manager: borrowing RoomManager) {
+        listed = Set(codes)
+        for code in codes where manager.rooms[code] == nil { orphans[code] = .listed }
+        unproven = (manager.map.view?.store?.departed ?? [])
+            .filter { !stopped.contains(ServerInstance(id: $0.node, instance: $0.instance)) }.map(
+                \.node)
+    }
+
+    /// Nil if the record is unreadable or has expired.
+    static func room(
+        from saved: SavedRoom, view: UInt64, _ settings: RoomSettings, in turn: inout RoomsTurn
+    ) -> Room? {
+        guard
+            var room = try? Room(
+                record: saved.record, revision: saved.revision, settings: settings, now: turn.now),
+            room.state.restore(from: saved.isExact ? .exact : .checkpoint, inView: view)
+        else {
+            turn.counters.recordsUnusable += 1
+            return nil
+        }
+        // A client's version is no evidence, so no player can force a new deal.
+        (room.state.restoration.doubt, room.state.duty) = (nil, .save)
+        if saved.isExact {
+            room.state.restoration.fork = (
+                room.state.table.version, Set(room.state.players.seats { _ in true })
+            )
+        }
+        return admits(room, savedAt: saved.savedAt, in: &turn) ? room : nil
+    }
+
+    /// Counts a room as restored, unless its record is too old: a day without a server, and the
+    /// lifetime of a deserted room.
+    static func admits(_ room: Room, savedAt: UInt64, in turn: inout RoomsTurn) -> Bool {
+        let expiry =
+            savedAt + RoomSettings.downtimeMaxSeconds
+            + UInt64(RoomSettings.endAfterDesertion / 1_000)
+        if expiry <= turn.tokens.wallClock {
+            // The writer's clock may have been wrong too, so a match with a stake is never given up.
+            guard expiry > turn.tokens.earliest || !room.state.isOpen else {
+                turn.counters.roomsStoredTooLong += 1
+                return false
+            }
+            turn.counters.roomsKeptPastExpiry += 1
+        }
+        turn.counters.roomsRestored += 1
+        if room.state.restoration.isDealtAnew, room.state.restoration.wasOutdated {
+            turn.counters.roomsDealtAnew += 1
+        }
+        return true
+    }
+}

@@ -61,24 +61,32 @@ struct Daemon: Sendable {
         }
         if !isHidden { log.warning("core dumps", metadata: ["reason": "the kernel allows them"]) }
         let connectionsMax = raiseDescriptors(log)
+        try StoreSwitch(settings: settings).checkStoredView()
         let keyring = try KeyFile.keyring(of: settings)
         let policy = settings.mode.hasScaler ? try ScalerRuntime.InitialPolicy(settings) : nil
         try FilesCheck(settings: settings).requireUsable()
         let folder = settings.stateDirectory?.text
+        var storeLoss: String?
         if let folder {
-            try await StoredRoomsCheck(settings: settings, keyring: keyring, folder: folder)
-                .run(log: log)
+            if settings.rooms.usesStore {
+                storeLoss = try ReplicaCheck(settings: settings, keyring: keyring, folder: folder)
+                    .run()
+            } else {
+                try await StoredRoomsCheck(settings: settings, keyring: keyring, folder: folder)
+                    .run(log: log)
+            }
             ClockFile(folder: folder).load(log: log)
         }
         // Before gossip starts: from then on the node is a member, and has to leave in order.
         let signals = await Signals(log: log)
         let inheritance = try await predecessor?.inherit(settings, connections: connectionsMax)
         let gossip = try await startGossip(keyring, inheriting: inheritance?.gossip, log: log)
+        StoreSwitch(settings: settings).watch(gossip)
         if let folder {
             MachineFile(folder: folder).save()
             ClockFile(folder: folder).keepSaving()
         }
-        let node = LocalNode(name: gossip.snapshot.own.name)
+        let node = LocalNode(name: gossip.snapshot.own.name, storeLoss: storeLoss)
         node.loops.add(gossip.eventLoop)
         node.metrics.collect { output.families }
         FirstProcess.reapOrphans(on: gossip.eventLoop)
@@ -155,8 +163,8 @@ struct Daemon: Sendable {
             predecessor?.report(error)
             Failure.exit(with: error)
         }
-        if predecessor != nil, let keeper = parts.node.game?.keeper {
-            await GameService.open(keeper, settings)
+        if predecessor != nil, let storage = parts.node.game?.storage {
+            await GameService.open(storage, settings)
         }
         guard let upgrader else { return }
         await upgrader.run()

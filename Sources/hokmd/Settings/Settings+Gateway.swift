@@ -57,9 +57,11 @@ extension Settings {
     var roomsDrainTime: Duration { mode == .server ? .seconds(60) : .seconds(1) }
 
     /// How long a stop may take before the remaining services are cancelled. In mode `all` a node
-    /// must be gone 5 s after SIGTERM.
+    /// must be gone 5 s after SIGTERM, unless another disk has to copy the store first.
     var stopTimeMax: Duration {
-        mode == .all ? .milliseconds(4_500) : playersSpread + roomsDrainTime + .seconds(5)
+        // A replica has as long as a server, which service managers are configured to allow.
+        if rooms.usesStore, stateDirectory != nil { return playersSpread + .seconds(65) }
+        return mode == .all ? .milliseconds(4_500) : playersSpread + roomsDrainTime + .seconds(5)
     }
 
     var originPolicy: OriginPolicy { OriginPolicy(allowed: origins.map(\.text)) }

@@ -12,7 +12,7 @@ extension Settings {
 
     /// The value of `inheritedVariable`; empty if all options have their defaults.
     var inheritedText: String {
-        Self.table.filter { $0.inherited == .always && !hasDefault($0) }
+        (Self.table + Self.testTable).filter { $0.inherited == .always && !hasDefault($0) }
             .map { "\($0.name)=\(Self.escaped(text(of: $0)))" }.joined(separator: ",")
     }
 
@@ -48,7 +48,8 @@ extension Settings {
         if text.hasPrefix("/") { text = String(decoding: (try? read(text)) ?? [], as: UTF8.self) }
         for pair in text.split(separator: ",").map({ $0.split(separator: "=", maxSplits: 1) }) {
             // The scaler may be of a newer release, with other options and values.
-            guard pair.count == 2, let setting = Self.table.first(where: { $0.name == pair[0] }),
+            guard pair.count == 2,
+                let setting = (Self.table + Self.testTable).first(where: { $0.name == pair[0] }),
                 setting.inherited == .always || setting.sets(\.machine), hasDefault(setting)
             else { continue }
             let value = Self.unescaped(pair[1])
@@ -84,7 +85,7 @@ extension Settings {
         return rows.filter { hasDefault($0) && names.contains($0.name) }.map(\.name)
     }
 
-    private func hasDefault(_ setting: Setting) -> Bool {
+    func hasDefault(_ setting: Setting) -> Bool {
         setting.texts(self) == setting.texts(Settings())
     }
 

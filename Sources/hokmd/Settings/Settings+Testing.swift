@@ -1,4 +1,5 @@
 import Gossip
+import Rooms
 
 /// Options for tests of whole clusters. They appear in no documentation and can't be set in the
 /// configuration file. hokmd refuses them unless an environment variable states that this is a
@@ -10,13 +11,21 @@ extension Settings {
     static let testTable: [Setting] = [
         Setting(
             "time-scale", \.timeScale, in: TimeScale(0.01)...TimeScale(100), inherited: .never,
-            "Real seconds per second of this node's clock. Must be the same on all nodes.")
+            "Real seconds per second of this node's clock. Must be the same on all nodes."),
+        Setting(
+            "store", \.rooms.usesStore, inherited: .always,
+            "Use the store instead of keepers and ledgers. Only for all nodes of a new cluster."),
     ]
 
     /// Throws if one of these options is used outside a test.
     func requireTest(_ variable: (String) -> String?) throws(SettingsError) {
-        guard timeScale != .real, variable(Self.testVariable) != "1" else { return }
-        throw .flag("--time-scale is for tests only: it requires \(Self.testVariable)=1")
+        guard variable(Self.testVariable) != "1" else { return }
+        // The scaler that has launched this server has passed this check.
+        let isLaunched = variable(Self.inheritedVariable) != nil
+        for setting in Self.testTable
+        where !hasDefault(setting) && !(isLaunched && setting.inherited == .always) {
+            throw .flag("\(setting.flag) is for tests only: it requires \(Self.testVariable)=1")
+        }
     }
 }
 

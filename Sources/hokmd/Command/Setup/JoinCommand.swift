@@ -4,6 +4,7 @@ import Gossip
 import NIOCore
 import NIOPosix
 import Store
+import StoreFile
 
 /// `hokmd join`: makes this machine a node of the cluster that issued an invitation.
 struct JoinCommand: ParsableCommand {
@@ -133,6 +134,9 @@ struct JoinCommand: ParsableCommand {
             do {
                 try FormerCluster.leave(stateDirectory: folder)
                 try SealedStore.putAside(in: folder)
+                if file.settings.rooms.usesStore {
+                    try DatabaseFiles(path: "\(folder)/\(ReplicaFile.name)").putAside()
+                }
             } catch { throw Failure(.failed, "\(error)") }
         }
         try file.store(keyring)

@@ -31,6 +31,10 @@ struct RecoverAction {
     private func reason(_ refusal: RecoveryRefusal) -> String {
         switch refusal {
         case .noCluster: "this node is not in a cluster yet"
+        case .hasMajority where !gossip.snapshot.absentReplicas.isEmpty:
+            "the store waits for replicas. Bring them back, or add a node with a state-dir. If all "
+                + "disks with its data are gone for good, run: hokmd recover --lost "
+                + names(gossip.snapshot.absentReplicas)
         case .hasMajority: "a majority of the voters is reachable: the cluster needs no recovery"
         case .cannotVote:
             "this node drains, cannot write to its state-dir, or was launched by a scaler: "
@@ -38,7 +42,7 @@ struct RecoverAction {
         case .tooEarly(let left):
             "the missing voters may still return: try again in \(left.components.seconds + 1) s"
         case .unconfirmed(let missing):
-            "the missing voters may still run behind a cut network. Make sure that they are off "
+            "the missing \(gossip.snapshot.replicas.contains(where: missing.contains) ? "nodes" : "voters") may still run behind a cut network. Make sure that they are off "
                 + "for good, then run: hokmd recover --lost \(names(missing))"
         case .alive(let ids): "still reachable, so not lost: \(names(ids))"
         case .busy: "another recovery has just been tried: try again in a few seconds"

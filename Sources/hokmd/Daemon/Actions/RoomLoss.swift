@@ -66,6 +66,8 @@ struct RoomLoss {
 
     private func takenOver(by id: NodeID) -> Int {
         let status = id == before.own.id ? reports.own?.status : reports.status(of: id)
-        return status?.figures?.totals[.roomsMoved] ?? 0
+        guard let totals = status?.figures?.totals else { return 0 }
+        // After a recovery the store returns its rooms at once.
+        return totals[.roomsMoved] + (before.view?.store == nil ? 0 : totals[.roomsRestored])
     }
 }

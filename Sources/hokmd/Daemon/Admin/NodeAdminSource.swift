@@ -20,19 +20,33 @@ struct NodeAdminSource: AdminSource {
     let output: LogOutput
     let alarms: AlarmWatch
 
+    /// After this time a node is ready without the store, since tables without a stake need none.
+    private static let storeStartMax = Duration.seconds(10)
+
     func notReadyReason() async -> String? {
         switch node.phase {
         case .starting: gossip.snapshot.refusal ?? "starting"
         case .stopping: "stopping"
         case .running:
             await UnlinkedServer(gossip.snapshot, ownTotals())?.reason
-                ?? gossip.snapshot.notReadyReason
+                ?? gossip.snapshot.notReadyReason ?? (awaitsStore ? "the store is starting" : nil)
         }
+    }
+
+    /// Whether a new store is about to take its first order.
+    private var awaitsStore: Bool {
+        guard let store = gossip.snapshot.view?.store, node.uptime < Self.storeStartMax else {
+            return false
+        }
+        return store.replicas.first.map { $0.state == .founding } ?? (node.store != nil)
     }
 
     func report(_ report: AdminReport) async throws(AdminRefusal) -> any Encodable & Sendable {
         switch report {
-        case .status: return await status()
+        case .status:
+            var status = await status()
+            status.survives = Survival(gossip.snapshot, storing: status.storage?.keepers ?? [])
+            return status
         case .members: return await members()
         case .rooms(let limit): return await rooms(limit: limit)
         case .room(let code):
@@ -79,7 +93,6 @@ struct NodeAdminSource: AdminSource {
             now: RFC3339.text(nanoseconds: now))
         let (seats, today) = node.history.withLock { $0.overview(reading) }
         status.addOverview(reading, seats: seats, today: today)
-        status.survives = Survival(snapshot, storing: status.storage?.keepers ?? [])
         return status
     }
 
@@ -105,9 +118,7 @@ struct NodeAdminSource: AdminSource {
             families += Collectors.gateway(
                 listener.counters, connections: listener.connections)
         }
-        if let totals = try? await game.keeper?.totals().get() {
-            families += Collectors.store(totals)
-        }
+        families += Collectors.store((try? await game.storage?.totals().get()) ?? KeeperTotals())
         families += node.ledger?.families ?? []
         if let totals = try? await game.rooms?.totals().get() {
             families += Collectors.rooms(totals)

@@ -88,10 +88,13 @@ final class AlarmWatch: Sendable {
         ).all
         var own = node.causes(slowDisk: snapshot.slowDisk)
         if let broken = totals?.brokenRoomCause(on: node.name) { own.append(broken) }
+        let store = StoreCauses(snapshot: snapshot, status: node.store?.status)
+        if let cause = store.ofCluster { cluster.append(cause) }
+        if let cause = store.ofNode { own.append(cause) }
         let storage = StorageCauses(
             snapshot: snapshot, keeper: node.keeperTotals.withLock { $0 },
             rooms: storesRooms ? totals?.storage : nil)
-        let ledger = node.ledger?.totals
+        let ledger = node.ledger?.resultTotals
         let results = ResultCauses(
             name: node.name, ledger: ledger, waitedFor: totals?.storage.resultsWaitedFor ?? 0)
         // Gossip, the store and the ledger may find the same fault of the disk.
@@ -102,7 +105,9 @@ final class AlarmWatch: Sendable {
             own.append(cause)
         }
         let senders = snapshot.ledgers.filter(\.metadata.deliversResults).map(\.name)
-        if hasWebhookURL || snapshot.hasWebhook, snapshot.view != nil, senders.isEmpty {
+        if hasWebhookURL || snapshot.hasWebhook, snapshot.view != nil, senders.isEmpty,
+            store.ofCluster == nil
+        {
             // Gossip tells the other nodes only of a webhook-url on a node with a disk.
             if snapshot.hasWebhook {
                 cluster.append(ResultCauses.withoutSender)

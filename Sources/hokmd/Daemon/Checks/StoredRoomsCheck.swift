@@ -41,22 +41,7 @@ struct StoredRoomsCheck {
     /// The setting with which the node would not continue its rooms, and the remedy.
     private var wrongSetting: String? {
         if settings.storeFolder == nil { return "durability is off; set it to auto or move" }
-        let own = StateOwner(
-            name: settings.nodeName, cluster: settings.cluster.text,
-            hasKeyFile: settings.keyFile != nil)
-        guard let former = try? StateOwner(of: folder),
-            !own.continues(former, in: folder, keyring: keyring)
-        else { return nil }
-        if former.name != own.name {
-            return
-                "the node's name is now \(own.name); set name to \(former.name) unless this machine is a clone"
-        }
-        if former.cluster != own.cluster {
-            return "the cluster's name is now \(own.cluster); set cluster to \(former.cluster)"
-        }
-        return former.hasKeyFile
-            ? "key-file is no longer set; set it again"
-            : "key-file is new; let its first key be that of development.key"
+        return settings.changeOfOwner(of: folder, keyring: keyring)
     }
 
     private func failure(for problem: StoreProblem) -> Failure {

@@ -82,6 +82,8 @@ struct HandoverAttempt: Sendable {
         defer { channel.end() }
         await players.retire()
         await parts.admin.close()
+        // The new process opens the file at `promote`. Commits wait for that.
+        await parts.node.store?.stop(within: Duration(stepTime))
         await parts.supervisor?.resign(for: newProcess.pid)
         try await channel.send(HandoverMessage(.promote), by: .now() + timeout)
         try await channel.receive(.running, by: .now() + timeout)

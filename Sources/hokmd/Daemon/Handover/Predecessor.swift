@@ -51,6 +51,7 @@ struct Predecessor: Sendable {
         players.listener.startAccepting()
         // This process is the node now, whatever becomes of the old one.
         _ = try? await channel.receive(.promote)
+        await parts.node.store?.open(within: .zero)
         parts.supervisor?.becomeMain()
         try? await channel.send(HandoverMessage(.running))
         while let more = try? await receivePlayers(players.listener, format, log: parts.log) {

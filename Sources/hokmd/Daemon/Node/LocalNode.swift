@@ -15,7 +15,7 @@ final class LocalNode: Sendable {
         var rooms: RoomsService?
         /// Nil if the node has no player port.
         var players: PlayersRuntime?
-        var keeper: KeeperService?
+        var storage: (any NodeStorage)?
 
         var listener: PlayerListener? { players?.listener }
     }
@@ -28,6 +28,8 @@ final class LocalNode: Sendable {
     }
 
     let name: String
+    /// What the start has lost in a repair of the store's file.
+    let storeLoss: String?
     let metrics: MetricsRegistry
     /// The load reports of all servers.
     let reports = ReportStore()
@@ -53,8 +55,8 @@ final class LocalNode: Sendable {
     /// Why the latest content of a reloaded file was refused, by the alarm that reports it.
     let fileProblems = Mutex<[AlarmKind: String]>([:])
 
-    init(name: String) {
-        self.name = name
+    init(name: String, storeLoss: String? = nil) {
+        (self.name, self.storeLoss) = (name, storeLoss)
         metrics = MetricsRegistry()
         counted = NodeMetrics(metrics)
         siteEvents = SiteEvents(node: name)
@@ -71,7 +73,8 @@ final class LocalNode: Sendable {
         }
     }
 
-    var ledger: LedgerService? { game?.keeper?.ledger }
+    var ledger: (any ResultStore)? { game?.storage?.results }
+    var store: StoreService? { game?.storage as? StoreService }
 
     /// The address of the admin port; nil until it listens.
     var admin: HostPort? {

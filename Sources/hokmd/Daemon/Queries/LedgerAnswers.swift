@@ -35,7 +35,7 @@ struct WebhooksReport: Codable {
 
 /// Answers the queries of admin ports with the ledger of this node.
 struct LedgerAnswers {
-    let ledger: LedgerService
+    let ledger: any ResultStore
     let node: String
     let loop: any EventLoop
 
@@ -64,7 +64,7 @@ struct LedgerAnswers {
     }
 
     private var report: WebhooksReport.Keeper {
-        let (totals, site) = (ledger.totals, ledger.options.site)
+        let (totals, site) = (ledger.resultTotals, ledger.site?.address)
         let role =
             totals.isSender && site != nil ? "sender" : totals.isCurrent ? "standby" : "copying"
         return WebhooksReport.Keeper(
@@ -86,8 +86,10 @@ struct LedgerAnswers {
         let since = try Self.position(parameters, "since")
         let start = try parameters["cursor"].map(Self.position(cursor:)) ?? since
         let count = min(limit, Self.pageEntriesMax)
-        let results = try await current().perform { storage throws(LedgerFailure) in
-            try storage.results(after: start, limit: count + 1)
+        let results = try await current().committed {
+            try await ledger.read { file throws(LedgerFailure) in
+                try file.results(after: start, limit: count + 1)
+            }
         }
         var (writer, taken) = (JSONWriter(reserving: 4_096), 0)
         writer.beginObject()
@@ -108,11 +110,11 @@ struct LedgerAnswers {
     }
 
     /// A ledger that can't write, or still copies from the others, would leave results out.
-    func current() throws(AdminRefusal) -> LedgerService {
-        if let reason = ledger.totals.failure {
+    func current() throws(AdminRefusal) -> any ResultStore {
+        if let reason = ledger.resultTotals.failure {
             throw AdminRefusal(.unavailable, "\(node): \(reason)")
         }
-        guard ledger.totals.isCurrent else {
+        guard ledger.resultTotals.isCurrent else {
             throw AdminRefusal(.unavailable, "\(node) is still copying the results")
         }
         return ledger

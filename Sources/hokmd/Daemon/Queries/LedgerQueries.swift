@@ -4,6 +4,7 @@ import Gossip
 import JSON
 import Ledger
 import Link
+import NIOCore
 import Rooms
 
 /// Finds the ledger that can answer a query, and answers for the ledger of this node.
@@ -12,19 +13,20 @@ struct LedgerQueries: Sendable {
 
     /// How long a ledger may take if another one can be asked after it.
     private static let attemptTimeMax = Duration.seconds(3)
+    private static let retryInterval = TimeAmount.milliseconds(100)
 
     func ask(_ query: NodeQuery) async throws(AdminRefusal) -> NodeQueries.Answer {
         let ledgers = queries.gossip.snapshot.ledgers
         if query.topic == .webhooks { return await status(of: ledgers) }
         guard [.testWebhook, .resendWebhook].contains(query.topic) else {
-            return try await askInTurn(ledgers, query)
+            return try await askOne(of: ledgers, query)
         }
         let senders = ledgers.filter(\.metadata.deliversResults)
         guard !senders.isEmpty else {
             throw AdminRefusal(.conflict, "no node with a state-dir has a webhook-url")
         }
         return query.topic == .testWebhook
-            ? try await test(from: senders) : try await askInTurn(senders, query)
+            ? try await test(from: senders) : try await askOne(of: senders, query)
     }
 
     func answerHere(_ query: NodeQuery) async -> NodeAnswer {
@@ -41,18 +43,33 @@ struct LedgerQueries: Sendable {
         var reader = WireReader(event.span.bytes)
         guard let entry = try? LedgerEntry(from: &reader), let type = entry.event, !entry.isResult
         else { return .refused(.invalid, "\(queries.node.name) can't read the event") }
-        if ledger.options.events.contains(type) {
-            ledger.submit(.post(entry))
-            let stored = try? await ledger.perform { storage throws(LedgerFailure) in
-                try storage.entry(entry.key)
-            }
-            guard stored != nil else { return noLedger }
+        if ledger.site?.events.contains(type) == true {
+            do { try await ledger.post(entry) } catch { return noLedger }
         }
         return .json(Array("{}".utf8))
     }
 
     private var noLedger: NodeAnswer {
         .refused(.unavailable, "\(queries.node.name) stores no results")
+    }
+
+    /// Asks the store's primary, and repeats the query through a change of the view.
+    private func askOne(of ledgers: [ClusterMember], _ query: NodeQuery)
+        async throws(AdminRefusal) -> NodeQueries.Answer
+    {
+        let (gossip, end) = (queries.gossip, ContinuousClock.now + Self.attemptTimeMax)
+        guard !gossip.snapshot.replicas.isEmpty else { return try await askInTurn(ledgers, query) }
+        while true {
+            do throws(AdminRefusal) {
+                guard let primary = gossip.snapshot.ledgers.first else {
+                    throw AdminRefusal(.unavailable, "no replica of the store runs")
+                }
+                return try await queries.ask(primary, query)
+            } catch {
+                guard error.code == .unavailable, .now < end else { throw error }
+            }
+            try? await gossip.eventLoop.scheduleTask(in: Self.retryInterval) {}.futureResult.get()
+        }
     }
 
     private func askInTurn(_ ledgers: [ClusterMember], _ query: NodeQuery)
@@ -123,8 +140,10 @@ struct LedgerQueries: Sendable {
 }
 
 extension ClusterSnapshot {
-    /// The present keepers that have a disk; this node first, if it is one.
+    /// The present replicas, with the primary first. Without the store, the present keepers that have
+    /// a disk, with this node first.
     var ledgers: [ClusterMember] {
+        if view?.store != nil { return replicas.compactMap { self[$0] }.filter(\.status.isPresent) }
         let keepers = view.map(KeeperRoster(members).keepers) ?? []
         let all = present.filter { keepers.contains($0.id) && $0.canStoreRooms }
         return all.filter { $0.id == own.id } + all.filter { $0.id != own.id }

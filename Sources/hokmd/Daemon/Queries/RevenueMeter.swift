@@ -28,15 +28,15 @@ struct RevenueMeter: Sendable {
     ///
     /// - Parameter now: in seconds since 1970.
     mutating func totals(
-        in ledger: LedgerService, now: Int64, until deadline: ContinuousClock.Instant
+        in ledger: any ResultStore, now: Int64, until deadline: ContinuousClock.Instant
     )
-        async throws(LedgerFailure) -> ResultTotals?
+        async throws -> ResultTotals?
     {
         let first = (now - Self.weekSeconds) / 60
         minutes = minutes.filter { $0.key >= first }
         var sum = ResultTotals()
         for start in stride(from: first * 60, through: now, by: Int(Self.secondsPerQuery)) {
-            let counts = try await ledger.perform { storage throws(LedgerFailure) in
+            let counts = try await ledger.read { storage throws(LedgerFailure) in
                 try storage.read(
                     """
                     SELECT time / 60, count(*) FROM entries \
@@ -55,12 +55,12 @@ struct RevenueMeter: Sendable {
         return sum
     }
 
-    private func totals(of minute: Int64, in ledger: LedgerService) async throws(LedgerFailure)
+    private func totals(of minute: Int64, in ledger: any ResultStore) async throws
         -> ResultTotals
     {
         var (sum, position) = (ResultTotals(), StoredLedger.Position(time: UInt64(minute * 60)))
         while true {
-            let page = try await ledger.perform { [position] storage throws(LedgerFailure) in
+            let page = try await ledger.read { [position] storage throws(LedgerFailure) in
                 try storage.results(after: position, limit: Self.resultsPerQuery)
             }
             let results = page.prefix { $0.time / 60 == minute }
@@ -109,11 +109,16 @@ extension NodeQueries {
     /// Answers for the ledger of this node.
     func revenue(in field: String) async -> NodeAnswer {
         let unknown = NodeAnswer.refused(.unavailable, "\(node.name) has not counted all results")
-        guard let ledger = node.ledger, ledger.totals.isCurrent else { return unknown }
+        guard let ledger = node.ledger, ledger.resultTotals.isCurrent else { return unknown }
         var meter =
             node.revenue.withLock { $0?.field == field ? $0 : nil } ?? RevenueMeter(field: field)
-        let totals = try? await meter.totals(
-            in: ledger, now: SystemClock.seconds, until: .now + Self.countingTimeMax)
+        let totals: ResultTotals?
+        do {
+            totals = try await ledger.committed {
+                try await meter.totals(
+                    in: ledger, now: SystemClock.seconds, until: .now + Self.countingTimeMax)
+            }
+        } catch { return unknown }
         node.revenue.withLock { [meter] in $0 = meter }
         return totals.map { .json($0.encodedJSON) } ?? unknown
     }

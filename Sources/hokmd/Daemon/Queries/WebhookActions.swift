@@ -8,7 +8,7 @@ import YAML
 
 /// Carries out the commands `hokmd webhooks test`, `resend` and `give-up` with the ledger of this node.
 struct WebhookActions {
-    let ledger: LedgerService
+    let ledger: any ResultStore
     let node: String
     let loop: any EventLoop
 
@@ -19,7 +19,7 @@ struct WebhookActions {
     private static let testTimeMax: Int64 = 4
 
     func test() async throws -> NodeAnswer {
-        guard let webhook = ledger.options.webhook else { throw LedgerFailure("no webhook-url") }
+        guard let webhook = ledger.site?.sender else { throw LedgerFailure("no webhook-url") }
         struct Test: Encodable {
             let type = "test"
             let timestamp = LedgerEntry.text(seconds: UInt64(clamping: SystemClock.seconds))
@@ -35,7 +35,7 @@ struct WebhookActions {
                 .failed(reason: "no response within \(Self.testTimeMax) s", retryAfter: nil))
         }
         if let reason = try await outcome.futureResult.get().failure { throw LedgerFailure(reason) }
-        ledger.submit(.resume)
+        ledger.resumeDeliveries()
         return done("accepted")
     }
 
@@ -43,22 +43,20 @@ struct WebhookActions {
     func resend(_ parameters: [String: String]) async throws -> NodeAnswer {
         let start = try LedgerAnswers.position(parameters, "since")
         guard parameters.count < 2 else { throw Self.ambiguous }
-        guard ledger.totals.isSender else { throw LedgerFailure("not the sender") }
+        guard ledger.resultTotals.isSender else { throw LedgerFailure("not the sender") }
         if let id = parameters["id"] {
-            let isFound = try await ledger.perform { storage throws(LedgerFailure) in
-                guard try storage.entry(id)?.isResult == true else { return false }
-                // Before all of the backlog.
-                try storage.reschedule(id, due: 0)
-                return true
+            let isFound = try await ledger.committed {
+                try await ledger.read { file throws(LedgerFailure) in try file.hasResult(id) }
             }
             guard isFound else { return .refused(.notFound, "there is no result of \(quoted(id))") }
-            ledger.submit(.resume)
+            try await ledger.resend([id], isFirst: true)
+            ledger.resumeDeliveries()
             return done("\(node) sends the result of \(id) again")
         }
         let (count, rest) = try await change(from: start, undeliveredOnly: parameters.isEmpty) {
-            storage, key throws(LedgerFailure) in try storage.reschedule(key, due: storage.now)
+            try await ledger.resend($0, isFirst: false)
         }
-        ledger.submit(.resume)
+        ledger.resumeDeliveries()
         let advice = rest.map { "; for the rest use --since \(LedgerEntry.text(seconds: $0))" }
         return done("\(node) sends \(Quantities.counted(count, "event")) again\(advice ?? "")")
     }
@@ -67,16 +65,14 @@ struct WebhookActions {
         let end = try LedgerAnswers.position(parameters, "before").time
         guard parameters.count == 1 else { throw Self.ambiguous }
         if let id = parameters["id"] {
-            return try await ledger.perform { storage throws(LedgerFailure) in
-                try storage.giveUp(id)
-            }
+            return try await ledger.giveUp([id]) > 0
                 ? done("the result of \(id) is given up")
                 : .refused(.notFound, "there is no undelivered result of \(quoted(id))")
         }
         let (count, rest) = try await change(
             from: .init(time: 0), before: end, undeliveredOnly: true
         ) {
-            storage, key throws(LedgerFailure) in _ = try storage.giveUp(key)
+            _ = try await ledger.giveUp($0)
         }
         let advice = rest == nil ? "" : "; repeat the command for the rest"
         return done("\(node) has given up \(Quantities.counted(count, "event"))\(advice)")
@@ -91,18 +87,18 @@ struct WebhookActions {
     /// - Returns: their number, and the time of the next event if it has not finished.
     private func change(
         from first: StoredLedger.Position, before end: UInt64 = .max, undeliveredOnly: Bool,
-        _ body: @escaping @Sendable (StoredLedger, String) throws(LedgerFailure) -> Void
+        _ body: ([String]) async throws -> Void
     ) async throws -> (count: Int, rest: UInt64?) {
         var (start, count) = (first, 0)
         let deadline = ContinuousClock.now + Self.changeTimeMax
         repeat {
-            let events = try await ledger.perform { [start] storage throws(LedgerFailure) in
-                let events = try storage.events(
-                    after: start, undeliveredOnly: undeliveredOnly, limit: Self.eventsPerCommit
-                ).filter { $0.time < end }
-                for event in events { try body(storage, event.key) }
-                return events
-            }
+            let events = try await ledger.committed {
+                try await ledger.read { [start] file throws(LedgerFailure) in
+                    try file.events(
+                        after: start, undeliveredOnly: undeliveredOnly, limit: Self.eventsPerCommit)
+                }
+            }.filter { $0.time < end }
+            try await body(events.map(\.key))
             count += events.count
             guard events.count == Self.eventsPerCommit else { return (count, nil) }
             start = events[events.count - 1]

@@ -7,7 +7,7 @@ import Rooms
 struct Survival: Codable, Equatable {
     /// What a cluster can't do without.
     enum Need: String, CaseIterable {
-        case quorum, servers, copies, balancers, disks
+        case quorum, servers, copies, balancers, disks, replicas
 
         var text: String {
             switch self {
@@ -16,6 +16,7 @@ struct Survival: Codable, Equatable {
             case .copies: "owner and successor of rooms"
             case .balancers: "all balancers"
             case .disks: "all stored data"
+            case .replicas: "the second disk that a commit needs"
             }
         }
     }
@@ -41,9 +42,12 @@ struct Survival: Codable, Equatable {
     /// - Parameter storing: the names of the nodes that report a store. A former keeper does too.
     init?(_ snapshot: ClusterSnapshot, storing: [String]) {
         guard let view = snapshot.view, snapshot.seesMajority else { return nil }
-        let keepers = KeeperRoster(snapshot.members).keepers(in: view).map(snapshot.name)
-        let cluster = Dependencies(
-            view: view, nodes: snapshot.participants, keepers: keepers.filter(storing.contains))
+        let disks =
+            view.store != nil
+            ? snapshot.replicaNames
+            : KeeperRoster(snapshot.members).keepers(in: view).map(snapshot.name).filter(
+                storing.contains)
+        let cluster = Dependencies(view: view, nodes: snapshot.participants, keepers: disks)
         judge("node", in: cluster, by: \.name)
         for domain in FailureDomain.allCases {
             judge(domain.rawValue, in: cluster) { domain.name(of: $0.metadata) }
@@ -114,7 +118,16 @@ private struct Dependencies {
             case .copies: !losesAll(servers) && placement.mayPlaceBothCopies(on: lost)
             case .balancers: losesAll(balancers)
             case .disks: losesAll(disks)
+            case .replicas: !losesAll(disks) && lacksReplicas(without: lost)
             }
         }
+    }
+
+    /// An unlisted disk counts, because it takes the place of a lost one.
+    private func lacksReplicas(without lost: Set<NodeID>) -> Bool {
+        guard let store = view.store, disks.contains(where: lost.contains) else { return false }
+        let left = nodes.filter { $0.metadata.hasStoreDisk && !lost.contains($0.id) }
+        return Set(left.map { FailureDomain.machine.name(of: $0.metadata) ?? $0.name }).count
+            < store.minimum
     }
 }

@@ -10,7 +10,7 @@ import ServiceLifecycle
 import Sockets
 import Store
 
-/// Runs what a node does for players: its keeper, and its rooms, its gateway, or both.
+/// Runs what a node does for players: its storage, and its rooms, its gateway, or both.
 struct GameService: Service {
     let settings: Settings
     let node: LocalNode
@@ -39,13 +39,9 @@ struct GameService: Service {
         let loop = SocketLoop()
         node.loops.add(loop)
         defer { node.loops.remove(loop) }
-        let keeper = try await KeeperService(
-            folder: settings.storeFolder, ledger: try settings.makeLedger(gossip: gossip, log: log),
-            identity: settings.linkIdentity(.keeper, of: gossip),
-            keyring: keyring, gossip: gossip, loop: loop, logger: log,
-            observeWrite: { [counted = node.counted] in counted.storeWrites.record($0) })
+        let storage = try await makeStorage(on: loop)
         // In a handover the old process has the store until this one has taken over.
-        if inheritance == nil { await Self.open(keeper, settings) }
+        if inheritance == nil, let storage { await Self.open(storage, settings) }
         let posting = Task { await node.siteEvents.run(NodeQueries(node: node, gossip: gossip)) }
         defer { posting.cancel() }
         var rooms: RoomsRuntime?
@@ -56,39 +52,61 @@ struct GameService: Service {
                     settings, on: loop, tokens: tokens, keyring: keyring, gossip: gossip,
                     node: node, log: log)
             }
-            if let rooms { await keeper.attach(rooms.service) }
+            if let rooms { await storage?.attach(rooms.service) }
             players = try await startPlayers(rooms, tokens)
             let redirect = try await startRedirect(to: players)
             node.markRunning(
-                LocalNode.Game(rooms: rooms?.service, players: players, keeper: keeper))
+                LocalNode.Game(rooms: rooms?.service, players: players, storage: storage))
             try? await gracefulShutdown()
             node.markStopping()
             await redirect?.stop()
             // The task is cancelled if the node has failed, for example because it is fenced. No
             // view would take its rooms, and it must not go on serving them.
-            await stop(players, rooms, keeper, isOrderly: !Task.isCancelled)
+            await stop(players, rooms, storage, isOrderly: !Task.isCancelled)
         } catch {
-            await stop(players, rooms, keeper, isOrderly: false)
+            await stop(players, rooms, storage, isOrderly: false)
             throw error
         }
     }
 
-    static func open(_ keeper: KeeperService, _ settings: Settings) async {
-        if settings.storeFolder == nil, let folder = settings.stateDirectory?.text {
+    private func makeStorage(on loop: SocketLoop) async throws -> (any NodeStorage)? {
+        let identity = settings.linkIdentity(.keeper, of: gossip)
+        let observeWrite: @Sendable (Duration) -> Void = { [counted = node.counted] in
+            counted.storeWrites.record($0)
+        }
+        guard settings.rooms.usesStore else {
+            return try await KeeperService(
+                folder: settings.storeFolder,
+                ledger: try settings.makeLedger(gossip: gossip, log: log), identity: identity,
+                keyring: keyring, gossip: gossip, loop: loop, logger: log,
+                observeWrite: observeWrite)
+        }
+        guard let folder = settings.stateDirectory?.text else { return nil }
+        let disk = try StoreThread(
+            folder: folder, settings, keyring: keyring, log: log, observeWrite: observeWrite)
+        disk.meter.record(loss: node.storeLoss)
+        return try await StoreService(
+            disk, identity: identity, keyring: keyring, gossip: gossip, loop: loop, log: log)
+    }
+
+    static func open(_ storage: any NodeStorage, _ settings: Settings) async {
+        if storage is KeeperService, settings.storeFolder == nil,
+            let folder = settings.stateDirectory?.text
+        {
             // The file would become outdated. `StoredRoomsCheck` has protected its rooms.
             try? SealedStore.putAside(in: folder)
         }
-        await keeper.open(within: loadingMax)
+        await storage.open(within: loadingMax)
     }
 
     private func stop(
-        _ players: PlayersRuntime?, _ rooms: RoomsRuntime?, _ keeper: KeeperService,
+        _ players: PlayersRuntime?, _ rooms: RoomsRuntime?, _ storage: (any NodeStorage)?,
         isOrderly: Bool
     ) async {
         let end = ContinuousClock.now + settings.stopTimeMax - Self.leavingTime
         var timeLeft: Duration { max(Self.closingMin, end - .now) }
         let isReplaced = node.isReplaced
-        if isReplaced { await keeper.stop(within: timeLeft, flushes: false) }
+        if isReplaced { await storage?.stop(within: timeLeft, flushes: false) }
         // Rooms that no server takes over stop first, so that no timer plays for their players.
         let parksFirst = isOrderly ? await rooms?.mustParkFirst ?? false : false
         if parksFirst { await rooms?.park(within: timeLeft) }
@@ -97,9 +115,10 @@ struct GameService: Service {
             await rooms?.drain(within: settings.roomsDrainTime)
             await rooms?.park(within: timeLeft)
         }
+        if isOrderly { await node.store?.drain(within: timeLeft - Self.closingMin) }
         await rooms?.stop()
         guard !isReplaced else { return }
-        await keeper.stop(within: isOrderly ? timeLeft : Self.closingMin, flushes: isOrderly)
+        await storage?.stop(within: isOrderly ? timeLeft : Self.closingMin, flushes: isOrderly)
     }
 
     private func startRedirect(to players: PlayersRuntime?) async throws -> RedirectServer? {

@@ -1,6 +1,5 @@
 import Admin
 import Core
-import Gossip
 import Ledger
 import Logging
 
@@ -8,22 +7,17 @@ extension Settings {
     /// Whether this node can post events to the site.
     var deliversResults: Bool { site.webhookURL != nil && stateDirectory != nil }
 
-    /// The ledger of a node that has a state directory. It reads the secret file, which blocks.
-    func makeLedger(gossip: GossipService, log: Logger) throws(Failure) -> LedgerService? {
-        guard let folder = stateDirectory?.text else { return nil }
-        var options = LedgerService.Options(folder: folder, sizeMax: site.resultsSize.bytes)
-        if let url = site.webhookURL, let file = site.webhookSecretFile {
-            guard let address = WebhookAddress(url.text) else {
-                throw Failure(.badConfiguration, "webhook-url: expected \(WebhookAddress.forms)")
-            }
-            do throws(WebhookSecrets.FileError) {
-                options.webhook = try WebhookSender(to: address, secretFile: file.text, log: log)
-            } catch { throw Failure(.badConfiguration, error.description) }
-            options.site = address.description
-            options.events = Set(site.webhookEvents + [.matchEnded])
+    /// Nil without a `webhook-url`. It reads the secret file, which blocks.
+    func makeWebhook(log: Logger) throws(Failure) -> SiteWebhook? {
+        guard let url = site.webhookURL, let file = site.webhookSecretFile else { return nil }
+        guard let address = WebhookAddress(url.text) else {
+            throw Failure(.badConfiguration, "webhook-url: expected \(WebhookAddress.forms)")
         }
-        options.announceFull = { isFull in gossip.update { $0.isLedgerFull = isFull } }
-        return LedgerService(node: gossip.snapshot.own.id, options, logger: log)
+        do throws(WebhookSecrets.FileError) {
+            return SiteWebhook(
+                sender: try WebhookSender(to: address, secretFile: file.text, log: log),
+                address: address.description, events: Set(site.webhookEvents + [.matchEnded]))
+        } catch { throw Failure(.badConfiguration, error.description) }
     }
 
     /// Checks the webhook's secret file; nil without one.
@@ -41,9 +35,9 @@ extension Settings {
     }
 }
 
-extension LedgerService {
+extension ResultStore {
     var families: [MetricFamily] {
-        let totals = totals
+        let totals = resultTotals
         let storage = [
             MetricFamily(
                 "hokmd_results_bytes", .gauge, "The size of this node's stored results.",
@@ -53,7 +47,7 @@ extension LedgerService {
                 "Results and events that were deleted for their age or for space.",
                 Double(totals.pruned)),
         ]
-        guard options.webhook != nil else { return storage }
+        guard site != nil else { return storage }
         return storage + [
             MetricFamily(
                 "hokmd_webhook_sender", .gauge, "Whether this node sends the webhooks.",

@@ -181,7 +181,7 @@ final class KeeperLoop {
 
     private func perform(_ effect: KeeperEffect) {
         switch effect {
-        case .send(let batch, .local): local?.rooms.receive(fromLocalKeeper: batch)
+        case .send(let batch, .local): local?.rooms.receiveLocally(.keeper(batch))
         case .send(let batch, let link): hub.send(.keeper, batch, on: link)
         case .write(let write):
             store.write(write) { [self] hasSucceeded in
@@ -200,7 +200,7 @@ final class KeeperLoop {
     private func perform(_ effect: LedgerEffect) {
         switch effect {
         case .send(let batch, .local):
-            if let (rooms, linked) = local, linked != nil { rooms.receive(fromLocalLedger: batch) }
+            if let (rooms, linked) = local, linked != nil { rooms.receiveLocally(.ledger(batch)) }
         case .send(let batch, let link): hub.send(.ledger, batch, on: link)
         case .needsLinks(let isNeeded): run { $0.holdLinks(isNeeded, now: $1) }
         case .deliver: break

@@ -14,6 +14,7 @@ final class RoomsLoop {
     let hub: LinkHub
     /// The keeper of this process.
     weak var keeper: KeeperLoop?
+    weak var store: (any LocalStore)?
     private var server: RoomServer
     private let gossip: GossipService
     private let reports: ReportStore
@@ -148,12 +149,8 @@ final class RoomsLoop {
         run { isUp ? $0.linkUp(link, now: $1) : $0.linkDown(link, now: $1) }
     }
 
-    func receive(fromLocalKeeper batch: FrameBatch<KeeperFrame>) {
-        run { $0.receive(.keeper(batch), on: .local, from: $0.instance.id, now: $1) }
-    }
-
-    func receive(fromLocalLedger batch: FrameBatch<LedgerFrame>) {
-        run { $0.receive(.ledger(batch), on: .local, from: $0.instance.id, now: $1) }
+    func receiveLocally(_ message: ServerLinkMessage) {
+        run { $0.receive(message, on: .local, from: $0.instance.id, now: $1) }
     }
 
     func handle(_ request: MatchRequest, _ waiter: CheckedContinuation<MatchAnswer, Never>) {
@@ -206,6 +203,7 @@ final class RoomsLoop {
                 now: $1)
         }
         keeper?.updateLocalLink()
+        store?.updateLocalLink()
     }
 
     private func handle(_ event: LinkEvent) {
@@ -294,6 +292,8 @@ final class RoomsLoop {
         case .sendToPeer(let batch, _, let link): hub.send(.peers, batch, on: link)
         case .sendToKeeper(let batch, .local): keeper?.receive(batch, on: .local)
         case .sendToKeeper(let batch, let link): hub.send(.feed, batch, on: link)
+        case .sendToStore(let batch, .local): store?.receive(batch, on: .local)
+        case .sendToStore(let batch, let link): hub.send(.store, batch, on: link)
         case .sendToLedger(let batch, .local): keeper?.receive(batch, on: .local)
         case .sendToLedger(let batch, let link): hub.send(.ledger, batch, on: link)
         case .answer(let ticket, let answer):

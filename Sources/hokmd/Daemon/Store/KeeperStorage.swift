@@ -1,0 +1,69 @@
+import Gossip
+import Ledger
+import Logging
+import Rooms
+
+// Lets keepers and ledgers stand in for the store. This file is deleted with them.
+
+extension Settings {
+    /// The ledger of a node that has a state directory. It reads the secret file, which blocks.
+    func makeLedger(gossip: GossipService, log: Logger) throws(Failure) -> LedgerService? {
+        guard let folder = stateDirectory?.text else { return nil }
+        var options = LedgerService.Options(folder: folder, sizeMax: site.resultsSize.bytes)
+        if let site = try makeWebhook(log: log) {
+            (options.webhook, options.site) = (site.sender, site.address)
+            options.events = site.events
+        }
+        options.announceFull = { isFull in gossip.update { $0.isLedgerFull = isFull } }
+        return LedgerService(node: gossip.snapshot.own.id, options, logger: log)
+    }
+}
+
+extension KeeperService: NodeStorage {
+    var results: (any ResultStore)? { ledger }
+}
+
+extension StoredLedger: ResultReader {
+    func hasResult(_ id: String) throws(LedgerFailure) -> Bool { try entry(id)?.isResult == true }
+}
+
+extension LedgerService: ResultStore {
+    var resultTotals: LedgerTotals { totals }
+
+    var site: SiteWebhook? {
+        options.webhook.map {
+            SiteWebhook(sender: $0, address: options.site ?? "", events: options.events)
+        }
+    }
+
+    func read<Value: Sendable>(
+        _ body: @escaping @Sendable (any ResultReader) throws(LedgerFailure) -> Value
+    ) async throws -> Value {
+        try await perform { storage throws(LedgerFailure) in try body(storage) }
+    }
+
+    func committed<Value>(_ reads: () async throws -> Value) async throws -> Value {
+        try await reads()
+    }
+
+    func post(_ event: LedgerEntry) async throws {
+        submit(.post(event))
+        try await perform { storage throws(LedgerFailure) in
+            guard try storage.entry(event.key) != nil else { throw LedgerFailure("not stored") }
+        }
+    }
+
+    func resend(_ keys: [String], isFirst: Bool) async throws {
+        try await perform { storage throws(LedgerFailure) in
+            for key in keys { try storage.reschedule(key, due: isFirst ? 0 : storage.now) }
+        }
+    }
+
+    func giveUp(_ keys: [String]) async throws -> Int {
+        try await perform { storage throws(LedgerFailure) in
+            try keys.count(where: storage.giveUp)
+        }
+    }
+
+    func resumeDeliveries() { submit(.resume) }
+}

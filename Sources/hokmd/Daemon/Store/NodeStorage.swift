@@ -1,0 +1,58 @@
+import Ledger
+import NIOCore
+import Rooms
+import Store
+
+/// What a node runs to store rooms and results. Without the keepers, only `StoreService` is left.
+protocol NodeStorage: Sendable {
+    var results: (any ResultStore)? { get }
+
+    /// After `time` it returns, and the start continues.
+    func open(within time: Duration) async
+    /// Connects it with the server that runs on its event loop.
+    func attach(_ rooms: RoomsService) async
+    func totals() -> EventLoopFuture<KeeperTotals>
+    /// After `time` it returns, even if the disk hangs.
+    func stop(within time: Duration, flushes: Bool) async
+}
+
+/// A node's results and events, as the admin port uses them.
+protocol ResultStore: Sendable {
+    var site: SiteWebhook? { get }
+    var resultTotals: LedgerTotals { get }
+
+    /// Runs `body` on the disk's thread. Outside `committed`, it may see an uncommitted batch.
+    func read<Value: Sendable>(
+        _ body: @escaping @Sendable (any ResultReader) throws(LedgerFailure) -> Value
+    ) async throws -> Value
+    /// Returns only if all that `reads` has seen is committed, and it has missed no earlier commit.
+    func committed<Value>(_ reads: () async throws -> Value) async throws -> Value
+
+    func post(_ event: LedgerEntry) async throws
+    /// - Parameter isFirst: whether the events go before the backlog.
+    func resend(_ keys: [String], isFirst: Bool) async throws
+    /// - Returns: how many of the events were undelivered.
+    func giveUp(_ keys: [String]) async throws -> Int
+    /// Ends a pause that the site has asked for.
+    func resumeDeliveries()
+}
+
+/// The queries of a file with results. Every method blocks.
+protocol ResultReader {
+    func hasResult(_ id: String) throws(LedgerFailure) -> Bool
+    func results(after: StoredLedger.Position, limit: Int) throws(LedgerFailure) -> [LedgerEntry]
+    func events(after: StoredLedger.Position, undeliveredOnly: Bool, limit: Int)
+        throws(LedgerFailure) -> [StoredLedger.Position]
+    func read<Value>(
+        _ text: String, _ values: [Database.Value],
+        _ decode: (Database.Row) throws(StoreProblem) -> Value
+    ) throws(LedgerFailure) -> [Value]
+}
+
+/// Where a node posts events, and which ones.
+struct SiteWebhook: Sendable {
+    let sender: WebhookSender
+    /// The address, as far as it is not secret.
+    let address: String
+    let events: Set<WebhookEvent>
+}

@@ -1,0 +1,74 @@
+import ClusterStore
+import Glibc
+import Gossip
+import Store
+import StoreFile
+
+/// Ends a start whose settings would cost the data of the node's replica. It runs before gossip.
+/// Faults of the disk end no start: the node votes meanwhile, and the store waits or replaces it.
+struct ReplicaCheck {
+    let settings: Settings
+    let keyring: Keyring
+    let folder: String
+
+    /// - Returns: what was lost, if the file had to be repaired.
+    func run() throws(Failure) -> String? {
+        let name = ReplicaFile.name
+        guard access("\(folder)/\(name)", F_OK) == 0 else { return nil }
+        let file = ReplicaFile(
+            folder: folder, sizeMax: settings.site.resultsSize.bytes, keyring: keyring)
+        defer { file.close() }
+        let change = settings.changeOfOwner(of: folder, keyring: keyring)
+        do { try file.open() } catch {
+            // In a handover the old process has the file, and compares the settings itself.
+            if error == .locked { return nil }
+            if let remedy = remedy(for: error) {
+                throw refusal("\(error.description(for: name)): \(change ?? remedy)")
+            }
+        }
+        guard let change, (try? file.usage()).map({ $0.rooms + $0.entries }) != 0 else {
+            return file.loss
+        }
+        throw refusal("\(name) has rooms or results, but \(change)")
+    }
+
+    private func remedy(for problem: StoreProblem) -> String? {
+        switch problem {
+        case .otherKey: "put the former key back into key-file"
+        case .newer: "run that release"
+        case .otherSchema: "undo that change"
+        case .locked, .readOnly, .full, .ioError, .removed, .damaged, .commitsMissing, .foreign,
+            .copy, .outdated:
+            nil
+        }
+    }
+
+    private func refusal(_ reason: String) -> Failure {
+        Failure(
+            .badConfiguration,
+            "state directory \(folder): \(reason). To start without its data, move the files store.* away"
+        )
+    }
+}
+
+extension Settings {
+    /// The setting that makes this node another one than the owner of the folder, and the remedy.
+    func changeOfOwner(of folder: String, keyring: Keyring) -> String? {
+        let own = StateOwner(
+            name: nodeName, cluster: cluster.text,
+            hasKeyFile: keyFile != nil)
+        guard let former = try? StateOwner(of: folder),
+            !own.continues(former, in: folder, keyring: keyring)
+        else { return nil }
+        if former.name != own.name {
+            return
+                "the node's name is now \(own.name); set name to \(former.name) unless this machine is a clone"
+        }
+        if former.cluster != own.cluster {
+            return "the cluster's name is now \(own.cluster); set cluster to \(former.cluster)"
+        }
+        return former.hasKeyFile
+            ? "key-file is no longer set; set it again"
+            : "key-file is new; let its first key be that of development.key"
+    }
+}

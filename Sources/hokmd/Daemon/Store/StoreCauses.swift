@@ -1,0 +1,38 @@
+import Admin
+import ClusterStore
+internal import Core
+import Gossip
+
+/// Finds the replicas that keep the store from committing.
+struct StoreCauses {
+    let snapshot: ClusterSnapshot
+    /// Nil without a state directory.
+    let status: StoreStatus?
+
+    /// A commit needs every listed replica, so each node detects this, also without a primary.
+    var ofCluster: AlarmTracker.Cause? {
+        absent.isEmpty ? nil : cause(absent, "out of reach")
+    }
+
+    /// Only the primary detects this.
+    var ofNode: AlarmTracker.Cause? {
+        guard let status, .milliseconds(status.stalledFor) >= StoreMeter.slowWriteMin else {
+            return nil
+        }
+        let present = status.awaited.filter { !absent.contains($0) }
+        guard !present.isEmpty || absent.isEmpty else { return nil }
+        var cause =
+            present.isEmpty
+            ? cause(snapshot.replicas, "too few working disks with its data")
+            : cause(present, "slow or failing disk, or no link")
+        cause.age = .milliseconds(status.stalledFor)
+        return cause
+    }
+
+    private var absent: [NodeID] { snapshot.absentReplicas }
+
+    private func cause(_ replicas: [NodeID], _ reason: String) -> AlarmTracker.Cause {
+        let names = replicas.map(snapshot.name).sorted().joined(separator: ", ")
+        return .advising(.resultsWaiting, "The store waits for \(names): \(reason).")
+    }
+}

@@ -1,0 +1,111 @@
+import ClusterStore
+internal import Core
+import Ledger
+import Logging
+import Rooms
+import Sockets
+import Synchronization
+
+/// Collects the metrics and the problems of a node's store from its threads, and logs their changes.
+final class StoreMeter: Sendable {
+    private struct State {
+        var status = StoreStatus()
+        var results: LedgerTotals
+        var rooms = 0
+        var slowWrite: (time: Duration, at: ContinuousClock.Instant)?
+        var failedRequests = LogThrottle(interval: .seconds(60))
+    }
+
+    private let state: Mutex<State>
+    private let hasWebhook: Bool
+    private let observeWrite: @Sendable (Duration) -> Void
+    private let log: Logger
+    private let began = ContinuousClock.now
+
+    /// A primary waits this long for a disk.
+    static let slowWriteMin = Duration.seconds(1)
+    private static let slowWriteShownFor = Duration.seconds(15)
+
+    init(
+        _ totals: LedgerTotals, hasWebhook: Bool, log: Logger,
+        observeWrite: @escaping @Sendable (Duration) -> Void
+    ) {
+        state = Mutex(State(results: totals))
+        (self.hasWebhook, self.log, self.observeWrite) = (hasWebhook, log, observeWrite)
+    }
+
+    var status: StoreStatus { state.withLock { $0.status } }
+
+    var results: LedgerTotals {
+        var (totals, status) = (state.withLock { $0.results }, status)
+        (totals.isCurrent, totals.isSender) = (status.isListed, status.isPrimary)
+        totals.pruned = status.site.pruned
+        // The rows of an unlisted disk are outdated, and so is a former primary's state of the site.
+        if !status.isListed { (totals.backlog, totals.isTooLarge) = (nil, false) }
+        guard status.isPrimary else { return totals }
+        (totals.isFull, totals.pausedSeconds) = (status.site.isFull, status.site.pausedSeconds)
+        totals.lastDeliveryFailure = status.site.lastFailure
+        return totals
+    }
+
+    var rooms: KeeperTotals {
+        state.withLock { state in
+            var totals = KeeperTotals()
+            (totals.folder, totals.isInUse) = (state.results.folder, state.status.isListed)
+            (totals.rooms, totals.bytes) = (state.rooms, state.results.bytes)
+            totals.failure = state.results.failure
+            if let slow = state.slowWrite, .now - slow.at < Self.slowWriteShownFor {
+                totals.slowWrite = slow.time
+            }
+            return totals
+        }
+    }
+
+    func record(_ status: StoreStatus) {
+        let before = state.withLock { exchange(&$0.status, with: status) }
+        if hasWebhook, status.isPrimary, !before.isPrimary { log.info("sending webhooks") }
+    }
+
+    func record(_ outcome: DeliveryOutcome) {
+        guard let reason = outcome.failure else { return update { $0.acceptedRequests += 1 } }
+        update { $0.failedRequests += 1 }
+        let now = Instant.origin.advanced(by: .now - began)
+        if let suppressed = state.withLock({ $0.failedRequests.admit(reason, now: now) }) {
+            log.warning(
+                "webhook failed", metadata: ["reason": "\(reason)", "suppressed": "\(suppressed)"])
+        }
+    }
+
+    func record(write time: Duration) {
+        observeWrite(time)
+        if time > Self.slowWriteMin { state.withLock { $0.slowWrite = (time, .now) } }
+    }
+
+    func record(loss: String?) {
+        guard let loss else { return }
+        update { ($0.discarded, $0.discardedAt) = (loss, .now) }
+    }
+
+    func record(rooms: Int) { state.withLock { $0.rooms = rooms } }
+
+    /// - Parameter change: it must not block.
+    func update(_ change: (inout LedgerTotals) -> Void) {
+        let (before, after) = state.withLock { state in
+            let before = state.results
+            change(&state.results)
+            return (before, state.results)
+        }
+        // Operators search for the lines about rooms and for those about results. One file has both.
+        if let reason = after.discarded, after.discardedAt != before.discardedAt {
+            log.error("stored rooms discarded", metadata: ["reason": "\(reason)"])
+            log.error("stored results discarded", metadata: ["reason": "\(reason)"])
+        }
+        if let reason = after.failure, reason != before.failure {
+            log.error("store not written", metadata: ["reason": "\(reason)"])
+            log.error("results not written", metadata: ["reason": "\(reason)"])
+        } else if after.failure == nil, before.failure != nil {
+            log.notice("store written again")
+            log.notice("results written again")
+        }
+    }
+}

@@ -1,0 +1,125 @@
+import ClusterStore
+import Gossip
+import Ledger
+import Link
+import Logging
+import NIOCore
+import Rooms
+import Sockets
+
+/// Runs the store of a node with a state directory on one event loop: that of its rooms, if it has
+/// some.
+final class StoreService: NodeStorage, ResultStore {
+    private let state: NIOLoopBound<StoreLoop>
+    private let disk: StoreThread
+
+    /// It leaves time for the refusal to reach the node that has asked.
+    private static let answerTimeMax = TimeAmount.seconds(3)
+    /// A disk that takes longer to close its file hangs.
+    private static let closingTimeMax = Duration.seconds(2)
+    private static let notServing = LedgerFailure("the store is changing its primary or replicas")
+
+    init(
+        _ disk: StoreThread, identity: LinkIdentity, keyring: Keyring, gossip: GossipService,
+        loop: SocketLoop, log: Logger
+    ) async throws {
+        self.disk = disk
+        state = try await loop.submit {
+            let hub = try LinkHub(
+                eventLoop: loop, identity: identity, keyring: keyring,
+                timing: LinkTiming(region: gossip.snapshot.own.region),
+                timeScale: gossip.timeScale, logger: log)
+            return NIOLoopBound(
+                StoreLoop(hub: hub, disk: disk, gossip: gossip, log: log), eventLoop: loop)
+        }.get()
+    }
+
+    var results: (any ResultStore)? { self }
+    var site: SiteWebhook? { disk.site }
+    var status: StoreStatus { disk.meter.status }
+    var resultTotals: LedgerTotals { disk.meter.results }
+
+    func totals() -> EventLoopFuture<KeeperTotals> {
+        state.eventLoop.submit { self.state.value.totals }
+    }
+
+    // MARK: Start and stop
+
+    func open(within time: Duration) async {
+        try? await wait(TimeAmount(time)) { $0.open($1) }
+    }
+
+    func attach(_ rooms: RoomsService) async {
+        try? await state.eventLoop.submit { self.state.value.attach(rooms) }.get()
+    }
+
+    /// Waits until another disk has this one's place. The node's server must have parked, and must
+    /// keep its links, since it may relay for the replicas.
+    func drain(within time: Duration) async {
+        try? await wait(TimeAmount(time)) { $0.drain($1) }
+    }
+
+    func stop(within time: Duration, flushes: Bool = false) async {
+        try? await wait(TimeAmount(min(time, Self.closingTimeMax))) { $0.close($1) }
+    }
+
+    // MARK: Results
+
+    func read<Value: Sendable>(
+        _ body: @escaping @Sendable (any ResultReader) throws(LedgerFailure) -> Value
+    ) async throws -> Value {
+        try await wait(orFail: StoreThread.hanging) { [disk] in disk.read(body, into: $1) }
+    }
+
+    /// The primary's disk may be one batch ahead. That batch has committed before the barrier, unless
+    /// the view has changed.
+    func committed<Value>(_ reads: () async throws -> Value) async throws -> Value {
+        guard let view = status.servingView else { throw Self.notServing }
+        let value = try await reads()
+        try await submit([.barrier], in: view)
+        return value
+    }
+
+    func post(_ event: LedgerEntry) async throws { try await submit([.post(event)]) }
+
+    func resend(_ keys: [String], isFirst: Bool) async throws {
+        try await submit(keys.map { .resend($0, isFirst: isFirst) })
+    }
+
+    func giveUp(_ keys: [String]) async throws -> Int {
+        try await submit(keys.map { .giveUp($0) }).count { $0 == .done }
+    }
+
+    func resumeDeliveries() { disk.resumeDeliveries() }
+
+    /// Throws unless this node serves in one view, which is `view` if given, until the last answer.
+    @discardableResult
+    private func submit(_ commands: [StoreCommand], in view: UInt64? = nil) async throws
+        -> [StoreReply]
+    {
+        guard !commands.isEmpty else { return [] }
+        return try await wait { store, promise in
+            var replies: [StoreReply] = []
+            store.submit(commands) { reply, servingView in
+                guard let reply, view == nil || view == servingView else {
+                    return promise.fail(Self.notServing)
+                }
+                replies.append(reply)
+                if replies.count == commands.count { promise.succeed(replies) }
+            }
+        }
+    }
+
+    /// Runs `body` on the event loop, and waits for its promise.
+    private func wait<Value: Sendable>(
+        _ time: TimeAmount = answerTimeMax,
+        orFail failure: LedgerFailure = LedgerFailure("the store can't commit"),
+        _ body: @escaping @Sendable (StoreLoop, EventLoopPromise<Value>) -> Void
+    ) async throws -> Value {
+        let promise = state.eventLoop.makePromise(of: Value.self)
+        state.eventLoop.execute { body(self.state.value, promise) }
+        let limit = state.eventLoop.scheduleTask(in: time) { promise.fail(failure) }
+        defer { limit.cancel() }
+        return try await promise.futureResult.get()
+    }
+}

@@ -1,0 +1,73 @@
+import ClusterStore
+import Core
+import Testing
+
+@testable import Admin
+@testable import Gossip
+@testable import hokmd
+
+@Suite struct StoreReportsTests {
+    /// Three voters on machines of their own, as `a` sees them. Each letter is a node.
+    private func cluster(replicas: String, disks: String = "abc", failed: String = "")
+        -> ClusterSnapshot
+    {
+        let members = "abc".map { name in
+            var metadata = Metadata(modes: .all, state: .ready, disk: 1)
+            (metadata.machine, metadata.capabilities) = (
+                "\(name)", disks.contains(name) ? .store : []
+            )
+            return ClusterMember(
+                Member(
+                    name: "\(name)", address: Address(ipv4: 1, port: 1),
+                    incarnation: Incarnation(instance: 1),
+                    status: failed.contains(name) ? .failed : .alive, metadata: metadata))
+        }
+        var snapshot = ClusterSnapshot(cluster: "c", own: members[0], members: members)
+        snapshot.seesMajority = true
+        snapshot.view = View(
+            number: 1, lineage: GossipLimits.lineageMin,
+            servers: members.map { .init(id: $0.id, instance: 1, zone: $0.name) },
+            voters: Voters(members.map { VoterID(node: $0.id, disk: 1) }),
+            store: StoreView(
+                replicas: replicas.map {
+                    .init(node: NodeID(name: "\($0)"), instance: 1, state: .current)
+                },
+                minimum: min(2, replicas.count)))
+        return snapshot
+    }
+
+    @Test func `each node names the absent replicas, also if none is present`() {
+        func summary(failed: String) -> String? {
+            StoreCauses(snapshot: cluster(replicas: "bc", failed: failed), status: nil).ofCluster?
+                .alarm.summary
+        }
+        #expect(summary(failed: "") == nil)
+        #expect(summary(failed: "bc") == "The store waits for b, c: out of reach.")
+    }
+
+    @Test func `a stalled primary names the present replicas that it waits for`() {
+        var status = StoreStatus()
+        func summary(failed: String = "") -> String? {
+            StoreCauses(snapshot: cluster(replicas: "ab", failed: failed), status: status).ofNode?
+                .alarm.summary
+        }
+        (status.stalledFor, status.awaited) = (20, [NodeID(name: "b")])
+        #expect(summary() == nil)
+        status.stalledFor = 5_000
+        #expect(summary() == "The store waits for b: slow or failing disk, or no link.")
+        #expect(summary(failed: "b") == nil)
+        status.awaited = []
+        #expect(summary() == "The store waits for a, b: too few working disks with its data.")
+    }
+
+    @Test func `what a cluster survives follows from the listed replicas and their minimum`() {
+        func losses(_ snapshot: ClusterSnapshot) -> [String]? {
+            Survival(snapshot, storing: [])?.except.filter { $0.kind == "node" }.flatMap {
+                [$0.name] + $0.loses
+            }
+        }
+        #expect(losses(cluster(replicas: "ab")) == [])
+        #expect(losses(cluster(replicas: "b")) == ["b", "disks"])
+        #expect(losses(cluster(replicas: "ab", disks: "ab")) == ["a", "replicas", "b", "replicas"])
+    }
+}

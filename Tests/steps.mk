@@ -33,7 +33,7 @@ CALM := docs/commands end-to-end/FiguresTests
 ALONE := end-to-end/Failover
 # The longest suites start early, so that none of them runs by itself at the end.
 LONG := $(addprefix end-to-end/,GarbageTests LoadTests FullStops Partitions BrokenPaths LargeFiles SurroundingsTests)
-BAD_DAYS := $(addprefix bad-days/,disks starts damage clocks deliveries machines)
+BAD_DAYS := $(addprefix bad-days/,disks starts damage clocks deliveries machines store)
 
 ifdef FILTER
 test: build-tests
@@ -107,6 +107,10 @@ conformance/prometheus: FORCE
 # Builds Examples/Bot as a package that depends on hokmd's libraries by URL and version, and runs it.
 example: dependencies
 	$(STEP) --idle Examples/check
+
+# Plays MATCHES ordered matches, by default 5,000, on the store through random faults. It is too long for CI.
+store-soak: test-dependencies $(if $(BINARY),,debug) FORCE
+	Tests/System/BadDays/soak $(MATCHES)
 
 # Runs the commands of the documents.
 check-docs: test-dependencies debug

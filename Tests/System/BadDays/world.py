@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import shutil
 import socket
 import struct
 import subprocess
@@ -59,7 +60,8 @@ class SiteNode(BareNode):
         if not library.exists():
             subprocess.run(["clang", "-shared", "-fPIC", "-o", library, Path(__file__).with_name(f"{name}.c")],
                            check=True)
-        self.environment |= {key: str(value) for key, value in {"LD_PRELOAD": library, **variables}.items()}
+        libraries = " ".join({str(library), *self.environment.get("LD_PRELOAD", "").split()})
+        self.environment |= {key: str(value) for key, value in {"LD_PRELOAD": libraries, **variables}.items()}
 
     def shift_clock(self, seconds):
         """The first call must come before a start."""
@@ -120,7 +122,8 @@ class World:
         self.site = cleanup.enter_context(Site())
         cleanup.callback(self.site.shutdown)
         make_cluster_key(BINARY, folder)
-        write_keys(folder / "keys.json", [Signer("HS256")])
+        self.signer = Signer("HS256")
+        write_keys(folder / "keys.json", [self.signer])
         make_webhook_secret(folder)
 
     def node(self, settings=None):
@@ -162,6 +165,8 @@ def new_world():
         except Exception:
             for node in world.nodes:
                 print(f"--- {node.name}\n{node.text()[-3000:] if node.process else ''}", file=sys.stderr)
+                if node.process and "KEPT_LOGS" in os.environ:
+                    shutil.copy(node.log, os.environ["KEPT_LOGS"])
             raise
         finally:
             for node in world.nodes:

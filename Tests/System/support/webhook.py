@@ -29,6 +29,8 @@ class Site(ThreadingHTTPServer):
     class Handler(BaseHTTPRequestHandler):
         def do_POST(self) -> None:
             body = self.rfile.read(int(self.headers["Content-Length"]))
+            if len(body) < int(self.headers["Content-Length"]):
+                return  # The node was killed during the request.
             match = json.loads(body)["data"].get("id")
             self.server.events.setdefault(match, set()).add((self.headers["webhook-id"], body))
             status, headers = self.server.answer(match), self.server.extra_headers

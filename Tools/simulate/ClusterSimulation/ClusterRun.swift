@@ -22,6 +22,8 @@ package struct ClusterRun: FaultRun {
         package let scaling: ScalingStatistics?
         /// How often each situation of orders and results has occurred; empty without a site.
         package let site: [String: Int]
+        /// The same for the store: its faults, the operator's commands, and what each limit has excused.
+        package let store: [String: Int]
         /// What the seed has drawn, beyond the faults of `run`.
         package let setup: String
         package let violation: Violation?
@@ -53,6 +55,7 @@ package struct ClusterRun: FaultRun {
         seed: UInt64, minutes: Double = 1, interval: Duration? = nil,
         durability: Durability? = nil, scales: Bool = false,
         hasFriends: Bool = false, hasSite: Bool = false, hasCipher: Bool = false,
+        usesStore: Bool = false,
         bug: InjectedClusterBug = .none,
         variesPlacement: Bool = false, regions: Regions? = nil, reader: ((String) -> Void)? = nil
     ) {
@@ -66,6 +69,9 @@ package struct ClusterRun: FaultRun {
                 ?? (seed % 8 == 7 && !hasSite ? .off : seed % 8 == 6 ? .move : .auto),
             reader: reader)
         self.clients = clients
+        if usesStore {
+            clients.store = StoreRun(clients, seed: seed, faults: DiskFaults.Kind.allCases)
+        }
         let cloud =
             scales || bug.isOfScalers
             ? Cloud(seed: random.next(), bug: bug) { clients.roomCount(at: $0) } : nil
@@ -88,7 +94,10 @@ package struct ClusterRun: FaultRun {
                 if seed % 2 == 1 { Machines(seed: seed).apply(to: &world) }
             }
             world.attach(clients, site: site, hasCipher: hasCipher)
-            if let cloud {
+            if let store = clients.store {
+                store.apply(
+                    to: &world, sharesMachines: !variesPlacement && regions == nil, cloud: cloud)
+            } else if let cloud {
                 world.control { cloud.control(&$0, haveFaultsEnded: clients.faultsEndedAt != nil) }
             }
         }
@@ -96,12 +105,14 @@ package struct ClusterRun: FaultRun {
 
     /// Returns the first of these seeds that reveals an injected bug.
     package static func search(
-        for bug: InjectedClusterBug, in seeds: some Sequence<UInt64>, minutes: Double = 1
+        for bug: InjectedClusterBug, in seeds: some Sequence<UInt64>, minutes: Double = 1,
+        usesStore: Bool = false
     ) -> (seed: UInt64, finding: Violation)? {
-        if bug.isOfStorage || bug.isOfSite {
+        if usesStore || bug.isOfStorage || bug.isOfSite {
             return BugSearch.first(in: seeds) { seed, hasBug in
                 PowerRun(
-                    seed: seed, minutes: minutes, hasSite: bug.isOfSite, bug: hasBug ? bug : .none)
+                    seed: seed, minutes: minutes, hasSite: bug.isOfSite, usesStore: usesStore,
+                    bug: hasBug ? bug : .none)
             }
         }
         return BugSearch.first(in: seeds) { seed, hasBug in
@@ -119,6 +130,7 @@ package struct ClusterRun: FaultRun {
     package mutating func injectFaults() { run.injectFaults() }
 
     package mutating func recover() {
+        if let store = clients.store { run.check(store.faults.end) }
         run.recover()
         if let site { run.check(site.settle) }
         recovered = run.outcome
@@ -136,7 +148,7 @@ package struct ClusterRun: FaultRun {
             run: outcome, players: clients.statistics, singleFaults: singleFaults,
             faultDuration: min(run.plan.faultDuration, outcome.simulated),
             framesChecked: clients.oracle.deck.checked, scaling: cloud?.statistics,
-            site: site?.counts ?? [:],
+            site: site?.counts ?? [:], store: clients.store?.counts ?? [:],
             setup: "durability=\(clients.storage.durability)", violation: run.world.violation)
     }
 }

@@ -105,6 +105,34 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
     /// Every player counts as the first user of the order.
     case userNotChecked
 
+    // Bugs of the store, which the files in `Store` inject.
+
+    /// A replica acknowledges a batch that a crash still undoes.
+    case writeNotSynced
+    /// The primary answers a command with a result before its batch has committed.
+    case resultShownBeforeCommit
+    /// The primary waits for no other replica.
+    case primaryCommitsAlone
+    /// A refill leaves out the rooms.
+    case refillLosesRooms
+    /// The store keeps only the first record of each room.
+    case laterSavesIgnored
+    /// An exact record is restored as a checkpoint.
+    case exactPassedAsCheckpoint
+    /// The ID of a pruned result can be used again.
+    case prunedIDForgotten
+
+    /// The bugs that runs with the store must find.
+    package static let ofStore: [Self] =
+        onlyOfStore + [
+            .checkpointPassedAsExact, .removalIgnored, .storeNotRead, .endForged, .leaseIgnored,
+            .failureIgnored, .timestampRenewed, .entryNotFound,
+        ]
+    package static let onlyOfStore: [Self] = [
+        .writeNotSynced, .resultShownBeforeCommit, .primaryCommitsAlone, .refillLosesRooms,
+        .laterSavesIgnored, .exactPassedAsCheckpoint, .prunedIDForgotten,
+    ]
+
     var isOfStorage: Bool {
         [
             .storedBeforeWrite, .checkpointPassedAsExact, .checkpointDropped, .finalRecordDropped,

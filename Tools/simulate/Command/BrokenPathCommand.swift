@@ -6,13 +6,15 @@ import Simulation
 /// prints for each kind of fault how long players waited.
 struct BrokenPathCommand {
     let seeds: Range<UInt64>
+    let usesStore: Bool
     let isTraced: Bool
 
     func run() throws {
         var waits: [BrokenPathRun.Fault: Measurements] = [:]
         var failed = 0
         for seed in seeds {
-            var run = BrokenPathRun(seed: seed, reader: isTraced ? { print($0) } : nil)
+            var run = BrokenPathRun(
+                seed: seed, usesStore: usesStore, reader: isTraced ? { print($0) } : nil)
             let outcome = run.simulate()
             waits[outcome.fault, default: Measurements()].add(outcome.wait)
             guard let violation = outcome.violation else { continue }

@@ -18,6 +18,7 @@ struct ClusterCommand {
     let hasFriends: Bool
     let hasSite: Bool
     let hasCipher: Bool
+    let usesStore: Bool
     let variesPlacement: Bool
     let bug: InjectedClusterBug
     let isTraced: Bool
@@ -34,6 +35,7 @@ struct ClusterCommand {
         var (restored, dealtAnew, excused, lost) = (0, 0, 0, 0)
         var received: [String: Int] = [:]
         var situations: [String: Int] = [:]
+        var store: [String: Int] = [:]
         let count = seeds ?? (isTraced ? 1 : seconds == nil ? 100 : .max - first)
         for seed in first..<first + count {
             if let seconds, Cores.seconds - start > Double(seconds) { break }
@@ -45,6 +47,7 @@ struct ClusterCommand {
             lost += outcome.players.lost
             received.merge(outcome.players.received, uniquingKeysWith: +)
             situations.merge(outcome.site, uniquingKeysWith: +)
+            store.merge(outcome.store, uniquingKeysWith: +)
             hours += outcome.hours
             singleFaults += outcome.singleFaults
             faultDuration += outcome.faultDuration / .seconds(1)
@@ -58,6 +61,7 @@ struct ClusterCommand {
         }
         if hasFriends { print("received=" + Self.text(received)) }
         if hasSite { print("site=" + Self.text(situations)) }
+        if usesStore { print("store=" + Self.text(store)) }
         let took = Cores.seconds - start
         print(
             """
@@ -77,27 +81,31 @@ struct ClusterCommand {
         if cutsPower {
             var run = PowerRun(
                 seed: seed, minutes: minutes, durability: durability, hasFriends: hasFriends,
-                hasSite: hasSite,
-                bug: bug, reader: reader)
+                hasSite: hasSite, usesStore: usesStore, bug: bug, reader: reader)
             return run.simulate()
         }
         var run = ClusterRun(
             seed: seed, minutes: minutes, interval: interval, durability: durability,
             scales: scales, hasFriends: hasFriends, hasSite: hasSite, hasCipher: hasCipher,
+            usesStore: usesStore,
             bug: bug, variesPlacement: variesPlacement, regions: regions, reader: reader)
         return run.simulate()
     }
 
     private func findBugs() throws {
         var missed = 0
-        for each in InjectedClusterBug.allCases where each != .none {
+        let others = InjectedClusterBug.allCases.filter {
+            !InjectedClusterBug.onlyOfStore.contains($0)
+        }
+        for each in usesStore ? InjectedClusterBug.ofStore : others where each != .none {
             if bug != .none, bug != each { continue }
             let start = Cores.seconds
             // Few seeds lose an ordered room. The offset leads from the first seed of CI to one that does.
             let seeds = sequence(first: each == .ordersNotChecked ? first + 67 : first) {
                 Cores.seconds - start < Self.searchSecondsMax ? $0 + 1 : nil
             }
-            let found = ClusterRun.search(for: each, in: seeds, minutes: minutes)
+            let found = ClusterRun.search(
+                for: each, in: seeds, minutes: minutes, usesStore: usesStore)
             let took = Self.text(Cores.seconds - start)
             if found == nil { missed += 1 }
             print(

@@ -64,6 +64,12 @@ struct Simulate: ParsableCommand {
     @Flag(help: "With --cluster: a site that orders matches for its users, and receives results.")
     var site = false
 
+    @Flag(
+        help:
+            "With --cluster, --broken-paths or --find-bugs: the store instead of keepers and ledgers."
+    )
+    var store = false
+
     @Flag(help: "With --cluster: random regions, and servers that become canaries or stand by.")
     var placement = false
 
@@ -93,6 +99,9 @@ struct Simulate: ParsableCommand {
         guard !site || durability != Durability.off.rawValue else {
             throw ValidationError("--site needs stores; omit --durability off")
         }
+        guard !store || cluster || brokenPaths || findBugs else {
+            throw ValidationError("--store needs --cluster, --broken-paths or --find-bugs")
+        }
         guard !placement || roundTrip == nil else {
             throw ValidationError("--placement draws regions of its own; omit --round-trip")
         }
@@ -109,7 +118,7 @@ struct Simulate: ParsableCommand {
             let first = seed ?? UInt64.random(in: 1...(1 << 40))
             let range = first..<first + (seeds ?? (trace ? 1 : 100))
             if restarts { return try RestartCommand(seeds: range, isTraced: trace).run() }
-            return try BrokenPathCommand(seeds: range, isTraced: trace).run()
+            return try BrokenPathCommand(seeds: range, usesStore: store, isTraced: trace).run()
         }
         if cluster || findBugs {
             try ClusterCommand(
@@ -117,7 +126,7 @@ struct Simulate: ParsableCommand {
                 minutes: minutes, interval: interval > 0 ? .seconds(interval) : nil,
                 cutsPower: power, durability: durability.flatMap(Durability.init), scales: scaling,
                 hasFriends: friends, hasSite: site,
-                hasCipher: cipher, variesPlacement: placement,
+                hasCipher: cipher, usesStore: store, variesPlacement: placement,
                 bug: chosenBug(or: InjectedClusterBug.none), isTraced: trace, regions: regions
             ).run(findsBugs: findBugs)
             return

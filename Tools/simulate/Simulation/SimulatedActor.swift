@@ -86,6 +86,8 @@ package enum ActorEffect: Equatable, Sendable {
     case orderDrain(NodeID, instance: UInt64)
     /// These servers were launched by a scaler and have ended.
     case reportEnded(Set<NodeID>)
+    /// The store's primary requests these replicas for the next view.
+    case requestReplicas(ReplicaRequest)
     case sendOutside(SocketID, [UInt8])
     case closeOutside(SocketID, code: UInt16)
 }

@@ -35,6 +35,8 @@ package final class SimulatedNode {
     package internal(set) var lifecycle = Lifecycle.staying
     /// Whether the node ended for good at a moment when the cluster must not depend on it.
     package internal(set) var isAbandoned = false
+    /// Whether the node leaves without a plan to start it again.
+    package var isRetiring = false
     package internal(set) var swim: SWIM
     package internal(set) var views: ViewMachine
     package var clock: SimulatedClock

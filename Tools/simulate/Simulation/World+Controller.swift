@@ -6,9 +6,9 @@ internal import Gossip
 extension World {
     /// Calls `body` now, and then each time at the moment that it returned. May be called only
     /// once.
-    package mutating func control(_ body: @escaping (inout World) -> Instant) {
+    package mutating func control(scales: Bool = true, _ body: @escaping (inout World) -> Instant) {
         precondition(controller == nil, "a world has only one controller")
-        controller = body
+        (controller, hasScaler) = (body, scales)
         eventQueue.add(.control, at: now)
     }
 

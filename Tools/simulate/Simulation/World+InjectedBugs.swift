@@ -20,7 +20,8 @@ extension World {
     mutating func forgeView(after view: View) {
         let voters = Voters([VoterID(node: NodeID(name: "nobody"), disk: 9)])
         let forged = View(
-            number: view.number + 1, lineage: view.lineage, servers: view.servers, voters: voters)
+            number: view.number + 1, lineage: view.lineage, servers: view.servers, voters: voters,
+            store: view.store)
         sendToViews(
             0,
             .message(

@@ -47,6 +47,9 @@ extension World {
                 hasActorChanges = true
                 sendToViews(index, .ended(ids))
                 sendToActors(index, .ended(ids))
+            case .requestReplicas(let request):
+                hasActorChanges = true
+                sendToViews(index, .replicas(request))
             case .sendOutside(let socket, let bytes): sendOutside(bytes, on: socket)
             case .closeOutside(let socket, let code): closeOutside(socket, code: code)
             }

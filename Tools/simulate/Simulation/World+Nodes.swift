@@ -19,7 +19,9 @@ extension World {
         guard let key = Key(bytes: World.keyBytes) else {
             preconditionFailure("a key must have 32 bytes")
         }
-        let keyring = Keyring(primary: key)
+        // Replacements join late, when the cluster may have removed its first key.
+        let keyrings = usesStore ? nodes.filter { !$0.hasGone }.map(\.keyring) : []
+        let keyring = keyrings.max { $0.generation < $1.generation } ?? Keyring(primary: key)
         let swim = SWIM(
             SWIMConfiguration(
                 name: name, cluster: "sim", address: address, instance: 1, keyring: keyring),
@@ -89,6 +91,7 @@ extension World {
         nodes[index].lifecycle = .staying
         nodes[index].isolated = false
         nodes[index].spins = 0
+        nodes[index].isRetiring = false
         (nodes[index].isStopping, nodes[index].departure) = (false, nil)
         if !nodes[index].hasStateDirectory {
             nodes[index].disk.replace(id: VoterID.newDisk(isVolatile: true, using: &random))
@@ -110,6 +113,7 @@ extension World {
         configuration.timing = timing
         if bug != .ignoredMachines { configuration.metadata.machine = machineOfNode(index) }
         configuration.metadata.isSpot = isSpotNode(index)
+        if usesStore { configuration.metadata.capabilities = [.ours, .store] }
         configuration.metadata.deliversResults = deliversResults && node.hasStateDirectory
         let local = local(index)
         var viewing = ViewMachine.Configuration(id: node.id, founders: node.founders)
@@ -229,6 +233,7 @@ extension World {
     package mutating func drain(_ index: Int) {
         guard nodes[index].isUp, nodes[index].lifecycle == .staying else { return }
         trace.log(now, "n\(index) drains")
+        nodes[index].isRetiring = true
         nodes[index].lifecycle = .draining
         setState(.draining, at: index)
         departSoon(index)
@@ -277,6 +282,7 @@ extension World {
     package mutating func leave(_ index: Int) {
         guard nodes[index].isUp else { return }
         trace.log(now, "n\(index) leaves")
+        nodes[index].isRetiring = true
         // Other nodes take a leave as proof that the node runs no room.
         if externalClients != nil { endActors(index, isMachineUp: true) }
         beginLeave(index)

@@ -168,6 +168,7 @@ extension World {
             return "\(name)\(mark)/\(voter.disk % 10_000)"
         }
         return "view \(view.number) servers=\(servers) voters=\(voters)"
+            + (view.store.map(describe) ?? "")
     }
 
     /// Passes on changes of the node's own record, for which gossip emits no event.

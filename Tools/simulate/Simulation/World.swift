@@ -43,6 +43,8 @@ package struct World {
     package var actorsReportReady = false
     /// Whether the nodes with a state directory announce a webhook.
     package var deliversResults = false
+    /// Whether the nodes announce the store.
+    package var usesStore = false
     /// The zone of the node with an index, unless `addNode` is given one.
     package var zoneOfNode: (Int) -> String = { "z\($0 % 3)" }
     /// The machine of the node with an index; empty for a node that is alone on an unnamed one.
@@ -67,6 +69,8 @@ package struct World {
     package var meter: AllocationMeter?
     /// A function that starts and ends nodes from outside. It returns when it must be called next.
     var controller: ((inout World) -> Instant)?
+    /// Whether the controller replaces the launched servers that have ended.
+    var hasScaler = false
     /// The nodes that have received an order to drain.
     var drainOrders: Set<Int> = []
 

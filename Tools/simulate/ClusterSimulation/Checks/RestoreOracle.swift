@@ -10,32 +10,7 @@ internal import Simulation
 /// must keep the promises of all stores that are intact and within reach again. If none of these has
 /// promised the latest version, the room is *excused*: its players may see it go back.
 final class RestoreOracle {
-    /// What no restore may undo, from one version of a table on.
-    struct State {
-        let version: UInt64
-        /// Rises when a match begins and when a hand ends.
-        let progress: [Int]
-        let score: TeamCounts
-        let hakem: Seat?
-        let hand: Int
-        /// The cards of all seats, while the hakem has not chosen the trump.
-        let deal: [CardSet]?
-
-        init(_ table: Table) {
-            let position = table.position
-            (version, score, hakem) = (table.version, position.score, position.hakem)
-            progress = [position.company?.match ?? 1, position.isWaiting ? -1 : score.total]
-            hand = position.handNumber
-            deal = position.hand.flatMap { hand in
-                hand.turnKind == .trump ? [hand.firstPacket] + (0..<4).map { hand.held[$0] } : nil
-            }
-        }
-
-        func isLike(_ other: State) -> Bool {
-            progress == other.progress && hand == other.hand && deal == other.deal
-                && areOfOneHistory(version, other.version)
-        }
-    }
+    typealias State = TableState
 
     private struct Promise {
         let state: State
@@ -190,9 +165,4 @@ final class RestoreOracle {
             room.informed.contains($0) && clients.storage.store(with: $0) != nil
         }
     }
-}
-
-/// A new deal raises the version by millions, and a simulated room has far fewer moves.
-private func areOfOneHistory(_ version: UInt64, _ other: UInt64) -> Bool {
-    version >> 20 == other >> 20
 }

@@ -39,7 +39,7 @@ extension StoredRoom {
 }
 
 extension LedgerEntry {
-    fileprivate var summary: String {
+    var summary: String {
         "\(key) \(event?.rawValue ?? "order") \(fingerprint % 1_000)\(isDelivered ? " delivered" : "")"
     }
 }

@@ -1,3 +1,4 @@
+internal import ClusterStore
 package import Core
 internal import Game
 internal import Gateway
@@ -19,7 +20,9 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     private var own: NodeID { instance.id }
     private(set) var rooms: RoomsActor?
     private(set) var gateway: GatewayActor?
-    private var keeper: KeeperActor?
+    private var disk: (any DiskActor)?
+    private var keeper: KeeperActor? { disk as? KeeperActor }
+    private var store: StoreActor? { disk as? StoreActor }
     private var stop = NodeStop.notBegun
     private var links = NodeLinks(own: NodeID(rawValue: 0), instance: 0, purposes: [])
     private var effects: [ActorEffect] = []
@@ -42,7 +45,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         var next = min(links.nextDeadline, reportAt, roleChanges?.nextDeadline ?? .never)
         if let gateway { next = min(next, gateway.nextDeadline) }
         if let deadline = rooms?.nextDeadline { next = min(next, Instant(milliseconds: deadline)) }
-        return min(next, keeper?.nextDeadline ?? .never, stop.deadline)
+        return min(next, disk?.nextDeadline ?? .never, stop.deadline)
     }
 
     /// Whether the server's role will change again. The last change follows the end of the faults.
@@ -71,7 +74,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             links.wake(now: now, using: &generator)
             gateway?.wake(now: now)
             rooms?.wake(now: time)
-            keeper?.wake(now: now)
+            disk?.wake(now: now)
             if reportAt <= now {
                 reportAt = .never
                 rooms?.reportLoad(now: time)
@@ -81,7 +84,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             guard let rooms, rooms.parksAtOnce else { break }
             rooms.park(now: time)
             gateway?.drain(over: .zero, now: now)
-        case .ended(let nodes): keeper?.recordEnd(of: nodes, now: now)
+        case .ended(let nodes): disk?.recordEnd(of: nodes, now: now)
         case .view(let view): install(view, now: now)
         case .member(let member): update(member, now: now, using: &generator)
         case .keyring(let keyring):
@@ -98,6 +101,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         case .closed(let link): links.closed(link, now: now, using: &generator)
         case .reachability(let seesMajority, _):
             rooms?.update(seesMajority: seesMajority, now: time)
+            store?.updateCluster(now: now)
         case .socket(let socket, let event) where SimulatedSite.isRequest(socket):
             guard case .bytes(let bytes) = event else { break }
             if let rooms, let request = try? MatchRequest(decoding: bytes.span.bytes) {
@@ -119,6 +123,8 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         } while advanceStop(now: now, using: &generator)
         add(links.takeEffects())
         if let gateway { add(gateway.takeEffects()) }
+        // A request may lead to a view at once, whose frames must follow those of this step.
+        if clients.store != nil { add(store?.takeRequests() ?? []) }
         nextDeadline = stop == .done ? .never : deadline
         defer { effects = [] }
         return effects
@@ -144,9 +150,13 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             purposes.append(.gateway)
         }
         links = NodeLinks(own: own, instance: instance.instance, purposes: purposes)
-        let store = clients.storage.open(at: node, now: clients.now, seed: generator.next())
-        keeper = KeeperActor(
-            on: instance, store: store, links: links, rooms: rooms, clients: clients)
+        if let run = clients.store {
+            disk = run.open(at: node, as: instance, links: links, rooms: rooms)
+        } else {
+            let store = clients.storage.open(at: node, now: clients.now, seed: generator.next())
+            disk = KeeperActor(
+                on: instance, store: store, links: links, rooms: rooms, clients: clients)
+        }
         if let rooms, let gateway {
             rooms.register(Self.local)
             gateway.linkUp(own, now: now)
@@ -157,7 +167,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     private func update(_ member: Gossip.Member, now: Instant, using generator: inout Randomness) {
         let time = now.milliseconds
         rooms?.update(member, now: time)
-        keeper?.update(member, now: now)
+        disk?.update(member, now: now)
         guard member.id == own else {
             links.updateMember(member, now: now, using: &generator)
             if let forged = rooms?.bugs.forgedView(without: member, after: rooms?.manager.map.view)
@@ -183,7 +193,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         clients.oracle.learned(view, by: instance)
         clients.site?.installed(view, at: node)
         rooms?.install(view, now: now.milliseconds)
-        keeper?.install(view, now: now)
+        disk?.install(view, now: now)
         gateway?.install(view, now: now)
         if rooms == nil { effects.append(.ready) }
     }
@@ -198,11 +208,15 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             rooms?.park(now: now.milliseconds)
             stop = .parking(until: now.advanced(by: NodeStop.parkTimeMax))
         case .parking(let until) where until <= now || rooms?.hasParked ?? true:
-            (rooms, reportAt, stop) = (nil, .never, .storing)
+            stop = .storing
             clients.oracle.ended(node: index)
-            links.stopAllButKeeper(now: now, using: &generator)
-            keeper?.beginStop(now: now)
-        case .storing where keeper?.hasStopped ?? true:
+            // The store needs the parked server, which relays its messages.
+            if clients.store == nil {
+                (rooms, reportAt) = (nil, .never)
+                links.stopAllButKeeper(now: now, using: &generator)
+            }
+            disk?.beginStop(now: now)
+        case .storing where disk?.hasStopped ?? true:
             stop = .done
             clients.stopped(index)
         default: return false
@@ -222,7 +236,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
                     performRoomEffects(now: now, using: &generator)
                 }
             }
-        } while keeper?.performEffects(into: &effects, now: now, using: &generator) == true
+        } while disk?.performEffects(into: &effects, now: now, using: &generator) == true
             || flushGateway(now: now)
     }
 
@@ -242,6 +256,8 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             case .sendToLedger(let batch, .local): keeper?.receive(batch, on: .local)
             case .sendToLedger(let batch, let link):
                 links.send(.ledger, batch, on: WorldLinkID(link))
+            case .sendToStore(let batch, .local): store?.receive(batch, on: .local, now: now)
+            case .sendToStore(let batch, let link): links.send(.store, batch, on: WorldLinkID(link))
             case .answer(let ticket, let answer):
                 effects.append(.sendOutside(SocketID(number: Int(ticket)), answer.encode()))
             case .send(let type, let payload, let link):
@@ -295,8 +311,8 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         let time = now.milliseconds
         switch event {
         case .up(let link) where link.isOfOwnKeeper:
-            keeper?.linkUp(link.serverLink.id, to: link.serverLink.peer, now: now)
-        case .down(let link) where link.isOfOwnKeeper: keeper?.linkDown(link.serverLink.id)
+            disk?.linkUp(link.serverLink.id, to: link.serverLink.peer, now: now)
+        case .down(let link) where link.isOfOwnKeeper: disk?.linkDown(link.serverLink.id, now: now)
         case .up(let link):
             // A lobby considers a server full from the loss of a link until its next report.
             if link.purpose == .node { reportedLoad = nil }
@@ -329,6 +345,9 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         do throws(WireError) {
             if link.isOfOwnKeeper {
                 let id = link.serverLink.id
+                if type == .store {
+                    store?.receive(try FrameBatch(decoding: payload), on: id, now: now)
+                }
                 if type == .feed {
                     keeper?.receive(try FrameBatch(decoding: payload), on: id, now: now)
                 }

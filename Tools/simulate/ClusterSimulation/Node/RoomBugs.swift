@@ -166,6 +166,7 @@ final class RoomBugs {
         else { return nil }
         return View(
             number: view.number + 1, lineage: view.lineage,
-            servers: view.servers.filter { $0.id != member.id }, voters: view.voters)
+            servers: view.servers.filter { $0.id != member.id }, voters: view.voters,
+            store: view.store)
     }
 }

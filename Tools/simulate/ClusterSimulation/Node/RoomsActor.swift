@@ -1,3 +1,4 @@
+internal import ClusterStore
 internal import Core
 internal import Game
 internal import Gossip
@@ -23,6 +24,8 @@ final class RoomsActor {
     private var roster = KeeperRoster()
     private var seesMajority = true
     let watch: StorageWatch
+    /// Takes the place of `watch` in a run with the store.
+    private let storeWatch: ServerWatch?
     /// The newest version of each room that was sent since the oracle last checked the rooms.
     private var shown: [UInt64: UInt64] = [:]
     /// Whether the server had an effect since the oracle last checked its rooms.
@@ -37,7 +40,9 @@ final class RoomsActor {
         self.clients = clients
         bugs = RoomBugs(clients.bug, instance: instance)
         watch = StorageWatch(clients)
+        storeWatch = clients.store.map(ServerWatch.init)
         var settings = RoomSettings()
+        settings.usesStore = clients.store != nil
         settings.durability = clients.storage.durability
         settings.reportsResults = hasWebhook
         settings.capacity = clients.capacity
@@ -128,7 +133,8 @@ final class RoomsActor {
 
     func install(_ view: View, now: Milliseconds) {
         guard !bugs.ignoresViews else { return }
-        updateCluster(views: [view], now: now)
+        storeWatch?.startWaiting(now: now)
+        updateCluster(views: [clients.bug.passingToServer(view)], now: now)
         for peer in bugs.serversWithForgedOffers(in: view) {
             run {
                 $0.receive(FrameBatch(view: view.number, frames: [.offered]), from: peer, now: now)
@@ -161,6 +167,7 @@ final class RoomsActor {
     func linkDown(_ link: ServerLink, now: Milliseconds) {
         clients.reader?("\(id): link down: \(link)")
         watch.linkDown(link)
+        storeWatch?.linkDown(link.id, now: now)
         if !bugs.hideLoss(of: link) { run { $0.linkDown(link, now: now) } }
     }
 
@@ -191,6 +198,10 @@ final class RoomsActor {
             )
             watch.received(batch, on: link.id)
             needsCheck = true
+        case .store(let batch):
+            clients.store?.trace(batch, "the server \(id) receives from \(link.peer.id)")
+            storeWatch?.received(batch, now: now)
+            needsCheck = true
         case .ledger(let batch):
             watch.received(batch, on: link.id)
             clients.reader?(
@@ -211,7 +222,7 @@ final class RoomsActor {
     func popEffect(now: Milliseconds) -> RoomServerEffect? {
         if let forged = bugs.popForgedEffect() { return forged }
         guard let effect = server.popEffect() else {
-            if needsCheck || takeovers > checkedTakeovers { checkRooms() }
+            if needsCheck || takeovers > checkedTakeovers { checkRooms(now: now) }
             nextDeadline = read { $0.nextDeadline }
             mayHaveEffects = false
             return nil
@@ -241,6 +252,11 @@ final class RoomsActor {
             watch.sent(batch, on: link)
             needsCheck = true
             return effect
+        case .sendToStore(let batch, let link):
+            clients.store?.trace(batch, "the server \(id) sends on link \(link.rawValue)")
+            storeWatch?.sent(batch, on: link, now: now)
+            needsCheck = true
+            return effect
         case .sendToLedger(let batch, _):
             watch.sent(batch)
             return effect
@@ -255,15 +271,16 @@ final class RoomsActor {
         read { $0.manager.counters.roomsTakenOver + $0.manager.counters.roomsRestored }
     }
 
-    private func checkRooms() {
+    private func checkRooms(now: Milliseconds) {
         needsCheck = false
         let rooms = read { $0.manager.roomStatuses }
         let hasTakenOver = takeovers > checkedTakeovers
         let restored = read {
-            watch.update(rooms, shown: shown, of: $0.manager, storage: $0.storageStatus)
+            storeWatch?.update(rooms, shown: shown, of: $0.manager, now: now)
+                ?? watch.update(rooms, shown: shown, of: $0.manager, storage: $0.storageStatus)
         }
         shown.removeAll(keepingCapacity: true)
-        for room in restored where clients.restores.isExcused(room) { clients.oracle.excuse(room) }
+        for room in restored where clients.isExcused(room) { clients.oracle.excuse(room) }
         // A server that is cut off may take one room over while it still holds an outdated other
         // one, for which it can commit nothing.
         clients.oracle.check(rooms, at: server.instance) { room in

@@ -194,7 +194,7 @@ final class PlayerActor {
         clients.reader?("player \(table.number).\(viewer) receives \(message)")
         table.referee.received(message, by: viewer)
         friend?.received(message, now: now)
-        clients.site?.oracle.received(message, in: table.referee.room(of: viewer))
+        clients.site?.oracle.received(message, in: table.referee.room(of: viewer), id: nil)
         if let moveID, message["re"]?.int == moveID, let sent = unanswered[moveID]?.at {
             clients.moveTimes?.add(sent.duration(to: now))
         }

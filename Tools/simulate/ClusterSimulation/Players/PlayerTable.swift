@@ -146,7 +146,7 @@ final class PlayerTable {
         _ condition: Bool, _ invariant: Violation.Invariant, _ text: @autoclosure () -> String
     ) {
         guard !condition else { return }
-        if instances.contains(where: clients.restores.isExcused) {
+        if instances.contains(where: clients.isExcused) {
             ending = ending ?? "an older state"
         } else {
             clients.expect(false, invariant, text())
@@ -156,7 +156,7 @@ final class PlayerTable {
     private var instances: [UInt64] { roomCode.map(clients.oracle.instances) ?? [] }
 
     /// Whether a restore has made the room's sessions start again.
-    var hasJumped: Bool { instances.contains(where: clients.restores.hasJumped) }
+    var hasJumped: Bool { instances.contains(where: clients.hasJumped) }
 
     // MARK: Rooms that ended
 
@@ -191,6 +191,7 @@ final class PlayerTable {
         expect(mayBeLost, .acknowledgedStays, "\(text) a holder is alive")
         expect(!clients.isStored(roomCode), .stored, "\(text) it is stored")
         clients.record(.lost)
+        clients.store?.rooms.lost(instances)
     }
 
     private func concludeIfOver(now: Instant) {

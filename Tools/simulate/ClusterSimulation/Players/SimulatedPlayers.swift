@@ -14,6 +14,8 @@ package final class SimulatedPlayers: ExternalClients {
     let oracle: RoomOracle
     private(set) lazy var restores = RestoreOracle(self)
     let storage: Stores
+    /// Nil in a run with keepers and ledgers.
+    var store: StoreRun?
     /// The world owns the site, if the run has one.
     weak var site: SimulatedSite?
     let bug: InjectedClusterBug
@@ -109,6 +111,7 @@ package final class SimulatedPlayers: ExternalClients {
 
     package func ended(node: Int, now: Instant) {
         if gatewayNodes.contains(node) { areSeatsUnknown = true }
+        store?.ended(node: node, now: now)
         storage.close(at: node, isCrash: runningNodes[node] != nil, now: now)
         runningNodes[node] = nil
         oracle.ended(node: node)
@@ -157,15 +160,7 @@ package final class SimulatedPlayers: ExternalClients {
             }
     }
 
-    /// Whether the room is in a store that its owner must consult.
-    func isStored(_ code: RoomCode) -> Bool {
-        runningNodes.values.compactMap(\.actor.rooms).contains { rooms in
-            rooms.manager.map.holders(of: code).first == rooms.manager.instance
-                && oracle.instances(of: code).contains {
-                    restores.isStored($0, in: rooms.watch.consulted)
-                }
-        }
-    }
+    var servers: [RoomsActor] { runningNodes.values.compactMap(\.actor.rooms) }
 
     /// Seconds since 1970.
     var wallClock: UInt64 { 1_700_000_000 + UInt64(now.nanoseconds / 1_000_000_000) }
@@ -301,6 +296,7 @@ package final class SimulatedPlayers: ExternalClients {
             return "n\(index) still waits for its last role"
         }
         guard canServe else { return nil }
+        if let problem = store?.remainingProblem(in: world) { return problem }
         if areFriends { now = world.now }
         let hasWaited = faultsEndedAt.map { $0.advanced(by: Self.lostRoomWaitMax) <= now } ?? false
         for table in tables {

@@ -104,9 +104,9 @@ final class OrderedMatch: SocketOwner {
     }
 
     var remainingProblem: String? {
-        guard !site.oracle.isExcused(id) else { return nil }
+        if requests.isEmpty && site.oracle.hasResult(id) || site.oracle.isExcused(id) { return nil }
         if let request = requests.first { return "\(id): \(request.action) gets no answer" }
-        return site.oracle.hasResult(id) ? nil : "\(id): the order was answered, and has no result"
+        return "\(id): the order was answered, and has no result"
     }
 
     // MARK: Requests
@@ -167,8 +167,13 @@ final class OrderedMatch: SocketOwner {
         case _ where !site.isCalm && site.random.chance(0.15):
             site.count("answer_lost")
             return retry(index, in: 0...8_000)
+        case .created where request.followsAnswer && site.players.store != nil:
+            expect(false, "the answered order is created again")
         case .created(let json), .found(let json):
             accepted(request.action, (try? JSONValue.parse(json)) ?? .null)
+        case .conflict where request.action != .get && site.oracle.mayBePruned(id),
+            .notFound where request.action == .get && site.oracle.mayBePruned(id):
+            site.count("pruned")
         case .conflict:
             site.count("conflict")
             guard case .order(let body) = request.action else { break }
@@ -180,7 +185,7 @@ final class OrderedMatch: SocketOwner {
             if room == nil { return retry(index, in: 500...2_000) }
         case .notFound:
             expect(
-                !request.followsAnswer || site.oracle.isExposed(id),
+                !request.followsAnswer || site.ledgers.isExposed(id),
                 "\(request.action) does not find the answered order")
         }
         site.close(socket)
@@ -207,6 +212,7 @@ final class OrderedMatch: SocketOwner {
     private func begin(in code: RoomCode) {
         room = code
         site.count("ordered")
+        site.oracle.answered(id, room: code)
         for (seat, place) in order.seats.enumerated() {
             guard case .user(let user) = place, !site.random.chance(0.1) else { continue }
             let arrival = site.random.chance(0.85) ? 0...1_500 : 0...25_000

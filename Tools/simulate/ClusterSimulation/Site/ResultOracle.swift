@@ -11,29 +11,7 @@ internal import Simulation
 /// A match is *excused* once no file with its order or its result is left, if a fault has destroyed
 /// one of them. Nodes that only leave must hand their entries over. It is also excused if it gets a
 /// second room within the decision's limit for fewer than three voters with disks.
-final class ResultOracle {
-    /// The end of a match as a player saw it.
-    private struct Sighting: Equatable {
-        let room: String
-        /// Nil for a match that the site has not ordered.
-        let id: String?
-        let reason: String
-        var score: JSONValue?
-        var winner: JSONValue?
-        /// That of the last hand.
-        var seed: JSONValue?
-
-        func agrees(with result: JSONValue) -> Bool {
-            guard result["room"]?.string == room, result["reason"]?.string == reason else {
-                return false
-            }
-            let lastSeed = result["hands"]?.array?.last?["seed"]
-            return (id == nil || result["id"]?.string == id)
-                && score ?? result["score"] == result["score"]
-                && winner ?? result["winner"] == result["winner"] && seed ?? lastSeed == lastSeed
-        }
-    }
-
+final class ResultOracle: ResultJudge {
     /// An order or a result, and the files that have had it.
     private struct Stored {
         let entry: LedgerEntry
@@ -110,6 +88,9 @@ final class ResultOracle {
         exposed.insert(match)
     }
 
+    func mayBePruned(_ id: String) -> Bool { false }
+    func answered(_ id: String, room: RoomCode) {}
+
     func isExposed(_ match: String) -> Bool { exposed.contains(match) }
 
     /// Call this before a file gets entries, since these could hide a loss.
@@ -135,7 +116,7 @@ final class ResultOracle {
 
     /// Handles any message to a player of this room.
     func received(_ message: JSONValue, in room: String?, id: String? = nil) {
-        guard let room, let sighting = Self.sighting(in: message, room: room, id: id) else {
+        guard let room, let sighting = Sighting.find(in: message, room: room, id: id) else {
             return
         }
         players.site?.count("seen_\(sighting.reason)")
@@ -156,26 +137,6 @@ final class ResultOracle {
         }
         return stored.filter { $0.value.contains { $0.result.map(sighting.agrees) == true } }.keys
             .sorted()
-    }
-
-    private static func sighting(in message: JSONValue, room: String, id: String?) -> Sighting? {
-        var sighting = Sighting(room: room, id: id, reason: "completed")
-        switch message["type"]?.string {
-        case "events":
-            let events = message["events"]?.array ?? []
-            guard let end = events.first(where: { $0["type"] == "match" }) else { return nil }
-            (sighting.score, sighting.winner) = (end["score"], end["winner"])
-            sighting.seed = events.first { $0["type"] == "hand" }?["reveal"]?["seed"]
-        case "joined" where message["state"]?["phase"] == "over":
-            sighting.score = message["state"]?["score"]
-        case "notice":
-            guard let code = message["code"]?.string,
-                ["forfeit", "no_show", "abandoned", "cancelled"].contains(code)
-            else { return nil }
-            return Sighting(room: room, id: id, reason: code)
-        default: return nil
-        }
-        return sighting
     }
 
     // MARK: The site

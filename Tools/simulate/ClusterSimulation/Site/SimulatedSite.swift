@@ -17,7 +17,9 @@ protocol SocketOwner: AnyObject {
 /// on to the guests of `SimulatedPlayers`.
 final class SimulatedSite: ExternalClients {
     let players: SimulatedPlayers
-    let oracle: ResultOracle
+    let oracle: any ResultJudge
+    /// The oracle of a run without the store.
+    let ledgers: ResultOracle
     let endpoint: WebhookEndpoint
     var random: Randomness
     /// How often each situation has occurred.
@@ -42,7 +44,8 @@ final class SimulatedSite: ExternalClients {
     private static let settleTimeMax = Duration.seconds(1_500)
 
     init(beside players: SimulatedPlayers, seed: UInt64) {
-        (self.players, oracle) = (players, ResultOracle(players))
+        (self.players, ledgers) = (players, ResultOracle(players))
+        oracle = players.store?.results ?? ledgers
         random = Randomness(seed: seed)
         endpoint = WebhookEndpoint(oracle, players: players, seed: random.next())
         pauseMax = [1_500, 4_000, 10_000][random.pick(0...2)]
@@ -81,20 +84,20 @@ final class SimulatedSite: ExternalClients {
 
     /// A node with a new disk begins without entries, or with those of a backup.
     func openFile(at node: SimulatedNode) -> SimulatedLedgerFile {
-        let former = oracle.files.last { $0.node === node }
+        let former = ledgers.files.last { $0.node === node }
         if let former, !former.isDestroyed { return former }
         let backup = random.chance(0.5) ? former?.backup : nil
         let file = SimulatedLedgerFile(
             on: node, identity: random.next() | 1, contents: backup ?? .init())
-        oracle.files.append(file)
-        oracle.committed(Array(file.contents.entries.values), to: file)
+        ledgers.files.append(file)
+        ledgers.committed(Array(file.contents.entries.values), to: file)
         return file
     }
 
     func finishCommit(of file: SimulatedLedgerFile) {
         guard let contents = file.unfinished else { return }
         let changed = contents.entries.values.filter { file.contents.entries[$0.key] != $0 }
-        oracle.committed(changed, to: file)
+        ledgers.committed(changed, to: file)
         (file.contents, file.unfinished) = (contents, nil)
         if random.chance(0.1) { file.backup = contents }
         players.storage.happened(.write)
@@ -103,7 +106,7 @@ final class SimulatedSite: ExternalClients {
     func ended(node: Int, now: Instant) {
         players.ended(node: node, now: now)
         views[node] = nil
-        guard let file = oracle.files.last(where: { $0.node.index == node }) else { return }
+        guard let file = ledgers.files.last(where: { $0.node.index == node }) else { return }
         if random.chance(0.5) { finishCommit(of: file) }
         file.unfinished = nil
         // A node that drains may finish that after the faults.
@@ -207,7 +210,7 @@ final class SimulatedSite: ExternalClients {
             }
             world.fail(missingResult.map { (.results, $0) })
         }
-        counts["excused"] = oracle.excusedCount
+        if players.store == nil { counts["excused"] = ledgers.excusedCount }
     }
 }
 
@@ -216,7 +219,8 @@ extension InjectedClusterBug {
     var isOfSite: Bool {
         switch self {
         case .answeredBeforeCommit, .failureIgnored, .timestampRenewed, .entryNotFound,
-            .ledgerNotRead, .ordersNotChecked, .bodyNotCompared, .userNotChecked:
+            .ledgerNotRead, .ordersNotChecked, .bodyNotCompared, .userNotChecked,
+            .resultShownBeforeCommit, .prunedIDForgotten, .primaryCommitsAlone:
             true
         default: false
         }

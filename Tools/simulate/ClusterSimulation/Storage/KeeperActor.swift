@@ -7,7 +7,7 @@ internal import Rooms
 internal import Simulation
 
 /// Drives the product's `Keeper` on a simulated node, with its store, its ledger and its links to the servers.
-final class KeeperActor {
+final class KeeperActor: DiskActor {
     private var keeper: Keeper
     private let store: SimulatedStore?
     private let ledger: LedgerActor?
@@ -96,7 +96,7 @@ final class KeeperActor {
         ledger?.handle(.linkUp(link, server: server.id))
     }
 
-    func linkDown(_ link: LinkID) {
+    func linkDown(_ link: LinkID, now: Instant) {
         run { $0.linkDown(link) }
         ledger?.handle(.linkDown(link))
     }
@@ -183,7 +183,7 @@ final class KeeperActor {
             linkUp(.local, to: own, now: now)
         } else {
             rooms?.linkDown(localLink, now: now.milliseconds)
-            linkDown(.local)
+            linkDown(.local, now: now)
         }
     }
 }

@@ -27,6 +27,8 @@ package struct PowerRun: FaultRun {
         case longCut
         /// Stores are full or slow during the next outage.
         case badStores
+        /// With the store: new nodes replace all that have a disk, or a machine is lost for good.
+        case replacement, machineLoss
     }
 
     private var world: World
@@ -54,7 +56,7 @@ package struct PowerRun: FaultRun {
     /// - Parameter durability: nil for the seed's own.
     package init(
         seed: UInt64, minutes: Double = 1, durability: Durability? = nil, hasFriends: Bool = false,
-        hasSite: Bool = false,
+        hasSite: Bool = false, usesStore: Bool = false,
         bug: InjectedClusterBug = .none, reader: ((String) -> Void)? = nil
     ) {
         var random = Randomness(seed: seed)
@@ -72,13 +74,21 @@ package struct PowerRun: FaultRun {
         (self.seed, self.clients) = (seed, clients)
         world = World(seed: random.next())
         world.trace.reader = reader
+        if usesStore {
+            // Without other faults, the oracle can demand more of the outages.
+            let faults = random.chance(0.4) ? DiskFaults.Kind.ofOneDisk : []
+            clients.store = StoreRun(clients, seed: seed, faults: faults)
+            clients.store?.apply(to: &world)
+        }
         world.makeActors = { [NodeActor(on: $0, clients: clients)] }
         site = hasSite ? SimulatedSite(beside: clients, seed: ~seed) : nil
         world.attach(clients, site: site)
         layout = Layout.allCases[random.pick(0...Layout.allCases.count - 1)]
-        outageCount = max(1, Int(minutes * Double(random.pick(1...4))))
+        // The store has more kinds of outages, which must not make the others rarer.
+        outageCount = max(1, Int(minutes * Double(random.pick(1...4)))) + (usesStore ? 1 : 0)
         outages.add(.powerCutOfAll, weight: 1)
-        for outage in Outage.allCases {
+        for outage in Outage.allCases
+        where usesStore || ![.replacement, .machineLoss].contains(outage) {
             outages.add(
                 outage, weight: outage == .longCut ? 2 : 4, timesOneOf: [0, 1, 4], using: &random)
         }
@@ -136,6 +146,7 @@ package struct PowerRun: FaultRun {
             run: run, players: clients.statistics,
             singleFaults: done.values.reduce(run.injectedCount, +), faultDuration: faultDuration,
             framesChecked: clients.oracle.deck.checked, scaling: nil, site: site?.counts ?? [:],
+            store: clients.store?.counts ?? [:],
             setup: "durability=\(clients.storage.durability) layout=\(layout) outages=\(outages)",
             violation: world.violation)
     }
@@ -158,6 +169,7 @@ package struct PowerRun: FaultRun {
 
     private mutating func recoverRooms() {
         pass(0...3_000)
+        clients.store?.faults.end(in: &world)
         injector?.endFaults(&world)
         injector = nil
         let calm = world.now.advanced(by: Self.calmAfter)
@@ -241,6 +253,11 @@ package struct PowerRun: FaultRun {
             if random.chance(0.5) { injectShortOutage() }
         case .longCut: disturb { $0.cutOffHolders() }
         case .badStores: disturb { $0.spoilStores() }
+        case .replacement, .machineLoss:
+            guard let faults = clients.store?.faults else { return }
+            faults.inject(outage == .replacement ? .replacement : .machineLoss, in: &world)
+            pass(120_000...120_000) { _ in !faults.replacement.isRunning }
+            faults.replacement.cancel()
         }
     }
 
@@ -302,7 +319,9 @@ package struct PowerRun: FaultRun {
         let (keepsNames, isConfirmed) = (random.chance(0.3), random.chance(0.8))
         var ended: [Int] = []
         for index in nodes.shuffled(using: &random)
-        where !world.nodes[index].isAlive && !absent.contains(index) {
+        where !world.nodes[index].isAlive && !absent.contains(index)
+            && clients.store?.isDiscarded(index) != true
+        {
             if world.nodes[index].isLaunched, !keepsNames {
                 world.abandon(index)
                 ended.append(index)
@@ -349,8 +368,10 @@ package struct PowerRun: FaultRun {
             store.isFull = random.chance(0.5)
             if !store.isFull { store.syncTime = .milliseconds(400)...(.seconds(4)) }
         }
+        clients.store?.faults.spoilMost()
         pass(0...15_000)
         if random.chance(0.5) { injectShortOutage() }
+        clients.store?.faults.repairAll()
         for store in stores { (store.isFull, store.syncTime) = (false, clients.storage.syncTime) }
     }
 }

@@ -84,7 +84,8 @@ final class StorageWatch {
         links[index].hasLedger = true
         for case .answer(let ticket, nil) in batch.frames {
             guard let key = lookUps[ticket], let view else { continue }
-            clients.site?.oracle.missed(key, in: view, among: links.filter(\.hasLedger).map(\.node))
+            clients.site?.ledgers.missed(
+                key, in: view, among: links.filter(\.hasLedger).map(\.node))
         }
     }
 

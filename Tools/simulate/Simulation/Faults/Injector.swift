@@ -257,7 +257,7 @@ package struct Injector {
             }
             world.abandon(index, isMachineUp: false)
             // If a scaler takes part in the simulation, it replaces the servers itself.
-            if world.controller == nil { after(1_000...12_000, .launch, in: world) }
+            if !world.hasScaler { after(1_000...12_000, .launch, in: world) }
         }
     }
 

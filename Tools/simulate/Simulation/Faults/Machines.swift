@@ -24,7 +24,7 @@ package struct Machines {
 
 extension World {
     /// The running nodes that end when this node's machine fails.
-    func nodesOnMachine(of index: Int) -> [Int] {
+    package func nodesOnMachine(of index: Int) -> [Int] {
         let machine = machineOfNode(index)
         return nodes.indices.filter {
             $0 == index || !machine.isEmpty && nodes[$0].isAlive && machineOfNode($0) == machine

@@ -8,7 +8,7 @@ extension World {
     ///
     /// - Parameter isOrderly: whether the nodes leave on their own initiative. They must then make
     ///   sure that other nodes know what they know. Otherwise, what only they have on disk is lost.
-    func canLose(_ lost: [Int], isForGood: Bool, isOrderly: Bool = false) -> Bool {
+    package func canLose(_ lost: [Int], isForGood: Bool, isOrderly: Bool = false) -> Bool {
         // Until the first view is chosen, every node is needed.
         guard let latest = viewCheck.latest, !latest.voters.isEmpty else { return false }
         var documents = [latest]

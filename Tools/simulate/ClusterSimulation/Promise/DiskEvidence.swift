@@ -1,0 +1,157 @@
+internal import ClusterStore
+internal import Core
+internal import Game
+internal import Gossip
+internal import JSON
+internal import Ledger
+internal import Simulation
+
+/// The two limits of the store's promise. The oracle excuses nothing else.
+enum Limit: String {
+    /// A table without a stake played on while the store could not commit, and then lost its servers.
+    case playedOn = "limit_played_on"
+    /// A room or a match was only on disks that faults have destroyed or rolled back.
+    case disksLost = "limit_disks_lost"
+}
+
+/// Tracks what the disks really hold, and what faults have taken from the last disk that had it. It
+/// does not read the list of replicas.
+final class DiskEvidence {
+    /// An order or a result that a disk has had.
+    struct Fact {
+        let entry: LedgerEntry
+        let result: JSONValue?
+        let writtenAt: Instant
+        var machines: Set<String> = []
+    }
+
+    private unowned let run: StoreRun
+    private(set) var facts: [String: [Fact]] = [:]
+    private(set) var lostRooms: Set<RoomCode> = []
+    /// The keys of the lost orders and results.
+    private(set) var lostEntries: Set<String> = []
+    /// Whether a fault has hit the only disk with the newest batch.
+    private(set) var hasLostCommits = false
+    /// The contents of disks before their faults.
+    private var wrecks: [MemoryStorage.Contents] = []
+    /// Since when three machines have had working disks, and since when a commit needs two of them.
+    private var threeMachinesSince = Instant.never
+    private var needsTwoSince = Instant.never
+
+    /// The time in which the store makes use of a third machine.
+    private static let spreadTime = Duration.seconds(10)
+
+    init(in run: StoreRun) { self.run = run }
+
+    func written(to file: ReplicaFile) {
+        for (key, stored) in file.contents.entries {
+            let entry = stored.entry
+            guard entry.isOrder || entry.isResult, !entry.isPruned else { continue }
+            if facts[key]?.contains(where: { entry.isSame(as: $0.entry) }) != true {
+                let result = entry.isResult ? try? JSONValue.parse(entry.data) : nil
+                facts[key, default: []].append(
+                    Fact(entry: entry, result: result, writtenAt: run.clients.now))
+            }
+            for index in facts[key]?.indices ?? 0..<0
+            where (facts[key]?[index].entry).map(entry.covers) == true {
+                facts[key]?[index].machines.insert(file.machine)
+            }
+        }
+    }
+
+    /// Describes why none of these facts may be shown yet; nil if one may.
+    func weakness(of facts: [Fact]) -> String? {
+        guard !facts.isEmpty else { return "no disk has it" }
+        return facts.contains { $0.machines.count >= 2 || $0.writtenAt < needsTwoSince }
+            ? nil : "only one machine of three has it"
+    }
+
+    /// Failures never lower the number of machines that a commit needs. Clean stops do.
+    func observe(_ world: World) {
+        let isStopping = run.files.contains { $0.node.isAlive && $0.node.lifecycle != .staying }
+        if isStopping { (threeMachinesSince, needsTwoSince) = (.never, .never) }
+        guard needsTwoSince == .never, !isStopping else { return }
+        let running = run.files.filter { $0.node.isUp }
+        let work = running.allSatisfy {
+            $0.condition == .healthy && $0.node.disk.delay.upperBound < .seconds(1)
+        }
+        guard work, running.count >= 3, Set(running.map(\.machine)).count >= 3, !hasLostCommits,
+            world.disagreement == nil
+        else { return threeMachinesSince = .never }
+        threeMachinesSince = min(threeMachinesSince, world.now)
+        if threeMachinesSince.duration(to: world.now) >= Self.spreadTime {
+            needsTwoSince = world.now
+        }
+    }
+
+    /// Describes two disks that differ at one position, of which either may be the next source.
+    var difference: String? {
+        for one in run.files {
+            for other in run.files where one !== other && one.contents.state == other.contents.state
+            {
+                if one.contents.rooms != other.contents.rooms
+                    || one.contents.entries != other.contents.entries
+                {
+                    return
+                        "the disks of n\(one.node.index) and n\(other.node.index) differ at one position"
+                }
+            }
+        }
+        return nil
+    }
+
+    // MARK: Losses
+
+    /// Carries out a fault that changes or destroys a file.
+    func replace(_ file: ReplicaFile, by contents: MemoryStorage.Contents) {
+        run.trace(
+            "fault: the disk of n\(file.node.index) goes from \(brief(file.contents.state)) to \(brief(contents.state))"
+        )
+        let wreck = exchange(&file.contents, with: contents)
+        wrecks.append(wreck)
+        recordLosses(of: wreck)
+    }
+
+    /// Call this when the operator goes on without some disks. Others may have been retired since
+    /// their faults.
+    func reviewLosses() {
+        (threeMachinesSince, needsTwoSince) = (.never, .never)
+        for wreck in wrecks { recordLosses(of: wreck) }
+    }
+
+    /// Compares a wreck with the newest disk that is left. A damaged one counts only if none is intact.
+    private func recordLosses(of wreck: MemoryStorage.Contents) {
+        let left = run.files.filter { !$0.isRetired && $0.contents.state.position != nil }.map(
+            \.contents)
+        let intact = left.filter { !$0.state.isDamaged }
+        guard wreck.state.position != nil, !intact.contains(where: { $0.rank >= wreck.rank }) else {
+            return
+        }
+        hasLostCommits = true
+        let best = intact.max { $0.rank < $1.rank } ?? MemoryStorage.Contents()
+        for newest in intact.isEmpty && !left.isEmpty ? left : [best] {
+            for code in Set(wreck.rooms.keys).union(newest.rooms.keys)
+            where wreck.rooms[code] != newest.rooms[code] {
+                lostRooms.insert(code)
+            }
+            for (key, stored) in wreck.entries where stored.entry.isOrder || stored.entry.isResult {
+                guard newest.entries[key]?.entry.covers(stored.entry) != true else { continue }
+                lostEntries.insert(key)
+                if let room = stored.entry.room { lostRooms.insert(room) }
+            }
+        }
+        run.trace(
+            "lost with disks so far: \(lostRooms.map { "\($0)" }.sorted()) \(lostEntries.sorted())")
+    }
+}
+
+extension LedgerEntry {
+    fileprivate func isSame(as other: LedgerEntry) -> Bool {
+        event == other.event && fingerprint == other.fingerprint && webhookID == other.webhookID
+    }
+
+    /// A result stands for its order too.
+    fileprivate func covers(_ other: LedgerEntry) -> Bool {
+        isSame(as: other) || isResult && other.isOrder && webhookID == other.webhookID
+    }
+}

@@ -1,0 +1,47 @@
+internal import Core
+internal import Gossip
+internal import Simulation
+
+/// Replaces nodes with disks in turn: a new node starts, and when it is ready the old one stops.
+final class DiskReplacement {
+    private enum Step {
+        case idle
+        case starting(SimulatedNode, for: ReplicaFile)
+        case stopping(ReplicaFile)
+    }
+
+    private unowned let run: StoreRun
+    private var step = Step.idle
+    private var waiting: [ReplicaFile] = []
+
+    init(in run: StoreRun) { self.run = run }
+
+    var isRunning: Bool { if case .idle = step { !waiting.isEmpty } else { true } }
+
+    func begin(with files: [ReplicaFile]) { waiting = files }
+    func cancel() { (waiting, step) = ([], .idle) }
+
+    func advance(_ world: inout World) {
+        let isCalm = run.faults.calmSince <= world.now
+        switch step {
+        case .idle:
+            guard let old = waiting.popLast(), old.node.lifecycle == .staying else { return }
+            step = .starting(world.startNode(like: old.node), for: old)
+        case .starting(let new, let old):
+            guard new.lifecycle == .staying, old.node.lifecycle == .staying else {
+                return step = .idle
+            }
+            guard new.isUp, new.swim.own.metadata.state == .ready, old.node.isUp,
+                world.disagreement == nil || isCalm
+            else { return }
+            // Under other faults, only a drain waits until the voters can do without the node.
+            if isCalm { world.terminate(old.node.index) } else { world.drain(old.node.index) }
+            (old.node.isRetiring, step) = (true, .stopping(old))
+        case .stopping(let old):
+            guard !old.node.isAlive || old.node.lifecycle == .staying else { return }
+            // A stop that other faults have disturbed raises an alarm, and the operator keeps the disk.
+            (old.isDiscarded, step) = (isCalm && old.isRetired, .idle)
+            if old.isRetired { run.count("replaced") }
+        }
+    }
+}

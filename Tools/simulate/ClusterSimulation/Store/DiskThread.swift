@@ -1,0 +1,88 @@
+internal import ClusterStore
+internal import Core
+internal import Game
+internal import Gossip
+internal import Ledger
+internal import Simulation
+
+/// Stands in for the thread of a `StoreDisk`. Its jobs take time, and have their effect at their end.
+final class DiskThread {
+    private var disk: StoreDisk
+    private let storage: MemoryStorage
+    private unowned let file: ReplicaFile
+    private unowned let run: StoreRun
+    private var jobs: [DiskJob] = []
+    private var random: Randomness
+    private(set) var nextDeadline = Instant.never
+
+    /// How often a job tests whether its disk still hangs.
+    private static let hangStep = Duration.milliseconds(100)
+
+    init(on file: ReplicaFile, in run: StoreRun) {
+        (self.file, self.run, random) = (file, run, Randomness(seed: run.random.next()))
+        storage = MemoryStorage(run.clients.bug == .storeNotRead ? .init() : file.contents)
+        (storage.logBytesMax, storage.entryBytesMax) = (run.sizes.log, run.sizes.entries)
+        disk = StoreDisk(
+            storage, events: run.clients.site == nil ? [] : [.matchEnded, .matchStarted])
+    }
+
+    func add(_ job: DiskJob, now: Instant) {
+        jobs.append(job)
+        if jobs.count == 1 { beginJob(now: now) }
+    }
+
+    private func beginJob(now: Instant) {
+        guard let job = jobs.first else { return nextDeadline = .never }
+        var time = random.duration(in: .microseconds(20)...(.microseconds(500)))
+        if job.isWrite {
+            run.clients.storage.happened(.write)
+            let sync =
+                file.condition == .slow
+                ? .milliseconds(400)...(.seconds(4)) : run.clients.storage.syncTime
+            time += random.duration(in: file.node.disk.delay) + random.duration(in: sync)
+        }
+        nextDeadline = now.advanced(by: time)
+    }
+
+    /// The result of the running job, if it has ended.
+    func finishJob(now: Instant) -> DiskResult? {
+        guard nextDeadline <= now else { return nil }
+        guard file.condition != .hung else {
+            nextDeadline = now.advanced(by: Self.hangStep)
+            return nil
+        }
+        defer { beginJob(now: now) }
+        return perform(jobs.removeFirst(), now: now)
+    }
+
+    /// Ends the process. The running write is lost or kept whole.
+    func close() {
+        if let job = jobs.first, job.isWrite, random.chance(0.5) {
+            _ = perform(job, now: nextDeadline)
+        }
+        if run.clients.bug == .writeNotSynced { file.contents = file.backup }
+    }
+
+    private func perform(_ job: DiskJob, now: Instant) -> DiskResult {
+        let isFull = file.condition == .full || file.node.disk.isBroken
+        storage.writeFailure = isFull ? LedgerFailure("the disk is full") : nil
+        if file.condition == .flaky, random.chance(0.3) {
+            if job.isWrite, random.chance(0.5) { _ = disk.run(job, now: now.milliseconds) }
+            storage.readFailure = LedgerFailure("input/output error")
+        }
+        let result = disk.run(job, now: now.milliseconds)
+        storage.readFailure = nil
+        run.trace("the disk of n\(file.node.index): \(brief(job)) -> \(brief(result))")
+        if storage.contents.state != file.contents.state { recordWrite() }
+        return result
+    }
+
+    private func recordWrite() {
+        if run.clients.bug == .refillLosesRooms, file.contents.state.position == nil {
+            storage.dropRooms()
+        }
+        file.contents = storage.contents
+        if random.chance(0.1) { file.backup = file.contents }
+        run.disks.written(to: file)
+    }
+}

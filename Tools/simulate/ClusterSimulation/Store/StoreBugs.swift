@@ -1,0 +1,74 @@
+internal import ClusterStore
+internal import Core
+internal import Game
+internal import Gossip
+internal import Ledger
+internal import Link
+
+// Injects bugs into the store, by changing the views and frames that its parts receive.
+extension InjectedClusterBug {
+    func passingToServer(_ view: View) -> View {
+        self == .endForged ? view.changingStore { $0.departed = [] } : view
+    }
+
+    func passingToStore(_ view: View) -> View {
+        guard self == .primaryCommitsAlone else { return view }
+        return view.changingStore { ($0.replicas, $0.minimum) = (Array($0.replicas.prefix(1)), 1) }
+    }
+
+    /// The replies that a server gets as soon as its commands have arrived.
+    func forgedReplies(to batch: FrameBatch<StoreFrame>) -> FrameBatch<StoreFrame>? {
+        guard self == .resultShownBeforeCommit else { return nil }
+        var frames: [StoreFrame] = []
+        for case .command(let number, .save(_, _, let entry?)) in batch.frames where entry.isResult
+        {
+            frames.append(.reply(number, .done))
+        }
+        return frames.isEmpty ? nil : FrameBatch(view: batch.view, frames: frames)
+    }
+
+    func changing(
+        _ batch: FrameBatch<StoreFrame>, stored: @autoclosure () -> MemoryStorage.Contents?
+    ) -> FrameBatch<StoreFrame> {
+        guard self != .none else { return batch }
+        let stored = stored()
+        return FrameBatch(view: batch.view, frames: batch.frames.map { changing($0, stored) })
+    }
+
+    private func changing(_ frame: StoreFrame, _ stored: MemoryStorage.Contents?) -> StoreFrame {
+        switch (self, frame) {
+        case (.removalIgnored, .command(let number, .remove(_, _, nil))):
+            return .command(number, .barrier)
+        case (.laterSavesIgnored, .command(let number, .save(let code, let room, let entry))):
+            var first = stored?.rooms[code] ?? room
+            first.isExact = false
+            return .command(number, .save(code, room.isExact ? room : first, entry))
+        case (.checkpointPassedAsExact, .reply(let number, .room(var room?))),
+            (.exactPassedAsCheckpoint, .reply(let number, .room(var room?))):
+            room.isExact = self == .checkpointPassedAsExact
+            return .reply(number, .room(room))
+        case (.entryNotFound, .reply(let number, .entry)): return .reply(number, .entry(nil))
+        case (.prunedIDForgotten, .reply(let number, .entry(let entry?))) where entry.isPruned:
+            return .reply(number, .entry(nil))
+        default: return frame
+        }
+    }
+}
+
+extension View {
+    fileprivate func changingStore(_ change: (inout StoreView) -> Void) -> View {
+        guard var store else { return self }
+        change(&store)
+        return View(
+            number: number, lineage: lineage, servers: servers, voters: voters, store: store)
+    }
+}
+
+extension MemoryStorage {
+    /// Deletes all rooms and keeps the position.
+    func dropRooms() {
+        guard let position = contents.state.position else { return }
+        let rows = contents.rooms.keys.map { StoreRow.room($0, nil) }
+        try? write([StoreBatch(base: position, position: position, rows: rows)], keepsLog: false)
+    }
+}

@@ -1,0 +1,142 @@
+internal import ClusterStore
+internal import Core
+internal import Game
+internal import Gossip
+internal import Ledger
+internal import Link
+internal import Simulation
+
+/// What `--store` adds to a run: the nodes' files, their faults, the operator, and the oracle.
+final class StoreRun {
+    /// The players own this object.
+    unowned let clients: SimulatedPlayers
+    var random: Randomness
+    /// In bytes. A small log causes refills, and little space for entries causes pruning.
+    let sizes: (log: Int, entries: Int)
+    private(set) var files: [ReplicaFile] = []
+    private(set) var counts = [Limit.playedOn.rawValue: 0, Limit.disksLost.rawValue: 0]
+
+    private(set) lazy var faults = DiskFaults(faultKinds, in: self)
+    private(set) lazy var disks = DiskEvidence(in: self)
+    private(set) lazy var rooms = RoomPromise(in: self)
+    private(set) lazy var results = ResultPromise(in: self)
+    private lazy var admin = StoreOperator(in: self)
+
+    private let faultKinds: [DiskFaults.Kind]
+    private let seed: UInt64
+    private var machineOfNode: (Int) -> String = { _ in "" }
+    /// What the next primary that serves is to submit.
+    private var commands: [StoreCommand] = []
+    private var commandCount: UInt64 = 0
+
+    static let plentyBytes = 1 << 30
+    private static let interval = Duration.milliseconds(100)
+
+    init(_ clients: SimulatedPlayers, seed: UInt64, faults: [DiskFaults.Kind]) {
+        var random = Randomness(seed: seed ^ 0x73_746F_7265)
+        sizes = (
+            [1, 4_000, Self.plentyBytes][random.pick(0...2)],
+            random.chance(0.3) ? random.pick(4_000...30_000) : Self.plentyBytes
+        )
+        // With these entries, a refill takes several steps.
+        if random.chance(0.1) { commands = (0..<8).map { .post(Self.ballast($0)) } }
+        (self.clients, self.seed, self.random, faultKinds) = (clients, seed, random, faults)
+    }
+
+    /// An order without a room is neither delivered nor pruned.
+    private static func ballast(_ number: Int) -> LedgerEntry {
+        LedgerEntry(
+            key: "m\(number)-ballast", event: nil, webhookID: "", room: nil, digest: 1,
+            fingerprint: 1, time: 0, ref: [],
+            data: [UInt8](repeating: 0, count: LedgerEntry.dataBytesMax))
+    }
+
+    /// Call this before any node is added. Odd seeds put several nodes on a machine.
+    func apply(to world: inout World, sharesMachines: Bool = true, cloud: Cloud? = nil) {
+        if sharesMachines, seed % 2 == 1 { Machines(seed: seed).apply(to: &world) }
+        if world.machineOfNode(0).isEmpty { world.machineOfNode = { "m\($0)" } }
+        (world.usesStore, machineOfNode) = (true, world.machineOfNode)
+        world.control(scales: cloud != nil) { [self] world in
+            let next = cloud?.control(&world, haveFaultsEnded: clients.faultsEndedAt != nil)
+            reviewFiles()
+            faults.advance(&world)
+            disks.observe(world)
+            if clients.faultsEndedAt != nil { admin.advance(&world) }
+            return next ?? world.now.advanced(by: Self.interval)
+        }
+    }
+
+    func count(_ situation: String) { counts[situation, default: 0] += 1 }
+
+    func trace(_ text: @autoclosure () -> String) {
+        clients.reader?("\(clients.now.milliseconds) ms  store: \(text())")
+    }
+
+    func trace(_ batch: FrameBatch<StoreFrame>, _ way: @autoclosure () -> String) {
+        trace("\(way()), view \(batch.view): \(brief(batch.frames))")
+    }
+
+    // MARK: Files
+
+    func file(of node: Int) -> ReplicaFile? { files.first { $0.node.index == node } }
+
+    /// Whether the node must not start again.
+    func isDiscarded(_ node: Int) -> Bool {
+        file(of: node).map { $0.isDiscarded || $0.isDestroyed } ?? false
+    }
+
+    /// Nil for a node without a durable disk.
+    func open(at node: SimulatedNode, as own: ServerInstance, links: NodeLinks, rooms: RoomsActor?)
+        -> StoreActor?
+    {
+        trace("n\(node.index) is \(node.id) on \(machineOfNode(node.index))")
+        faults.nodeChangedAt = clients.now
+        guard !VoterID(node: node.id, disk: node.disk.id).isVolatile else { return nil }
+        reviewFiles()
+        let file = file(of: node.index) ?? ReplicaFile(on: node, machine: machineOfNode(node.index))
+        if !files.contains(where: { $0 === file }) { files.append(file) }
+        file.actor = StoreActor(own, on: file, links: links, rooms: rooms, in: self)
+        return file.actor
+    }
+
+    func ended(node: Int, now: Instant) {
+        faults.nodeChangedAt = now
+        guard let file = file(of: node) else { return }
+        file.actor.take()?.thread.close()
+        // A node that is killed after the faults never starts again.
+        if clients.faultsEndedAt != nil, file.node.lifecycle == .staying { destroy(file) }
+    }
+
+    /// Follows the world's faults: a new state directory is empty or comes from a backup.
+    private func reviewFiles() {
+        for file in files where !file.isDestroyed {
+            if file.node.isAbandoned {
+                destroy(file)
+            } else if exchange(&file.directory, with: file.node.disk.id) != file.directory {
+                disks.replace(file, by: random.chance(0.5) ? file.backup : .init())
+            }
+        }
+    }
+
+    private func destroy(_ file: ReplicaFile) {
+        file.isDestroyed = true
+        disks.replace(file, by: .init())
+    }
+
+    // MARK: Commands of the primary's own node
+
+    var hasCommands: Bool { !commands.isEmpty }
+
+    func probe() { if commands.isEmpty { commands = [.barrier] } }
+
+    func takeCommands() -> [(number: UInt64, command: StoreCommand)] {
+        exchange(&commands, with: []).map {
+            commandCount += 1
+            return (commandCount, $0)
+        }
+    }
+
+    func committed() { admin.committedAt = clients.now }
+
+    func remainingProblem(in world: World) -> String? { admin.remainingProblem(in: world) }
+}

@@ -9,7 +9,7 @@ internal import SystemPackage
 ///
 /// The file has the number and its complement, 8 bytes each, little-endian.
 package final class CommitMark {
-    static let ending = "-commit"
+    package static let ending = "-commit"
 
     private let path: String
     private var file: File?

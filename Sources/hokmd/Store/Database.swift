@@ -28,7 +28,7 @@ package final class Database {
             String(decoding: bytes(column), as: UTF8.self)
         }
 
-        func bytes(_ column: CInt) -> UnsafeRawBufferPointer {
+        package func bytes(_ column: CInt) -> UnsafeRawBufferPointer {
             let start = sqlite3_column_blob(handle, column)
             let count = start == nil ? 0 : Int(sqlite3_column_bytes(handle, column))
             return UnsafeRawBufferPointer(start: start, count: count)

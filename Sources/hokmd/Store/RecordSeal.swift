@@ -1,12 +1,12 @@
 internal import CSodium
-internal import Gossip
+package import Gossip
 
 /// Encrypts records with XChaCha20-Poly1305 and a subkey of a cluster key.
 ///
 /// A sealed record is the id of the cluster key (4 bytes, little-endian), the nonce (24), the
 /// ciphertext and the tag (16). The associated data is the number of its row (8, little-endian).
-struct RecordSeal {
-    let keyID: UInt32
+package struct RecordSeal {
+    package let keyID: UInt32
     private let key: Key
     /// Counts up from a random start, which saves a system call for each record.
     private var nonce = [UInt8](repeating: 0, count: nonceBytes)
@@ -15,7 +15,7 @@ struct RecordSeal {
     private static let prefixBytes = 4 + nonceBytes
     private static let addedBytes = prefixBytes + Int(crypto_aead_xchacha20poly1305_ietf_ABYTES)
 
-    init(_ clusterKey: Key) throws(StoreProblem) {
+    package init(_ clusterKey: Key) throws(StoreProblem) {
         guard let key = clusterKey.derived(1, context: "hokmdSto") else { throw .ioError }
         self.key = key
         keyID = clusterKey.id
@@ -36,7 +36,7 @@ struct RecordSeal {
             littleEndian: sealed.loadUnaligned(fromByteOffset: sealed.count - 8, as: UInt64.self))
     }
 
-    mutating func seal(_ value: [UInt8], row: Int64) -> [UInt8] {
+    package mutating func seal(_ value: [UInt8], row: Int64) -> [UInt8] {
         sodium_increment(&nonce, Self.nonceBytes)
         var sealed = [UInt8](repeating: 0, count: value.count + Self.addedBytes)
         sealed.withUnsafeMutableBytes { sealed in
@@ -52,7 +52,8 @@ struct RecordSeal {
         return sealed
     }
 
-    func open(_ sealed: UnsafeRawBufferPointer, row: Int64) throws(StoreProblem) -> [UInt8] {
+    package func open(_ sealed: UnsafeRawBufferPointer, row: Int64) throws(StoreProblem) -> [UInt8]
+    {
         guard sealed.count >= Self.addedBytes, let start = sealed.baseAddress else {
             throw .damaged
         }

@@ -1,0 +1,232 @@
+package import ClusterStore
+package import Game
+package import Gossip
+package import Ledger
+package import Store
+
+/// A replica's disk: `store.db` in the state directory. Every method blocks, opens the file if
+/// necessary, and has an index for its query.
+///
+/// Without the key of the stored rooms, `state` and all writes fail, and entries stay readable.
+package final class ReplicaFile: ReplicaStorage {
+    package static let name = "store.db"
+
+    private let folder: ReplicaFolder
+    private let logBytesMax, entryBytesMax: Int
+    private var resealAt = ContinuousClock.now
+
+    /// A refill has been abandoned if it has had no step for this time.
+    private static let draftIdleMax = Duration.seconds(300)
+    /// An attempt to change the key rewrites all rooms, so a full disk must not cause many.
+    private static let resealInterval = Duration.seconds(5)
+
+    /// - Parameter sizeMax: in bytes, for the entries and both logs. The rooms are extra.
+    package init(folder: String, sizeMax: Int, keyring: Keyring) {
+        let writeAhead = min(sizeMax / 16, 4 << 20)
+        self.folder = ReplicaFolder(folder, keyring: keyring, writeAheadBytesMax: writeAhead)
+        logBytesMax = min(sizeMax / 8, 16 << 20)
+        // The usage is an estimate, and pruning leaves pages partly empty.
+        entryBytesMax = sizeMax - logBytesMax - 2 * writeAhead - sizeMax / 10
+    }
+
+    /// The size of the file with its write-ahead log.
+    package var bytes: Int { folder.files.bytes }
+    /// Why this process has last discarded data, for operators.
+    package var loss: String? { folder.loss }
+
+    /// Fails as `state` does, for a caller that must tell the problems apart.
+    package func open() throws(StoreProblem) {
+        try folder.attempt { open throws(StoreProblem) in
+            guard open.tables.hasRoomsKey else { throw .otherKey }
+        }
+    }
+
+    /// Seals an open file with the primary key. If that fails, `maintain` and writes try again.
+    package func use(_ keyring: Keyring) {
+        (folder.keyring, resealAt) = (keyring, .now)
+        maintain()
+    }
+
+    /// Continues after the loss of the key, as a damaged disk with only the entries.
+    package func discardRooms() throws(LedgerFailure) { try translating(folder.discardRooms) }
+
+    /// Call it after jobs, and each second. It does not open the file.
+    package func maintain() {
+        if let time = folder.draft?.writtenAt, time + Self.draftIdleMax < .now {
+            folder.draft = nil
+        }
+        guard folder.connection != nil else { return }
+        if resealAt <= .now, (try? folder.attempt(reseal)) == nil {
+            resealAt = .now + Self.resealInterval
+        }
+        try? folder.attempt { open throws(StoreProblem) in try open.maintain() }
+    }
+
+    /// Leaves the file to the next process. A later read or write opens it again.
+    package func close() { folder.close() }
+
+    // MARK: Reading
+
+    package func state() throws(LedgerFailure) -> DiskState {
+        try translating(open)
+        return try reading { $0.summary.state }
+    }
+
+    package func header() throws(LedgerFailure) -> StoreHeader { try reading { $0.summary.header } }
+
+    package func usage() throws(LedgerFailure) -> StoreUsage {
+        var usage = try reading { $0.summary.usage }
+        usage.excessBytes -= entryBytesMax
+        return usage
+    }
+
+    package func room(_ code: RoomCode) throws(LedgerFailure) -> SavedRoom? {
+        try reading { tables throws(StoreProblem) in try tables.room(code) }
+    }
+
+    package func roomCodes() throws(LedgerFailure) -> [RoomCode] {
+        try reading { tables throws(StoreProblem) in try tables.roomCodes() }
+    }
+
+    package func entry(_ key: String) throws(LedgerFailure) -> StoredEntry? {
+        try reading { tables throws(StoreProblem) in try tables.entry(key) }
+    }
+
+    package func orders(after key: String, limit: Int) throws(LedgerFailure) -> [LedgerEntry] {
+        try entries(
+            "INDEXED BY orders WHERE stage = 0 AND key > ? ORDER BY key LIMIT ?",
+            [.text(key), .number(limit)]
+        ).map(\.entry)
+    }
+
+    package func schedule(limit: Int) throws(LedgerFailure) -> [(key: String, due: Milliseconds)] {
+        try read(
+            "SELECT key, due FROM entries WHERE due IS NOT NULL ORDER BY due, key LIMIT ?",
+            [.number(limit)]
+        ) { ($0.text(0), $0.integer(1)) }
+    }
+
+    package func oldest(_ stage: StoredEntry.Stage, before: Milliseconds, limit: Int)
+        throws(LedgerFailure) -> [StoredEntry]
+    {
+        try entries(
+            "INDEXED BY ages WHERE stage = ? AND stored_at < ? ORDER BY stored_at, key LIMIT ?",
+            [.number(stage.rawValue), .integer(before), .number(limit)])
+    }
+
+    package func batches(after: StorePosition, bytesMax: Int) throws(LedgerFailure) -> [StoreBatch]?
+    {
+        try reading { tables throws(StoreProblem) in
+            try tables.batches(after: after, bytesMax: bytesMax)
+        }
+    }
+
+    package func rows(after: StoreRow.Key?, bytesMax: Int) throws(LedgerFailure) -> [StoreRow] {
+        try reading { tables throws(StoreProblem) in
+            try tables.rows(after: after, bytesMax: bytesMax)
+        }
+    }
+
+    // MARK: Writing
+
+    package func write(_ batches: [StoreBatch], keepsLog: Bool) throws(LedgerFailure) {
+        try state().requireBase(of: batches)
+        folder.draft = nil
+        func apply(to tables: StoreTables) throws(StoreProblem) {
+            if !keepsLog { try tables.emptyLog() }
+            for batch in batches {
+                for row in batch.rows { try tables.put(row) }
+                if keepsLog { try tables.log(batch, bytesMax: logBytesMax) }
+                tables.summary.state = DiskState(position: batch.position)
+            }
+        }
+        try translating { () throws(StoreProblem) in
+            try folder.attempt(reseal)
+            try folder.attempt { open throws(StoreProblem) in try open.transaction(apply) }
+        }
+    }
+
+    package func writeDraft(_ rows: [StoreRow], begins: Bool) throws(LedgerFailure) {
+        try translating(open)
+        if begins { try translating(folder.beginDraft) }
+        guard let draft = folder.draft.take() else { throw .noDraft }
+        try translating { () throws(StoreProblem) in for row in rows { try draft.put(row) } }
+        folder.draft = draft
+    }
+
+    package func installDraft(at position: StorePosition) throws(LedgerFailure) {
+        let former = try state().position
+        guard folder.draft != nil else { throw .noDraft }
+        try translating { () throws(StoreProblem) in
+            try folder.installDraft(at: position, over: former)
+        }
+    }
+
+    private func reseal(_ open: StoreConnection) throws(StoreProblem) {
+        let key = folder.keyring.primary
+        guard open.tables.summary.keyID != key.id else { return }
+        try open.transaction { tables throws(StoreProblem) in try tables.reseal(with: key) }
+    }
+
+    // MARK: Queries for the site and the operator, without pruned results
+
+    /// The results that follow a position.
+    package func results(after start: StoredLedger.Position, limit: Int) throws(LedgerFailure)
+        -> [LedgerEntry]
+    {
+        try entries(
+            "WHERE event = 'match.ended' AND (time, key) > (?, ?) ORDER BY time, key LIMIT ?",
+            [.number(start.time), .text(start.key), .number(limit)]
+        ).map(\.entry)
+    }
+
+    /// The events that follow a position, results included.
+    package func events(after start: StoredLedger.Position, undeliveredOnly: Bool, limit: Int)
+        throws(LedgerFailure) -> [StoredLedger.Position]
+    {
+        try read(
+            """
+            SELECT time, key FROM entries \
+            \(undeliveredOnly ? "INDEXED BY undelivered WHERE delivered = 0 AND" : "WHERE") \
+            event IS NOT NULL AND (time, key) > (?, ?) ORDER BY time, key LIMIT ?
+            """, [.number(start.time), .text(start.key), .number(limit)]
+        ) { StoredLedger.Position(time: UInt64(clamping: $0.integer(0)), key: $0.text(1)) }
+    }
+
+    /// Nil if the site has accepted all events.
+    package func backlog() throws(LedgerFailure) -> LedgerTotals.Backlog? {
+        let count = try usage().undelivered
+        return try entries(
+            "INDEXED BY undelivered WHERE event IS NOT NULL AND delivered = 0 ORDER BY time LIMIT 1",
+            []
+        ).first.map { .init(count: count, oldest: Int64($0.entry.time), isRetried: $0.due != nil) }
+    }
+
+    /// Runs a query on the tables of `StoreSchema`.
+    package func read<Value>(
+        _ text: String, _ values: [Database.Value],
+        _ decode: (Database.Row) throws(StoreProblem) -> Value
+    ) throws(LedgerFailure) -> [Value] {
+        try reading { tables throws(StoreProblem) in try tables.read(text, values, decode) }
+    }
+
+    private func entries(_ clauses: String, _ values: [Database.Value]) throws(LedgerFailure)
+        -> [StoredEntry]
+    {
+        try reading { tables throws(StoreProblem) in try tables.entries(clauses, values) }
+    }
+
+    private func reading<Value>(_ body: (StoreTables) throws(StoreProblem) -> Value)
+        throws(LedgerFailure) -> Value
+    {
+        try translating { () throws(StoreProblem) in
+            try folder.attempt { open throws(StoreProblem) in try body(open.tables) }
+        }
+    }
+
+    private func translating<Value>(_ body: () throws(StoreProblem) -> Value) throws(LedgerFailure)
+        -> Value
+    {
+        do { return try body() } catch { throw LedgerFailure(error.description(for: Self.name)) }
+    }
+}

@@ -1,0 +1,199 @@
+internal import ClusterStore
+internal import Glibc
+internal import Gossip
+internal import Platform
+internal import Store
+internal import SystemPackage
+
+/// Opens, creates, repairs and replaces `store.db` (docs/decisions/files.md). Every method blocks.
+///
+/// | the former file | is kept as |
+/// |---|---|
+/// | damaged, of another lineage, or ahead of its refill | `store.db.old`, `.old.2`, …, for good |
+/// | behind its refill | `store.db.replaced`, until the next refill begins |
+/// | without any batch | nothing |
+final class ReplicaFolder {
+    private struct Repair {
+        let problem: StoreProblem
+        /// Why the latest attempt has failed, and the time for the next one.
+        var failure: (problem: StoreProblem, until: ContinuousClock.Instant)?
+    }
+
+    let files: DatabaseFiles
+    var keyring: Keyring {
+        didSet { if keyring.primary != oldValue.primary { draft = nil } }
+    }
+    var draft: StoreDraft?
+    private(set) var connection: StoreConnection?
+    private(set) var loss: String?
+    private let writeAheadBytesMax: Int
+    /// SQLite's own lock covers neither the draft nor the time in which the file is replaced.
+    private var lock: File?
+    private var repair: Repair?
+    /// The key of the file, which may leave the keyring before a full disk allows new seals.
+    private var fileKey: Key?
+    private var isVerified = false
+
+    private static let replacedLabel = "replaced"
+    private static let companions = ["-wal", CommitMark.ending]
+
+    init(_ folder: String, keyring: Keyring, writeAheadBytesMax: Int) {
+        files = DatabaseFiles(path: "\(folder)/\(ReplicaFile.name)")
+        (self.keyring, self.writeAheadBytesMax) = (keyring, writeAheadBytesMax)
+    }
+
+    deinit { release() }
+
+    private var keys: [Key] { keyring.keys + (fileKey.map { [$0] } ?? []) }
+
+    /// Runs `body` on the open file. If it finds damage, the next call repairs the file first. The
+    /// call is not repeated, since its caller has to see the new position before any rows.
+    func attempt<Value>(_ body: (StoreConnection) throws(StoreProblem) -> Value)
+        throws(StoreProblem) -> Value
+    {
+        let open = try connect()
+        defer { fileKey = open.tables.sealing?.key ?? fileKey }
+        do throws(StoreProblem) {
+            if open.tables.sealing == nil,
+                let key = keys.first(where: { $0.id == open.tables.summary.keyID })
+            {
+                try open.tables.use(key)
+            }
+            return try body(open)
+        } catch {
+            if error.isPermanent || !open.isInPlace {
+                repair = Repair(problem: error.isPermanent ? error : .removed)
+            } else if error != .full, error != .otherKey {
+                connection = nil
+            }
+            throw error
+        }
+    }
+
+    /// Deletes the file that the previous refill has replaced, so at most two take space.
+    func beginDraft() throws(StoreProblem) {
+        draft = nil
+        _ = try connect()
+        removeReplaced()
+        draft = try StoreDraft(of: files, key: keyring.primary)
+    }
+
+    /// - Parameter former: the position of the open file.
+    func installDraft(at position: StorePosition, over former: StorePosition?) throws(StoreProblem)
+    {
+        try draft.take()?.finish(DiskState(position: position))
+        disconnect()
+        fileKey = keyring.primary
+        do throws(SystemError) {
+            // The former file must not leave before the name of the new one is durable.
+            try Folder.sync(Folder.containing(files.path))
+            let old = former ?? position
+            if old.lineage == position.lineage,
+                (old.view, old.number) <= (position.view, position.number)
+            {
+                try FormerFile.putAside(
+                    files.path, as: Self.replacedLabel, companions: Self.companions)
+                if former == nil { removeReplaced() }
+                try Folder.sync(Folder.containing(files.path))
+            }
+        } catch { throw StoreProblem(error) }
+        _ = try connect()
+    }
+
+    func discardRooms() throws(StoreProblem) {
+        do { _ = try connect() } catch { guard error == .otherKey else { throw error } }
+        try rebuild(after: .otherKey)
+        _ = try connect()
+    }
+
+    func close() {
+        // The open connection may be all that is left of the rows.
+        if connection?.isInPlace == false { repair = Repair(problem: .removed) }
+        if repair != nil { _ = try? connect() }
+        disconnect()
+        release()
+    }
+
+    private func disconnect() {
+        if repair == nil, let connection, connection.isInPlace {
+            connection.tables.database.checkpointOnClose()
+        }
+        connection = nil
+    }
+
+    private func release() {
+        (draft, connection, repair, isVerified) = (nil, nil, nil, false)
+        // A child process has the descriptor too, until it runs its program.
+        if let lock { flock(lock.descriptor, LOCK_UN) }
+        lock.take()?.close()
+    }
+
+    private func connect() throws(StoreProblem) -> StoreConnection {
+        if repair?.problem == .removed, connection?.isInPlace == true { repair = nil }
+        if repair == nil, let connection { return connection }
+        try takeLock()
+        if repair == nil {
+            do { return try open() } catch {
+                guard error.isPermanent else { throw error }
+                repair = Repair(problem: error)
+            }
+        }
+        if let (problem, until) = repair?.failure, .now < until { throw problem }
+        let start = ContinuousClock.now
+        do { try rebuild(after: repair?.problem ?? .damaged) } catch {
+            // Each attempt may fill the disk for a moment, so they take a tenth of the time.
+            repair?.failure = (error, .now + (.now - start) * 10)
+            throw error
+        }
+        return try open()
+    }
+
+    private func takeLock() throws(StoreProblem) {
+        var status = stat()
+        if let lock, fstat(lock.descriptor, &status) == 0, status.st_nlink > 0 { return }
+        lock.take()?.close()
+        do { lock = try File(files.path + "-lock", .readWrite, .create) } catch {
+            throw StoreProblem(error)
+        }
+        if let file = lock, flock(file.descriptor, LOCK_EX | LOCK_NB) != 0, errno == EWOULDBLOCK {
+            lock.take()?.close()
+            throw .locked
+        }
+        unlink(files.path + StoreDraft.ending)
+    }
+
+    private func open() throws(StoreProblem) -> StoreConnection {
+        guard let opened = try StoreConnection(files, writeAheadBytesMax: writeAheadBytesMax) else {
+            draft = nil
+            try StoreDraft(of: files, key: keyring.primary).finish(DiskState())
+            return try open()
+        }
+        if let key = keys.first(where: { $0.id == opened.tables.summary.keyID }) {
+            try opened.tables.use(key)
+        }
+        if !isVerified { try opened.verify() }
+        (connection, isVerified) = (opened, true)
+        return opened
+    }
+
+    private func rebuild(after problem: StoreProblem) throws(StoreProblem) {
+        draft = nil
+        var old = connection?.tables.database
+        do throws(StoreProblem) {
+            if old == nil, try files.exists() { old = try Database(path: files.path) }
+        } catch { guard error.isPermanent else { throw error } }
+        let kept = try StoreDraft(of: files, key: keyring.primary)
+            .salvage(
+                old, known: connection?.tables.summary, keys: problem == .otherKey ? nil : keys)
+        (connection, repair) = (nil, nil)
+        loss =
+            problem.description(for: ReplicaFile.name)
+            + "; it was rebuilt with \(kept.rooms) rooms and \(kept.entries) entries"
+    }
+
+    private func removeReplaced() {
+        for ending in [""] + Self.companions {
+            unlink("\(files.path).\(Self.replacedLabel)\(ending)")
+        }
+    }
+}

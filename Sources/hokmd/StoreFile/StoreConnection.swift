@@ -1,0 +1,123 @@
+internal import ClusterStore
+internal import Glibc
+internal import Gossip
+internal import Store
+
+/// An open `store.db` that has all its commits. Every method blocks.
+final class StoreConnection {
+    let tables: StoreTables
+    private let files: DatabaseFiles
+    private let mark: CommitMark
+    private let writeAheadBytesMax: Int
+    private var identity: [Int] = []
+    private var upkeepAt = ContinuousClock.now
+    /// The row after which the scrub continues, and when.
+    private var scrub: (key: StoreRow.Key?, at: ContinuousClock.Instant) = (nil, .now)
+
+    /// Checking a file of this size delays a start by a few tenths of a second.
+    private static let checkedBytesMax = 32 << 20
+    /// A step takes a few milliseconds, and a gigabyte half an hour.
+    private static let bytesPerUpkeep = 512 << 10
+    private static let upkeepInterval = Duration.milliseconds(900)
+    private static let scrubInterval = Duration.seconds(86_400)
+
+    /// Nil if there has been no file yet.
+    init?(_ files: DatabaseFiles, writeAheadBytesMax: Int) throws(StoreProblem) {
+        (self.files, mark, self.writeAheadBytesMax) = (
+            files, CommitMark(of: files), writeAheadBytesMax
+        )
+        guard try files.exists() else {
+            guard mark.stored == 0 else { throw .commitsMissing }
+            return nil
+        }
+        let database = try Database(path: files.path)
+        try database.requireFormat(StoreSchema.applicationID, version: StoreSchema.version)
+        tables = StoreTables(database)
+        let summaries = try tables.read("SELECT value FROM summary WHERE id = 1") {
+            row throws(StoreProblem) in try Summary(checked: row.bytes(0))
+        }
+        guard let summary = summaries.first else { throw .damaged }
+        guard summary.commit >= mark.stored else { throw .commitsMissing }
+        tables.summary = summary
+        try database.beginWriting()
+        try database.execute(
+            "PRAGMA cache_size = -4096; PRAGMA journal_size_limit = \(2 * writeAheadBytesMax)")
+        // After a crash or a failed sync, the last commit may be only in the kernel's cache. A
+        // checkpoint syncs the write-ahead log before it needs any space.
+        do { try database.checkpoint(truncatesLog: false) } catch {
+            guard error == .full else { throw error }
+        }
+        identity = presentIdentity
+        if summary.state.position != nil { mark.record(summary.commit) }
+    }
+
+    /// False if another program has deleted, replaced or overwritten the files.
+    var isInPlace: Bool { identity == presentIdentity }
+
+    /// Only checkpoints change the time of the main file.
+    private var presentIdentity: [Int] {
+        var (file, log) = (stat(), stat())
+        stat(files.path, &file)
+        stat(files.path + "-wal", &log)
+        return [
+            Int(bitPattern: file.st_ino), Int(bitPattern: log.st_ino), file.st_mtim.tv_sec,
+            file.st_mtim.tv_nsec,
+        ]
+    }
+
+    /// Checks the rooms, and the pages of a small file. The scrub and the queries check the rest.
+    func verify() throws(StoreProblem) {
+        if files.bytes <= Self.checkedBytesMax, try !tables.database.isIntact() { throw .damaged }
+        guard tables.sealing != nil else { return }
+        for code in try tables.roomCodes() where try tables.room(code) == nil { throw .damaged }
+    }
+
+    /// Returns when the disk has the changes.
+    func transaction(_ body: (StoreTables) throws(StoreProblem) -> Void) throws(StoreProblem) {
+        let (before, key) = (tables.summary, tables.sealing?.key)
+        do throws(StoreProblem) {
+            try tables.run("BEGIN")
+            try body(tables)
+            let (old, new) = (before.state.position, tables.summary.state.position)
+            try tables.commit(
+                withSpare: old?.lineage != new?.lineage || old?.view != new?.view
+                    || before.keyID != tables.summary.keyID)
+        } catch {
+            try? tables.run("ROLLBACK")
+            // A new seal, since a copy of the former one would repeat its nonces.
+            (tables.summary, tables.sealing) = (before, nil)
+            if let key { try tables.use(key) }
+            // The next transaction can then reuse the space of the write-ahead log.
+            if error == .full { try? checkpoint() }
+            throw error
+        }
+        guard isInPlace else { throw .removed }
+        mark.record(tables.summary.commit)
+    }
+
+    /// Does what need not delay a commit. The scrub verifies all rows after each start and once a
+    /// day, so that damage is found while other replicas still have them.
+    func maintain() throws(StoreProblem) {
+        if tables.database.logPages * StoreSchema.pageBytes >= writeAheadBytesMax {
+            try checkpoint()
+        }
+        guard upkeepAt <= .now else { return }
+        upkeepAt = .now + Self.upkeepInterval
+        guard isInPlace else { throw .removed }
+        mark.sync()
+        if scrub.at <= .now {
+            scrub.key = try tables.rows(after: scrub.key, bytesMax: Self.bytesPerUpkeep).last?.key
+            if scrub.key == nil { scrub.at = .now + Self.scrubInterval }
+        }
+        let pages = Self.bytesPerUpkeep / StoreSchema.pageBytes
+        if try tables.database.integer("PRAGMA freelist_count") > 2 * pages {
+            try tables.database.execute("PRAGMA incremental_vacuum(\(pages))")
+        }
+    }
+
+    private func checkpoint() throws(StoreProblem) {
+        guard isInPlace else { throw .removed }
+        defer { identity = identity.prefix(2) + presentIdentity.suffix(2) }
+        try tables.database.checkpoint(truncatesLog: false)
+    }
+}

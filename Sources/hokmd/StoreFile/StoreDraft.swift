@@ -1,0 +1,101 @@
+internal import ClusterStore
+internal import Game
+internal import Glibc
+internal import Gossip
+internal import Ledger
+internal import Platform
+internal import Store
+
+/// The next `store.db`, for a refill, a repair or the first start. Every method blocks.
+///
+/// It has no journal, so it is useless after any failure. Its release deletes it.
+final class StoreDraft {
+    static let ending = ".new"
+
+    private(set) var writtenAt = ContinuousClock.now
+    private let files: DatabaseFiles
+    private let tables: StoreTables
+    private var unsyncedBytes = 0
+
+    /// No step has to sync much more than this, and the pages that it has changed in the indexes.
+    private static let unsyncedBytesMax = 4 << 20
+
+    init(of files: DatabaseFiles, key: Key) throws(StoreProblem) {
+        let path = files.path + Self.ending
+        unlink(path)
+        do { try PrivateFile.create(path, []) } catch { throw StoreProblem(error) }
+        (self.files, tables) = (files, StoreTables(try Database(path: path)))
+        try tables.use(key)
+        try tables.database.execute(
+            """
+            PRAGMA journal_mode = OFF; PRAGMA synchronous = FULL; PRAGMA secure_delete = OFF;
+            \(StoreSchema.creation); PRAGMA cache_size = -16384
+            """)
+    }
+
+    deinit { unlink(files.path + Self.ending) }
+
+    func put(_ row: StoreRow) throws(StoreProblem) {
+        try tables.put(row)
+        (unsyncedBytes, writtenAt) = (unsyncedBytes + row.byteCount, .now)
+        guard unsyncedBytes >= Self.unsyncedBytesMax else { return }
+        try tables.database.execute("COMMIT; BEGIN")
+        unsyncedBytes = 0
+    }
+
+    /// Makes it the file that `DatabaseFiles` installs before the next opening, also after a crash.
+    /// The caller must then release the draft and the connection to the former file.
+    func finish(_ state: DiskState) throws(StoreProblem) {
+        // The numbers continue, so that the mark also reveals a backup of the former file.
+        (tables.summary.state, tables.summary.commit) = (state, CommitMark(of: files).stored)
+        try tables.commit(withSpare: true)
+        try tables.database.execute("PRAGMA journal_mode = WAL")
+        guard rename(files.path + Self.ending, files.path + ".ready") == 0 else {
+            throw StoreProblem(.last)
+        }
+    }
+
+    /// Copies the intact rows of a damaged file, and finishes.
+    ///
+    /// - Parameters:
+    ///   - known: its summary, if it was open.
+    ///   - keys: nil to give the rooms up.
+    /// - Returns: what the draft has.
+    func salvage(_ old: Database?, known: Summary?, keys: [Key]?) throws(StoreProblem) -> StoreUsage
+    {
+        var (summary, latest, unreadableRooms) = (known, Milliseconds(0), 0)
+        if let old {
+            for table in ["summary", "spare"] {
+                try Salvage.read(table, of: old) {
+                    summary = summary ?? (try? Summary(checked: $0.bytes(1)))
+                }
+            }
+            let seals = try (keys ?? []).map { key throws(StoreProblem) in try RecordSeal(key) }
+            try Salvage.read("rooms", of: old) { row throws(StoreProblem) in
+                let opened = seals.compactMap { try? $0.open(row.bytes(1), row: row.integer(0)) }
+                guard let bytes = opened.first else { return unreadableRooms += 1 }
+                try put(.room(RoomCode(row: row), SavedRoom(plain: bytes)))
+            }
+            if let keys, unreadableRooms > 0, tables.summary.usage.rooms == 0,
+                !keys.contains(where: { $0.id == summary?.keyID })
+            {
+                throw .otherKey
+            }
+            try Salvage.read("entries", of: old) { row throws(StoreProblem) in
+                guard let stored = try? StoredEntry(checked: row.bytes(8)) else { return }
+                latest = max(latest, stored.storedAt)
+                try put(.entry(stored.entry.key, stored))
+            }
+        }
+        var header = summary?.header ?? StoreHeader()
+        // The clock of the spare summary is behind.
+        header.time = max(header.time, latest)
+        try put(.header(header))
+        // Without a position, the rows would pass for those of an empty disk.
+        var position =
+            summary?.state.position ?? StorePosition(lineage: 0, view: 0, number: 0, stamp: 0)
+        position.stamp = .random(in: 1 ... .max)
+        try finish(DiskState(position: position, isDamaged: true))
+        return tables.summary.usage
+    }
+}

@@ -1,0 +1,141 @@
+internal import ClusterStore
+internal import Core
+internal import Ledger
+internal import Store
+
+/// Format 1 of `store.db`.
+///
+/// Each `value` is a `WireValue` with a seal or a checksum, since SQLite has none. The other columns
+/// repeat parts of it for the indexes.
+///
+/// | table | value | protection |
+/// |---|---|---|
+/// | `summary` | the `Summary` | checksum |
+/// | `spare` | the same at the latest change of view or key, in case the other page is damaged | checksum |
+/// | `rooms` | a `SavedRoom`, under the number of its code | `RecordSeal` |
+/// | `log` | a `StoreBatch`, under `logStart` plus its number | `RecordSeal` |
+/// | `entries` | a `StoredEntry`; orders and pruned results have no `event` | checksum |
+enum StoreSchema {
+    /// Three or four results fill such a page. Of 4 KiB, one result would leave half unused.
+    static let pageBytes = 8_192
+    /// "HokS" in ASCII.
+    static let applicationID: Int64 = 0x486F_6B53
+    static let version: Int64 = 1
+    /// Above all codes. A seal covers the ID of its row, so a batch can't pass for a room.
+    static let logStart: Int64 = 1 << 32
+
+    /// It begins a transaction that the caller must commit.
+    static let creation = """
+        PRAGMA page_size = \(pageBytes); PRAGMA auto_vacuum = INCREMENTAL; BEGIN;
+        PRAGMA application_id = \(applicationID); PRAGMA user_version = \(version);
+        CREATE TABLE summary (id INTEGER PRIMARY KEY, value BLOB);
+        CREATE TABLE rooms (id INTEGER PRIMARY KEY, value BLOB);
+        CREATE TABLE log (id INTEGER PRIMARY KEY, value BLOB);
+        CREATE TABLE entries (
+            id INTEGER PRIMARY KEY, key TEXT UNIQUE, event TEXT, time INTEGER, delivered INTEGER,
+            stage INTEGER, stored_at INTEGER, due INTEGER, value BLOB);
+        CREATE INDEX orders ON entries (key) WHERE stage = 0;
+        CREATE INDEX events ON entries (time, key) WHERE event IS NOT NULL;
+        CREATE INDEX undelivered ON entries (time, key) WHERE event IS NOT NULL AND delivered = 0;
+        CREATE INDEX schedule ON entries (due, key) WHERE due IS NOT NULL;
+        CREATE INDEX ages ON entries (stage, stored_at, key);
+        CREATE TABLE spare (id INTEGER PRIMARY KEY, value BLOB)
+        """
+}
+
+/// All that each commit changes, in one row. So a move writes this page and that of its room.
+struct Summary {
+    /// The number for the `CommitMark`.
+    var commit: UInt64 = 0
+    /// The cluster key of all seals.
+    var keyID: UInt32 = 0
+    var state = DiskState()
+    var header = StoreHeader()
+    /// As if `results-size` were 0.
+    var usage = StoreUsage()
+    /// With the pruned ones.
+    var entryRows = 0
+    var logBytes = 0
+}
+
+extension Summary: WireValue {
+    private static var counters: [WritableKeyPath<Summary, Int>] {
+        [
+            \.usage.rooms, \.usage.entries, \.usage.undelivered, \.usage.undeliveredStakes,
+            \.usage.excessBytes, \.entryRows, \.logBytes,
+        ]
+    }
+
+    func write(to writer: inout WireWriter) {
+        writer.fixed(commit)
+        writer.fixed(keyID)
+        state.write(to: &writer)
+        header.write(to: &writer)
+        for counter in Self.counters { writer.fixed(Int64(self[keyPath: counter])) }
+    }
+
+    @_lifetime(reader: copy reader)
+    init(from reader: inout WireReader) throws(WireError) {
+        (commit, keyID) = try (reader.fixed(), reader.fixed())
+        (state, header) = try (DiskState(from: &reader), StoreHeader(from: &reader))
+        for counter in Self.counters { self[keyPath: counter] = Int(try reader.fixed(Int64.self)) }
+    }
+}
+
+extension StoredEntry {
+    /// The columns from `key` to `due`.
+    var indexed: [Database.Value] {
+        [
+            .text(entry.key),
+            entry.event.flatMap { entry.isPruned ? nil : .text($0.rawValue) } ?? .null,
+            .number(entry.time), .integer(entry.isDelivered ? 1 : 0), .number(stage.rawValue),
+            .integer(storedAt), due.flatMap { stage == .scheduled ? .integer($0) : nil } ?? .null,
+        ]
+    }
+
+    /// Decodes a whole row of `entries`, and verifies each column.
+    init(row: Database.Row) throws(StoreProblem) {
+        try self.init(checked: row.bytes(8))
+        for (column, value) in zip(CInt(1)..., indexed) {
+            let isEqual =
+                switch value {
+                case .null: row.isNull(column)
+                case .integer(let number): !row.isNull(column) && row.integer(column) == number
+                case .text(let text): row.text(column) == text
+                case .blob(let bytes): row.blob(column) == bytes
+                }
+            guard isEqual else { throw .damaged }
+        }
+    }
+}
+
+extension WireValue {
+    var plainBytes: [UInt8] {
+        var writer = WireWriter(reserving: 256)
+        write(to: &writer)
+        return writer.bytes
+    }
+
+    /// The `ShortHash` of the encoding (8 bytes, little-endian), and the encoding.
+    var checkedBytes: [UInt8] {
+        let bytes = plainBytes
+        return withUnsafeBytes(of: ShortHash.number(of: bytes).littleEndian) { Array($0) } + bytes
+    }
+
+    init(plain bytes: [UInt8]) throws(StoreProblem) {
+        var reader = WireReader(bytes.span.bytes)
+        do { self = try Self(from: &reader) } catch { throw .damaged }
+    }
+
+    init(checked: UnsafeRawBufferPointer) throws(StoreProblem) {
+        guard checked.count > 8 else { throw .damaged }
+        let bytes = Array(UnsafeRawBufferPointer(rebasing: checked[8...]))
+        let checksum = UInt64(littleEndian: checked.loadUnaligned(as: UInt64.self))
+        guard checksum == ShortHash.number(of: bytes) else { throw .damaged }
+        try self.init(plain: bytes)
+    }
+}
+
+extension Database.Value {
+    static func number(_ number: some BinaryInteger) -> Self { .integer(Int64(clamping: number)) }
+}

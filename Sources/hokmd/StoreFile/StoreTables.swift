@@ -1,0 +1,218 @@
+internal import ClusterStore
+internal import Game
+internal import Gossip
+internal import Ledger
+internal import Store
+
+/// Reads and writes the rows of an open `store.db`, or of its draft. Every method blocks.
+///
+/// Invariant: `summary` counts the rows, and `key` has sealed all rooms and batches.
+final class StoreTables {
+    let database: Database
+    /// With the changes of the running transaction.
+    var summary = Summary()
+    /// Nil while this node lacks the key.
+    var sealing: (key: Key, seal: RecordSeal)?
+    private var statements: [String: Database.Statement] = [:]
+
+    /// A scan holds at most so many rows more than it returns.
+    private static let rowsPerQuery = 16
+
+    init(_ database: Database) { self.database = database }
+
+    var hasRoomsKey: Bool { sealing != nil || summary.usage.rooms == 0 }
+
+    func use(_ key: Key) throws(StoreProblem) {
+        (sealing, summary.keyID) = ((key, try RecordSeal(key)), key.id)
+    }
+
+    // MARK: Reading
+
+    func read<Value>(
+        _ text: String, _ values: [Database.Value] = [],
+        _ decode: (Database.Row) throws(StoreProblem) -> Value
+    ) throws(StoreProblem) -> [Value] {
+        let statement =
+            if let known = statements[text] { known } else { try database.prepare(text) }
+        statements[text] = statement
+        var rows: [Value] = []
+        try database.query(statement, values) { row throws(StoreProblem) in
+            rows.append(try decode(row))
+        }
+        return rows
+    }
+
+    func entries(_ clauses: String, _ values: [Database.Value]) throws(StoreProblem)
+        -> [StoredEntry]
+    {
+        try read("SELECT * FROM entries " + clauses, values, StoredEntry.init(row:))
+    }
+
+    func entry(_ key: String) throws(StoreProblem) -> StoredEntry? {
+        try entries("WHERE key = ?", [.text(key)]).first
+    }
+
+    func room(_ code: RoomCode) throws(StoreProblem) -> SavedRoom? {
+        try read("SELECT * FROM rooms WHERE id = ?", [.number(code.number)], unseal).first.map(
+            SavedRoom.init(plain:))
+    }
+
+    func roomCodes() throws(StoreProblem) -> [RoomCode] {
+        let codes = try read("SELECT id FROM rooms ORDER BY id", [], RoomCode.init(row:))
+        guard codes.count == summary.usage.rooms else { throw .damaged }
+        return codes
+    }
+
+    func batches(after position: StorePosition, bytesMax: Int) throws(StoreProblem) -> [StoreBatch]?
+    {
+        var (batches, last, bytes) = ([StoreBatch](), position, 0)
+        repeat {
+            let id = StoreSchema.logStart + Int64(last.number) + 1
+            let found = try read("SELECT * FROM log WHERE id = ?", [.integer(id)], unseal).first
+            guard let batch = try found.map(StoreBatch.init(plain:)), batch.base == last else {
+                break
+            }
+            batches.append(batch)
+            (last, bytes) = (batch.position, bytes + batch.byteCount)
+        } while bytes < bytesMax
+        return batches.isEmpty ? nil : batches
+    }
+
+    /// A damaged page can hide rows from a scan without an error. So the last step counts them.
+    func rows(after start: StoreRow.Key?, bytesMax: Int) throws(StoreProblem) -> [StoreRow] {
+        var (page, last, bytes) = ([StoreRow](), start, 0)
+        while case let found = try someRows(after: last), !found.isEmpty {
+            for row in found {
+                guard row.key != last else { throw .damaged }
+                page.append(row)
+                (last, bytes) = (row.key, bytes + row.byteCount)
+                if bytes >= bytesMax { return page }
+            }
+        }
+        guard try database.integer("SELECT count(*) FROM rooms") == summary.usage.rooms,
+            try database.integer("SELECT count(*) FROM entries WHERE key >= ''")
+                == summary.entryRows
+        else { throw .damaged }
+        return page
+    }
+
+    private func someRows(after key: StoreRow.Key?) throws(StoreProblem) -> [StoreRow] {
+        let limit = Database.Value.number(Self.rowsPerQuery)
+        func rooms(after id: Int64) throws(StoreProblem) -> [StoreRow] {
+            let rooms = try read(
+                "SELECT * FROM rooms WHERE id > ? ORDER BY id LIMIT ?", [.integer(id), limit]
+            ) {
+                row throws(StoreProblem) in
+                try StoreRow.room(RoomCode(row: row), SavedRoom(plain: unseal(row)))
+            }
+            return rooms.isEmpty ? try someRows(after: .entry("")) : rooms
+        }
+        switch key {
+        case nil: return [.header(summary.header)]
+        case .header: return try rooms(after: -1)
+        case .room(let number): return try rooms(after: Int64(number))
+        case .entry(let key):
+            return try entries("WHERE key > ? ORDER BY key LIMIT ?", [.text(key), limit])
+                .map { .entry($0.entry.key, $0) }
+        }
+    }
+
+    /// Opens the seal of a row of `rooms` or `log`.
+    func unseal(_ row: Database.Row) throws(StoreProblem) -> [UInt8] {
+        guard let sealing else { throw .otherKey }
+        return try sealing.seal.open(row.bytes(1), row: row.integer(0))
+    }
+
+    // MARK: Writing, in the caller's transaction
+
+    func run(_ text: String, _ values: [Database.Value] = []) throws(StoreProblem) {
+        _ = try read(text, values) { _ in }
+    }
+
+    func put(_ row: StoreRow) throws(StoreProblem) {
+        switch row {
+        case .header(let header): summary.header = header
+        case .room(let code, let room):
+            let id = Int64(code.number)
+            let former: [Void] = try read("SELECT 1 FROM rooms WHERE id = ?", [.integer(id)]) { _ in
+            }
+            summary.usage.rooms += (room == nil ? 0 : 1) - former.count
+            guard let room else { return try run("DELETE FROM rooms WHERE id = ?", [.integer(id)]) }
+            try seal(room.plainBytes, id: id, into: "rooms")
+        case .entry(let key, let new):
+            for case (let stored?, let sign) in [(try entry(key), -1), (new, 1)] {
+                summary.usage.count(stored, times: sign)
+                summary.entryRows += sign
+            }
+            guard let new else { return try run("DELETE FROM entries WHERE key = ?", [.text(key)]) }
+            // The row moves to the end. If a pruned result stayed in place, it would free no page.
+            try run(
+                "REPLACE INTO entries VALUES (NULL,?,?,?,?,?,?,?,?)",
+                new.indexed + [.blob(new.checkedBytes)])
+        }
+    }
+
+    /// Adds a batch to the log, and removes the earlier ones that no longer fit.
+    func log(_ batch: StoreBatch, bytesMax: Int) throws(StoreProblem) {
+        let id = StoreSchema.logStart + Int64(batch.position.number)
+        let added = try seal(batch.plainBytes, id: id, into: "log")
+        summary.logBytes += added
+        guard summary.logBytes > bytesMax else { return }
+        // With some more, most commits need not write the first pages of the log.
+        while summary.logBytes > max(added, bytesMax - bytesMax / 64) {
+            let oldest = try read("SELECT id, length(value) FROM log ORDER BY id LIMIT 1") {
+                (id: $0.integer(0), bytes: Int($0.integer(1)))
+            }
+            guard let oldest = oldest.first, oldest.bytes > 0 else { throw .damaged }
+            try run("DELETE FROM log WHERE id = ?", [.integer(oldest.id)])
+            summary.logBytes -= oldest.bytes
+        }
+    }
+
+    func emptyLog() throws(StoreProblem) {
+        if summary.logBytes > 0 { try run("DELETE FROM log") }
+        summary.logBytes = 0
+    }
+
+    /// Seals all rooms and batches with another key. A file without rooms does not need the former.
+    func reseal(with key: Key) throws(StoreProblem) {
+        let former = sealing?.seal
+        guard hasRoomsKey else { throw .otherKey }
+        if former == nil { try emptyLog() }
+        try use(key)
+        for table in ["rooms", "log"] {
+            for id in try read("SELECT id FROM \(table)", [], { $0.integer(0) }) {
+                guard let former else { throw .otherKey }
+                let values = try read("SELECT value FROM \(table) WHERE id = ?", [.integer(id)]) {
+                    row throws(StoreProblem) in try former.open(row.bytes(0), row: id)
+                }
+                for value in values { try seal(value, id: id, into: table) }
+            }
+        }
+    }
+
+    func commit(withSpare: Bool) throws(StoreProblem) {
+        summary.commit += 1
+        let value = Database.Value.blob(summary.checkedBytes)
+        try run("REPLACE INTO summary VALUES (1, ?)", [value])
+        if withSpare { try run("REPLACE INTO spare VALUES (1, ?)", [value]) }
+        try run("COMMIT")
+    }
+
+    /// - Returns: the size with the seal.
+    @discardableResult
+    private func seal(_ value: [UInt8], id: Int64, into table: String) throws(StoreProblem) -> Int {
+        guard let sealed = sealing?.seal.seal(value, row: id) else { throw .otherKey }
+        try run("REPLACE INTO \(table) VALUES (?, ?)", [.integer(id), .blob(sealed)])
+        return sealed.count
+    }
+}
+
+extension RoomCode {
+    init(row: Database.Row) throws(StoreProblem) {
+        guard let code = UInt32(exactly: row.integer(0)).flatMap(RoomCode.init(number:)) else {
+            throw .damaged
+        }
+        self = code
+    }
+}

@@ -1,0 +1,159 @@
+import ClusterStore
+import Glibc
+import Gossip
+import Ledger
+import Platform
+import Store
+import StoreFile
+import TestSupport
+import Testing
+
+@Suite struct ReplicaFileTests {
+    private let disk: Disk
+
+    init() throws {
+        disk = try Disk()
+        try disk.fill()
+    }
+
+    /// `Disk.fill` wrote it. A new format gets a new file.
+    @Test func `the golden file of format 1 is read and continued`() throws {
+        let usage = try disk.open().usage()
+        try disk.put(File.read(Checkout.fixtures + "/Formats/store-1.db", bytesMax: 1 << 20))
+        let file = disk.open()
+        #expect(try file.state() == DiskState(position: .at(2)))
+        #expect(try file.all == StoreRow.sample)
+        #expect(try file.usage() == usage)
+        try file.append([.room(1)])
+        #expect(
+            try file.batches(after: .at(1), bytesMax: .max)?.flatMap(\.rows) == StoreRow.sample[
+                2...] + [.room(1)])
+    }
+
+    @Test func `lists leave orders and pruned results out`() throws {
+        let (file, start) = (disk.open(), StoredLedger.Position(time: 0))
+        #expect(try file.results(after: start, limit: 9).map(\.key) == ["c", "b"])
+        #expect(try file.results(after: .init(time: 2, key: "c"), limit: 9).map(\.key) == ["b"])
+        #expect(
+            try file.events(after: start, undeliveredOnly: false, limit: 2).map(\.key) == [
+                "c", "b",
+            ])
+        #expect(
+            try file.events(after: start, undeliveredOnly: true, limit: 9).map(\.key) == [
+                "b", "/e",
+            ])
+        #expect(try file.backlog() == .init(count: 2, oldest: 3, isRetried: true))
+        let minutes = "SELECT time / 60, count(*) FROM entries WHERE event IS NOT NULL GROUP BY 1"
+        #expect(try file.read(minutes, []) { $0.integer(1) } == [3])
+    }
+
+    @Test func `a move of a single node writes two pages`() throws {
+        let file = disk.open()
+        try file.append((1...200).map { .room($0, bytes: 1_000) }, keepsLog: false)
+        let before = file.bytes
+        try file.append([StoreRow.sample[0], .room(50, bytes: 1_010)], keepsLog: false)
+        #expect((file.bytes - before) / 8_192 == 2)
+    }
+
+    @Test func `results that are pruned by the usage fit into the size`() throws {
+        let file = disk.open(sizeMax: 4 << 20)
+        for round: Int64 in 0..<150 {
+            var rows = (0..<20).map {
+                StoreRow.entry("\($0)-\(round)", .settled, at: round, bytes: 2_000)
+            }
+            if try file.usage().excessBytes > 0 {
+                rows += try file.oldest(.settled, before: .max, limit: 30).map {
+                    .entry($0.entry.key, .pruned)
+                }
+            }
+            try file.append(rows)
+            file.maintain()
+        }
+        #expect((3 << 20...4 << 20).contains(file.bytes))
+    }
+
+    @Test func `a second process waits for the first, and leaves its draft alone`() throws {
+        let (first, second) = (disk.open(), disk.open())
+        try first.writeDraft([], begins: true)
+        #expect(throws: failure(.locked)) { try second.state() }
+        try first.installDraft(at: .at(5))
+        first.close()
+        first.maintain()
+        #expect(try second.state() == DiskState(position: .at(5)))
+    }
+
+    // MARK: Keys
+
+    @Test(arguments: [false, true]) func `a new primary key seals the rooms and the log`(
+        isOpen: Bool
+    ) throws {
+        let file = disk.open()
+        if isOpen { try file.open() }
+        file.use(Keyring(primary: Disk.otherKey, accepted: isOpen ? [] : [Disk.key]))
+        try file.open()
+        file.maintain()
+        file.close()
+        #expect(try !disk.bytes().contains(Array("RRRRRRRR".utf8)))
+        #expect(throws: StoreProblem.otherKey) { try disk.open().open() }
+        #expect(try disk.open(Disk.otherKey).all == StoreRow.sample)
+        #expect(try disk.open(Disk.otherKey).logged(after: 1) == [2])
+    }
+
+    @Test(arguments: [false, true]) func `a missing key changes nothing`(isDamaged: Bool) throws {
+        if isDamaged { try disk.edit("DELETE FROM summary") }
+        let (before, file) = (try disk.bytes(), disk.open(Disk.otherKey))
+        #expect(throws: failure(.otherKey)) { try file.append([]) }
+        #expect(throws: failure(.otherKey)) { try file.refill([], at: .at(9)) }
+        file.maintain()
+        file.close()
+        #expect(try disk.bytes() == before && disk.others.isEmpty)
+        file.use(Keyring(primary: Disk.otherKey, accepted: [Disk.key]))
+        #expect(try file.all == StoreRow.sample)
+    }
+
+    @Test func `entries outlive a lost key`() throws {
+        let file = disk.open(Disk.otherKey)
+        #expect(try file.results(after: .init(time: 0), limit: 9).count == 2)
+        try file.discardRooms()
+        #expect(try file.state().isDamaged && disk.others == ["store.db.old"])
+        try file.append([])
+        file.close()
+        // A file without rooms needs no particular key.
+        try disk.open().append(Array(StoreRow.sample[1...2]))
+        #expect(try disk.open().all == StoreRow.sample)
+    }
+
+    // MARK: Refills
+
+    @Test func `only the latest outdated file is kept, and no empty one`() throws {
+        let empty = try Disk()
+        try empty.open().refill([], at: .at(1))
+        #expect(empty.others.isEmpty)
+        for number: UInt64 in 3...5 { try disk.open().refill([], at: .at(number)) }
+        #expect(disk.others == ["store.db.replaced"])
+    }
+
+    @Test(arguments: [StorePosition.at(1), .at(9, view: 2), .at(9, lineage: .max)])
+    func `a file that may have other commits is kept for good`(position: StorePosition) throws {
+        for _ in 1...3 { try disk.open().refill([], at: position) }
+        let copy = try Disk()
+        try copy.put(disk.bytes(".old"))
+        #expect(try copy.open().all == StoreRow.sample)
+    }
+
+    @Test(arguments: 0...4) func `a crash after any rename of an install leaves one whole file`(
+        steps: Int
+    ) throws {
+        let source = try Disk()
+        try source.open().refill([.room(5)], at: .at(9))
+        try disk.put(source.bytes(), ".new")
+        let renames = [
+            (".new", ".ready"), ("", ".replaced"), ("-commit", ".replaced-commit"), (".ready", ""),
+        ]
+        for (old, new) in renames.prefix(steps) { rename(disk.path + old, disk.path + new) }
+        let file = disk.open()
+        #expect(try file.state() == DiskState(position: .at(steps == 0 ? 2 : 9)))
+        #expect(try file.roomCodes().map(\.number) == (steps == 0 ? [0, 9] : [5]))
+        #expect(disk.others.count == min(steps, 1))
+    }
+}

@@ -19,11 +19,11 @@ FORCE:
 SWIFT_TESTS := env SWT_EXPERIMENTAL_MAXIMUM_PARALLELIZATION_WIDTH=2 \
 	.build/debug/hokmdPackageTests.xctest --testing-library swift-testing
 # CPU-bound tests have a process of their own. They would hold the threads that tests with timers need.
-COMPUTING := (Core|Game|JSON|PlayerProtocol|Policy|Referee|Simulation|Text|YAML)Tests|RandomFailoverTests|StormTests
+COMPUTING := (ClusterStore|Core|Game|JSON|PlayerProtocol|Policy|Referee|Simulation|Text|YAML)Tests|RandomFailoverTests|StormTests
 COMPUTING := $(COMPUTING)|(RandomCompany|RandomRooms|ViewMachine|SWIM|NameConflict)Tests
 # An exit test of Swift Testing never ends while its process has another zombie child. So these suites run with
 # the CPU-bound tests, which start no programs.
-EXITING := FailedWriteTests|BadResultsFileTests
+EXITING := FailedWriteTests|BadResultsFileTests|ReplicaFaultTests
 END_TO_END := ^EndToEnd\.EndToEnd/([A-Za-z]+)/
 SUITES_END_TO_END = $(or $(shell $(SWIFT_TESTS) --list-tests | sed -nE 's,$(END_TO_END).*,\1,p' | sort -u),\
 	$(error the test program lists no end-to-end suite))

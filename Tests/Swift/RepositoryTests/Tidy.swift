@@ -37,6 +37,7 @@ enum Tidy {
         },
         Rule("processExitsWith", "it can hang; see EXITING in Tests/steps.mk") {
             !$0.hasSuffix("/FailedWriteTests.swift") && !$0.hasSuffix("/BadResultsFileTests.swift")
+                && !$0.hasSuffix("/ReplicaFaultTests.swift")
         },
         Rule("import Foundation", "it triples the binary; FoundationEssentials where needed") { _ in
             true

@@ -3,7 +3,7 @@ internal import Gossip
 internal import Ledger
 
 /// What a primary asks for when all its batches have committed.
-struct Proposal: Equatable, Sendable {
+struct BatchProposal: Equatable, Sendable {
     let view: View
     /// The position that the disk must have, and that of the new batch.
     let base: StorePosition?
@@ -72,7 +72,7 @@ struct StoreMachine {
     /// Ends a pause that the site has asked for.
     mutating func resumeDeliveries() { deliveries.resume() }
 
-    mutating func prepare(_ proposal: Proposal, now: Milliseconds) throws(LedgerFailure)
+    mutating func prepare(_ proposal: BatchProposal, now: Milliseconds) throws(LedgerFailure)
         -> PreparedBatch
     {
         let stored = try contents.header()
@@ -107,7 +107,9 @@ struct StoreMachine {
         return prepared
     }
 
-    private mutating func advance(_ stored: StoreHeader, for proposal: Proposal, now: Milliseconds)
+    private mutating func advance(
+        _ stored: StoreHeader, for proposal: BatchProposal, now: Milliseconds
+    )
         -> StoreHeader
     {
         var header = stored
@@ -142,7 +144,7 @@ struct StoreMachine {
         return orphaned
     }
 
-    private mutating func deliver(after outcomes: [Proposal.Outcome], now: Milliseconds)
+    private mutating func deliver(after outcomes: [BatchProposal.Outcome], now: Milliseconds)
         throws(LedgerFailure) -> [LedgerEntry]
     {
         for each in outcomes { deliveries.finish(each.key, each.outcome, now: now) }

@@ -15,7 +15,7 @@ struct StoreTurn {
     var links = StoreLinks()
     var health = DiskHealth()
     /// The ends of requests to the site, until a batch with them has committed.
-    var outcomes: [Proposal.Outcome] = []
+    var outcomes: [BatchProposal.Outcome] = []
     var effects: Deque<StoreEffect> = []
     /// The messages between this node's primary and its own disk.
     var loopback: Deque<ReplicaMessage> = []

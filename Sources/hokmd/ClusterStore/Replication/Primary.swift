@@ -171,14 +171,14 @@ struct Primary {
     }
 
     private mutating func prepare(
-        _ requests: [Request], _ outcomes: [Proposal.Outcome], after base: StorePosition?,
+        _ requests: [Request], _ outcomes: [BatchProposal.Outcome], after base: StorePosition?,
         in turn: inout StoreTurn
     ) {
         let view = replicas.view
         let position = StorePosition(
             lineage: view.lineage, view: view.number, number: (base?.number ?? 0) + 1,
             stamp: turn.stamp)
-        let proposal = Proposal(
+        let proposal = BatchProposal(
             view: view, base: base, position: position, commands: requests.map(\.command),
             outcomes: outcomes, hasWebhook: turn.roster.hasWebhook)
         phase = .preparing(ticket: turn.run(.prepare(proposal)), requests, outcomes: outcomes.count)

@@ -9,7 +9,7 @@ public struct DiskJob: Equatable, Sendable {
         case serve(ReplicaCall, keepsLog: Bool)
         /// Reads the next step for another disk. This one must be at one of these positions.
         case read(for: ReplicaProgress, at: [StorePosition?])
-        case prepare(Proposal)
+        case prepare(BatchProposal)
     }
 
     let ticket: UInt64

@@ -14,6 +14,10 @@ package struct LedgerTotals: Equatable, Sendable {
         /// Whether the oldest gets another attempt.
         package var isRetried: Bool
 
+        package init(count: Int, oldest: Int64, isRetried: Bool) {
+            (self.count, self.oldest, self.isRetried) = (count, oldest, isRetried)
+        }
+
         package var ageSeconds: Int { Int(max(0, SystemClock.seconds - oldest)) }
     }
 

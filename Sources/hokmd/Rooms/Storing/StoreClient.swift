@@ -28,7 +28,7 @@ final class StoreClient: ServerStore {
 
     private let settings: RoomSettings
     // These never call back into this class, and checks for that would cost each turn 4 %.
-    @exclusivity(unchecked) private var connection = StoreConnection<Purpose>()
+    @exclusivity(unchecked) private var connection = PrimaryConnection<Purpose>()
     @exclusivity(unchecked) private var saver: RoomSaver
     private var stored = StoredRooms()
     private var lease = RoomLease()

@@ -9,7 +9,7 @@ import StoreFile
 import TestSupport
 import Testing
 
-@Suite struct FaultTests {
+@Suite struct ReplicaFaultTests {
     private let disk: Disk
 
     init() throws {

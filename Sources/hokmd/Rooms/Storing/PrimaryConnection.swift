@@ -10,7 +10,7 @@ internal import Link
 ///
 /// A *session* is the time in which one link leads to the primary of one view. Commands that it
 /// leaves unanswered are not repeated: the next session gets the present state instead.
-struct StoreConnection<Purpose> {
+struct PrimaryConnection<Purpose> {
     struct Session: Equatable {
         let link: LinkID
         let view: UInt64

@@ -108,7 +108,7 @@ Status:
               kind: {type: string}
               name: {type: string}
               loses:
-                description: Any of quorum, servers, copies, balancers and disks.
+                description: Any of quorum, servers, copies, balancers, disks and replicas.
                 type: array
                 items: {type: string}
     addresses:

@@ -43,7 +43,7 @@ final class DiskEvidence {
 
     init(in run: StoreRun) { self.run = run }
 
-    func written(to file: ReplicaFile) {
+    func written(to file: SimulatedReplica) {
         for (key, stored) in file.contents.entries {
             let entry = stored.entry
             guard entry.isOrder || entry.isResult, !entry.isPruned else { continue }
@@ -103,7 +103,7 @@ final class DiskEvidence {
     // MARK: Losses
 
     /// Carries out a fault that changes or destroys a file.
-    func replace(_ file: ReplicaFile, by contents: MemoryStorage.Contents) {
+    func replace(_ file: SimulatedReplica, by contents: MemoryStorage.Contents) {
         run.trace(
             "fault: the disk of n\(file.node.index) goes from \(brief(file.contents.state)) to \(brief(contents.state))"
         )

@@ -18,7 +18,7 @@ final class DiskFaults {
     }
 
     private enum Undo {
-        case repair(ReplicaFile)
+        case repair(SimulatedReplica)
         case restart(SimulatedNode)
         case replace(SimulatedNode)
     }
@@ -133,7 +133,9 @@ final class DiskFaults {
         run.trace("fault: \(kind) at n\(file.node.index)")
     }
 
-    private func spoil(_ file: ReplicaFile, _ condition: ReplicaFile.Condition, in world: World) {
+    private func spoil(
+        _ file: SimulatedReplica, _ condition: SimulatedReplica.Condition, in world: World
+    ) {
         file.condition = condition
         after(200...20_000, .repair(file), in: world)
     }

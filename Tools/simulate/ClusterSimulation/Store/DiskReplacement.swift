@@ -6,19 +6,19 @@ internal import Simulation
 final class DiskReplacement {
     private enum Step {
         case idle
-        case starting(SimulatedNode, for: ReplicaFile)
-        case stopping(ReplicaFile)
+        case starting(SimulatedNode, for: SimulatedReplica)
+        case stopping(SimulatedReplica)
     }
 
     private unowned let run: StoreRun
     private var step = Step.idle
-    private var waiting: [ReplicaFile] = []
+    private var waiting: [SimulatedReplica] = []
 
     init(in run: StoreRun) { self.run = run }
 
     var isRunning: Bool { if case .idle = step { !waiting.isEmpty } else { true } }
 
-    func begin(with files: [ReplicaFile]) { waiting = files }
+    func begin(with files: [SimulatedReplica]) { waiting = files }
     func cancel() { (waiting, step) = ([], .idle) }
 
     func advance(_ world: inout World) {

@@ -9,7 +9,7 @@ internal import Simulation
 final class DiskThread {
     private var disk: StoreDisk
     private let storage: MemoryStorage
-    private unowned let file: ReplicaFile
+    private unowned let file: SimulatedReplica
     private unowned let run: StoreRun
     private var jobs: [DiskJob] = []
     private var random: Randomness
@@ -18,7 +18,7 @@ final class DiskThread {
     /// How often a job tests whether its disk still hangs.
     private static let hangStep = Duration.milliseconds(100)
 
-    init(on file: ReplicaFile, in run: StoreRun) {
+    init(on file: SimulatedReplica, in run: StoreRun) {
         (self.file, self.run, random) = (file, run, Randomness(seed: run.random.next()))
         storage = MemoryStorage(run.clients.bug == .storeNotRead ? .init() : file.contents)
         (storage.logBytesMax, storage.entryBytesMax) = (run.sizes.log, run.sizes.entries)

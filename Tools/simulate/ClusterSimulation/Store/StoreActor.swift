@@ -37,7 +37,7 @@ final class StoreActor: DiskActor {
     private static let stopTimeMax = Duration.seconds(64)
 
     init(
-        _ own: ServerInstance, on file: ReplicaFile, links: NodeLinks, rooms: RoomsActor?,
+        _ own: ServerInstance, on file: SimulatedReplica, links: NodeLinks, rooms: RoomsActor?,
         in run: StoreRun
     ) {
         (node, self.links, self.rooms, self.run) = (file.node, links, rooms, run)

@@ -13,7 +13,7 @@ final class StoreRun {
     var random: Randomness
     /// In bytes. A small log causes refills, and little space for entries causes pruning.
     let sizes: (log: Int, entries: Int)
-    private(set) var files: [ReplicaFile] = []
+    private(set) var files: [SimulatedReplica] = []
     private(set) var counts = [Limit.playedOn.rawValue: 0, Limit.disksLost.rawValue: 0]
 
     private(set) lazy var faults = DiskFaults(faultKinds, in: self)
@@ -78,7 +78,7 @@ final class StoreRun {
 
     // MARK: Files
 
-    func file(of node: Int) -> ReplicaFile? { files.first { $0.node.index == node } }
+    func file(of node: Int) -> SimulatedReplica? { files.first { $0.node.index == node } }
 
     /// Whether the node must not start again.
     func isDiscarded(_ node: Int) -> Bool {
@@ -93,7 +93,8 @@ final class StoreRun {
         faults.nodeChangedAt = clients.now
         guard !VoterID(node: node.id, disk: node.disk.id).isVolatile else { return nil }
         reviewFiles()
-        let file = file(of: node.index) ?? ReplicaFile(on: node, machine: machineOfNode(node.index))
+        let file =
+            file(of: node.index) ?? SimulatedReplica(on: node, machine: machineOfNode(node.index))
         if !files.contains(where: { $0 === file }) { files.append(file) }
         file.actor = StoreActor(own, on: file, links: links, rooms: rooms, in: self)
         return file.actor
@@ -118,7 +119,7 @@ final class StoreRun {
         }
     }
 
-    private func destroy(_ file: ReplicaFile) {
+    private func destroy(_ file: SimulatedReplica) {
         file.isDestroyed = true
         disks.replace(file, by: .init())
     }

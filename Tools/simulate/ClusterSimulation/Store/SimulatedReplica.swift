@@ -6,7 +6,7 @@ internal import Ledger
 internal import Simulation
 
 /// The file `store.db` of one node, with the faults of its disk. It outlives the node's processes.
-final class ReplicaFile {
+final class SimulatedReplica {
     enum Condition {
         case healthy, full, slow
         /// No job ends.

@@ -12,6 +12,8 @@ struct Takeovers {
     private var queue: [RoomCode] = []
     /// False only if no takeover has a possibly stale copy.
     private var mayHaveStale = false
+    /// `possiblyStaleSince` of the previous view. The views of the store must not prolong that wait.
+    private var staleBefore: [RoomCode: Milliseconds] = [:]
     /// Servers that have offered all their copies in the current view.
     private var completedOffers: Set<ServerInstance> = []
 
@@ -42,7 +44,9 @@ struct Takeovers {
 
     /// Ends all takeovers without a result, and returns the frames that waited.
     mutating func interrupt() -> [(room: RoomCode, waiting: Takeover.WaitingFrame)] {
-        defer { self = Takeovers(settings, store: store) }
+        var next = Takeovers(settings, store: store)
+        if settings.usesStore { next.staleBefore = pending.compactMapValues(\.possiblyStaleSince) }
+        defer { self = next }
         return sortedCodes.flatMap { code in (pending[code]?.waiting ?? []).map { (code, $0) } }
     }
 
@@ -211,7 +215,9 @@ struct Takeovers {
         case .notStored: break
         }
         guard let stale else { return pending.removeValue(forKey: code)?.waiting ?? [] }
-        pending[code]?.possiblyStaleSince = takeover.possiblyStaleSince ?? turn.now
+        // A room that the store may have is not given up.
+        let since = takeover.possiblyStaleSince ?? staleBefore[code] ?? turn.now
+        pending[code]?.possiblyStaleSince = store.mayHave(code) ? nil : since
         mayHaveStale = true
         relieveDraining(of: stale, &copies, cluster, in: &turn)
         return []

@@ -66,6 +66,10 @@ struct RoomSaver {
         }
         if !hasEnded { running.room.state.duty = running.saves.isOwed ? .save : .nothing }
         if running.saves.unstored != nil {
+            // The successor that has just gone may have lacked some revisions.
+            if !running.replication.hasSuccessor {
+                running.saves.include(from: running.replication.committed + 1)
+            }
             unstored[running.code] = running
             changed.append(running)
         }

@@ -38,6 +38,11 @@ struct RoomSaves {
         unstored = (unstored?.lowerBound ?? newest)...newest
     }
 
+    /// Makes earlier revisions wait for the next record too.
+    mutating func include(from first: UInt64) {
+        unstored = unstored.map { min(first, $0.lowerBound)...$0.upperBound }
+    }
+
     mutating func sent(asExact: Bool) {
         invariant(!isSending, "a room has one command at a time")
         (isSending, mayBeStored, isExact) = (true, true, isExact && asExact)

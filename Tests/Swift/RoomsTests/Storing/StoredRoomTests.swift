@@ -78,6 +78,19 @@ import Testing
         expect(before, isExact: false)
     }
 
+    @Test func `a move that the last successor has missed waits for the store`() {
+        let (disks, servers) = stage.found()
+        play()
+        stage.kill(servers.first { $0 !== stage.owner }!)
+        stage.play()
+        for disk in disks { disk.isHanging = true }
+        stage.agree()
+        #expect(!stage.isShown)
+        for disk in disks { disk.isHanging = false }
+        stage.wait(100)
+        #expect(stage.isShown)
+    }
+
     @Test func `moves and a failover write no room`() {
         let (disks, _) = stage.found(servers: 3)
         play()

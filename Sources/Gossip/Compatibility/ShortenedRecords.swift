@@ -13,6 +13,7 @@ extension Member {
         var whole = self
         whole.metadata.machine = other.metadata.machine
         whole.metadata.capabilities = other.metadata.capabilities
+        whole.metadata.holdsKeepers = other.metadata.holdsKeepers
         return whole
     }
 }

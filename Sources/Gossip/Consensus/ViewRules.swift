@@ -34,11 +34,11 @@ enum ViewRules {
 
     // MARK: A view and the next one
 
-    /// The next view has the next number and belongs to the same cluster. It neither gains nor
-    /// loses the store.
+    /// The next view has the next number and belongs to the same cluster. A store that it
+    /// gains is not in use yet.
     static func mayFollow(_ next: View, after view: View) -> Bool {
         next.number == view.number + 1 && next.lineage == view.lineage
-            && (next.store == nil) == (view.store == nil)
+            && (view.store != nil || !next.usesStore)
             && mayFollow(next.voters, after: view.voters)
             && !view.servers.contains { returnsToWarming($0, in: next) }
     }

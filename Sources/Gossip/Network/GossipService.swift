@@ -229,7 +229,7 @@ public final class GossipService: Sendable {
     ///   a store ignores such a report, since it would restore their rooms at once.
     public func reportEnded(_ ids: Set<NodeID>, areCertain: Bool = false) {
         run { driver in
-            guard areCertain || driver.views.view?.store == nil else { return }
+            guard areCertain || driver.views.view?.usesStore != true else { return }
             driver.input { _ in driver.viewInputs.append(.ended(ids)) }
         }
     }

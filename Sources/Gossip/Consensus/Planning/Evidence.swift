@@ -171,6 +171,13 @@ struct Evidence: Sendable {
         presentIDs.compactMap { known[$0]?.member }
     }
 
+    /// When this node last received something from one of these members, unless it is declared gone.
+    func lastContact(withAny matches: (Member) -> Bool) -> Instant? {
+        known.values.lazy.filter { !isDismissed($0.member) }.reduce(nil) {
+            matches($1.member) ? max($0 ?? .origin, $1.receivedAt) : $0
+        }
+    }
+
     /// The ids of `present`, in ascending order.
     var presentIDs: [NodeID] {
         var ids: [NodeID] = []

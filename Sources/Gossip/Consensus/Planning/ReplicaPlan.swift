@@ -27,11 +27,17 @@ struct ReplicaPlan {
     private var members: [Member] { evidence.present.filter { evidence.mayTakePart($0, in: view) } }
 
     func next(with change: StoreChange?) -> StoreView {
+        // Disks may still have a store that the cluster has left earlier.
+        var (next, floor) = (view.store ?? StoreView(), view.store?.floor ?? view.number + 1)
         switch change {
-        case nil: adjusted(listed, minimum: view.store?.minimum ?? 1)
-        case .replicas(let request): adjusted(request.replicas, minimum: request.minimum)
-        case .recovery(_, let lost): recovered(without: lost)
+        case nil: next = adjusted(listed, minimum: next.minimum)
+        case .replicas(let request):
+            next = adjusted(request.replicas, minimum: request.minimum)
+            floor = max(floor, request.floor)
+        case .recovery(_, let lost): (next, floor) = (recovered(without: lost), 0)
         }
+        next.floor = floor
+        return next
     }
 
     /// Whether this node's evidence supports each removal and a new primary, as far as `change` has

@@ -7,6 +7,10 @@ public struct ReplicaRequest: Equatable, Sendable {
     public var view: UInt64
     public var replicas: [StoreView.Replica]
     public var minimum: Int
+    /// Raises `StoreView.floor`.
+    public var floor: UInt64 = 0
+    /// Whether all servers have paused in this view, and have copied everything (`StorePhase`).
+    public var endsMigration = false
 
     public init(view: UInt64, replicas: [StoreView.Replica], minimum: Int) {
         self.view = view

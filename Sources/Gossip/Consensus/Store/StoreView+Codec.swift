@@ -5,6 +5,8 @@ extension StoreView {
         replicas.encode(into: &writer)
         writer.count(minimum)
         departed.encode(into: &writer)
+        writer.varint(floor)
+        writer.byte(phase.rawValue)
     }
 
     @_lifetime(reader: copy reader)
@@ -12,6 +14,9 @@ extension StoreView {
         replicas = try [Replica](from: &reader)
         minimum = try reader.count(max: Self.minimumMax)
         departed = try [Departed](from: &reader)
+        floor = try reader.varint()
+        guard let phase = StorePhase(rawValue: try reader.byte()) else { throw .badValue }
+        self.phase = phase
         guard isWellFormed else { throw .badValue }
     }
 }
@@ -21,6 +26,8 @@ extension ReplicaRequest {
         writer.varint(view)
         replicas.encode(into: &writer)
         writer.count(minimum)
+        writer.varint(floor)
+        writer.count(endsMigration ? 1 : 0)
     }
 
     @_lifetime(reader: copy reader)
@@ -28,6 +35,8 @@ extension ReplicaRequest {
         view = try reader.varint()
         replicas = try [StoreView.Replica](from: &reader)
         minimum = try reader.count(max: StoreView.minimumMax)
+        floor = try reader.varint()
+        endsMigration = try reader.count(max: 1) == 1
         guard isWellFormed else { throw .badValue }
     }
 }

@@ -53,6 +53,9 @@ public struct StoreView: Equatable, Sendable {
     public var minimum: Int
     /// The oldest comes first.
     public var departed: [Departed]
+    /// A disk whose last batch is of an earlier view does not have this store, or not all of it.
+    public var floor: UInt64 = 0
+    public var phase = StorePhase.inUse
 
     public init(replicas: [Replica] = [], minimum: Int = 1, departed: [Departed] = []) {
         self.replicas = replicas

@@ -17,10 +17,9 @@ public struct Capabilities: OptionSet, Sendable {
     public static let wholeProfiles = Self(rawValue: 1 << 2)
     /// A server answers a request for the tombstone of a room.
     public static let tombstones = Self(rawValue: 1 << 3)
-    /// The node reads views with a `StoreView` and uses that store. A node announces this only if
-    /// the store is switched on.
+    /// The node reads views with a `StoreView`, and uses that store.
     public static let store = Self(rawValue: 1 << 4)
 
     /// Those of this program.
-    public static let ours: Self = [.keepers, .taggedRequests, .wholeProfiles, .tombstones]
+    public static let ours: Self = [.keepers, .taggedRequests, .wholeProfiles, .tombstones, .store]
 }

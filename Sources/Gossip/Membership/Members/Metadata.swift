@@ -54,6 +54,8 @@ public struct Metadata: Equatable, Sendable {
     public var capabilities: Capabilities
     /// The name of the computer on which the node runs; empty if the record does not tell.
     public var machine = ""
+    /// Whether an operator wants to go back to release 0.3.0, so that the cluster must not use the store.
+    public var holdsKeepers = false
 
     /// The released format has these two flags in the byte of the modes.
     private static let deliversResultsBit: UInt8 = 0x80
@@ -118,7 +120,8 @@ public struct Metadata: Equatable, Sendable {
             body.fixed(lineage)
             // The fields that release 0.3.0 lacks are left out if they add nothing.
             let hasMore =
-                isLedgerFull || !machine.isEmpty || capabilities != Capabilities(impliedBy: version)
+                isLedgerFull || holdsKeepers || !machine.isEmpty
+                || capabilities != Capabilities(impliedBy: version)
             guard !brokenLinks.isEmpty || hasMore else { return }
             body.count(brokenLinks.count)
             for link in brokenLinks { link.encode(into: &body) }
@@ -126,6 +129,7 @@ public struct Metadata: Equatable, Sendable {
             body.byte(isLedgerFull ? 1 : 0)
             body.varint(capabilities.rawValue)
             body.text(machine)
+            if holdsKeepers { body.byte(1) }
         }
     }
 
@@ -157,5 +161,6 @@ public struct Metadata: Equatable, Sendable {
         if body.remaining > 0 { isLedgerFull = try body.byte() == 1 }
         if body.remaining > 0 { capabilities = Capabilities(rawValue: try body.varint()) }
         if body.remaining > 0 { machine = try body.text(maxBytes: GossipLimits.machineBytesMax) }
+        if body.remaining > 0 { holdsKeepers = try body.byte() == 1 }
     }
 }

@@ -94,9 +94,16 @@ public struct LedgerEntry: Equatable, Sendable {
     }
 
     /// Whether the entry is further on its way than this one. Of two results, the site has one.
-    func replaces(_ stored: LedgerEntry) -> Bool {
+    package func replaces(_ stored: LedgerEntry) -> Bool {
         (isResult && stored.isOrder) || (isDelivered && !stored.isDelivered)
     }
+}
+
+/// Why a disk could not be read or written.
+public struct LedgerFailure: Error, Equatable, Sendable {
+    public let reason: String
+
+    public init(_ reason: String) { self.reason = reason }
 }
 
 /// BLAKE2b-128, for IDs, digests and fingerprints.

@@ -15,8 +15,6 @@ public struct RoomSettings: Sendable {
     /// Whether the server takes no rooms until the scaler assigns it another role.
     public var startsOnStandby = false
     public var durability = Durability.auto
-    /// Whether the cluster has the store instead of keepers and ledgers.
-    public var usesStore = false
     /// Whether the site gets the result of each match, also while gossip names no node that posts it.
     public var reportsResults = false
     public var botStrength = BotStrength.normal

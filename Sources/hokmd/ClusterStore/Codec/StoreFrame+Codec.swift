@@ -15,6 +15,7 @@ extension StoreFrame: BatchedFrame {
         case .relayed(let peer, let message):
             writer.put(case: 6, peer.rawValue)
             writer.bytes(message)
+        case .migration(let step): writer.put(case: 7, step)
         }
     }
 
@@ -31,6 +32,7 @@ extension StoreFrame: BatchedFrame {
             self = try .relayed(
                 peer: NodeID(rawValue: reader.next()),
                 reader.bytes(max: SessionLimits.messageBytesMax))
+        case 7: self = try .migration(reader.next())
         default: throw .badValue
         }
     }
@@ -60,6 +62,7 @@ extension StoreCommand: WireValue {
         case .resend(let key, let isFirst): writer.put(case: 7, key, isFirst)
         case .giveUp(let key): writer.put(case: 8, key)
         case .barrier: writer.byte(9)
+        case .migration(let command): writer.put(case: 10, command)
         }
     }
 
@@ -76,6 +79,7 @@ extension StoreCommand: WireValue {
         case 7: self = try .resend(reader.next(), isFirst: reader.next())
         case 8: self = try .giveUp(reader.next())
         case 9: self = .barrier
+        case 10: self = try .migration(reader.next())
         default: throw .badValue
         }
     }
@@ -90,6 +94,7 @@ extension StoreReply: WireValue {
         case .room(let room): writer.put(case: 3, room)
         case .rooms(let codes, let stopped): writer.put(case: 4, codes, stopped)
         case .entry(let entry): writer.put(case: 5, entry)
+        case .exported(let page): writer.put(case: 6, page)
         }
     }
 
@@ -102,6 +107,7 @@ extension StoreReply: WireValue {
         case 3: self = try .room(reader.next())
         case 4: self = try .rooms(reader.next(), stopped: reader.next())
         case 5: self = try .entry(reader.next())
+        case 6: self = try .exported(reader.next())
         default: throw .badValue
         }
     }

@@ -27,12 +27,14 @@ public enum StoreCommand: Equatable, Sendable {
     /// Does nothing. Its answer proves that all earlier batches have committed.
     case barrier
 
+    case migration(MigrationCommand)
+
     /// False if no player would notice a delay of some milliseconds.
     var isUrgent: Bool {
         switch self {
         case .save(_, let room, let event): room.isExact || event != nil
         case .remove(_, _, let event): event != nil
-        case .load, .list, .stopped, .lookUp, .post, .resend, .giveUp, .barrier: true
+        case .load, .list, .stopped, .lookUp, .post, .resend, .giveUp, .barrier, .migration: true
         }
     }
 }
@@ -46,4 +48,5 @@ public enum StoreReply: Equatable, Sendable {
     case room(SavedRoom?)
     case rooms([RoomCode], stopped: [ServerInstance])
     case entry(LedgerEntry?)
+    case exported(ExportedPage)
 }

@@ -83,7 +83,7 @@ struct StoreMachine {
         for each in proposal.outcomes { try transaction.record(each.outcome, of: each.key) }
         if upkeepAt <= now, !proposal.isFirst, transaction.byteCount < StoreBatch.bytesMax {
             try prune(&transaction, now: now)
-            prepared.orphanedOrders = try checkOrders()
+            if proposal.view.usesStore { prepared.orphanedOrders = try checkOrders() }
         }
         for command in proposal.commands where transaction.byteCount < StoreBatch.bytesMax {
             prepared.replies.append(try transaction.apply(command))
@@ -96,10 +96,10 @@ struct StoreMachine {
         }
         guard !proposal.isFirst else { return prepared }
         prepared.idleTime = max(0, upkeepAt - now)
-        if !events.isEmpty {
+        if !events.isEmpty, proposal.view.usesStore {
             prepared.due = try deliver(after: proposal.outcomes, now: header.scheduleTime)
             for key in transaction.posted { deliveries.add(key) }
-            let changesEntries = transaction.rows.contains { $0.key >= .entry("") }
+            let changesEntries = prepared.batch?.rows.last.map { $0.key >= .entry("") } ?? false
             let next = changesEntries ? 0 : deliveries.deadline.map { $0 - header.scheduleTime }
             prepared.idleTime = min(prepared.idleTime, next ?? .max)
         }

@@ -61,7 +61,12 @@ struct Transaction {
         case .giveUp(let key):
             guard try event(key)?.entry.isDelivered == false else { return .refused }
             try record(.accepted, of: key)
-        case .barrier: break
+        case .migration(.room(let code, let room)): put(.room(code, room))
+        case .migration(.entry(let new)):
+            guard new.isImported(over: try entry(new.key)?.entry, in: view) else { break }
+            let due = new.isOrder || new.isDelivered ? nil : header.scheduleTime
+            put(.entry(new.key, StoredEntry(new, storedAt: header.time, due: due)))
+        case .barrier, .migration(.export): break
         }
         return .done
     }

@@ -18,6 +18,7 @@ public struct StoreNode {
     private var site = SiteStatus()
     private var linked: Set<NodeID> = []
     private var stop = StoreStop.running
+    private var migration = MigrationVote()
 
     /// Several commits of `hokmd webhooks resend`.
     private static let submittedMax = 4_096
@@ -58,6 +59,9 @@ public struct StoreNode {
             primary?.advance(in: &turn)
         } while !turn.loopback.isEmpty
         stop.advance(in: view, primary, in: &turn)
+        if let view, view.isMigrating, let isComplete = migration.advance(in: view, &turn) {
+            primary?.replicas.requestView(endingMigration: isComplete, in: &turn)
+        }
         if let primary, primary.isServing {
             var state = PrimaryState()
             (state.isStopping, state.isFull) = (stop.isLast, site.isFull)
@@ -78,7 +82,8 @@ public struct StoreNode {
         }
         (turn.now, turn.roster, turn.seesMajority) = (now, roster, seesMajority)
         turn.roster.dismissed = dismissed
-        guard let newer, let list = newer.store else { return }
+        guard let newer else { return }
+        let list = newer.store ?? StoreView()
         let own = turn.own
         turn.own = ServerInstance(
             id: own.id, instance: max(own.instance, roster.nodes[own.id]?.instance ?? 0))
@@ -88,12 +93,13 @@ public struct StoreNode {
                 turn.effects.append(.answered(number, nil))
             }
             turn.links.beginView()
+            migration = MigrationVote()
             let first = list.replicas.first.map {
                 ServerInstance(id: $0.node, instance: $0.instance)
             }
             primary = first == turn.own ? Primary(list, in: newer, turn) : nil
         }
-        let servers = roster.servers(in: newer)
+        let servers = newer.store == nil ? [] : roster.servers(in: newer)
         if exchange(&linked, with: servers) != servers { turn.effects.append(.link(to: servers)) }
         primary?.requestReview()
         advance(to: now)
@@ -155,6 +161,7 @@ public struct StoreNode {
                 if let message = try? ReplicaMessage(from: &reader) {
                     handle(message, from: peer, on: link)
                 }
+            case .migration(let step): if batch.view == turn.view { migration.steps[server] = step }
             case .primary, .reply, .check: break
             }
         }

@@ -23,7 +23,7 @@ enum StoreStop: Equatable {
     mutating func advance(in view: View?, _ primary: Primary?, in turn: inout StoreTurn) {
         guard self != .running, self != .over else { return }
         // Without a server, no message reaches another disk.
-        guard let view, let list = view.store, list.replica(turn.own.id) != nil,
+        guard let view, view.usesStore, let list = view.store, list.replica(turn.own.id) != nil,
             !turn.roster.servers(in: view).isEmpty
         else { return self = .over }
         let hasHeir = turn.roster.disks(in: view).contains {

@@ -86,6 +86,11 @@ public struct LinkPurpose: RawRepresentable, Hashable, Sendable {
     /// From one event loop of a gateway: players' sessions.
     public static let gateway = LinkPurpose(rawValue: 2)
     public static let scaler = LinkPurpose(rawValue: 3)
-    /// From a node that stores rooms.
+    /// From a node that stores rooms as release 0.3.0 does.
     public static let keeper = LinkPurpose(rawValue: 4)
+    /// From a node that can be a replica of the store.
+    public static let store = LinkPurpose(rawValue: 5)
+
+    /// Such links have a hub of their own, beside the other one of their event loop.
+    public var isOfDisk: Bool { self == .keeper || self == .store }
 }

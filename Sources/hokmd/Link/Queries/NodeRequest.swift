@@ -9,11 +9,14 @@ package enum NodeRequest: Equatable, Sendable {
     case match([UInt8])
     /// An encoded event for the receiver's ledger to store and to send to the site.
     case post([UInt8])
+    /// Encoded orders and results of another cluster, for the store's primary to import.
+    case adopt([UInt8])
 
     /// The first bytes of the requests. A query begins with the number of its topic.
     private static let recordTag: UInt8 = 0
     private static let matchTag: UInt8 = 255
     private static let postTag: UInt8 = 254
+    private static let adoptTag: UInt8 = 253
 
     /// Texts that are too long are cut.
     package func encode() -> [UInt8] {
@@ -35,6 +38,9 @@ package enum NodeRequest: Equatable, Sendable {
         case .match(let bytes):
             writer.byte(Self.matchTag)
             writer.bytes(bytes)
+        case .adopt(let bytes):
+            writer.byte(Self.adoptTag)
+            writer.bytes(bytes)
         case .post(let bytes):
             writer.byte(Self.postTag)
             writer.bytes(bytes)
@@ -47,6 +53,10 @@ package enum NodeRequest: Equatable, Sendable {
         let tag = try reader.byte()
         if let topic = NodeQuery.Topic(rawValue: tag) {
             self = .query(NodeQuery(topic, try Self.fields(from: &reader)))
+            return
+        }
+        if tag == Self.adoptTag {
+            self = .adopt(try reader.bytes(max: QueryLimits.bodyBytesMax))
             return
         }
         if tag == Self.matchTag || tag == Self.postTag {

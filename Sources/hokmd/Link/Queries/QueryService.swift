@@ -67,7 +67,7 @@ package final class QueryService: Sendable {
     }
 
     func linkUp(_ link: Link, hub: Int) {
-        guard !TemporaryLoops.contains(link.peer.loop), link.peer.purpose != .keeper else { return }
+        guard !TemporaryLoops.contains(link.peer.loop), !link.peer.purpose.isOfDisk else { return }
         // Nodes dial servers only.
         let peer = QueryRouter.Peer(node: link.node, isServer: link.direction == .dialled)
         state.withLock { $0.router.linkUp(.init(hub: hub, link: link.id), to: peer) }

@@ -178,7 +178,10 @@ package struct LinkRegistry: Sendable {
         for (otherID, entry) in links {
             guard let other = entry.remote, other.node == remote.node else { continue }
             // After a handover, a balancer's gateway keeps an older number than its keeper has.
-            guard (other.purpose == .keeper) == (remote.purpose == .keeper) else { continue }
+            guard
+                other.purpose == remote.purpose
+                    || !other.purpose.isOfDisk && !remote.purpose.isOfDisk
+            else { continue }
             if other.instance > remote.instance { return .refused(.formerInstance) }
             let isDuplicate = isIncoming && entry.role == .accepted && other == remote
             if other.instance < remote.instance || isDuplicate { replaced.append(otherID) }

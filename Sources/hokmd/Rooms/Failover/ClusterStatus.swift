@@ -82,7 +82,10 @@ struct ClusterStatus {
     }
 
     func send(_ views: [View], to peer: ServerInstance, in turn: inout RoomsTurn) {
-        let views = Array(views.prefix(PeerFrame.viewsMax))
+        // A past view's store is of no use, and release 0.3.0 can't read it.
+        let views = views.prefix(PeerFrame.viewsMax).map {
+            View(number: $0.number, lineage: $0.lineage, servers: $0.servers, voters: $0.voters)
+        }
         // Sent first, so that the peer never has a view without knowing whether it was replicated.
         let numbers = views.map(\.number).filter(replicated.replicatedViews.contains)
         if !numbers.isEmpty { turn.send(.replicatedViews(numbers), to: peer) }

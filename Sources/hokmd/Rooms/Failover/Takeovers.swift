@@ -45,7 +45,7 @@ struct Takeovers {
     /// Ends all takeovers without a result, and returns the frames that waited.
     mutating func interrupt() -> [(room: RoomCode, waiting: Takeover.WaitingFrame)] {
         var next = Takeovers(settings, store: store)
-        if settings.usesStore { next.staleBefore = pending.compactMapValues(\.possiblyStaleSince) }
+        if store.copiesEnds { next.staleBefore = pending.compactMapValues(\.possiblyStaleSince) }
         defer { self = next }
         return sortedCodes.flatMap { code in (pending[code]?.waiting ?? []).map { (code, $0) } }
     }
@@ -209,7 +209,7 @@ struct Takeovers {
         case .wait: if stale == nil { return [] }
         // No server is left that could have a newer copy.
         case .notStored
-        where stale != nil && settings.usesStore && store.hasAllRooms(in: map)
+        where stale != nil && map.view?.usesStore == true && store.hasAllRooms(in: map)
             && !missing.awaitsViews:
             return giveUp(code, &rooms, &copies, in: &turn)
         case .notStored: break

@@ -252,7 +252,8 @@ public struct RoomManager {
     mutating func install(_ view: View, now: Milliseconds) {
         // A parked server stays in the view while its node hands the store over, and must confirm that
         // it has no offer.
-        guard view.number > map.number, !isParked || settings.usesStore && holdsNothing else {
+        guard view.number > map.number, !isParked || map.view?.usesStore == true && holdsNothing
+        else {
             return
         }
         turn.advance(to: now)

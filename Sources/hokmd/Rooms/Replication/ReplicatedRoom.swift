@@ -54,6 +54,7 @@ final class ReplicatedRoom {
     /// Whether the successors and the store have all that they need.
     var isSettled: Bool {
         replication.isSafe && replication.pendingSince == nil && saves.unstored == nil
+            && !storage.isPaused
     }
 
     /// The record of the committed revision; nil if the room has changed since and has no successor.

@@ -15,7 +15,7 @@ extension RoomsService {
 
     package func attach(_ store: some LocalStore) { state.value.store = store }
 
-    package func storeLink(isUp: Bool) { state.value.localKeeperLink(isUp: isUp) }
+    package func storeLink(isUp: Bool) { state.value.localLink(.store, isUp: isUp) }
 
     package func receive(fromStore batch: FrameBatch<StoreFrame>) {
         state.value.receiveLocally(.store(batch))

@@ -34,6 +34,7 @@ final class RoomsLoop {
     /// The counters when restored rooms were last logged.
     private var logged = RoomCounters()
     private var brokenRule: String?
+    private var loggedObstacle: String?
     private var decoder = ServerLinkDecoder()
     private var overloads = LogThrottle(interval: .seconds(60))
     private var reportedNames = LogThrottle(interval: .seconds(60))
@@ -144,8 +145,8 @@ final class RoomsLoop {
         run { server, _ in server.receive(frames, from: gateway) }
     }
 
-    func localKeeperLink(isUp: Bool) {
-        let link = ServerLink(id: .local, peer: instance, purpose: .keeper, direction: .accepted)
+    func localLink(_ purpose: LinkPurpose, isUp: Bool) {
+        let link = ServerLink(id: .local, peer: instance, purpose: purpose, direction: .accepted)
         run { isUp ? $0.linkUp(link, now: $1) : $0.linkDown(link, now: $1) }
     }
 
@@ -233,6 +234,11 @@ final class RoomsLoop {
         server.setDelay(loop.delay, now: clock.now)
         run { $0.reportLoad(now: $1) }
         logRestoredRooms()
+        let isMigrating = server.manager.map.view?.isMigrating == true
+        let obstacle = isMigrating ? server.storageStatus.migrationObstacle : nil
+        if exchange(&loggedObstacle, with: obstacle) != obstacle, let obstacle {
+            logger.info("migration waits", metadata: ["reason": "\(obstacle)"])
+        }
         if server.manager.isOverloaded,
             overloads.admit("", now: .origin.advanced(by: .milliseconds(clock.now))) != nil
         {

@@ -15,7 +15,7 @@ public import PlayerProtocol
 /// for each receiver become one batch.
 public struct RoomServer {
     public private(set) var manager: RoomManager
-    private let store: any ServerStore
+    private let store: MigratingStore
     private var desk: SiteDesk
     var reporter: LoadReporter
     private var lobby: LobbyService
@@ -33,7 +33,7 @@ public struct RoomServer {
         wasSingleNode: Bool = false, using random: inout some RandomNumberGenerator,
         newSecret: @escaping @Sendable () -> Game.Seed
     ) {
-        store = settings.usesStore ? StoreClient(settings) : KeeperClient(settings)
+        store = MigratingStore(settings)
         desk = SiteDesk(store: store)
         reporter = LoadReporter(settings: settings)
         lobby = LobbyService(on: instance.id, seed: random.next())
@@ -162,7 +162,7 @@ public struct RoomServer {
         reportLoad(now: now)
     }
 
-    /// Stops all rooms for good and sends them to the keepers. Wait for `hasParked` afterwards.
+    /// Stops all rooms for good and stores them. Wait for `hasParked` afterwards.
     public mutating func park(now: Milliseconds) {
         manager.turn.advance(to: now)
         store.park(&manager)
@@ -184,8 +184,8 @@ public struct RoomServer {
             register(GatewayID(link: link.id), on: link.peer.id)
             announceIfReady()
         case .scaler: reporter.addScaler(link.id)
-        case .keeper:
-            store.linkUp(link.id, from: link.peer.id, at: instance)
+        case .keeper, .store:
+            store.linkUp(link, at: instance)
             finishTurn(now)
         default:
             if let replaced = peers.connectedServer(link.peer.id) { lost(replaced, now: now) }
@@ -202,8 +202,8 @@ public struct RoomServer {
         switch link.purpose {
         case .gateway: unregister(GatewayID(link: link.id))
         case .scaler: reporter.removeScaler(link.id)
-        case .keeper:
-            store.linkDown(link.id)
+        case .keeper, .store:
+            store.linkDown(link)
             finishTurn(now)
         default: if let peer = peers.remove(link) { lost(peer, now: now) }
         }

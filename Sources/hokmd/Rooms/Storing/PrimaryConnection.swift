@@ -5,16 +5,17 @@ internal import Game
 internal import Gossip
 internal import Link
 
+struct StoreSessionID: Equatable {
+    let link: LinkID
+    let view: UInt64
+}
+
 /// A server's links from the nodes with disks. It sends commands to the primary among them, and
 /// relays what these nodes send each other.
 ///
 /// A *session* is the time in which one link leads to the primary of one view. Commands that it
 /// leaves unanswered are not repeated: the next session gets the present state instead.
 struct PrimaryConnection<Purpose> {
-    struct Session: Equatable {
-        let link: LinkID
-        let view: UInt64
-    }
 
     private struct Peer {
         let link: LinkID
@@ -26,7 +27,7 @@ struct PrimaryConnection<Purpose> {
 
     private var peers: [Peer] = []
     private var hasFrames = false
-    private(set) var session: Session?
+    private(set) var session: StoreSessionID?
     /// The latest announcement of a primary.
     private(set) var primary = PrimaryState()
     private var unanswered: Deque<(number: UInt64, purpose: Purpose, sentAt: Milliseconds)> = []
@@ -67,7 +68,7 @@ struct PrimaryConnection<Purpose> {
     mutating func update(view: UInt64?, now: Milliseconds) -> Bool {
         let wanted = view ?? peers.map(\.primaryIn).max()
         let next = peers.last { $0.primaryIn == wanted && $0.primaryIn > 0 }.map {
-            Session(link: $0.link, view: $0.primaryIn)
+            StoreSessionID(link: $0.link, view: $0.primaryIn)
         }
         if next == nil { waitingSince = waitingSince ?? now }
         if deadline <= now { isStalled = true }
@@ -110,7 +111,7 @@ struct PrimaryConnection<Purpose> {
             waitingSince = unanswered.isEmpty ? nil : now
             if unanswered.isEmpty || now - command.sentAt < Self.patience { isStalled = false }
             return (command.purpose, reply)
-        case .reply, .check, .command, .peers, .flushed: break
+        case .reply, .check, .command, .peers, .flushed, .migration: break
         }
         return nil
     }

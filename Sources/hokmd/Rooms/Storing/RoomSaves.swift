@@ -43,6 +43,9 @@ struct RoomSaves {
         unstored = unstored.map { min(first, $0.lowerBound)...$0.upperBound }
     }
 
+    /// Makes all revisions so far wait for a record, because `update` has not seen them.
+    mutating func includeAll(through newest: UInt64) { unstored = 1...max(1, newest) }
+
     mutating func sent(asExact: Bool) {
         invariant(!isSending, "a room has one command at a time")
         (isSending, mayBeStored, isExact) = (true, true, isExact && asExact)

@@ -8,7 +8,7 @@ internal import Link
 
 /// A server's side of the store (docs/decisions/store.md). Its rooms, orders and results go there,
 /// and a room comes back if no server has a sure copy.
-final class StoreClient: ServerStore {
+final class StoreClient: RoomStore {
     private enum Purpose {
         case save(RoomSaver.Save)
         case list
@@ -16,6 +16,7 @@ final class StoreClient: ServerStore {
         case lookUp(query: UInt64)
         case removal
         case stop
+        case migration
     }
 
     private enum Stop: Equatable {
@@ -32,6 +33,7 @@ final class StoreClient: ServerStore {
     @exclusivity(unchecked) private var saver: RoomSaver
     private var stored = StoredRooms()
     private var lease = RoomLease()
+    private var absent = AbsentServers()
     /// The IDs of the site's queries that have no answer yet.
     private var lookUps: [UInt64: String] = [:]
     private var answers: Deque<StoreAnswer> = []
@@ -41,6 +43,8 @@ final class StoreClient: ServerStore {
     private var needsReview = false
     private var hasReplicas = false
     private var hasWebhook = false
+    /// The replies to the commands of a migration, in their order.
+    var migrationReplies: Deque<StoreReply> = []
 
     /// The other servers of a cluster that stops take a commit or two.
     private static let flushTimeMax: Milliseconds = 2_000
@@ -80,20 +84,22 @@ final class StoreClient: ServerStore {
 
     func installed(_ cluster: ClusterStatus, after before: [ServerInstance], now: Milliseconds) {
         (stored, needsReview) = (StoredRooms(), true)
-        guard let view = cluster.map.view, view.store?.replicas.isEmpty == false else { return }
+        guard let view = cluster.map.view else { return }
+        if !view.usesStore { (saver, lookUps) = (RoomSaver(settings.durability), [:]) }
+        absent.install(view, now: now)
+        hasReplicas = view.store?.replicas.isEmpty == false
+        guard hasReplicas else { return lease = RoomLease() }
         // No view can be chosen without the only voter, so that node needs no lease.
         if view.voters.members.map(\.node) == [cluster.own.id] {
             lease = RoomLease()
         } else {
             lease.begin(now: now)
         }
-        hasReplicas = true
     }
 
-    func instanceChanged() {}
     func majorityChanged() { lease.loseMajority() }
 
-    func linkUp(_ link: LinkID, from node: NodeID, at own: ServerInstance) {
+    func linkUp(_ link: LinkID, from node: NodeID) {
         connection.linkUp(link, from: node)
         needsReview = true
     }
@@ -103,11 +109,8 @@ final class StoreClient: ServerStore {
         needsReview = true
     }
 
-    func receive(
-        _ message: ServerLinkMessage, on link: LinkID, from node: NodeID,
-        _ manager: inout RoomManager
-    ) {
-        guard case .store(let batch) = message else { return }
+    func receive(_ batch: FrameBatch<StoreFrame>, on link: LinkID, _ manager: inout RoomManager) {
+        guard hasReplicas || batch.view > manager.map.number else { return }
         let wasStalled = connection.isStalled
         for frame in batch.frames {
             if case .check(let id, let room) = frame { answers.append(.check(id: id, room)) }
@@ -124,6 +127,7 @@ final class StoreClient: ServerStore {
     private func handle(_ reply: StoreReply, for purpose: Purpose, _ manager: inout RoomManager) {
         switch (purpose, reply) {
         case (.stop, _): stop = .over
+        case (.migration, _): migrationReplies.append(reply)
         case _ where manager.isParked: break
         case (.save(let save), _) where !save.running.hasStopped: saved(save, reply, &manager)
         case (.list, .rooms(let codes, let stopped)):
@@ -170,6 +174,7 @@ final class StoreClient: ServerStore {
     // MARK: Turns
 
     func deadline(after now: Milliseconds) -> Milliseconds {
+        guard hasReplicas else { return .max }
         let next = min(connection.deadline, lease.deadline ?? .max)
         if case .flushing(let until) = stop { return min(next, until) }
         return next
@@ -185,7 +190,7 @@ final class StoreClient: ServerStore {
         if connection.update(view: manager.isParked ? nil : manager.map.number, now: now) {
             beginSession(&manager)
         }
-        guard !manager.isParked else { return }
+        guard !manager.isParked, manager.map.view?.usesStore == true else { return }
         var policy = RoomSaver.Policy(isActive: true, isLeaseOver: lease.isOver(at: now))
         let allDrain = manager.map.servers.allSatisfy(manager.cluster.draining.contains)
         policy.isStopping = allDrain || stop != .running || connection.primary.isStopping
@@ -202,6 +207,8 @@ final class StoreClient: ServerStore {
         let now = manager.turn.now
         (stored, hasFlushed) = (StoredRooms(), false)
         saver.startOver()
+        migrationReplies = []
+        guard manager.map.view?.usesStore == true else { return }
         guard !manager.isParked else {
             return connection.send(.stopped(manager.instance), for: .stop, now: now)
         }
@@ -216,8 +223,11 @@ final class StoreClient: ServerStore {
         while let (command, save) = saver.popSave(in: manager.turn) {
             connection.send(command, for: .save(save), now: manager.turn.now)
         }
-        guard saver.policy.isStopping else { return }
-        if let session = connection.session, !hasFlushed, isFlushed(manager) {
+        if saver.policy.isStopping { advanceStop(&manager) }
+    }
+
+    func advanceStop(_ manager: inout RoomManager) {
+        if let session, saver.policy.isStopping, !hasFlushed, isFlushed(manager) {
             hasFlushed = true
             connection.send(.flushed, on: session.link)
         }
@@ -293,6 +303,7 @@ final class StoreClient: ServerStore {
 
     func hasAllRooms(in map: ServerMap) -> Bool {
         stored.listed != nil && stored.unproven.isEmpty && settings.durability != .off
+            && (settings.durability == .move || !absent.mayReturn)
     }
 
     func forget(_ code: RoomCode) { stored.orphans[code] = nil }
@@ -347,4 +358,17 @@ final class StoreClient: ServerStore {
     }
 
     func popAnswer(now: Milliseconds) -> StoreAnswer? { answers.popFirst() }
+
+    // MARK: Migrations
+
+    var session: StoreSessionID? { connection.session }
+    var runsAllStoredRooms: Bool { stored.listed != nil && stored.orphans.isEmpty }
+
+    func send(forMigration command: StoreCommand, now: Milliseconds) {
+        connection.send(command, for: .migration, now: now)
+    }
+
+    func report(_ step: MigrationStep) {
+        if let session { connection.send(.migration(step), on: session.link) }
+    }
 }

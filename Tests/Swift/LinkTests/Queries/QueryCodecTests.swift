@@ -32,7 +32,7 @@ import Testing
             }
             let (id, body) = (random.next(), Array(text().utf8))
             let query = NodeRequest.query(NodeQuery(topic, fields()))
-            for request in [query, .record(events), .match(body), .post(body)] {
+            for request in [query, .record(events), .match(body), .post(body), .adopt(body)] {
                 check(request, request.encode()) { try NodeRequest(decoding: $0.span.bytes) }
             }
             let refusals = NodeAnswer.Refusal.allCases.map { NodeAnswer.refused($0, text()) }

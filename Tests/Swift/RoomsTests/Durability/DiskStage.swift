@@ -62,8 +62,10 @@ final class DiskStage {
     var voters: [Node] = []
     var players: [Player] = []
     let ledgers: StageLedgers?
-    /// Takes the place of keepers and ledgers. Set it before the first node.
+    /// Set it before the first node.
     var store: StageStore?
+    /// Called between two rounds of frames and writes.
+    var onRound: () -> Void = {}
     /// These nodes learn no view, and get no frames of other servers.
     var isolated: Set<NodeID> = []
     private(set) var answers: [UInt64: MatchAnswer] = [:]
@@ -97,7 +99,7 @@ final class DiskStage {
         store?.start(node)
         guard node.isServer else { return }
         var settings = RoomSettings()
-        (settings.durability, settings.usesStore) = (durability, store != nil)
+        settings.durability = durability
         var generator = SplitMix64(seed: 1)
         node.server = RoomServer(
             settings: settings, tokens: tokens, instance: node.instance,
@@ -176,6 +178,7 @@ final class DiskStage {
                 modes: node.isServer ? .server : .balancer, state: .ready, version: node.version,
                 disk: node.disk, lineage: lineage)
             metadata.deliversResults = node.hasDisk && ledgers?.hasWebhook == true
+            if store != nil { metadata.capabilities = .ours }
             roster.update(node.id, instance: node.number, node.status, metadata)
         }
         store?.announce()
@@ -270,9 +273,9 @@ final class DiskStage {
         return ServerLink(id: id, peer: peer.instance, purpose: .node, direction: direction)
     }
 
-    func keeperLink(from node: Node) -> ServerLink {
+    func keeperLink(from node: Node, purpose: LinkPurpose = .keeper) -> ServerLink {
         ServerLink(
-            id: LinkID(node.id.rawValue), peer: node.instance, purpose: .keeper,
+            id: LinkID(node.id.rawValue), peer: node.instance, purpose: purpose,
             direction: .accepted)
     }
 
@@ -281,6 +284,7 @@ final class DiskStage {
     private func deliver() {
         var isBusy = true
         while isBusy {
+            onRound()
             isBusy = store?.run() ?? false
             for node in nodes {
                 while let effect = node.server?.popEffect() {
@@ -349,6 +353,7 @@ final class DiskStage {
                 }
             }
             node.dialled = servers
+        case .putFileAside: (node.header, node.records) = (nil, [:])
         case .fetchView, .discardedForeignRooms: break
         }
     }

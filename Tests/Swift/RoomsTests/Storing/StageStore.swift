@@ -19,6 +19,11 @@ final class StageStore {
     private var workers: [NodeID: StoreDisk] = [:]
     private var jobs: [NodeID: [DiskJob]] = [:]
     private var request: ReplicaRequest?
+    private var dialled: [NodeID: Set<NodeID>] = [:]
+    /// That of the next view; nil for one without a store.
+    var phase: StorePhase? = .inUse
+    /// Whether the voters leave the end of a migration undecided.
+    var holdsDecision = false
     var isSiteDown = false
     /// Whether the next view counts the leases of all departed servers as over.
     var endsLeases = false
@@ -30,7 +35,7 @@ final class StageStore {
     var listed: [NodeID] { stage.view?.store?.replicas.map(\.node) ?? [] }
 
     func start(_ node: Node) {
-        node.keeper = nil
+
         guard node.hasDisk else { return }
         let disk = disks[node.id] ?? MemoryStorage()
         (disks[node.id], workers[node.id]) = (disk, StoreDisk(disk, events: [.matchEnded]))
@@ -39,7 +44,11 @@ final class StageStore {
     }
 
     func kill(_ node: Node) {
-        (machines[node.id], jobs[node.id]) = (nil, nil)
+        (machines[node.id], jobs[node.id], dialled[node.id]) = (nil, nil, nil)
+        for other in stage.nodes {
+            dialled[other.id]?.remove(node.id)
+            other.server?.linkDown(stage.keeperLink(from: node, purpose: .store), now: stage.now)
+        }
         for id in Array(machines.keys) {
             machines[id]?.linkDown(LinkID(node.id.rawValue), now: stage.now)
         }
@@ -60,19 +69,26 @@ final class StageStore {
         }
     }
 
-    func list(after view: View?, with servers: [View.Server]) -> StoreView {
+    func list(after view: View?, with servers: [View.Server]) -> StoreView? {
         var list = view?.store ?? StoreView(replicas: [], minimum: 1, departed: [])
         if let request = request.take(), request.view == view?.number {
             (list.replicas, list.minimum) = (request.replicas, request.minimum)
+            if request.endsMigration, !holdsDecision { phase = phase == .entering ? .inUse : nil }
         }
+        guard let phase else { return nil }
+        list.phase = phase
+        if let view, view.store == nil { list.floor = view.number + 1 }
         if list.replicas.isEmpty {
-            list.replicas = stage.nodes.filter(\.hasDisk).prefix(3).map {
+            list.replicas = stage.nodes.filter { machines[$0.id] != nil }.prefix(3).map {
                 .init(node: $0.id, instance: $0.number, state: .founding)
             }
         }
         let renewed = list.replicas.map {
             $0.instance == node($0.node).number
-                ? $0 : .init(node: $0.node, instance: node($0.node).number, state: .restarted)
+                ? $0
+                : .init(
+                    node: $0.node, instance: node($0.node).number,
+                    state: $0.state == .founding ? .founding : .restarted)
         }
         list.replicas =
             renewed.filter { machines[$0.node] != nil }
@@ -91,7 +107,7 @@ final class StageStore {
                 modes: node.isServer ? .server : .balancer,
                 state: stage.draining.contains(node.instance) ? .draining : .ready,
                 version: node.version, disk: node.disk, lineage: stage.lineage)
-            metadata.capabilities.insert(.store)
+            (metadata.capabilities, metadata.holdsKeepers) = (.ours, phase == .leaving)
             metadata.deliversResults = node.hasDisk
             roster.update(node.id, instance: node.number, node.status, metadata)
         }
@@ -125,7 +141,9 @@ final class StageStore {
                 isBusy = true
             }
         }
-        if let view = stage.view, request?.view == view.number {
+        if let view = stage.view, request?.view == view.number,
+            !holdsDecision || request?.endsMigration == false
+        {
             stage.choose(view.servers.map { node($0.id) })
         }
         return isBusy
@@ -148,11 +166,15 @@ final class StageStore {
                 entry.key, isSiteDown ? .failed(reason: "down", retryAfter: nil) : .accepted,
                 now: now)
         case .link(let servers):
-            for other in servers.subtracting(own.dialled).sorted().map(node) {
-                other.server?.linkUp(stage.keeperLink(from: own), now: now)
+            for other in servers.subtracting(dialled[own.id] ?? []).sorted().map(node) {
+                other.server?.linkUp(stage.keeperLink(from: own, purpose: .store), now: now)
                 machines[own.id]?.linkUp(LinkID(other.id.rawValue), to: other.instance, now: now)
             }
-            own.dialled = servers
+            for other in (dialled[own.id] ?? []).subtracting(servers).sorted().map(node) {
+                other.server?.linkDown(stage.keeperLink(from: own, purpose: .store), now: now)
+                machines[own.id]?.linkDown(LinkID(other.id.rawValue), now: now)
+            }
+            dialled[own.id] = servers
         case .fetchView, .answered: break
         }
     }

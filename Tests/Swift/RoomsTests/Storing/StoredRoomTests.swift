@@ -192,6 +192,21 @@ import Testing
         #expect(stage.players[0].refusal == nil && stage.table != nil)
     }
 
+    @Test func `a table that may have opened behind a cut is not denied when the lease is over`() {
+        let (_, servers) = stage.found()
+        stage.isolated = Set(servers.map(\.id))
+        let third = stage.add(hasDisk: false)
+        stage.agree(on: [third])
+        stage.wait(RoomLease.awaited)
+        store.endsLeases = true
+        stage.agree(on: [third])
+        stage.preferredOwner = third
+        stage.attach(0, .watch)
+        #expect(stage.players[0].refusal == .unavailable)
+        stage.wait(RoomSettings.newestCopyWaitMax)
+        expectEnded()
+    }
+
     // MARK: Old owners, copies and disks
 
     @Test func `an owner that has missed its removal stores nothing`() {

@@ -48,6 +48,20 @@ struct RoomStorage {
         pendingSince = pendingSince ?? now
     }
 
+    /// Whether a migration holds back all revisions.
+    var isPaused: Bool { awaited.first?.sequence == .max }
+
+    mutating func pause(now: Milliseconds) {
+        if !isPaused { awaited.insert((0, .max), at: 0) }
+        pendingSince = pendingSince ?? now
+    }
+
+    /// The next record stands for the revisions of the pause.
+    mutating func resume(now: Milliseconds) {
+        awaited.removeFirst()
+        (written, pendingSince) = (nil, awaited.isEmpty ? nil : now)
+    }
+
     /// Records that no keeper gets the room's changes.
     mutating func forget() { written = nil }
 

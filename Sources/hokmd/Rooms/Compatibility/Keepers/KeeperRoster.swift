@@ -16,11 +16,13 @@ public struct KeeperRoster: Equatable, Sendable {
         let deliversResults: Bool
         let isLedgerFull: Bool
         let machine: String
+        let readsStoreViews: Bool
 
         var canLink: Bool { status.isPresent && isSupported }
 
         func takesPart(in view: View) -> Bool {
             canLink && Lineage.areRelated(lineage, view.lineage)
+                && (readsStoreViews || view.store == nil)
         }
     }
 
@@ -44,11 +46,12 @@ public struct KeeperRoster: Equatable, Sendable {
             isSupported: metadata.canLink,
             hasDisk: metadata.disk != 0 && !VoterID(node: id, disk: metadata.disk).isVolatile,
             deliversResults: metadata.deliversResults, isLedgerFull: metadata.isLedgerFull,
-            machine: metadata.machine)
+            machine: metadata.machine, readsStoreViews: metadata.capabilities.contains(.store))
     }
 
     /// The nodes that must be linked to the servers as keepers. Empty if no node has a disk.
     public func keepers(in view: View) -> Set<NodeID> {
+        guard view.hasKeepers else { return [] }
         let present = nodes.filter { $0.value.takesPart(in: view) }
         let disks = present.filter(\.value.hasDisk).keys.sorted()
         let voters = view.voters.members.filter { voter in
@@ -69,6 +72,14 @@ public struct KeeperRoster: Equatable, Sendable {
         }
         return keepers
     }
+
+    /// The ledgers without which a migration might miss a result.
+    func ledgers(in view: View) -> Set<NodeID> {
+        keepers(in: view).filter { nodes[$0]?.hasDisk == true }.union(
+            view.voters.members.filter { !$0.isVolatile }.map(\.node))
+    }
+
+    func readsStoreViews(_ node: NodeID) -> Bool { nodes[node]?.readsStoreViews ?? false }
 
     /// Whether a node has a disk, or a voter that is away may have one.
     func hasDisk(in view: View) -> Bool {

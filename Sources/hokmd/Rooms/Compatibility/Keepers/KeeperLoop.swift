@@ -19,6 +19,7 @@ final class KeeperLoop {
     private let gossip: GossipService
     private let clock: Clock
     private var keyring: Keyring?
+    private var firstView: ClusterSubscription?
     private var subscription: ClusterSubscription?
     private var snapshot: ClusterSnapshot?
     /// The servers to which the keeper wants links.
@@ -48,9 +49,21 @@ final class KeeperLoop {
 
     // MARK: Start and stop
 
-    /// Loads the store, and completes the promise when the keeper has the state of the cluster.
+    /// Starts the keeper at the first view, which shows whether its file is needed. Completes the
+    /// promise when the keeper has the state of the cluster, or at once without a view.
     func open(_ opened: EventLoopPromise<Void>) {
-        store.open(as: gossip.snapshot.own.id) { [self] loaded in
+        let bound = NIOLoopBound(self, eventLoop: loop)
+        firstView = gossip.subscribe(on: loop) { update in
+            guard let view = update.snapshot.view else { return opened.succeed() }
+            guard let subscription = bound.value.firstView.take() else { return }
+            subscription.cancel()
+            bound.value.start(in: view, opened)
+        }
+    }
+
+    private func start(in view: View, _ opened: EventLoopPromise<Void>) {
+        guard stopped == nil else { return opened.succeed() }
+        store.open(as: gossip.snapshot.own.id, loads: view.hasKeepers) { [self] loaded in
             guard stopped == nil else { return opened.succeed() }
             keeper = loaded
             let bound = NIOLoopBound(self, eventLoop: loop)
@@ -105,13 +118,13 @@ final class KeeperLoop {
         if linked != nil {
             keeper.linkDown(.local)
             ledger?.submit(.linkDown(.local))
-            rooms.localKeeperLink(isUp: false)
+            rooms.localLink(.keeper, isUp: false)
         }
         guard let wanted else { return }
         // Both sides have the link before the effects of either are carried out.
         keeper.linkUp(.local, to: wanted, now: clock.now)
         ledger?.submit(.linkUp(.local, server: wanted.id))
-        rooms.localKeeperLink(isUp: true)
+        rooms.localLink(.keeper, isUp: true)
         run { _, _ in }
     }
 
@@ -193,6 +206,7 @@ final class KeeperLoop {
             self.servers = servers
             keepLinks()
         case .fetchView(let number, let node): gossip.newerView(number, at: node)
+        case .putFileAside: store.putAside()
         case .discardedForeignRooms: store.discarded("rooms.db belongs to another cluster")
         }
     }

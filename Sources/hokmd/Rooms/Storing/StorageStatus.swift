@@ -17,6 +17,8 @@ public struct StorageStatus: Equatable, Sendable {
     public var isLeaseOver = false
     /// The longest time for which a room has waited for the ledgers to store its order or result.
     public var resultsWaitedFor: Milliseconds = 0
+    /// What keeps this server from its part in a migration.
+    public var migrationObstacle: String?
 
     public init() {}
 }

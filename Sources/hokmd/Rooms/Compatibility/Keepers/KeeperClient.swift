@@ -6,14 +6,14 @@ internal import Ledger
 internal import Link
 
 /// A server's side of the keepers (docs/decisions/durability.md). Its rooms go to them, and come back
-/// if no other server has a copy. `RoomServer` passes it the links and the turns.
-final class KeeperClient: ServerStore {
+/// if no other server has a copy. `MigratingStore` passes it the links and the turns.
+final class KeeperClient: RoomStore {
     private let settings: RoomSettings
     // These never call back into this class, and checks for that would cost each turn 4 %.
-    @exclusivity(unchecked) private var feed: KeeperFeed
-    @exclusivity(unchecked) private var restorer = Restorer()
-    @exclusivity(unchecked) private var ledgers = LedgerClient()
-    private var roster = KeeperRoster()
+    @exclusivity(unchecked) var feed: KeeperFeed
+    @exclusivity(unchecked) private(set) var restorer = Restorer()
+    @exclusivity(unchecked) var ledgers = LedgerClient()
+    private(set) var roster = KeeperRoster()
     /// Whether a node of the cluster has a ledger, or will have one again.
     private var hasLedger = false
     private(set) var reportsResults = false
@@ -62,7 +62,12 @@ final class KeeperClient: ServerStore {
 
     func installed(_ cluster: ClusterStatus, after before: [ServerInstance], now: Milliseconds) {
         update(roster, in: cluster.map.view)
-        guard storesRooms, let view = cluster.map.view else { return }
+        guard let view = cluster.map.view, !view.usesStore else {
+            (feed.lease, unstored) = (RoomLease(), [])
+            feed.setWriter(nil, lineage: 0)
+            return ledgers.dropRequests()
+        }
+        guard storesRooms else { return }
         restorer.installed(cluster.map, after: before, now: now)
         if cluster.isInView { feed.setWriter(cluster.own, lineage: view.lineage) }
     }

@@ -1,5 +1,6 @@
 internal import Core
 internal import Game
+internal import Gossip
 internal import Logging
 internal import Platform
 internal import Store
@@ -64,6 +65,7 @@ struct LedgerWorker {
     private let logger: Logger
     private var maintainedAt = ContinuousClock.now - maintenanceInterval
     private var isPruning = false
+    private var hasKeepers = true
 
     private static let maintenanceInterval = Duration.seconds(1)
 
@@ -79,8 +81,10 @@ struct LedgerWorker {
     }
 
     /// The time until the next turn without an input. It is short enough for the upkeep.
-    var idleTime: Milliseconds {
+    /// Nil once the store has all entries.
+    var idleTime: Milliseconds? {
         guard !isPruning else { return 0 }
+        guard hasKeepers || totals.bytes > 0 || totals.isFull || machine.nextDeadline != nil else { return nil }
         return min(max(0, (machine.nextDeadline ?? .max) - storage.now), 1_000)
     }
 
@@ -88,6 +92,7 @@ struct LedgerWorker {
         // Servers repeat their requests when a ledger has recovered from a failure.
         if inbox.hasDropped { storage.nextFailure = LedgerFailure("the disk is too slow") }
         let inputs = inbox.all
+        for case .cluster(let view, _) in inputs { hasKeepers = view.hasKeepers }
         for case .delivered(_, let outcome) in inputs {
             if outcome == .accepted {
                 totals.acceptedRequests += 1
@@ -139,6 +144,9 @@ struct LedgerWorker {
             logger.error("results not written", metadata: ["reason": "\(reason)"])
         } else if totals.failure == nil, before.failure != nil {
             logger.notice("results written again")
+        }
+        if !hasKeepers, totals.bytes == 0, before.bytes > 0 {
+            logger.info("file put aside", metadata: ["file": "\(storage.file.files.path)"])
         }
         if webhook != nil, totals.isSender, !before.isSender { logger.info("sending webhooks") }
     }

@@ -1,13 +1,6 @@
 public import Core
 public import Game
 
-/// Why a ledger's storage could not be read or written.
-public struct LedgerFailure: Error, Equatable, Sendable {
-    public let reason: String
-
-    public init(_ reason: String) { self.reason = reason }
-}
-
 /// The entries of one ledger. Reads see all earlier changes, and `commit` makes them durable. A
 /// failure undoes the changes since the last commit.
 ///
@@ -40,4 +33,7 @@ public protocol LedgerStorage: AnyObject, DeliverySource {
     func setCursor(_ change: UInt64, of node: NodeID, identity: UInt64) throws(LedgerFailure)
 
     func commit() throws(LedgerFailure)
+
+    /// Starts again without entries and with a new identity, because the store has imported them.
+    func putAside() throws(LedgerFailure)
 }

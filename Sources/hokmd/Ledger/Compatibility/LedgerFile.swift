@@ -114,6 +114,17 @@ final class LedgerFile {
         try? connection.database.checkpoint(truncatesLog: false)
     }
 
+    /// Keeps the file under another name, and continues without entries.
+    func putAside() throws(StoreProblem) {
+        try commit()
+        // After a crash between the renames, a mark without its file would report a loss.
+        connection?.mark.record(0)
+        connection?.mark.sync()
+        close()
+        try files.putAside()
+        (state, repair) = (LedgerConnection.State(), nil)
+    }
+
     /// Leaves the file to the next process.
     func close() {
         // The open connection may be all that is left of the entries.

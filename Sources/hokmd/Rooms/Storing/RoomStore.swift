@@ -2,8 +2,7 @@ internal import Game
 internal import Ledger
 internal import Link
 
-/// All that rooms, copies, takeovers and the site's requests need from disks. `KeeperClient` and
-/// `StoreClient` implement it.
+/// All that rooms, copies, takeovers and the site's requests need from disks.
 protocol RoomStore: AnyObject {
     /// - Parameter before: the servers of the previous view.
     func installed(_ cluster: ClusterStatus, after before: [ServerInstance], now: Milliseconds)
@@ -69,4 +68,11 @@ enum StoreAnswer {
     case posted(ReplicatedRoom, isContradicted: Bool)
     /// This order has no result, so its room may be lost.
     case check(id: String, RoomCode)
+}
+
+/// Why the site's request is refused.
+enum StoreRefusal {
+    static let noDisk = "no node can store matches: give one a state-dir"
+    static let full =
+        "results that the webhook has not accepted fill results-size; see hokmd webhooks status"
 }

@@ -15,7 +15,7 @@ package final class MemoryLedger: LedgerStorage {
         package init() {}
     }
 
-    package let identity: UInt64
+    package private(set) var identity: UInt64
     /// As of the latest commit.
     package private(set) var committed: Contents
     /// While this is set, commits with changes fail.
@@ -65,6 +65,10 @@ package final class MemoryLedger: LedgerStorage {
 
     package func setCursor(_ change: UInt64, of node: NodeID, identity: UInt64) {
         (present.cursors[node], hasChanges) = ((identity, change), true)
+    }
+
+    package func putAside() {
+        (identity, committed, present) = (identity &+ 1 << 32, Contents(), Contents())
     }
 
     package func commit() throws(LedgerFailure) {

@@ -120,7 +120,7 @@ public struct LedgerMachine {
             deliveries.sent(entry.key)
             effects.append(.deliver(entry))
         }
-        if retirement.update(status, peers: peers) {
+        if retirement.update(status, peers: peers, awaitsImport: servers.view?.store != nil) {
             effects.append(.needsLinks(retirement.needsLinks))
         }
         return effects
@@ -178,7 +178,12 @@ public struct LedgerMachine {
             let contradicting = try merge(entry, now: now)
             servers.send(.answer(ticket: ticket, contradicting), on: link)
         case .pull(let peer, let identity, let after):
-            try answerPull(of: peer, after: identity == storage.identity ? after : 0, on: link)
+            var (entries, through) = try page(
+                after: LedgerCursor(identity: identity, change: after))
+            if entries.isEmpty { (through, retirement.copied[peer]) = (storage.head, storage.head) }
+            servers.send(
+                .changes(peer: peer, identity: storage.identity, through: through, entries),
+                on: link)
         case .changes(let peer, let identity, let through, let entries):
             guard isWriting else { return }
             for entry in entries { try merge(entry, now: now) }
@@ -186,7 +191,18 @@ public struct LedgerMachine {
             guard !peers.dropOutdatedPull(of: peer) else { return }
             if !entries.isEmpty { try storage.setCursor(through, of: peer, identity: identity) }
             peers.finishPull(of: peer, identity: identity, head: entries.isEmpty ? through : nil)
-        case .peers, .status, .answer, .check: break
+        case .read(let ticket, let after):
+            let (entries, change) = try page(after: after)
+            let isLast = try storage.changes(after: change, limit: 1).isEmpty
+            let through = LedgerCursor(
+                identity: storage.identity, change: isLast ? storage.head : change)
+            servers.send(.page(ticket: ticket, entries, through: through, isLast: isLast), on: link)
+        case .imported(let through):
+            guard servers.view?.hasKeepers == false,
+                through == LedgerCursor(identity: storage.identity, change: storage.head)
+            else { return }
+            try storage.putAside()
+        case .peers, .status, .answer, .check, .page: break
         }
     }
 
@@ -209,9 +225,10 @@ public struct LedgerMachine {
         return stored.flatMap { entry.contradicts($0) ? $0 : nil }
     }
 
-    private mutating func answerPull(of peer: NodeID, after: UInt64, on link: LinkID)
-        throws(LedgerFailure)
-    {
+    private func page(after cursor: LedgerCursor) throws(LedgerFailure) -> (
+        [LedgerEntry], through: UInt64
+    ) {
+        let after = cursor.identity == storage.identity ? cursor.change : 0
         var (entries, through, bytes) = ([LedgerEntry](), after, 0)
         for (change, entry) in try storage.changes(after: after, limit: Self.pageEntriesMax)
         where bytes < Self.pageBytesMax {
@@ -219,9 +236,7 @@ public struct LedgerMachine {
             entries.append(entry)
             (through, bytes) = (change, bytes + entry.data.count + entry.ref.count)
         }
-        if entries.isEmpty { (through, retirement.copied[peer]) = (storage.head, storage.head) }
-        servers.send(
-            .changes(peer: peer, identity: storage.identity, through: through, entries), on: link)
+        return (entries, through)
     }
 
     /// Does what is due, and returns the entries to send to the site.
@@ -244,7 +259,7 @@ public struct LedgerMachine {
                 || (peers.hasReports ? peers.hasCopiedAll : timers.currentAt == nil))
         status.isRejected = deliveries.isRejected
         isSender =
-            status.isCurrent
+            status.isCurrent && servers.view?.usesStore != true
             && !peers.all.contains { $0.takesEntries && $0.isCurrent && $0.rank < status.rank }
         for (id, room) in try patrol.advance(in: isSender ? storage : nil, now: now) {
             servers.send(.check(id: id, room), toOwnerOf: room)
@@ -271,8 +286,8 @@ private struct Retirement {
     private var handedOver: UInt64 = 0
 
     /// - Returns: whether `needsLinks` has changed.
-    mutating func update(_ status: LedgerStatus, peers: LedgerPeers) -> Bool {
-        if status.isKeeper {
+    mutating func update(_ status: LedgerStatus, peers: LedgerPeers, awaitsImport: Bool) -> Bool {
+        if status.isKeeper || awaitsImport {
             handedOver = 0
         } else if status.head > handedOver {
             let keepers = peers.all.filter(\.takesEntries)

@@ -35,6 +35,7 @@ final class KeeperStore {
     private let logger: Logger
     private let observeWrite: @Sendable (Duration) -> Void
     private var state = KeeperTotals()
+    private var hasFile = false
     private var busySince: ContinuousClock.Instant?
     private var discardedAt = ContinuousClock.now
     private var slowAt = ContinuousClock.now
@@ -70,8 +71,15 @@ final class KeeperStore {
     func use(_ keyring: Keyring) { store?.use(keyring) }
 
     /// Calls `body` with a keeper that has the stored records.
-    func open(as node: NodeID, _ body: @escaping (Keeper) -> Void) {
+    ///
+    /// - Parameter loads: false if the file is outdated. It may not even be readable then.
+    func open(as node: NodeID, loads: Bool, _ body: @escaping (Keeper) -> Void) {
         guard let store else { return body(Keeper(node: node, hasDisk: false)) }
+        guard loads else {
+            putAside()
+            return body(Keeper(node: node, hasDisk: true))
+        }
+        hasFile = true
         let (start, loaded) = (ContinuousClock.now, loop.makePromise(of: SealedStore.Contents.self))
         busySince = start
         let bound = NIOLoopBound(self, eventLoop: loop)
@@ -112,7 +120,14 @@ final class KeeperStore {
             "stored rooms discarded", metadata: ["reason": "\(reason)", "rooms-kept": "\(rooms)"])
     }
 
+    /// If this fails, the next write or the next start puts the file aside.
+    func putAside() {
+        (hasFile, state.failure) = (false, nil)
+        store?.putAside { [logger] in if $0 { logger.info("file put aside") } }
+    }
+
     func write(_ write: KeeperWrite, _ completion: @escaping (_ hasSucceeded: Bool) -> Void) {
+        hasFile = true
         let (start, done) = (ContinuousClock.now, NIOLoopBound((self, completion), eventLoop: loop))
         busySince = start
         let change = SealedStore.Change(
@@ -145,8 +160,8 @@ final class KeeperStore {
     func close(rooms: Int) -> EventLoopFuture<Void> {
         guard let store else { return loop.makeSucceededVoidFuture() }
         let closed = loop.makePromise(of: Void.self)
-        store.close { [logger, saved = state.failure == nil ? rooms : 0] in
-            logger.info("store closed", metadata: ["rooms": "\(saved)"])
+        store.close { [logger, hasFile, saved = state.failure == nil ? rooms : 0] in
+            if hasFile { logger.info("store closed", metadata: ["rooms": "\(saved)"]) }
             closed.succeed()
         }
         return closed.futureResult

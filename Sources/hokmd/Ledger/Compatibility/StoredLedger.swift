@@ -127,6 +127,8 @@ package final class StoredLedger: LedgerStorage {
         try attempt(file.commit)
     }
 
+    package func putAside() throws(LedgerFailure) { try attempt(file.putAside) }
+
     // MARK: Queries between turns
 
     /// The results that follow a position.

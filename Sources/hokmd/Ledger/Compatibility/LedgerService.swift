@@ -120,7 +120,7 @@ package final class LedgerService: Sendable {
             return shared.isClosed
         }
         guard !isClosed else { return }
-        let idleTime = worker.withLock { worker in
+        let idleTime = worker.withLock { worker -> Milliseconds? in
             if worker == nil { worker = LedgerWorker(node: node, options, logger: logger) }
             guard worker != nil else {
                 reportLock()
@@ -138,9 +138,9 @@ package final class LedgerService: Sendable {
                 let before = shared.withLock { exchange(&$0.totals, with: totals) }
                 if totals.isFull != before.isFull { options.announceFull(totals.isFull) }
             }
-            return worker?.idleTime ?? 0
+            return worker?.idleTime
         }
-        timer.schedule(deadline: .now() + .milliseconds(Int(idleTime)))
+        timer.schedule(deadline: idleTime.map { .now() + .milliseconds(Int($0)) } ?? .distantFuture)
     }
 
     private func reportLock() {

@@ -15,6 +15,8 @@ public enum KeeperEffect: Equatable, Sendable {
     case fetchView(UInt64, from: NodeID)
     /// The store had this many rooms of another cluster. The next write replaces them all.
     case discardedForeignRooms(Int)
+    /// The store has all rooms now. Put the file aside, if there is one. A later write begins a new one.
+    case putFileAside
 }
 
 /// The part of a node that stores the rooms of all servers, as a state machine without I/O
@@ -81,8 +83,12 @@ public struct Keeper {
 
     public mutating func popEffect() -> KeeperEffect? { effects.popFirst() }
 
+    private var needsWrite: Bool {
+        disk != .absent && records.hasChanges && view?.hasKeepers == true
+    }
+
     public var nextDeadline: Milliseconds? {
-        let write = disk != .absent && records.hasChanges ? schedule.deadline : nil
+        let write = needsWrite ? schedule.deadline : nil
         return [write, retireAt, stopAt.flatMap { $0 > .min ? $0 : nil }].compactMap { $0 }.min()
     }
 
@@ -103,9 +109,17 @@ public struct Keeper {
         guard let view, view.number != self.view?.number || roster != self.roster else { return }
         self.roster = roster
         if view.number != self.view?.number {
+            let hadKeepers = self.view?.hasKeepers ?? true
             self.view = view
             let foreign = records.install(view)
             if foreign > 0 { effects.append(.discardedForeignRooms(foreign)) }
+            if hadKeepers, !view.hasKeepers {
+                records.removeAll()
+                for index in sources.indices {
+                    (sources[index].stage, sources[index].replacing) = (nil, nil)
+                }
+                effects.append(.putFileAside)
+            }
             abstaining = abstaining.filter { !roster.hasEnded($0) }
             renewInventories()
         }
@@ -157,6 +171,7 @@ public struct Keeper {
         guard let view, let index = sources.firstIndex(where: { $0.link == link }) else { return }
         let server = sources[index].server
         if batch.view > view.number { effects.append(.fetchView(batch.view, from: server.id)) }
+        guard view.hasKeepers || batch.view > view.number else { return }
         let hadOrphans = !records.orphans.isEmpty
         for frame in batch.frames { handle(frame, from: index, view: batch.view, now: now) }
         // A server outside of the view changes orphans. The others only take their own.
@@ -227,7 +242,7 @@ public struct Keeper {
     public var hasStopped: Bool {
         guard let stopAt, !schedule.isWriting else { return false }
         guard disk == .working, view != nil, stopAt > .min else { return true }
-        return !records.hasChanges
+        return !needsWrite
             && sources.allSatisfy { source in
                 guard let stage = source.stage else { return source.replacing == nil }
                 return stage == .ended || (stage == .flushed && !roster.isDraining(source.server))
@@ -256,7 +271,7 @@ public struct Keeper {
             renewInventories()
         }
         if sources.contains(where: \.needsInventory) { sendInventories(in: view) }
-        guard disk != .absent, records.hasChanges, schedule.begin(now: now) else { return }
+        guard needsWrite, schedule.begin(now: now) else { return }
         for index in sources.indices {
             sources[index].writing = sources[index].received > 0 ? sources[index].received : nil
             sources[index].received = 0

@@ -11,6 +11,7 @@ struct LedgerClient {
     enum Purpose {
         case query(UInt64)
         case post(ReplicatedRoom, LedgerEntry)
+        case export
     }
 
     enum Request {
@@ -81,6 +82,7 @@ struct LedgerClient {
     mutating func popAnswer(now: Milliseconds) -> StoreAnswer? {
         while checks.isEmpty, let operation = finished.popFirst() {
             switch operation.purpose {
+            case .export: break
             case .query(let number):
                 return .found(operation.found, query: number, view: operation.view)
             case .post(let running, let entry):
@@ -106,13 +108,27 @@ struct LedgerClient {
         operations = operations.filter {
             switch $0.value.purpose {
             case .query(let number): isNeeded(number)
+            case .export: true
             case .post(let running, _): !running.hasStopped
             }
         }
         for ticket in operations.keys.sorted() { finishIfAnswered(ticket, now: now) }
     }
 
+    /// Forgets all requests, because the store is in use.
+    mutating func dropRequests() {
+        (operations, finished, checks, posting, awaitingDisks) = ([:], [], [], [], [])
+    }
+
     // MARK: Links
+
+    var statuses: [LedgerStatus] { links.map(\.status) }
+
+    mutating func send(_ frame: LedgerFrame, to node: NodeID) {
+        guard let index = links.lastIndex(where: { $0.status.node == node }) else { return }
+        links[index].outgoing.append(frame)
+        hasOutgoing = true
+    }
 
     mutating func linkDown(_ link: LinkID) {
         guard let index = links.firstIndex(where: { $0.id == link }) else { return }
@@ -125,9 +141,7 @@ struct LedgerClient {
         if case .status(let status) = frame { return update(status, on: link) }
         guard let node = links.first(where: { $0.id == link })?.status.node else { return }
         if let (peer, relayed) = frame.relayed(from: node) {
-            guard let index = links.lastIndex(where: { $0.status.node == peer }) else { return }
-            links[index].outgoing.append(relayed)
-            hasOutgoing = true
+            send(relayed, to: peer)
         } else if case .answer(let ticket, let entry) = frame, var operation = operations[ticket] {
             operation.answered.append(node)
             operation.view = max(operation.view, view)
@@ -177,6 +191,7 @@ struct LedgerClient {
             })
         else { return }
         operations[ticket] = nil
+        if case .export = operation.purpose { return }
         finished.append(operation)
     }
 

@@ -25,6 +25,16 @@ public struct LedgerStatus: Equatable, Sendable {
     var rank: (Int, NodeID) { (hasWebhook ? isRejected ? 1 : 0 : 2, node) }
 }
 
+/// A place in the changes of the `LedgerStorage` with this identity.
+public struct LedgerCursor: Equatable, Sendable {
+    public var identity: UInt64
+    public var change: UInt64
+
+    public init(identity: UInt64 = 0, change: UInt64 = 0) {
+        (self.identity, self.change) = (identity, change)
+    }
+}
+
 /// A message between a server and a ledger.
 public enum LedgerFrame: Equatable, Sendable {
     // From a server.
@@ -46,6 +56,13 @@ public enum LedgerFrame: Equatable, Sendable {
     /// The entries up to a change. There are none if the receiver has all.
     case changes(peer: NodeID, identity: UInt64, through: UInt64, [LedgerEntry])
 
+    // For the import into the store. Release 0.3.0 lacks these.
+
+    case read(ticket: UInt64, after: LedgerCursor)
+    case page(ticket: UInt64, [LedgerEntry], through: LedgerCursor, isLast: Bool)
+    /// The store is in use, and has all entries up to here.
+    case imported(LedgerCursor)
+
     /// The receiver of a frame between ledgers, and the frame as that receiver gets it.
     public func relayed(from sender: NodeID) -> (to: NodeID, LedgerFrame)? {
         switch self {
@@ -53,7 +70,7 @@ public enum LedgerFrame: Equatable, Sendable {
             (peer, .pull(peer: sender, identity: identity, after: after))
         case .changes(let peer, let identity, let through, let entries):
             (peer, .changes(peer: sender, identity: identity, through: through, entries))
-        case .lookUp, .store, .peers, .status, .answer, .check: nil
+        case .lookUp, .store, .peers, .status, .answer, .check, .read, .page, .imported: nil
         }
     }
 }
@@ -61,7 +78,9 @@ public enum LedgerFrame: Equatable, Sendable {
 extension LedgerFrame: BatchedFrame {
     public var parts: [LedgerFrame]? { nil }
 
-    private enum Kind: UInt8 { case lookUp, store, peers, status, answer, check, pull, changes }
+    private enum Kind: UInt8 {
+        case lookUp, store, peers, status, answer, check, pull, changes, read, page, imported
+    }
 
     public func write(to writer: inout WireWriter) {
         switch self {
@@ -99,6 +118,20 @@ extension LedgerFrame: BatchedFrame {
             writer.varint(through)
             writer.count(entries.count)
             for entry in entries { entry.write(to: &writer) }
+        case .read(let ticket, let after):
+            writer.byte(Kind.read.rawValue)
+            writer.fixed(ticket)
+            writer.fixed(after.identity, after.change)
+        case .page(let ticket, let entries, let through, let isLast):
+            writer.byte(Kind.page.rawValue)
+            writer.fixed(ticket)
+            writer.count(entries.count)
+            for entry in entries { entry.write(to: &writer) }
+            writer.fixed(through.identity, through.change)
+            writer.flags([isLast])
+        case .imported(let through):
+            writer.byte(Kind.imported.rawValue)
+            writer.fixed(through.identity, through.change)
         }
     }
 
@@ -131,13 +164,15 @@ extension LedgerFrame: BatchedFrame {
                 after: try reader.varint())
         case .changes:
             let (peer, identity) = (try reader.fixed(UInt64.self), try reader.fixed(UInt64.self))
-            let through = try reader.varint()
-            var entries: [LedgerEntry] = []
-            for _ in 0..<(try reader.count(max: reader.remaining)) {
-                entries.append(try LedgerEntry(from: &reader))
-            }
-            self = .changes(
-                peer: NodeID(rawValue: peer), identity: identity, through: through, entries)
+            self = try .changes(
+                peer: NodeID(rawValue: peer), identity: identity, through: reader.varint(),
+                reader.entries())
+        case .read: self = try .read(ticket: reader.fixed(), after: reader.cursor())
+        case .page:
+            self = try .page(
+                ticket: reader.fixed(), reader.entries(), through: reader.cursor(),
+                isLast: reader.flags(count: 1)[0])
+        case .imported: self = try .imported(reader.cursor())
         }
     }
 }
@@ -156,5 +191,19 @@ extension LedgerStatus {
         let flags = try reader.flags(count: 5)
         (isKeeper, isWorking, isCurrent) = (flags[0], flags[1], flags[2])
         (hasWebhook, isRejected) = (flags[3], flags[4])
+    }
+}
+
+extension WireReader {
+    @_lifetime(self: copy self)
+    fileprivate mutating func entries() throws(WireError) -> [LedgerEntry] {
+        var entries: [LedgerEntry] = []
+        for _ in 0..<(try count(max: remaining)) { entries.append(try LedgerEntry(from: &self)) }
+        return entries
+    }
+
+    @_lifetime(self: copy self)
+    fileprivate mutating func cursor() throws(WireError) -> LedgerCursor {
+        try LedgerCursor(identity: fixed(), change: fixed())
     }
 }

@@ -2,6 +2,7 @@ package import ClusterStore
 package import Game
 package import Gossip
 package import Ledger
+internal import Platform
 package import Store
 
 /// A replica's disk: `store.db` in the state directory. Every method blocks, opens the file if
@@ -47,8 +48,24 @@ package final class ReplicaFile: ReplicaStorage {
         maintain()
     }
 
-    /// Continues after the loss of the key, as a damaged disk with only the entries.
-    package func discardRooms() throws(LedgerFailure) { try translating(folder.discardRooms) }
+    /// Continues as a damaged disk with only the entries. It needs no key.
+    package func discardRooms(because reason: String) throws(StoreProblem) {
+        try folder.discardRooms(because: reason)
+    }
+
+    /// Whether the files were copied since they were last used, and `acceptCopy` has not been called.
+    package var isCopy: Bool { folder.isCopy }
+    package func acceptCopy() { folder.acceptCopy() }
+
+    /// Turns the file of another cluster into a `ForeignFile`.
+    ///
+    /// - Returns: false if a refill is about to do that.
+    package func retire(unlessOf lineage: UInt64) throws(StoreProblem) -> Bool {
+        guard try folder.isForeign(to: lineage) else { return true }
+        guard folder.draft == nil else { return false }
+        try folder.retireForeignFile()
+        return true
+    }
 
     /// Call it after jobs, and each second. It does not open the file.
     package func maintain() {
@@ -195,11 +212,16 @@ package final class ReplicaFile: ReplicaStorage {
 
     /// Nil if the site has accepted all events.
     package func backlog() throws(LedgerFailure) -> LedgerTotals.Backlog? {
-        let count = try usage().undelivered
+        let (count, now) = try (usage().undelivered, header().time)
         return try entries(
             "INDEXED BY undelivered WHERE event IS NOT NULL AND delivered = 0 ORDER BY time LIMIT 1",
             []
-        ).first.map { .init(count: count, oldest: Int64($0.entry.time), isRetried: $0.due != nil) }
+        ).first.map {
+            // An event from a clock that was ahead still ages by the store's clock.
+            let storedAt = SystemClock.seconds - (now - $0.storedAt) / 1_000
+            return .init(
+                count: count, oldest: min(Int64($0.entry.time), storedAt), isRetried: $0.due != nil)
+        }
     }
 
     /// Runs a query on the tables of `StoreSchema`.

@@ -9,7 +9,8 @@ internal import SystemPackage
 ///
 /// | the former file | is kept as |
 /// |---|---|
-/// | damaged, of another lineage, or ahead of its refill | `store.db.old`, `.old.2`, …, for good |
+/// | of another cluster | a `ForeignFile`, unless it is empty |
+/// | damaged, from before a recovery, or ahead of its refill | `store.db.old`, `.old.2`, …, for good |
 /// | behind its refill | `store.db.replaced`, until the next refill begins |
 /// | without any batch | nothing |
 final class ReplicaFolder {
@@ -35,7 +36,7 @@ final class ReplicaFolder {
     private var isVerified = false
 
     private static let replacedLabel = "replaced"
-    private static let companions = ["-wal", CommitMark.ending]
+    static let companions = ["-wal", CommitMark.ending]
 
     init(_ folder: String, keyring: Keyring, writeAheadBytesMax: Int) {
         files = DatabaseFiles(path: "\(folder)/\(ReplicaFile.name)")
@@ -44,6 +45,7 @@ final class ReplicaFolder {
 
     deinit { release() }
 
+    private var lockPath: String { files.path + "-lock" }
     private var keys: [Key] { keyring.keys + (fileKey.map { [$0] } ?? []) }
 
     /// Runs `body` on the open file. If it finds damage, the next call repairs the file first. The
@@ -81,6 +83,17 @@ final class ReplicaFolder {
     /// - Parameter former: the position of the open file.
     func installDraft(at position: StorePosition, over former: StorePosition?) throws(StoreProblem)
     {
+        var (position, former) = (position, former)
+        if try isForeign(to: position.lineage) {
+            // A founder keeps its entries, so that no used ID is free for a moment.
+            if position.number == 0, position.stamp == 0, let tables = connection?.tables {
+                let next = draft.take()
+                try next?.copyEntries(of: tables.database, header: tables.summary.header)
+                (draft, position.stamp) = (next, .random(in: 1 ... .max))
+            }
+            try retireForeignFile()
+            former = nil
+        }
         try draft.take()?.finish(DiskState(position: position))
         disconnect()
         fileKey = keyring.primary
@@ -100,11 +113,46 @@ final class ReplicaFolder {
         _ = try connect()
     }
 
-    func discardRooms() throws(StoreProblem) {
-        do { _ = try connect() } catch { guard error == .otherKey else { throw error } }
-        try rebuild(after: .otherKey)
+    func isForeign(to lineage: UInt64) throws(StoreProblem) -> Bool {
+        guard let position = try connect().tables.summary.state.position else { return false }
+        return !Lineage.areRelated(position.lineage, lineage)
+    }
+
+    /// Turns the file into a `ForeignFile`, which leaves the disk empty.
+    func retireForeignFile() throws(StoreProblem) {
+        let summary = try connect().tables.summary
+        let isEmpty = summary.usage.rooms + summary.entryRows == 0
+        disconnect()
+        removeReplaced()
+        do throws(SystemError) {
+            try FormerFile.putAside(
+                files.path, as: isEmpty ? Self.replacedLabel : ForeignFile.label,
+                companions: Self.companions)
+            try Folder.sync(Folder.containing(files.path))
+        } catch { throw StoreProblem(error) }
+        removeReplaced()
+        guard summary.usage.rooms > 0, !summary.state.isDamaged else { return }
+        loss = "\(ReplicaFile.name) belongs to another cluster; its results stay, but not its rooms"
+    }
+
+    func discardRooms(because reason: String) throws(StoreProblem) {
+        do throws(StoreProblem) {
+            guard try connect().tables.summary.usage.rooms > 0 else { return }
+        } catch { guard error == .otherKey else { throw error } }
+        try rebuild(because: reason, keys: nil)
         _ = try connect()
     }
+
+    /// The lock file has its own identity as its text, and a copy of it has another identity.
+    var isCopy: Bool {
+        let bytes = (try? File.read(lockPath, bytesMax: 20)) ?? []
+        guard let stored = UInt64(String(decoding: bytes, as: UTF8.self)),
+            let identity = try? File.identity(lockPath)
+        else { return false }
+        return stored != identity
+    }
+
+    func acceptCopy() { if isCopy { unlink(lockPath) } }
 
     func close() {
         // The open connection may be all that is left of the rows.
@@ -140,7 +188,8 @@ final class ReplicaFolder {
         }
         if let (problem, until) = repair?.failure, .now < until { throw problem }
         let start = ContinuousClock.now
-        do { try rebuild(after: repair?.problem ?? .damaged) } catch {
+        let reason = (repair?.problem ?? .damaged).description(for: ReplicaFile.name)
+        do { try rebuild(because: reason, keys: keys) } catch {
             // Each attempt may fill the disk for a moment, so they take a tenth of the time.
             repair?.failure = (error, .now + (.now - start) * 10)
             throw error
@@ -152,7 +201,7 @@ final class ReplicaFolder {
         var status = stat()
         if let lock, fstat(lock.descriptor, &status) == 0, status.st_nlink > 0 { return }
         lock.take()?.close()
-        do { lock = try File(files.path + "-lock", .readWrite, .create) } catch {
+        do { lock = try File(lockPath, .readWrite, .create) } catch {
             throw StoreProblem(error)
         }
         if let file = lock, flock(file.descriptor, LOCK_EX | LOCK_NB) != 0, errno == EWOULDBLOCK {
@@ -160,6 +209,9 @@ final class ReplicaFolder {
             throw .locked
         }
         unlink(files.path + StoreDraft.ending)
+        if (try? lock?.size()) == 0, let identity = try? File.identity(lockPath) {
+            try? lock?.write(Array("\(identity)".utf8))
+        }
     }
 
     private func open() throws(StoreProblem) -> StoreConnection {
@@ -176,19 +228,16 @@ final class ReplicaFolder {
         return opened
     }
 
-    private func rebuild(after problem: StoreProblem) throws(StoreProblem) {
+    private func rebuild(because reason: String, keys: [Key]?) throws(StoreProblem) {
         draft = nil
         var old = connection?.tables.database
         do throws(StoreProblem) {
             if old == nil, try files.exists() { old = try Database(path: files.path) }
         } catch { guard error.isPermanent else { throw error } }
         let kept = try StoreDraft(of: files, key: keyring.primary)
-            .salvage(
-                old, known: connection?.tables.summary, keys: problem == .otherKey ? nil : keys)
+            .salvage(old, known: connection?.tables.summary, keys: keys)
         (connection, repair) = (nil, nil)
-        loss =
-            problem.description(for: ReplicaFile.name)
-            + "; it was rebuilt with \(kept.rooms) rooms and \(kept.entries) entries"
+        loss = "\(reason); it was rebuilt with \(kept.rooms) rooms and \(kept.entries) entries"
     }
 
     private func removeReplaced() {

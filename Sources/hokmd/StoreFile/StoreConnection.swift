@@ -65,9 +65,10 @@ final class StoreConnection {
         ]
     }
 
-    /// Checks the rooms, and the pages of a small file. The scrub and the queries check the rest.
+    /// Checks the tables, the rooms, and the pages of a small file. The scrub checks the rest.
     func verify() throws(StoreProblem) {
         if files.bytes <= Self.checkedBytesMax, try !tables.database.isIntact() { throw .damaged }
+        _ = try tables.database.prepare("SELECT 1 FROM entries, rooms, log, spare")
         guard tables.sealing != nil else { return }
         for code in try tables.roomCodes() where try tables.room(code) == nil { throw .damaged }
     }

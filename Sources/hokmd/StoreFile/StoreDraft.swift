@@ -55,6 +55,20 @@ final class StoreDraft {
         }
     }
 
+    /// Copies the intact entries of a file, and the header whose clock they follow.
+    func copyEntries(of old: Database?, header: StoreHeader) throws(StoreProblem) {
+        var header = header
+        if let old {
+            try Salvage.read("entries", of: old) { row throws(StoreProblem) in
+                guard let stored = try? StoredEntry(checked: row.bytes(8)) else { return }
+                // The clock of the spare summary is behind.
+                header.time = max(header.time, stored.storedAt)
+                try put(.entry(stored.entry.key, stored))
+            }
+        }
+        try put(.header(header))
+    }
+
     /// Copies the intact rows of a damaged file, and finishes.
     ///
     /// - Parameters:
@@ -63,7 +77,7 @@ final class StoreDraft {
     /// - Returns: what the draft has.
     func salvage(_ old: Database?, known: Summary?, keys: [Key]?) throws(StoreProblem) -> StoreUsage
     {
-        var (summary, latest, unreadableRooms) = (known, Milliseconds(0), 0)
+        var (summary, unreadableRooms) = (known, 0)
         if let old {
             for table in ["summary", "spare"] {
                 try Salvage.read(table, of: old) {
@@ -81,16 +95,8 @@ final class StoreDraft {
             {
                 throw .otherKey
             }
-            try Salvage.read("entries", of: old) { row throws(StoreProblem) in
-                guard let stored = try? StoredEntry(checked: row.bytes(8)) else { return }
-                latest = max(latest, stored.storedAt)
-                try put(.entry(stored.entry.key, stored))
-            }
         }
-        var header = summary?.header ?? StoreHeader()
-        // The clock of the spare summary is behind.
-        header.time = max(header.time, latest)
-        try put(.header(header))
+        try copyEntries(of: old, header: summary?.header ?? StoreHeader())
         // Without a position, the rows would pass for those of an empty disk.
         var position =
             summary?.state.position ?? StorePosition(lineage: 0, view: 0, number: 0, stamp: 0)

@@ -114,13 +114,64 @@ import Testing
     @Test func `entries outlive a lost key`() throws {
         let file = disk.open(Disk.otherKey)
         #expect(try file.results(after: .init(time: 0), limit: 9).count == 2)
-        try file.discardRooms()
+        try file.discardRooms(because: "")
         #expect(try file.state().isDamaged && disk.others == ["store.db.old"])
         try file.append([])
         file.close()
         // A file without rooms needs no particular key.
         try disk.open().append(Array(StoreRow.sample[1...2]))
         #expect(try disk.open().all == StoreRow.sample)
+    }
+
+    @Test func `a copy of the files is recognised until it is accepted`() throws {
+        let copy = try Disk()
+        try copy.put(disk.bytes())
+        // Two files that are made within one tick of the kernel have the same time of birth.
+        try copy.put(Array(disk.bytes("-lock").dropLast()), "-lock")
+        try copy.open().open()
+        #expect(copy.open().isCopy && !disk.open().isCopy)
+        copy.open().acceptCopy()
+        #expect(try copy.open().all == StoreRow.sample && !copy.open().isCopy)
+    }
+
+    @Test func `an event from the future ages by the clock of the store`() throws {
+        guard case .entry(let key, var stored?) = StoreRow.entry("f", .scheduled) else { return }
+        var header = StoreHeader()
+        (stored.entry.time, header.time) = (1 << 36, 600_000)
+        let file = disk.open()
+        try file.refill([.header(header), .entry(key, stored)], at: .at(9))
+        #expect(try file.backlog()?.ageSeconds ?? 0 >= 600)
+    }
+
+    // MARK: Another cluster
+
+    private func exportedKeys() throws -> [String] {
+        var keys: [String] = []
+        try ForeignFile.exportAll(in: disk.folder) { keys += $0.map(\.key) }
+        return keys
+    }
+
+    @Test(arguments: [false, true]) func `the entries of another cluster are exported once`(
+        isRefilled: Bool
+    ) throws {
+        let file = disk.open()
+        #expect(try file.retire(unlessOf: 1 << 63) && disk.others.isEmpty)
+        if isRefilled { try file.refill([], at: .at(9, lineage: .max)) }
+        #expect(try file.retire(unlessOf: .max))
+        #expect(try file.all.count == 1 && file.loss != nil)
+        #expect(try exportedKeys() == ["/e", "a", "b", "c", "d"])
+        #expect(try exportedKeys() == [] && disk.others == ["store.db.foreign.old"])
+    }
+
+    @Test(arguments: [UInt64.max, 1 << 63])
+    func `a founder keeps the entries of another cluster, but not outdated ones of its own`(
+        lineage: UInt64
+    ) throws {
+        let (file, isForeign) = (disk.open(), lineage == .max)
+        let start = StorePosition(lineage: lineage, view: 9, number: 0, stamp: 0)
+        try file.refill([], at: start)
+        #expect(try file.all.dropFirst() == StoreRow.sample.suffix(isForeign ? 5 : 0))
+        #expect(try (file.state().position != start) == isForeign)
     }
 
     // MARK: Refills
@@ -133,7 +184,7 @@ import Testing
         #expect(disk.others == ["store.db.replaced"])
     }
 
-    @Test(arguments: [StorePosition.at(1), .at(9, view: 2), .at(9, lineage: .max)])
+    @Test(arguments: [StorePosition.at(1), .at(9, view: 2), .at(9, lineage: 1 << 63 + 1)])
     func `a file that may have other commits is kept for good`(position: StorePosition) throws {
         for _ in 1...3 { try disk.open().refill([], at: position) }
         let copy = try Disk()

@@ -11,25 +11,51 @@ struct ReplicaCheck {
     let keyring: Keyring
     let folder: String
 
+    /// With this empty file an operator gives the stored rooms up, and keeps the results.
+    private static let discardMarker = "rooms.discard"
+
     /// - Returns: what was lost, if the file had to be repaired.
     func run() throws(Failure) -> String? {
         let name = ReplicaFile.name
-        guard access("\(folder)/\(name)", F_OK) == 0 else { return nil }
         let file = ReplicaFile(
             folder: folder, sizeMax: settings.site.resultsSize.bytes, keyring: keyring)
         defer { file.close() }
+        guard access("\(folder)/\(name)", F_OK) == 0 else {
+            unlink(markerPath)
+            file.acceptCopy()
+            return nil
+        }
+        try discardRoomsIfDue(of: file)
         let change = settings.changeOfOwner(of: folder, keyring: keyring)
         do { try file.open() } catch {
             // In a handover the old process has the file, and compares the settings itself.
             if error == .locked { return nil }
             if let remedy = remedy(for: error) {
-                throw refusal("\(error.description(for: name)): \(change ?? remedy)")
+                let reason = "\(error.description(for: name)): \(change ?? remedy)"
+                throw error == .otherKey ? refusal(reason) : failure(.badConfiguration, reason)
             }
         }
-        guard let change, (try? file.usage()).map({ $0.rooms + $0.entries }) != 0 else {
-            return file.loss
+        guard let change, (try? file.usage())?.rooms != 0 else { return file.loss }
+        throw refusal("\(name) has rooms, but \(change)")
+    }
+
+    private var markerPath: String { "\(folder)/\(Self.discardMarker)" }
+
+    /// The rooms of a backup or a clone may have continued or ended since it was made.
+    private func discardRoomsIfDue(of file: ReplicaFile) throws(Failure) {
+        let name = ReplicaFile.name
+        do throws(StoreProblem) {
+            if access(markerPath, F_OK) == 0 {
+                try file.discardRooms(because: "an operator has discarded the rooms of \(name)")
+                unlink(markerPath)
+            } else if file.isCopy, !SealedStore.isMoved(folder) {
+                try file.discardRooms(because: StoreProblem.copy.description(for: name))
+            }
+        } catch {
+            throw failure(
+                .unavailable, "its rooms cannot be discarded: \(error.description(for: name))")
         }
-        throw refusal("\(name) has rooms or results, but \(change)")
+        file.acceptCopy()
     }
 
     private func remedy(for problem: StoreProblem) -> String? {
@@ -44,10 +70,14 @@ struct ReplicaCheck {
     }
 
     private func refusal(_ reason: String) -> Failure {
-        Failure(
+        failure(
             .badConfiguration,
-            "state directory \(folder): \(reason). To start without its data, move the files store.* away"
+            "\(reason). To start without the stored rooms, create the empty file \(Self.discardMarker) there"
         )
+    }
+
+    private func failure(_ code: Failure.Code, _ reason: String) -> Failure {
+        Failure(code, "state directory \(folder): \(reason)")
     }
 }
 

@@ -9,6 +9,9 @@ struct StoreCauses {
     /// Nil without a state directory.
     let status: StoreStatus?
 
+    private static let recovery =
+        "Add a node with a state-dir or, if these disks have lost their data, run `hokmd recover --lost NODES`."
+
     /// A commit needs every listed replica, so each node detects this, also without a primary.
     var ofCluster: AlarmTracker.Cause? {
         absent.isEmpty ? nil : cause(absent, "out of reach")
@@ -23,7 +26,7 @@ struct StoreCauses {
         guard !present.isEmpty || absent.isEmpty else { return nil }
         var cause =
             present.isEmpty
-            ? cause(snapshot.replicas, "too few working disks with its data")
+            ? cause(snapshot.replicas, "too few working disks with its data", todo: Self.recovery)
             : cause(present, "slow or failing disk, or no link")
         cause.age = .milliseconds(status.stalledFor)
         return cause
@@ -31,8 +34,10 @@ struct StoreCauses {
 
     private var absent: [NodeID] { snapshot.absentReplicas }
 
-    private func cause(_ replicas: [NodeID], _ reason: String) -> AlarmTracker.Cause {
+    private func cause(_ replicas: [NodeID], _ reason: String, todo: String? = nil)
+        -> AlarmTracker.Cause
+    {
         let names = replicas.map(snapshot.name).sorted().joined(separator: ", ")
-        return .advising(.resultsWaiting, "The store waits for \(names): \(reason).")
+        return .advising(.resultsWaiting, "The store waits for \(names): \(reason).", todo: todo)
     }
 }

@@ -9,14 +9,14 @@ import NIOCore
 import StoreFile
 import Synchronization
 
-/// Runs all work on a replica's file, in order and off the event loops. The methods return at once.
+/// Runs all work on a replica's file, in order and off the event loops. Its methods don't wait,
+/// except `retireFile`.
 final class StoreThread: Sendable {
     private struct Open {
         let file: ReplicaFile
         var disk: StoreDisk
         /// A full disk still reads, so only a write ends the failure of a write.
         var hasWriteFailed = false
-        var lineage: UInt64?
         /// The latest loss that the file itself has reported.
         var loss: String?
     }
@@ -79,7 +79,7 @@ final class StoreThread: Sendable {
 
     func close(completion: @escaping @Sendable () -> Void) {
         queue.async { [self] in
-            timer.cancel()
+            timer.schedule(deadline: .distantFuture)
             state.withLock { $0.take()?.file.close() }
             log.info("store closed", metadata: ["rooms": "\(meter.rooms.rooms)"])
             completion()
@@ -91,7 +91,6 @@ final class StoreThread: Sendable {
             let start = ContinuousClock.now
             let result = open.disk.run(job, now: now)
             completion(result)
-            if result.failure == nil { checkLineage(&open) }
             if job.isWrite { open.hasWriteFailed = result.failure != nil }
             if job.isWrite, result.failure == nil { meter.record(write: .now - start) }
             guard result.failure != nil || !open.hasWriteFailed else { return }
@@ -112,6 +111,18 @@ final class StoreThread: Sendable {
 
     func use(_ keyring: Keyring) { submit { $0.file.use(keyring) } }
 
+    /// Keeps the file of another cluster for `ForeignResults`.
+    func retireFileSoon(unlessOf lineage: UInt64) {
+        submit { _ = try? $0.file.retire(unlessOf: lineage) }
+    }
+
+    /// Blocks until `store.db` is not that of another cluster, or returns false.
+    func retireFile(unlessOf lineage: UInt64) -> Bool {
+        var isDone = false
+        queue.sync { work { isDone = (try? $0.file.retire(unlessOf: lineage)) ?? false } }
+        return isDone
+    }
+
     func resumeDeliveries() { submit { $0.disk.resumeDeliveries() } }
 
     private func submit(_ body: @escaping @Sendable (inout Open) -> Void) {
@@ -130,15 +141,6 @@ final class StoreThread: Sendable {
             measure(open.file)
             state = open
         }
-    }
-
-    /// A refill puts the file of another cluster aside, whose results the site may still lack.
-    private func checkLineage(_ open: inout Open) {
-        guard let lineage = (try? open.file.state())?.position?.lineage,
-            let former = exchange(&open.lineage, with: lineage),
-            !Lineage.areRelated(former, lineage)
-        else { return }
-        meter.record(loss: "\(ReplicaFile.name) belongs to another cluster")
     }
 
     private func measure(_ file: ReplicaFile) {

@@ -1,0 +1,102 @@
+import ClusterStore
+internal import Core
+import Dispatch
+import Glibc
+import Gossip
+import Ledger
+import Link
+import Logging
+import NIOCore
+import Platform
+import Store
+import StoreFile
+import Synchronization
+
+/// Takes the orders and results of a cluster that this node has left to the primary of its present
+/// one. The site may still lack them, and their IDs must stay used.
+///
+/// It blocks on a queue of its own. After a crash it begins again, which changes no stored entry.
+final class ForeignResults: Sendable {
+    private let disk: StoreThread
+    private let queries: NodeQueries
+    private let log: Logger
+    private let queue = DispatchQueue(label: "foreign-results")
+    /// The latest lineage for which the work was queued.
+    private let lineage = Mutex<UInt64?>(nil)
+
+    private static let retrySeconds: UInt32 = 1
+    /// The store keeps the ID of a match for 30 days. An older order may have had its result.
+    private static let orderSecondsMax: Int64 = 29 * 86_400
+
+    init(_ disk: StoreThread, _ queries: NodeQueries, log: Logger) {
+        (self.disk, self.queries, self.log) = (disk, queries, log)
+    }
+
+    func start() {
+        queries.gossip.subscribe { [self] update in
+            guard update.snapshot.establishedPrimary != nil,
+                let present = update.snapshot.view?.lineage,
+                lineage.withLock({ exchange(&$0, with: present) }) != present
+            else { return }
+            queue.async { while !self.exportFiles() { sleep(Self.retrySeconds) } }
+        }
+    }
+
+    /// Stores the entries of a `NodeRequest.adopt`.
+    static func storeHere(_ page: [UInt8], _ queries: NodeQueries) async -> NodeAnswer {
+        // A migration to the keepers could miss them.
+        guard let entries = decode(page), let view = queries.gossip.snapshot.view, !view.hasKeepers,
+            let store = queries.node.store,
+            (try? await store.submit(entries.map { .migration(.entry($0)) }, in: view.number))
+                != nil
+        else { return .refused(.unavailable, "\(queries.node.name) can't store the entries") }
+        return .json(Array("{}".utf8))
+    }
+
+    private static func decode(_ page: [UInt8]) -> [LedgerEntry]? {
+        var reader = WireReader(page.span.bytes)
+        return try? [LedgerEntry](from: &reader)
+    }
+
+    /// Returns false if it has to be repeated.
+    private func exportFiles() -> Bool {
+        let snapshot = queries.gossip.snapshot
+        guard snapshot.establishedPrimary != nil, let view = snapshot.view,
+            disk.retireFile(unlessOf: view.lineage)
+        else { return false }
+        var count = 0
+        do {
+            try ForeignFile.exportAll(in: disk.meter.results.folder) { page in
+                let oldest = NodeClock.now.earliest - Self.orderSecondsMax
+                var writer = WireWriter()
+                page.filter { !$0.isOrder || $0.time >= oldest }.write(to: &writer)
+                while !send(.adopt(writer.bytes)) { sleep(Self.retrySeconds) }
+                count += page.count
+            }
+        } catch { return false }
+        if count > 0 {
+            log.notice("results of another cluster imported", metadata: ["entries": "\(count)"])
+        }
+        return true
+    }
+
+    private func send(_ request: NodeRequest) -> Bool {
+        guard let primary = queries.gossip.snapshot.establishedPrimary else { return false }
+        let answer = queries.gossip.eventLoop.makeFutureWithTask { [queries] in
+            try await queries.send(request, to: primary, within: QueryLimits.answerTimeMax)
+        }
+        if case .json? = try? answer.wait() { return true }
+        return false
+    }
+}
+
+extension ClusterSnapshot {
+    /// The primary of a store that is in use, once it has committed a batch.
+    fileprivate var establishedPrimary: ClusterMember? {
+        guard view?.hasKeepers == false, let first = view?.store?.replicas.first,
+            first.state == .current, let member = self[first.node],
+            member.instance == first.instance
+        else { return nil }
+        return member
+    }
+}

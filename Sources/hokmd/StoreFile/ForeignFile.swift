@@ -1,0 +1,57 @@
+internal import ClusterStore
+package import Ledger
+internal import Platform
+package import Store
+
+/// The `store.db` of a cluster that the node has left. It is named `store.db.foreign` until the
+/// present store has its entries. Every call blocks.
+package enum ForeignFile {
+    static let label = "foreign"
+
+    /// With the largest entry, a page still fits into a query.
+    private static let pageBytesMax = 96 << 10
+
+    /// Renames the `store.db` of a stopped node that leaves its cluster.
+    package static func create(in folder: String) throws(StoreProblem) {
+        do {
+            try FormerFile.putAside(
+                "\(folder)/\(ReplicaFile.name)", as: label, companions: ReplicaFolder.companions)
+        } catch { throw StoreProblem(error) }
+    }
+
+    /// Passes the intact entries of all such files to `store`, and keeps the files as `*.old`.
+    ///
+    /// - Parameter store: returns when the entries are committed.
+    package static func exportAll(in folder: String, to store: ([LedgerEntry]) -> Void)
+        throws(StoreProblem)
+    {
+        let names: [String]
+        let prefix = "\(ReplicaFile.name).\(label)"
+        do { names = try Folder.names(in: folder) } catch { throw StoreProblem(error) }
+        for name in names.sorted()
+        where name.hasPrefix(prefix)
+            && name.dropFirst(prefix.count).allSatisfy({ $0 == "." || $0.isNumber })
+        {
+            let files = DatabaseFiles(path: "\(folder)/\(name)")
+            do { try export(files.path, to: store) } catch {
+                guard error.isPermanent else { throw error }
+            }
+            try files.putAside()
+        }
+    }
+
+    private static func export(_ path: String, to store: ([LedgerEntry]) -> Void)
+        throws(StoreProblem)
+    {
+        var (page, bytes) = ([LedgerEntry](), 0)
+        try Salvage.read("entries", of: Database(path: path)) { row in
+            guard let stored = try? StoredEntry(checked: row.bytes(8)) else { return }
+            page.append(stored.entry)
+            bytes += StoreRow.entry(stored.entry.key, stored).byteCount
+            guard bytes >= pageBytesMax else { return }
+            store(page)
+            (page, bytes) = ([], 0)
+        }
+        if !page.isEmpty { store(page) }
+    }
+}

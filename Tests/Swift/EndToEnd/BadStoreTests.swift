@@ -21,11 +21,11 @@ extension EndToEnd {
         /// The second text is a shell command that spoils the files of the stopped node `a1`. `backup`
         /// is a copy of its directory from an earlier stop.
         @Test(arguments: [
-            ("truncated or damaged", "truncate -s 5000 a1/rooms.db"),
-            ("not a file of hokmd", "cp /bin/sh a1/rooms.db"),
+            ("truncated or damaged", "truncate -s 5000 a1/store.db"),
+            ("not a file of hokmd", "cp /bin/sh a1/store.db"),
             ("a restored backup", "rm -r a1; cp -a backup a1"),
         ])
-        func `a bad store raises an alarm, and the node starts without its rooms`(
+        func `a bad store raises an alarm, and the node continues without its rooms`(
             cause: String, spoil: String
         ) async throws {
             try await withFleet { fleet in
@@ -42,6 +42,13 @@ extension EndToEnd {
                 try await run(spoil, in: fleet.folder)
                 node = try await fleet.restart(node)
                 try await waitForAlarm(cause, at: node)
+                if !spoil.contains("backup") {
+                    // Only an operator may continue without the only disk's orders and results.
+                    try await waitForAlarm("hokmd recover --lost", at: node)
+                    let admin = try #require(node.address(of: "admin"))
+                    let answer = try await hokmd(["recover", "--lost", "a1", "--admin", admin])
+                    try #require(answer.ending == .exit(0), "\(answer)")
+                }
                 #expect(try await Party.watch(room, at: node)["code"] == "no_such_room")
                 // The new store works.
                 let clients = try await fleet.play(tables: 1)
@@ -94,15 +101,20 @@ extension EndToEnd {
 
                 try await fleet.crash([node])
                 node = try await fleet.restart(node)
-                #expect(try await Party.watch(room, at: node)["type"] == "joined")
                 let clients = try await fleet.play(tables: 1)
                 try await waitForAlarm(cause, at: node)
+                // A store that can't commit restores nothing, and gives no room up.
+                var visitor = Party(port: try #require(node.playersPort))
+                let reply = try await visitor.ask(
+                    visitor.arrive(), ["type": "watch", "room": room])
+                #expect(reply["code"] == "unavailable")
 
                 // Once the disk works again, the node stores the rooms that it has.
                 #expect(unlink(failing) == 0)
                 try await poll(until: "the alarm ends") {
                     try await !node.alarms.contains { $0.contains(cause) }
                 }
+                #expect(try await Party.watch(room, at: node)["type"] == "joined")
                 try await clients.waitForMoves()
                 try await fleet.crash([node])
                 try await fleet.restart(node)

@@ -68,18 +68,24 @@ extension EndToEnd {
             #expect(try await clients.finish().problems == [])
         }
 
-        @Test func `a recovery counts the rooms that had no copy on a survivor`() async throws {
+        @Test(arguments: ["auto", "off"])
+        func `a recovery counts the rooms that had no copy on a survivor or its disk`(
+            durability: String
+        )
+            async throws
+        {
             let fleet = try await Fleet(
-                binary: ServerProcess.binary, flags: ["--hold", "5m"], timeScale: 0.5)
+                binary: ServerProcess.binary, flags: ["--hold", "5m", "--durability", durability],
+                timeScale: 0.5)
             do {
-                try await loseRooms(of: fleet)
+                try await loseRooms(of: fleet, areStored: durability == "auto")
             } catch {
                 Issue.record("SEED=\(seed) \(error)\n\(fleet.tail(30))")
             }
             try await fleet.end()
         }
 
-        private func loseRooms(of fleet: Fleet) async throws {
+        private func loseRooms(of fleet: Fleet, areStored: Bool) async throws {
             let first = try await fleet.start(.all)
             let lost = [try await fleet.start(.server), try await fleet.start(.server)]
             try await fleet.waitForStableView(within: patience)
@@ -102,7 +108,8 @@ extension EndToEnd {
             for node in lost { node.kill() }
             let answer = try await repeatRecovery(at: first, lost: "s1 s2", until: "servers: a1")
             let left = try #require(try await rooms())
-            #expect(left < 24 && answer.contains("; \(24 - left) room"), "\(left): \(answer)")
+            #expect((left == 24) == areStored)
+            #expect(answer.contains("; \(24 - left) room"), "\(left): \(answer)")
 
             let forgotten = try await hokmd(["forget", "s1,", "s2", "--admin", admin]).output
             #expect(forgotten.contains("s1 is forgotten; s2 is forgotten"))

@@ -51,13 +51,19 @@ extension EndToEnd {
             }
         }
 
-        /// Lists all results, and asks the nodes in turn for pages of two.
+        private func senderName() async throws -> String? {
+            let keepers = try await office.ask("GET", "/v1/webhooks")["keepers"]?.array
+            return keepers?.first { $0["role"] == "sender" }?["node"]?.string
+        }
+
+        /// Lists all results, and asks the nodes in turn for pages of two. The primary answers.
         private func list(at nodes: [Node]) async throws -> [String] {
             var (ids, cursor) = ([String](), "")
             repeat {
                 let node = nodes[ids.count / 2 % nodes.count]
                 let page = try await AdminPort.ask("/v1/matches?limit=2&cursor=\(cursor)", node)
-                try #require(page["answered_by"]?.string == node.name, "\(page)")
+                let primary = try await senderName()
+                try #require(page["answered_by"]?.string == primary, "\(page)")
                 ids += page["matches"]?.array?.compactMap { $0["result"]?["id"]?.string } ?? []
                 cursor = page["cursor"]?.string ?? ""
             } while !cursor.isEmpty
@@ -120,23 +126,22 @@ extension EndToEnd {
                 #expect(
                     try await AdminPort.ask("/v1/matches", server)["matches"]?.array?.count == 5)
 
-                let keepers = try await office.ask("GET", "/v1/webhooks")["keepers"]?.array
-                let name = keepers?.first { $0["role"] == "sender" }?["node"]?.string
+                let name = try await senderName()
                 let sender = fleet.balancers.first { $0.name == name } ?? first
                 try await fleet.crash([sender])
                 let refused = site.posts.count
                 site.behave { _ in .accept }
-                try await poll(until: "another ledger has sent the rest") {
+                try await poll(until: "another replica has sent the rest") {
                     try Set(results(from: refused)) == ["c", "d", "e"]
                 }
 
-                truncate("\(fleet.folder)/\(sender.name)/results.db", 5_000)
-                unlink("\(fleet.folder)/\(sender.name)/results.db-wal")
+                truncate("\(fleet.folder)/\(sender.name)/store.db", 5_000)
+                unlink("\(fleet.folder)/\(sender.name)/store.db-wal")
                 let repaired = try await fleet.restart(sender)
                 try await waitForKeepers(["b1", "b2", "b3"], undelivered: 0)
                 #expect(try await list(at: [repaired]) == ids)
                 #expect(
-                    try await repaired.alarms.contains { $0.contains("results.db is truncated") })
+                    try await repaired.alarms.contains { $0.contains("store.db is truncated") })
 
                 let upgrade = try await hokmd(["upgrade", "--pid", "\(repaired.child.pid)"])
                 let successor = upgrade.output.split(separator: " ").drop { $0 != "process" }

@@ -71,8 +71,6 @@ extension EndToEnd.Restarts {
             var party = Party(port: try #require(node.playersPort))
             let room = try await party.openRoom()
             try await fleet.stop([node])
-            let state = "\(fleet.folder)/\(node.name)"
-            #expect(access(state, F_OK) == 0 && access("\(state)/rooms.db", F_OK) != 0)
             node = try await fleet.restart(node)
             #expect(try await Party.watch(room, at: node)["code"] == "no_such_room")
         }

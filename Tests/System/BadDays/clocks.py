@@ -66,6 +66,8 @@ def test_a_node_that_is_forty_days_behind_costs_no_result_and_no_seat(world):
     world.site.wait_for(owed)
     nodes[0].wait_for_backlog(0)
     rooms = open_rooms(nodes[0])
-    assert [node.results() for node in nodes] == [set(owed)] * 3
     nodes[2].kill()
     expect_exact(nodes[0], rooms)
+    for node in nodes:
+        node.kill()
+        assert node.stored_results() == set(owed)

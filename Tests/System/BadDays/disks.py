@@ -80,7 +80,6 @@ def test_reads_that_fail_for_a_while_are_no_damage(world):
     world.site.answer_all(404)
     node, failing = world.node().run(), world.folder / "failing"
     owed, rooms = node.finish("owed", 20), open_rooms(node)
-    # Only results.db reaches the last offset.
     for offset, end in (0, node.kill), (4096, node.kill), (4096, node.stop), (100_000, node.stop):
         end()
         failing.touch()
@@ -97,8 +96,7 @@ def test_a_repair_waits_for_space(world):
     node, owed, rooms = start_on_small_disk(world, "move")
     node.stop()
     # The number of free pages in the header.
-    for name in "rooms.db", "results.db":
-        flip(node.state / name, 39)
+    flip(node.state / "store.db", 39)
     with full_disk(node):
         node.start(BINARY)
         node.wait_for_log("store not written")

@@ -63,4 +63,5 @@ def test_a_second_machine_stores_the_results_although_the_first_has_all_votes(wo
     matches = first.finish("early", 3)
     other = join(world, first, "m2")
     wait_for_survival(other, "the loss of any one node, but not of machine m1 (the quorum)")
-    wait("the second machine has the results", lambda: other.results() == set(matches))
+    other.kill()
+    assert other.stored_results() == set(matches)

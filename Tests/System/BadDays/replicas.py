@@ -1,4 +1,4 @@
-"""Nodes with the store, each on a machine of its own, and the faults of their disks."""
+"""Nodes, each on a machine of its own, and the faults of their disks."""
 
 import contextlib
 import re
@@ -11,9 +11,8 @@ from world import SiteNode, World
 
 def add_node(world: World, settings: dict[str, object] | None = None) -> SiteNode:
     number = len(world.nodes) + 1
-    node = world.node({"store": "true", "machine": f"m{number}", **(settings or {})})
-    node.preload("faults", HUNG_FILE=f"{node.state}.hung", FULL_FILE=f"{node.state}.full", SOCKET_MARK=number,
-                 HOKMD_TESTING=1)
+    node = world.node({"machine": f"m{number}", **(settings or {})})
+    node.preload("faults", HUNG_FILE=f"{node.state}.hung", FULL_FILE=f"{node.state}.full", SOCKET_MARK=number)
     return node
 
 

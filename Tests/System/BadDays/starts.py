@@ -4,16 +4,28 @@ import contextlib
 import sqlite3
 import subprocess
 
-from rooms import expect_exact, open_rooms
+from damage import pay_and_owe
+from replicas import wait_for_replicas
+from rooms import ask, expect_exact, open_rooms
 from world import set_host_name
 
 from support.keys import make_cluster_key
 from support.paths import BINARY
+from support.waiting import wait
 
 
 def edit(file, statement):
     with contextlib.closing(sqlite3.connect(file)) as database:
         database.executescript(statement)
+
+
+def expect_results(world, node, paid, owed):
+    """The IDs stay used, and the site gets only the results that it lacks."""
+    assert [node.order(match)[0] for match in paid + owed] == [200] * len(paid + owed)
+    world.site.answer_all(200)
+    node.webhooks("resend")
+    world.site.wait_for(owed)
+    assert all(world.site.requests.count(match) == 1 for match in paid)
 
 
 def test_a_node_keeps_its_name_on_a_renamed_machine_and_a_clone_does_not(world):
@@ -38,32 +50,55 @@ def test_a_start_with_a_wrong_setting_fails_and_the_next_has_all_rooms(world):
     (world.folder / "other").mkdir()
     make_cluster_key(BINARY, world.folder / "other")
     node = world.node().run()
-    rooms = open_rooms(node)
+    paid, rooms = node.finish("paid", 2), open_rooms(node)
     node.kill()
     for settings, remedy in [
         ({"key-file": "other/cluster.key"}, "put the former key back"),
         ({"key-file": None}, "key-file is no longer set"),
         ({"name": "typo"}, "set name to a1"),
         ({"cluster": "typo"}, "set cluster to hokm"),
-        ({"durability": "off", "webhook-url": None, "webhook-secret-file": None}, "set it to auto or move"),
-    ]:
+        ]:
         assert remedy in (line := node.refusal(settings)), line
     for change, undo, remedy in [
         ("PRAGMA user_version = 2", "PRAGMA user_version = 1", "run that release"),
-        ("ALTER TABLE records RENAME TO other", "ALTER TABLE other RENAME TO records", "undo that change"),
+        ("ALTER TABLE rooms RENAME TO other", "ALTER TABLE other RENAME TO rooms", "undo that change"),
     ]:
-        edit(node.state / "rooms.db", change)
+        edit(node.state / "store.db", change)
         assert remedy in (line := node.refusal()), line
-        edit(node.state / "rooms.db", undo)
+        edit(node.state / "store.db", undo)
     expect_exact(node.run(), rooms)
     assert node.former_files() == []
 
     # The remedy for a change that is meant.
     node.stop()
-    for file in node.state.glob("rooms.*"):
-        file.rename(world.folder / file.name)
+    (node.state / "rooms.discard").touch()
     node.settings["name"] = "meant"
-    assert node.run().members() == {"meant"}
+    assert node.run().members() == {"meant"} and node.results() == set(paid)
+
+
+def test_results_outlive_a_lost_key(world):
+    node = world.node().run()
+    paid, owed = pay_and_owe(world, node)
+    [room] = open_rooms(node, 1)
+    node.kill()
+    (world.folder / "cluster.key").unlink()
+    make_cluster_key(BINARY, world.folder)
+    assert "create the empty file rooms.discard" in node.refusal()
+    (node.state / "rooms.discard").touch()
+    expect_results(world, node.run(), paid, owed)
+    assert ask(node, "watch", room=room.code)["code"] == "no_such_room"
+    rooms = open_rooms(node, 1)
+    node.kill()
+    expect_exact(node.run(), rooms)
+
+
+def test_stored_rooms_continue_when_durability_is_switched_off(world):
+    node = world.node().run()
+    rooms = open_rooms(node, 2)
+    node.stop()
+    node.settings |= {"durability": "off", "webhook-url": None, "webhook-secret-file": None}
+    expect_exact(node.run(), rooms)
+    wait("the records are deleted", lambda: node.metric("hokmd_store_rooms") == 0)
 
 
 def test_other_wrong_settings_start_and_lose_nothing(world):
@@ -104,13 +139,10 @@ def test_a_start_waits_for_busy_files(world):
     owed, rooms = node.finish("owed", 3), open_rooms(node)
     node.stop()
     world.site.answer_all(200)
-    readers = {name: sqlite3.connect(node.state / name) for name in ("rooms.db", "results.db")}
-    for reader in readers.values():
+    with contextlib.closing(sqlite3.connect(node.state / "store.db")) as reader:
         reader.execute("BEGIN EXCLUSIVE")
-    node.spawn(BINARY)
-    for name, reader in readers.items():
-        node.wait_for_log(f"another process has {name} open")
-        reader.close()
+        node.spawn(BINARY)
+        node.wait_for_log("another process has store.db open")
     node.process.wait_until("it is ready", node.is_ready)
     expect_exact(node, rooms)
     world.site.wait_for(owed)
@@ -122,22 +154,59 @@ def test_results_wait_until_a_change_of_their_tables_is_undone(world):
     node = world.node().run()
     owed = node.finish("owed", 3)
     node.stop()
-    edit(node.state / "results.db", "ALTER TABLE cursors RENAME TO other")
+    edit(node.state / "store.db", "ALTER TABLE entries RENAME TO other")
     world.site.answer_all(200)
-    node.run().wait_for_alarm("the tables of results.db were changed")
-    edit(node.state / "results.db", "ALTER TABLE other RENAME TO cursors")
+    assert "the tables of store.db were changed" in node.refusal()
+    edit(node.state / "store.db", "ALTER TABLE other RENAME TO entries")
+    node.run()
     world.site.wait_for(owed)
     assert node.former_files() == []
 
 
-def test_the_rooms_of_a_former_cluster_stay_in_a_file(world):
-    node = world.node()
-    for former in "rooms.db.old", "rooms.db.old.2":
-        open_rooms(node.run(), 2)
+def test_a_former_cluster_leaves_its_results_to_the_next_and_its_rooms_in_a_file(world):
+    node = world.node().run()
+    paid, owed = pay_and_owe(world, node)
+    for former in "store.db.foreign.old", "store.db.foreign.old.2":
+        rooms = open_rooms(node, 2)
         node.stop()
         (node.state / "promises").write_text("damaged")
-        node.run().wait_for_alarm("belongs to another cluster")
-        node.stop()
+        assert node.run().order(paid[0])[0] == 200
+        node.wait_for_alarm("belongs to another cluster")
+        node.wait_for_log("results of another cluster imported")
+        assert ask(node, "watch", room=rooms[0].code)["code"] == "no_such_room"
         with contextlib.closing(sqlite3.connect(node.state / former)) as database:
-            assert database.execute("SELECT count(*) FROM records WHERE key >= 0").fetchone() == (2,)
+            assert database.execute("SELECT count(*) FROM rooms").fetchone()[0] >= 2
     assert {"promises.old", "promises.old.2"} < set(node.former_files())
+    expect_results(world, node, paid, owed)
+
+
+def test_nodes_that_join_another_cluster_bring_their_results(world):
+    first, second = world.node(), world.node()
+    world.run_cluster()
+    # The first one becomes a replica, and the second one does not.
+    single, spare = world.node().run(), world.node().run()
+    paid, owed = pay_and_owe(world, single)
+    owed += spare.finish("spare", 3)
+    for node in single, spare:
+        node.stop()
+        node.settings["join"] = first.address("gossip")
+        node.run().wait_for_log("results of another cluster imported")
+        if node is single:
+            wait_for_replicas([first, second, single])
+    expect_results(world, first, paid, owed)
+
+
+def test_a_backup_restores_the_results_and_a_move_also_the_rooms(world):
+    node = world.node().run()
+    paid, owed = pay_and_owe(world, node)
+    rooms = open_rooms(node, 1)
+    node.stop()
+    subprocess.run("mv a1 old && cp -a old a1 && touch a1/rooms.moved", shell=True, cwd=world.folder, check=True)
+    expect_exact(node.run(), rooms)
+    node.stop()
+    assert not (node.state / "rooms.moved").exists()
+    expect_exact(node.run(), rooms)
+    node.kill()
+    subprocess.run("rm -r a1/* && cp -a old/store.db old/store.db-* a1", shell=True, cwd=world.folder, check=True)
+    expect_results(world, node.run(), paid, owed)
+    assert ask(node, "watch", room=rooms[0].code)["code"] == "no_such_room"

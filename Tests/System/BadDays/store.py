@@ -5,9 +5,10 @@ import re
 import signal
 import subprocess
 
+from damage import flip_value, pay_and_owe
 from matches import Matches
 from replicas import add_node, broken_disk, wait_for_replicas
-from rooms import Room, ask
+from rooms import Room, ask, expect_exact, open_rooms
 from support.paths import BINARY
 from support.waiting import PATIENCE, wait
 from world import SiteNode, World
@@ -92,17 +93,21 @@ def test_the_only_replica_hands_its_file_over_to_its_next_process(world: World) 
     assert len(balancer.results()) == 4 and "not written" not in balancer.text()
 
 
-def test_a_node_stays_out_of_a_cluster_with_the_other_kind_of_storage(world: World) -> None:
-    def files(node: SiteNode) -> dict[str, bytes]:
-        return {str(path): path.read_bytes() for path in node.state.rglob("*") if path.is_file()}
-
-    for founded, other, word in ("true", "false", "with"), ("false", "true", "without"):
-        node, error = add_node(world, {"store": founded}).run(), f"was founded {word} --store"
-        joining = add_node(world, {"store": other, "join": node.address("gossip")})
-        assert joining.spawn(BINARY).wait(PATIENCE) == 78 and error in joining.text()
-        node.kill()
-        before, node.settings["store"] = files(node), other
-        assert error in node.refusal() and files(node) == before
-        check = subprocess.run([BINARY, "check", *node.options()], cwd=world.folder, env=node.environment,
-                               capture_output=True, text=True, timeout=PATIENCE, check=False)
-        assert check.returncode == 1 and error in check.stdout
+def test_the_keepers_of_a_mixed_cluster_survive_a_crash_with_damage_and_a_wrong_setting(world: World) -> None:
+    nodes = [world.node({"durability": "move"}) for _ in range(3)]
+    for node in nodes:
+        node.environment |= {"HOKMD_TESTING": "1", "HOKMD_STORE": "false"}
+    world.run_cluster()
+    node = nodes[0]
+    (paid, owed), rooms = pay_and_owe(world, node), open_rooms(node, 3)
+    for each in nodes:
+        each.kill()
+    assert "set name to a1" in node.refusal({"name": "typo"})
+    flip_value(node.state / "results.db", "SELECT data FROM entries")
+    flip_value(node.state / "rooms.db", "SELECT value FROM records WHERE key >= 0")
+    world.site.answer_all(200)
+    world.run_cluster()
+    expect_exact(node, rooms)
+    node.wait_for_alarm("only the entry")
+    wait("the result is back", lambda: node.results() == {*paid, *owed})
+    world.site.wait_for(owed)

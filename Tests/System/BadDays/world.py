@@ -4,6 +4,7 @@ import contextlib
 import os
 import shutil
 import socket
+import sqlite3
 import struct
 import subprocess
 import sys
@@ -86,15 +87,17 @@ class SiteNode(BareNode):
         wait(f"{match} is cancelled", lambda: self.request(f"/v1/matches/{match}", method="DELETE")[0] == 200)
 
     def results(self):
-        """The IDs of the results in this node's own ledger."""
+        """The IDs of the results that the store's primary lists."""
         found, cursor = set(), ""
         while cursor is not None:
-            def own_page(cursor=cursor):
-                page = self.get(f"/v1/matches?cursor={cursor}")
-                return page if page and page["answered_by"] == self.name else None
-            page = wait(f"{self.name} lists its results", own_page)
+            page = wait("the results are listed", lambda cursor=cursor: self.get(f"/v1/matches?cursor={cursor}"))
             found, cursor = found | {match["id"] for match in page["matches"]}, page["cursor"]
         return found
+
+    def stored_results(self):
+        """The IDs of the results on this node's own disk. The node must have ended."""
+        with contextlib.closing(sqlite3.connect(self.state / "store.db")) as database:
+            return {key for key, in database.execute("SELECT key FROM entries WHERE event = 'match.ended'")}
 
     def wait_for_backlog(self, count):
         wait(f"{count} undelivered events", lambda: (self.get("/v1/webhooks") or {}).get("undelivered") == count)
@@ -111,6 +114,12 @@ class SiteNode(BareNode):
     def webhooks(self, *words):
         return subprocess.check_output([BINARY, "webhooks", *words, "--admin", self.admin_address], text=True,
                                        timeout=PATIENCE)
+
+    def recover_store(self):
+        """Lets a single node continue from a disk that was rolled back."""
+        assert self.request("/v1/matches")[0] == 503
+        subprocess.run([BINARY, "recover", "--lost", self.name, "--admin", self.admin_address], check=True,
+                       stdout=subprocess.DEVNULL, timeout=PATIENCE)
 
     def former_files(self):
         return sorted(path.name for path in self.state.glob("*.old*"))

@@ -498,6 +498,22 @@ paths:
       responses:
         "200": {$ref: "#/components/responses/Done"}
         default: {$ref: "#/components/responses/Refusal"}
+  /v1/downgrade:
+    post:
+      operationId: downgrade
+      tags: [actions]
+      summary: Has the cluster store its data as release 0.3.0 does, until this node restarts.
+      description: If that takes over 5 s, the answer is 503 and the migration goes on. Repeat the request then.
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                by: {$ref: "#/components/schemas/By"}
+      responses:
+        "200": {$ref: "#/components/responses/Done"}
+        default: {$ref: "#/components/responses/Refusal"}
   /v1/keys/add:
     post:
       operationId: addKey

@@ -92,6 +92,16 @@ Status:
         restored_today: {type: integer}
         dealt_anew_today: {type: integer}
         lost_today: {type: integer}
+    migration:
+      description: It is null unless the cluster stores its data as release 0.3.0 does, or migrates.
+      type: [object, "null"]
+      properties:
+        state: {type: string, enum: [keepers, entering, leaving]}
+        held_by:
+          description: The nodes that run 0.3.0, or have got `hokmd downgrade`.
+          type: array
+          items: {type: string}
+        waits_for: {type: [string, "null"]}
     survives:
       description: The single losses after which games continue. It is null without a quorum.
       type: [object, "null"]

@@ -28,6 +28,7 @@ package enum AdminPath: String, CaseIterable, Sendable {
     case announce = "/v1/announce"
     case forget = "/v1/forget"
     case recover = "/v1/recover"
+    case downgrade = "/v1/downgrade"
     case invite = "/v1/invite"
     case addKey = "/v1/keys/add"
     case useKey = "/v1/keys/use"
@@ -86,6 +87,8 @@ package enum AdminAction: Hashable, Sendable {
     case forget(node: String)
     /// Continues a cluster without these voters, which were its majority.
     case recover(lost: [String])
+    /// Has the cluster store its data as release 0.3.0 does, until this node restarts.
+    case downgrade
     /// Issues an invitation for one new node. The answer is secret and never logged.
     case invite(expires: String?)
     /// Accepts an additional cluster key, given as a line of a key file. The line is secret and
@@ -127,6 +130,7 @@ package enum AdminAction: Hashable, Sendable {
         case .forget(let node): ("forget", ["subject": node])
         case .recover(let lost):
             ("recover", ["subject": lost.isEmpty ? nil : lost.joined(separator: ",")])
+        case .downgrade: ("downgrade", [:])
         case .invite(let expires): ("invite", ["expires": expires])
         case .addKey: ("keys add", [:])
         case .useKey(let id): ("keys use", ["subject": id])
@@ -213,6 +217,7 @@ enum AdminRoute: Hashable, Sendable {
         case .announce: return .perform(.announce(try body().announcement()))
         case .forget: return .perform(.forget(node: try body().required("node")))
         case .recover: return .perform(.recover(lost: try body().names("lost")))
+        case .downgrade: return .perform(.downgrade)
         case .invite:
             return .perform(.invite(expires: try body().line("expires", "a time")))
         case .addKey: return .perform(.addKey(try body().required("key")))

@@ -61,27 +61,21 @@ struct Daemon: Sendable {
         }
         if !isHidden { log.warning("core dumps", metadata: ["reason": "the kernel allows them"]) }
         let connectionsMax = raiseDescriptors(log)
-        try StoreSwitch(settings: settings).checkStoredView()
         let keyring = try KeyFile.keyring(of: settings)
         let policy = settings.mode.hasScaler ? try ScalerRuntime.InitialPolicy(settings) : nil
         try FilesCheck(settings: settings).requireUsable()
         let folder = settings.stateDirectory?.text
         var storeLoss: String?
         if let folder {
-            if settings.rooms.usesStore {
-                storeLoss = try ReplicaCheck(settings: settings, keyring: keyring, folder: folder)
-                    .run()
-            } else {
-                try await StoredRoomsCheck(settings: settings, keyring: keyring, folder: folder)
-                    .run(log: log)
-            }
+            storeLoss = try await StoredFormat(folder: folder).check(
+                settings, keyring: keyring, log: log)
             ClockFile(folder: folder).load(log: log)
         }
         // Before gossip starts: from then on the node is a member, and has to leave in order.
         let signals = await Signals(log: log)
         let inheritance = try await predecessor?.inherit(settings, connections: connectionsMax)
         let gossip = try await startGossip(keyring, inheriting: inheritance?.gossip, log: log)
-        StoreSwitch(settings: settings).watch(gossip)
+        MigrationReport.logChanges(of: gossip, to: log)
         if let folder {
             MachineFile(folder: folder).save()
             ClockFile(folder: folder).keepSaving()
@@ -111,7 +105,7 @@ struct Daemon: Sendable {
             services: (services + (scaler.map { [$0] } ?? [])).map {
                 .init(service: $0, successTerminationBehavior: .gracefullyShutdownGroup)
             }, logger: log)
-        configuration.maximumGracefulShutdownDuration = settings.stopTimeMax
+        configuration.maximumGracefulShutdownDuration = settings.replicaStopTimeMax
         let group = ServiceGroup(configuration: configuration)
         let parts = BalancerParts(
             settings: settings, node: node, gossip: gossip, admin: admin, supervisor: supervisor,
@@ -148,6 +142,11 @@ struct Daemon: Sendable {
         await scaler?.end()
         await gossip.close()
         try outcome.get()
+        if node.store?.hasFailedToDrain == true {
+            throw Failure(
+                .unavailable,
+                "no other disk has copied the store in time; keep this node's state-dir")
+        }
         log.info("stopped")
     }
 
@@ -163,9 +162,7 @@ struct Daemon: Sendable {
             predecessor?.report(error)
             Failure.exit(with: error)
         }
-        if predecessor != nil, let storage = parts.node.game?.storage {
-            await GameService.open(storage, settings)
-        }
+        if predecessor != nil { await parts.node.game?.storage.open() }
         guard let upgrader else { return }
         await upgrader.run()
         await group.triggerGracefulShutdown()

@@ -18,7 +18,8 @@ extension Settings {
         options.metadata = Metadata(
             modes: mode.modes, capacity: rooms.viewWeight, zone: location.label, version: version)
         options.metadata.deliversResults = deliversResults
-        options.metadata.capabilities = rooms.usesStore ? [.ours, .store] : .ours
+        options.metadata.capabilities = .ours
+        options.metadata.holdsKeepers = !allowsStore
         options.metadata.isSpot = isSpot
         options.metadata.machine = machineName
         return options

@@ -57,11 +57,15 @@ extension Settings {
     var roomsDrainTime: Duration { mode == .server ? .seconds(60) : .seconds(1) }
 
     /// How long a stop may take before the remaining services are cancelled. In mode `all` a node
-    /// must be gone 5 s after SIGTERM, unless another disk has to copy the store first.
+    /// must be gone 5 s after SIGTERM.
     var stopTimeMax: Duration {
-        // A replica has as long as a server, which service managers are configured to allow.
-        if rooms.usesStore, stateDirectory != nil { return playersSpread + .seconds(65) }
-        return mode == .all ? .milliseconds(4_500) : playersSpread + roomsDrainTime + .seconds(5)
+        mode == .all ? .milliseconds(4_500) : playersSpread + roomsDrainTime + .seconds(5)
+    }
+
+    /// The same if another disk may have to copy the store first. A replica has as long as a server,
+    /// which service managers are configured to allow.
+    var replicaStopTimeMax: Duration {
+        stateDirectory == nil ? stopTimeMax : playersSpread + .seconds(65)
     }
 
     var originPolicy: OriginPolicy { OriginPolicy(allowed: origins.map(\.text)) }

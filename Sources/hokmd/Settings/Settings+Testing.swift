@@ -13,8 +13,8 @@ extension Settings {
             "time-scale", \.timeScale, in: TimeScale(0.01)...TimeScale(100), inherited: .never,
             "Real seconds per second of this node's clock. Must be the same on all nodes."),
         Setting(
-            "store", \.rooms.usesStore, inherited: .always,
-            "Use the store instead of keepers and ledgers. Only for all nodes of a new cluster."),
+            "store", \.allowsStore, inherited: .always,
+            "With false, the cluster stores its data as release 0.3.0 does."),
     ]
 
     /// Throws if one of these options is used outside a test.

@@ -97,6 +97,12 @@ public final class SealedStore: Sendable {
     /// Has the present file put aside by the next write, which must replace all records.
     public func retireFile() { queue.async { [self] in withSession { $0.retireFile() } } }
 
+    /// Puts the file aside, open or not, and completes with whether it has moved one. The next write
+    /// must replace all records.
+    public func putAside(completion: @escaping @Sendable (Bool) -> Void) {
+        queue.async { [self] in completion(withSession { (try? $0.putAside()) ?? false }) }
+    }
+
     /// Completes when the disk has the change, with the time that this took.
     ///
     /// A failure keeps all earlier changes. The next write must then have `replacesAll`.

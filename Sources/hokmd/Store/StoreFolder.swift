@@ -81,9 +81,9 @@ final class StoreFolder {
     }
 
     /// Call this when the database names a new marker. That also completes a move.
-    func removeMarkers(except kept: Marker) {
+    func removeMarkers(except kept: Marker?) {
         unlinkat(folder.descriptor, Self.moved, 0)
-        let kept = Self.name(ofMarker: kept.number)
+        let kept = kept.map { Self.name(ofMarker: $0.number) }
         let names = (try? Folder.names(in: path)) ?? []
         for name in names where name.hasPrefix(Self.markerPrefix) && name != kept {
             unlinkat(folder.descriptor, name, 0)

@@ -126,6 +126,20 @@ struct StoreSession {
         folder = nil
     }
 
+    /// Keeps the file under another name. The next write that replaces all records begins a new one.
+    ///
+    /// - Returns: false if there is no file.
+    mutating func putAside() throws(StoreProblem) -> Bool {
+        close()
+        (state, sizeBytes) = (.unusable(.removed), 0)
+        defer { self.folder = nil }
+        let folder = try lockFolder()
+        guard (try? folder.database.exists()) != false else { return false }
+        try folder.database.putAside()
+        folder.removeMarkers(except: nil)
+        return true
+    }
+
     private mutating func lockFolder() throws(StoreProblem) -> StoreFolder {
         self.folder = nil
         let folder = try StoreFolder(path: directory)

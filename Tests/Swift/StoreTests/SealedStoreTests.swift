@@ -11,6 +11,19 @@ import Testing
 
     init() throws { disk = try Disk() }
 
+    @Test func `a file is put aside without its key, and only a write begins the next one`() throws
+    {
+        let (disk, keyring) = (try Disk(), Keyring(primary: Disk.otherKey))
+        try disk.fill()
+        var session = StoreSession(directory: disk.path, keyring: keyring)
+        let moved = [try session.putAside(), try session.putAside()]
+        #expect(moved == [true, false])
+        #expect(disk.names.allSatisfy { $0.hasPrefix("rooms.db.old") })
+        try session.store(.init(replacesAll: true, records: [(7, [7])]))
+        session.close()
+        #expect(try disk.run(keyring) == .init(records: [7: [7]]))
+    }
+
     @Test(arguments: [false, true])
     func `the next run loads what was written`(isKilled: Bool) throws {
         try disk.fill(isKilled: isKilled)

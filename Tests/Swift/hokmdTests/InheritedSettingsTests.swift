@@ -31,14 +31,16 @@ import Testing
         #expect(server.zone == nil && server.keyFile == nil && server.rooms.weight == 100)
     }
 
-    @Test func `only a test switches the store on, and launched servers inherit that`() throws {
-        #expect(throws: SettingsError.self) { try server(of: ["--store"]) }
-        let scaler = try Settings(flags: ["--store"], variable: { ["HOKMD_TESTING": "1"][$0] }) {
+    @Test func `only a test switches the store off, and launched servers inherit that`() throws {
+        #expect(throws: SettingsError.self) { try server(of: ["--store=false"]) }
+        let scaler = try Settings(
+            flags: ["--store=false"], variable: { ["HOKMD_TESTING": "1"][$0] }
+        ) {
             _ in []
         }
         let variables = [Settings.inheritedVariable: scaler.inheritedText]
-        #expect(try server(of: [], variables: variables).rooms.usesStore)
-        #expect(try !server(of: []).rooms.usesStore)
+        #expect(try !server(of: [], variables: variables).allowsStore)
+        #expect(try server(of: []).allowsStore)
     }
 
     @Test func `the server's own values take precedence, except the defaults in its file`() throws {

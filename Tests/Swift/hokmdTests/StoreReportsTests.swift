@@ -8,14 +8,16 @@ import Testing
 
 @Suite struct StoreReportsTests {
     /// Three voters on machines of their own, as `a` sees them. Each letter is a node.
-    private func cluster(replicas: String, disks: String = "abc", failed: String = "")
-        -> ClusterSnapshot
-    {
+    private func cluster(
+        replicas: String, disks: String = "abc", failed: String = "", phase: StorePhase? = .inUse,
+        holding: String = ""
+    ) -> ClusterSnapshot {
         let members = "abc".map { name in
             var metadata = Metadata(modes: .all, state: .ready, disk: 1)
             (metadata.machine, metadata.capabilities) = (
                 "\(name)", disks.contains(name) ? .store : []
             )
+            metadata.holdsKeepers = holding.contains(name)
             return ClusterMember(
                 Member(
                     name: "\(name)", address: Address(ipv4: 1, port: 1),
@@ -24,15 +26,17 @@ import Testing
         }
         var snapshot = ClusterSnapshot(cluster: "c", own: members[0], members: members)
         snapshot.seesMajority = true
+        var store = StoreView(
+            replicas: replicas.map {
+                .init(node: NodeID(name: "\($0)"), instance: 1, state: .current)
+            },
+            minimum: min(2, replicas.count))
+        store.phase = phase ?? .inUse
         snapshot.view = View(
             number: 1, lineage: GossipLimits.lineageMin,
             servers: members.map { .init(id: $0.id, instance: 1, zone: $0.name) },
             voters: Voters(members.map { VoterID(node: $0.id, disk: 1) }),
-            store: StoreView(
-                replicas: replicas.map {
-                    .init(node: NodeID(name: "\($0)"), instance: 1, state: .current)
-                },
-                minimum: min(2, replicas.count)))
+            store: phase.map { _ in store })
         return snapshot
     }
 
@@ -58,6 +62,21 @@ import Testing
         #expect(summary(failed: "b") == nil)
         status.awaited = []
         #expect(summary() == "The store waits for a, b: too few working disks with its data.")
+    }
+
+    @Test func `a migration names what it waits for, and a store that is not in use has no alarm`()
+    {
+        #expect(MigrationReport(cluster(replicas: "ab")) == nil)
+        let entering = cluster(replicas: "ab", failed: "b", phase: .entering)
+        #expect(StoreCauses(snapshot: entering, status: nil).ofCluster == nil)
+        #expect(MigrationReport(entering)?.waitsFor == "the return of b, or `hokmd forget`")
+        let leaving = MigrationReport(
+            cluster(replicas: "ab", phase: .leaving, holding: "c"), obstacle: "busy")
+        #expect(
+            leaving?.text
+                == "migrating back to that of 0.3.0, for c; the migration waits for a: busy")
+        #expect(leaving?.cause?.alarm.name == "migration_slow")
+        #expect(MigrationReport(cluster(replicas: "", phase: nil, holding: "c"))?.cause == nil)
     }
 
     @Test func `what a cluster survives follows from the listed replicas and their minimum`() {

@@ -22,6 +22,7 @@ extension AlarmKind {
         case .policyOverridden: "To keep this policy, select it in the policy file."
         case .serversNotSpread: "Start a server elsewhere, with another zone."
         case .singleLocation: "If games must go on then, add servers elsewhere."
+        case .migrationSlow: "`hokmd status` on each server shows what it waits for."
         case .auditNotWritable, .scalerAuditFails:
             "Free the disk of the audit log, or correct its permissions."
         case .keyFileNotWritten: "Write the key into the key-file, then reload."
@@ -29,7 +30,7 @@ extension AlarmKind {
         case .diskSlow: "Move the state-dir to a faster disk, or take other load off this one."
         case .storeNotWritable: "Free or repair that disk. The node then continues by itself."
         case .storeDiscarded:
-            "Find out why. The file stays as rooms.db.old; only rooms that no other node has are lost."
+            "Find out why. The file stays with the ending .old; only rooms that no other node has are lost."
         case .roomsNotStored: "Bring a node with a working state-dir back within reach."
         case .roomsNotRestored:
             "Run `hokmd forget NODE` for each one that has ended, or wait 150 s."

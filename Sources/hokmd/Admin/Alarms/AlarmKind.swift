@@ -23,6 +23,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
     case policyOverridden = "policy_overridden"
     case serversNotSpread = "servers_not_spread"
     case singleLocation = "single_location"
+    case migrationSlow = "migration_slow"
     // Alarms of one node, which reports them to the others.
     case auditNotWritable = "audit_not_writable"
     case keyFileNotWritten = "key_file_not_written"
@@ -74,7 +75,7 @@ package enum AlarmKind: String, CaseIterable, Sendable {
             .scalerNotSaved, .scalerTerminationsFail, .scalerDrainSlow, .scalerBadRelease,
             .scalerForeignInstances, .scalerBudgetSpent, .scalerBudgetBelowMinimum,
             .scalerFlapping, .scalerMetricsMissing, .webhookSecretRefused, .resultsTooLarge,
-            .authKeysRefused, .brandRefused, .serversNotSpread:
+            .authKeysRefused, .brandRefused, .serversNotSpread, .migrationSlow:
             .warning
         case .serverReplaced, .policyOverridden, .singleLocation: .info
         }
@@ -96,6 +97,8 @@ package enum AlarmKind: String, CaseIterable, Sendable {
         case .webhookFailing: .seconds(30)
         // Servers start one by one, and a machine may be rebooting.
         case .serversNotSpread, .singleLocation: .seconds(300)
+        // Copying a full results-size takes about a minute.
+        case .migrationSlow: .seconds(120)
         default: .zero
         }
     }

@@ -68,9 +68,6 @@ struct FilesCheck {
                 subject, .error, "\(file): \(SystemError.last); chown it to the user of the service"
             )
         }
-        do { try StoreSwitch(settings: settings).checkStoredView() } catch {
-            return CheckFinding(subject, .error, error.reason)
-        }
         return place
     }
 

@@ -16,7 +16,7 @@ struct StatusScreen {
         let table: KeyValuePairs<String, String?> = [
             "node": plain(node), "cluster": plain(status.cluster), "ready": readiness,
             "quorum": quorum, "survives": survival, "view": view.map(plain), "rooms": rooms,
-            "stored": stored,
+            "stored": stored, "format": status.migration.map { style.text($0.text, .warning) },
             "players": plain(players), "seats": seats.map(plain),
             "queue": plain("\(status.queue) waiting for a table"),
             "answers": availability.map(plain), "scaler": plain(scaler),

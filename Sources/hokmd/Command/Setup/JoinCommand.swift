@@ -134,9 +134,7 @@ struct JoinCommand: ParsableCommand {
             do {
                 try FormerCluster.leave(stateDirectory: folder)
                 try SealedStore.putAside(in: folder)
-                if file.settings.rooms.usesStore {
-                    try DatabaseFiles(path: "\(folder)/\(ReplicaFile.name)").putAside()
-                }
+                try ForeignFile.create(in: folder)
             } catch { throw Failure(.failed, "\(error)") }
         }
         try file.store(keyring)

@@ -27,6 +27,9 @@ struct OperatorActions {
         case .recover(let lost):
             return try await RecoverAction(gossip: gossip, reports: node.reports).perform(
                 lost: lost)
+        case .downgrade:
+            let folder = settings.stateDirectory?.text
+            return try await DowngradeAction(folder: folder, node: node, gossip: gossip).perform()
         case .announce(let text): return announce(text)
         case .invite(let expires):
             return try await InvitationDesk(settings: settings, node: node, gossip: gossip).issue(

@@ -35,7 +35,9 @@ struct NodeAdminSource: AdminSource {
 
     /// Whether a new store is about to take its first order.
     private var awaitsStore: Bool {
-        guard let store = gossip.snapshot.view?.store, node.uptime < Self.storeStartMax else {
+        guard let view = gossip.snapshot.view, view.usesStore, let store = view.store,
+            node.uptime < Self.storeStartMax
+        else {
             return false
         }
         return store.replicas.first.map { $0.state == .founding } ?? (node.store != nil)
@@ -46,6 +48,8 @@ struct NodeAdminSource: AdminSource {
         case .status:
             var status = await status()
             status.survives = Survival(gossip.snapshot, storing: status.storage?.keepers ?? [])
+            let obstacle = await ownTotals()?.storage.migrationObstacle
+            status.migration = MigrationReport(gossip.snapshot, obstacle: obstacle)
             return status
         case .members: return await members()
         case .rooms(let limit): return await rooms(limit: limit)
@@ -118,7 +122,7 @@ struct NodeAdminSource: AdminSource {
             families += Collectors.gateway(
                 listener.counters, connections: listener.connections)
         }
-        families += Collectors.store((try? await game.storage?.totals().get()) ?? KeeperTotals())
+        families += Collectors.store((try? await game.storage.totals().get()) ?? KeeperTotals())
         families += node.ledger?.families ?? []
         if let totals = try? await game.rooms?.totals().get() {
             families += Collectors.rooms(totals)

@@ -90,17 +90,23 @@ final class AlarmWatch: Sendable {
         if let broken = totals?.brokenRoomCause(on: node.name) { own.append(broken) }
         let store = StoreCauses(snapshot: snapshot, status: node.store?.status)
         if let cause = store.ofCluster { cluster.append(cause) }
-        if let cause = store.ofNode { own.append(cause) }
+        if snapshot.view?.usesStore == true, let cause = store.ofNode { own.append(cause) }
+        let migration = MigrationReport(snapshot, obstacle: totals?.storage.migrationObstacle)
+        if let cause = migration?.cause { cluster.append(cause) }
         let storage = StorageCauses(
             snapshot: snapshot, keeper: node.keeperTotals.withLock { $0 },
             rooms: storesRooms ? totals?.storage : nil)
         let ledger = node.ledger?.resultTotals
-        let results = ResultCauses(
-            name: node.name, ledger: ledger, waitedFor: totals?.storage.resultsWaitedFor ?? 0)
+        let results =
+            ResultCauses(
+                name: node.name, ledger: ledger, waitedFor: totals?.storage.resultsWaitedFor ?? 0
+            ).all
+            + ResultCauses(name: node.name, ledger: node.game?.storage.passiveFaults, waitedFor: 0)
+            .all
         // Gossip, the store and the ledger may find the same fault of the disk.
         // A loss of results matters more than one of rooms.
-        let lostResults = results.all.filter { $0.alarm.name == AlarmKind.storeDiscarded.rawValue }
-        for cause in lostResults + storage.all + results.all
+        let lostResults = results.filter { $0.alarm.name == AlarmKind.storeDiscarded.rawValue }
+        for cause in lostResults + storage.all + results
         where !own.contains(where: { $0.alarm.name == cause.alarm.name }) {
             own.append(cause)
         }

@@ -48,7 +48,7 @@ final class NodeSampler {
                 eventLoop: loop)
         }.get()
         return loop.scheduleRepeatedAsyncTask(initialDelay: .zero, delay: interval) { _ in
-            let keeper = node.game?.storage?.totals() ?? loop.makeSucceededFuture(KeeperTotals())
+            let keeper = node.game?.storage.totals() ?? loop.makeSucceededFuture(KeeperTotals())
             return sampler.value.rooms(on: loop).and(keeper).map { rooms, keeper in
                 node.keeperTotals.withLock { $0 = keeper }
                 sampler.value.measure(rooms)

@@ -45,7 +45,7 @@ struct ClockFile: Sendable {
         // Earlier releases have no such file, but write `probe` while they run. A backup has neither.
         return changeTime(of: "probe") ?? changeTime(of: "instance")
             ?? RecordStore(folder: folder).lastDay?.seconds
-            ?? changeTime(of: "results.db")
+            ?? changeTime(of: "store.db") ?? changeTime(of: "results.db")
     }
 
     private func changeTime(of name: String) -> Int64? {

@@ -15,7 +15,7 @@ final class LocalNode: Sendable {
         var rooms: RoomsService?
         /// Nil if the node has no player port.
         var players: PlayersRuntime?
-        var storage: (any NodeStorage)?
+        var storage: NodeStorage
 
         var listener: PlayerListener? { players?.listener }
     }
@@ -73,8 +73,8 @@ final class LocalNode: Sendable {
         }
     }
 
-    var ledger: (any ResultStore)? { game?.storage?.results }
-    var store: StoreService? { game?.storage as? StoreService }
+    var ledger: (any ResultStore)? { game?.storage.results }
+    var store: StoreService? { game?.storage.store }
 
     /// The address of the admin port; nil until it listens.
     var admin: HostPort? {

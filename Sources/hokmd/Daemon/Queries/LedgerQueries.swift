@@ -1,4 +1,5 @@
 import Admin
+import ClusterStore
 internal import Core
 import Gossip
 import JSON
@@ -13,11 +14,13 @@ struct LedgerQueries: Sendable {
 
     /// How long a ledger may take if another one can be asked after it.
     private static let attemptTimeMax = Duration.seconds(3)
+    private static let learnersQuery = NodeQuery(.webhooks, ["list": "learners"])
+    private static let learnersTimeMax = Duration.seconds(1)
     private static let retryInterval = TimeAmount.milliseconds(100)
 
     func ask(_ query: NodeQuery) async throws(AdminRefusal) -> NodeQueries.Answer {
         let ledgers = queries.gossip.snapshot.ledgers
-        if query.topic == .webhooks { return await status(of: ledgers) }
+        if query.topic == .webhooks { return await status(of: ledgers + learners(beside: ledgers)) }
         guard [.testWebhook, .resendWebhook].contains(query.topic) else {
             return try await askOne(of: ledgers, query)
         }
@@ -30,6 +33,10 @@ struct LedgerQueries: Sendable {
     }
 
     func answerHere(_ query: NodeQuery) async -> NodeAnswer {
+        if query == Self.learnersQuery {
+            let learners = queries.node.store?.status.learners ?? []
+            return .json(["nodes": learners.map(queries.gossip.snapshot.name)].encodedJSON)
+        }
         guard let ledger = queries.node.ledger else { return noLedger }
         return await LedgerAnswers(
             ledger: ledger, node: queries.node.name, loop: queries.gossip.eventLoop
@@ -109,6 +116,20 @@ struct LedgerQueries: Sendable {
         return answers
     }
 
+    /// The disks that catch up with the store. Only its primary has their names.
+    private func learners(beside replicas: [ClusterMember]) async -> [ClusterMember] {
+        let snapshot = queries.gossip.snapshot
+        let others = snapshot.participants.filter {
+            $0.metadata.hasStoreDisk && !replicas.map(\.id).contains($0.id)
+        }
+        guard snapshot.view?.usesStore == true, !others.isEmpty, let primary = replicas.first,
+            let answer = try? await queries.ask(
+                primary, Self.learnersQuery, within: Self.learnersTimeMax),
+            let names = try? [String: [String]](json: answer.json)["nodes"]
+        else { return [] }
+        return others.filter { names.contains($0.name) }
+    }
+
     private func status(of ledgers: [ClusterMember]) async -> NodeQueries.Answer {
         let reports = await askAll(ledgers, .webhooks).map { node, answer in
             var unknown = WebhooksReport.Keeper(node: node, role: "unknown")
@@ -143,7 +164,9 @@ extension ClusterSnapshot {
     /// The present replicas, with the primary first. Without the store, the present keepers that have
     /// a disk, with this node first.
     var ledgers: [ClusterMember] {
-        if view?.store != nil { return replicas.compactMap { self[$0] }.filter(\.status.isPresent) }
+        if view?.usesStore == true {
+            return replicas.compactMap { self[$0] }.filter(\.status.isPresent)
+        }
         let keepers = view.map(KeeperRoster(members).keepers) ?? []
         let all = present.filter { keepers.contains($0.id) && $0.canStoreRooms }
         return all.filter { $0.id == own.id } + all.filter { $0.id != own.id }

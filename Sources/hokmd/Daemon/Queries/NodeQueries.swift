@@ -72,6 +72,7 @@ struct NodeQueries: Sendable {
             return await LedgerQueries(queries: self).answerHere(query)
         case .query(let query): return await node.scaler?.answer(query) ?? starting
         case .post(let event): return await LedgerQueries(queries: self).storeHere(event)
+        case .adopt(let page): return await ForeignResults.storeHere(page, self)
         case .match(let bytes): return await answerHere(match: bytes)
         case .record(let events):
             guard let scaler = node.scaler else { return starting }

@@ -121,6 +121,8 @@ struct StatusReport: Codable {
     var storage: Storage?
     /// Nil without a quorum.
     var survives: Survival?
+    /// Nil while the cluster stays with the store.
+    var migration: MigrationReport?
 
     /// Sets the dashboard's headline numbers.
     mutating func addOverview(_ reading: ClusterReading, seats: Int, today: ActivityCounts) {

@@ -43,7 +43,7 @@ struct Survival: Codable, Equatable {
     init?(_ snapshot: ClusterSnapshot, storing: [String]) {
         guard let view = snapshot.view, snapshot.seesMajority else { return nil }
         let disks =
-            view.store != nil
+            view.usesStore
             ? snapshot.replicaNames
             : KeeperRoster(snapshot.members).keepers(in: view).map(snapshot.name).filter(
                 storing.contains)
@@ -125,7 +125,9 @@ private struct Dependencies {
 
     /// An unlisted disk counts, because it takes the place of a lost one.
     private func lacksReplicas(without lost: Set<NodeID>) -> Bool {
-        guard let store = view.store, disks.contains(where: lost.contains) else { return false }
+        guard view.usesStore, let store = view.store, disks.contains(where: lost.contains) else {
+            return false
+        }
         let left = nodes.filter { $0.metadata.hasStoreDisk && !lost.contains($0.id) }
         return Set(left.map { FailureDomain.machine.name(of: $0.metadata) ?? $0.name }).count
             < store.minimum

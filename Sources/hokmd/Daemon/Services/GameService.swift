@@ -8,7 +8,6 @@ import PlayerProtocol
 import Rooms
 import ServiceLifecycle
 import Sockets
-import Store
 
 /// Runs what a node does for players: its storage, and its rooms, its gateway, or both.
 struct GameService: Service {
@@ -23,8 +22,6 @@ struct GameService: Service {
     /// higher number than the node's clock gives. The node must adopt a newer one before it has
     /// rooms or links.
     private static let settlingMax = Duration.seconds(2)
-    /// How long the start waits for the store. A node whose disk hangs starts without it.
-    private static let loadingMax = Duration.seconds(5)
     /// The part of the stop time that is left for gossip to leave.
     private static let leavingTime = Duration.seconds(1)
     /// The time to close the store if the rooms and the players have used up the stop time.
@@ -39,9 +36,10 @@ struct GameService: Service {
         let loop = SocketLoop()
         node.loops.add(loop)
         defer { node.loops.remove(loop) }
-        let storage = try await makeStorage(on: loop)
+        let storage = try await NodeStorage(
+            settings, node: node, keyring: keyring, gossip: gossip, loop: loop, log: log)
         // In a handover the old process has the store until this one has taken over.
-        if inheritance == nil, let storage { await Self.open(storage, settings) }
+        if inheritance == nil { await storage.open() }
         let posting = Task { await node.siteEvents.run(NodeQueries(node: node, gossip: gossip)) }
         defer { posting.cancel() }
         var rooms: RoomsRuntime?
@@ -52,7 +50,7 @@ struct GameService: Service {
                     settings, on: loop, tokens: tokens, keyring: keyring, gossip: gossip,
                     node: node, log: log)
             }
-            if let rooms { await storage?.attach(rooms.service) }
+            if let rooms { await storage.attach(rooms.service) }
             players = try await startPlayers(rooms, tokens)
             let redirect = try await startRedirect(to: players)
             node.markRunning(
@@ -69,44 +67,16 @@ struct GameService: Service {
         }
     }
 
-    private func makeStorage(on loop: SocketLoop) async throws -> (any NodeStorage)? {
-        let identity = settings.linkIdentity(.keeper, of: gossip)
-        let observeWrite: @Sendable (Duration) -> Void = { [counted = node.counted] in
-            counted.storeWrites.record($0)
-        }
-        guard settings.rooms.usesStore else {
-            return try await KeeperService(
-                folder: settings.storeFolder,
-                ledger: try settings.makeLedger(gossip: gossip, log: log), identity: identity,
-                keyring: keyring, gossip: gossip, loop: loop, logger: log,
-                observeWrite: observeWrite)
-        }
-        guard let folder = settings.stateDirectory?.text else { return nil }
-        let disk = try StoreThread(
-            folder: folder, settings, keyring: keyring, log: log, observeWrite: observeWrite)
-        disk.meter.record(loss: node.storeLoss)
-        return try await StoreService(
-            disk, identity: identity, keyring: keyring, gossip: gossip, loop: loop, log: log)
-    }
-
-    static func open(_ storage: any NodeStorage, _ settings: Settings) async {
-        if storage is KeeperService, settings.storeFolder == nil,
-            let folder = settings.stateDirectory?.text
-        {
-            // The file would become outdated. `StoredRoomsCheck` has protected its rooms.
-            try? SealedStore.putAside(in: folder)
-        }
-        await storage.open(within: loadingMax)
-    }
-
     private func stop(
-        _ players: PlayersRuntime?, _ rooms: RoomsRuntime?, _ storage: (any NodeStorage)?,
+        _ players: PlayersRuntime?, _ rooms: RoomsRuntime?, _ storage: NodeStorage,
         isOrderly: Bool
     ) async {
-        let end = ContinuousClock.now + settings.stopTimeMax - Self.leavingTime
+        let hasStore = gossip.snapshot.view?.store != nil
+        let timeMax = hasStore ? settings.replicaStopTimeMax : settings.stopTimeMax
+        let end = ContinuousClock.now + timeMax - Self.leavingTime
         var timeLeft: Duration { max(Self.closingMin, end - .now) }
         let isReplaced = node.isReplaced
-        if isReplaced { await storage?.stop(within: timeLeft, flushes: false) }
+        if isReplaced { await storage.stop(within: timeLeft, flushes: false) }
         // Rooms that no server takes over stop first, so that no timer plays for their players.
         let parksFirst = isOrderly ? await rooms?.mustParkFirst ?? false : false
         if parksFirst { await rooms?.park(within: timeLeft) }
@@ -118,7 +88,7 @@ struct GameService: Service {
         if isOrderly { await node.store?.drain(within: timeLeft - Self.closingMin) }
         await rooms?.stop()
         guard !isReplaced else { return }
-        await storage?.stop(within: isOrderly ? timeLeft : Self.closingMin, flushes: isOrderly)
+        await storage.stop(within: isOrderly ? timeLeft : Self.closingMin, flushes: isOrderly)
     }
 
     private func startRedirect(to players: PlayersRuntime?) async throws -> RedirectServer? {

@@ -26,6 +26,8 @@ final class StoreLoop: LocalStore {
     private let log: Logger
     private var node: StoreNode
     private var phase = Phase.new
+    /// `number` counts the files that were put aside.
+    private var file = (isOpen: false, number: 0)
     private var cluster: ClusterUpdate?
     /// The servers to which the store needs links.
     private var servers: Set<NodeID> = []
@@ -37,12 +39,15 @@ final class StoreLoop: LocalStore {
 
     init(hub: LinkHub, disk: StoreThread, gossip: GossipService, log: Logger) {
         (self.hub, self.disk, self.gossip, self.log) = (hub, disk, gossip, log)
-        let own = gossip.snapshot.own
-        node = StoreNode(
-            ServerInstance(id: own.id, instance: own.instance), stamp: .random(in: 1 ... .max))
+        node = Self.newNode(gossip.snapshot.own)
         // Gossip gets no hints: the other links of this node and of the server give enough.
         hub.onEvent = { [unowned self] in handle($0) }
         hub.onFrame = { [unowned self] type, payload, link, _ in receive(type, payload, on: link) }
+    }
+
+    private static func newNode(_ own: ClusterMember) -> StoreNode {
+        StoreNode(
+            ServerInstance(id: own.id, instance: own.instance), stamp: .random(in: 1 ... .max))
     }
 
     private var loop: SocketLoop { hub.eventLoop }
@@ -60,10 +65,20 @@ final class StoreLoop: LocalStore {
     // MARK: Start and stop
 
     /// The node takes part at once, so that a primary whose disk hangs can name another one.
-    func open(_ opened: EventLoopPromise<Void>) {
+    func open(hasFile: Bool, _ opened: EventLoopPromise<Void>) {
         guard case .new = phase else { return opened.succeed() }
-        disk.open { opened.succeed() }
+        file.isOpen = hasFile || gossip.snapshot.view?.store != nil
+        if file.isOpen { disk.open { opened.succeed() } } else { opened.succeed() }
         phase = .running(gossip.subscribe(on: loop) { [bound] in bound.value.handle($0) })
+    }
+
+    /// Starts again without data, because the cluster has gone back to the keepers.
+    private func putFileAside() {
+        (file, node) = ((false, file.number + 1), Self.newNode(gossip.snapshot.own))
+        disk.close { [meter = disk.meter, log] in
+            StoredFormat(folder: meter.results.folder).putStoreAside(log: log)
+            meter.update { $0.failure = nil }
+        }
     }
 
     func drain(_ promise: EventLoopPromise<Void>) {
@@ -79,7 +94,7 @@ final class StoreLoop: LocalStore {
         let successors = snapshot.participants.filter {
             $0.metadata.hasStoreDisk && $0.state != .draining && $0.id != snapshot.own.id
         }
-        guard node.status.isListed, !successors.isEmpty else { return }
+        guard snapshot.replicas.contains(snapshot.own.id), !successors.isEmpty else { return }
         log.error(
             "replica leaves without a successor",
             metadata: [
@@ -97,6 +112,7 @@ final class StoreLoop: LocalStore {
         timer?.task.cancel()
         disk.meter.record(StoreStatus())
         let unlinked = hub.stop()
+        guard file.isOpen else { return unlinked.cascade(to: promise) }
         disk.close { unlinked.cascade(to: promise) }
     }
 
@@ -169,6 +185,11 @@ final class StoreLoop: LocalStore {
             hub.use(update.keyring)
             disk.use(update.keyring)
         }
+        if !file.isOpen, snapshot.view?.store != nil {
+            file.isOpen = true
+            disk.open {}
+            disk.use(update.keyring)
+        }
         if snapshot.replicaNames != before?.snapshot.replicaNames ?? [] {
             let names = snapshot.replicaNames.joined(separator: ",")
             log.info("store replicas", metadata: ["nodes": "\(names)"])
@@ -182,6 +203,10 @@ final class StoreLoop: LocalStore {
         for case .dismissed(let id) in update.events { run { $0.dismiss(id, now: $1) } }
         hub.keepLinks(to: snapshot, except: snapshot.own.id, only: servers)
         updateLocalLink()
+        if file.isOpen, let view = snapshot.view, view.store == nil {
+            disk.retireFileSoon(unlessOf: view.lineage)
+            putFileAside()
+        }
     }
 
     // MARK: Effects
@@ -202,8 +227,11 @@ final class StoreLoop: LocalStore {
             if let (rooms, linked) = local, linked != nil { rooms.receive(fromStore: batch) }
         case .send(let batch, let link): hub.send(.store, batch, on: link)
         case .run(let job):
-            disk.run(job) { [bound] result in
-                bound.eventLoop.execute { bound.value.run { $0.finished(result, now: $1) } }
+            disk.run(job) { [bound, number = file.number] result in
+                bound.eventLoop.execute {
+                    guard bound.value.file.number == number else { return }
+                    bound.value.run { $0.finished(result, now: $1) }
+                }
             }
         case .deliver(let entry): deliver(entry)
         case .request(let request): gossip.request(request)
@@ -236,8 +264,10 @@ final class StoreLoop: LocalStore {
 }
 
 extension ClusterSnapshot {
-    /// The store's replicas, present or not, with the primary first.
-    var replicas: [NodeID] { view?.store?.replicas.map(\.node) ?? [] }
+    /// The store's replicas, present or not, with the primary first; none while the keepers are in use.
+    var replicas: [NodeID] {
+        view?.usesStore == true ? view?.store?.replicas.map(\.node) ?? [] : []
+    }
     var replicaNames: [String] { replicas.map(name) }
 
     /// A node that is back without its state directory counts too.

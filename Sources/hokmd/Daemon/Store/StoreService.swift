@@ -6,17 +6,19 @@ import Logging
 import NIOCore
 import Rooms
 import Sockets
+import Synchronization
 
 /// Runs the store of a node with a state directory on one event loop: that of its rooms, if it has
 /// some.
-final class StoreService: NodeStorage, ResultStore {
+final class StoreService: ResultStore {
     private let state: NIOLoopBound<StoreLoop>
     private let disk: StoreThread
+    private let drainTimedOut = Atomic(false)
 
     /// It leaves time for the refusal to reach the node that has asked.
     private static let answerTimeMax = TimeAmount.seconds(3)
     /// A disk that takes longer to close its file hangs.
-    private static let closingTimeMax = Duration.seconds(2)
+    static let closingTimeMax = Duration.seconds(2)
     private static let notServing = LedgerFailure("the store is changing its primary or replicas")
 
     init(
@@ -34,7 +36,6 @@ final class StoreService: NodeStorage, ResultStore {
         }.get()
     }
 
-    var results: (any ResultStore)? { self }
     var site: SiteWebhook? { disk.site }
     var status: StoreStatus { disk.meter.status }
     var resultTotals: LedgerTotals { disk.meter.results }
@@ -46,7 +47,8 @@ final class StoreService: NodeStorage, ResultStore {
     // MARK: Start and stop
 
     func open(within time: Duration) async {
-        try? await wait(TimeAmount(time)) { $0.open($1) }
+        let hasFile = StoredFormat(folder: resultTotals.folder).hasStoreFile
+        try? await wait(TimeAmount(time)) { $0.open(hasFile: hasFile, $1) }
     }
 
     func attach(_ rooms: RoomsService) async {
@@ -56,10 +58,14 @@ final class StoreService: NodeStorage, ResultStore {
     /// Waits until another disk has this one's place. The node's server must have parked, and must
     /// keep its links, since it may relay for the replicas.
     func drain(within time: Duration) async {
-        try? await wait(TimeAmount(time)) { $0.drain($1) }
+        do { try await wait(TimeAmount(time)) { $0.drain($1) } } catch {
+            drainTimedOut.store(true, ordering: .relaxed)
+        }
     }
 
-    func stop(within time: Duration, flushes: Bool = false) async {
+    var hasFailedToDrain: Bool { drainTimedOut.load(ordering: .relaxed) }
+
+    func stop(within time: Duration) async {
         try? await wait(TimeAmount(min(time, Self.closingTimeMax))) { $0.close($1) }
     }
 
@@ -94,7 +100,7 @@ final class StoreService: NodeStorage, ResultStore {
 
     /// Throws unless this node serves in one view, which is `view` if given, until the last answer.
     @discardableResult
-    private func submit(_ commands: [StoreCommand], in view: UInt64? = nil) async throws
+    func submit(_ commands: [StoreCommand], in view: UInt64? = nil) async throws
         -> [StoreReply]
     {
         guard !commands.isEmpty else { return [] }

@@ -1,20 +1,5 @@
 import Ledger
-import NIOCore
-import Rooms
 import Store
-
-/// What a node runs to store rooms and results. Without the keepers, only `StoreService` is left.
-protocol NodeStorage: Sendable {
-    var results: (any ResultStore)? { get }
-
-    /// After `time` it returns, and the start continues.
-    func open(within time: Duration) async
-    /// Connects it with the server that runs on its event loop.
-    func attach(_ rooms: RoomsService) async
-    func totals() -> EventLoopFuture<KeeperTotals>
-    /// After `time` it returns, even if the disk hangs.
-    func stop(within time: Duration, flushes: Bool) async
-}
 
 /// A node's results and events, as the admin port uses them.
 protocol ResultStore: Sendable {

@@ -1,26 +1,21 @@
 import Gossip
 import Ledger
 import Logging
-import Rooms
 
 // Lets keepers and ledgers stand in for the store. This file is deleted with them.
 
 extension Settings {
-    /// The ledger of a node that has a state directory. It reads the secret file, which blocks.
-    func makeLedger(gossip: GossipService, log: Logger) throws(Failure) -> LedgerService? {
+    /// The ledger of a node that has a state directory.
+    func makeLedger(webhook: SiteWebhook?, gossip: GossipService, log: Logger) -> LedgerService? {
         guard let folder = stateDirectory?.text else { return nil }
         var options = LedgerService.Options(folder: folder, sizeMax: site.resultsSize.bytes)
-        if let site = try makeWebhook(log: log) {
+        if let site = webhook {
             (options.webhook, options.site) = (site.sender, site.address)
             options.events = site.events
         }
         options.announceFull = { isFull in gossip.update { $0.isLedgerFull = isFull } }
         return LedgerService(node: gossip.snapshot.own.id, options, logger: log)
     }
-}
-
-extension KeeperService: NodeStorage {
-    var results: (any ResultStore)? { ledger }
 }
 
 extension StoredLedger: ResultReader {

@@ -1,0 +1,61 @@
+import Gossip
+import Logging
+import Platform
+import Store
+import StoreFile
+
+/// Finds out from the stored view which files of a state directory are in use. Every method blocks.
+struct StoredFormat: Sendable {
+    let folder: String
+
+    /// More than any file of promises.
+    private static let bytesMax = 1 << 20
+
+    private var storePath: String { "\(folder)/\(ReplicaFile.name)" }
+    var hasStoreFile: Bool { (try? File.exists(storePath)) == true }
+
+    /// Gossip handles unreadable files.
+    private var promises: Promises? {
+        try? Promises(decoding: File.read("\(folder)/promises", bytesMax: Self.bytesMax))
+    }
+
+    /// Release 0.3.0 refuses a view with a store, also one that is only accepted.
+    var isReadByRelease03: Bool {
+        promises.map { $0.view?.store == nil && $0.voter.accepted?.view.store == nil } ?? true
+    }
+
+    /// Ends a start that would lose the data of the files in use. It runs before gossip.
+    ///
+    /// - Returns: what was lost, if the store's file had to be repaired.
+    func check(_ settings: Settings, keyring: Keyring, log: Logger) async throws(Failure) -> String?
+    {
+        let view = promises?.view
+        if view?.usesStore != true {
+            try await StoredRoomsCheck(settings: settings, keyring: keyring, folder: folder)
+                .run(log: log)
+        }
+        if let view, view.store == nil, hasStoreFile, !isStoreLocked(settings, keyring) {
+            let file = ReplicaFile(
+                folder: folder, sizeMax: settings.site.resultsSize.bytes, keyring: keyring)
+            _ = try? file.retire(unlessOf: view.lineage)
+            file.close()
+            putStoreAside(log: log)
+        }
+        return try ReplicaCheck(settings: settings, keyring: keyring, folder: folder).run()
+    }
+
+    /// A process that has the file open has a newer view.
+    private func isStoreLocked(_ settings: Settings, _ keyring: Keyring) -> Bool {
+        let file = ReplicaFile(
+            folder: folder, sizeMax: settings.site.resultsSize.bytes, keyring: keyring)
+        defer { file.close() }
+        do throws(StoreProblem) { try file.open() } catch { return error == .locked }
+        return false
+    }
+
+    /// A closed file misses changes of the key, and would then block the next migration.
+    func putStoreAside(log: Logger) {
+        guard hasStoreFile, (try? DatabaseFiles(path: storePath).putAside()) != nil else { return }
+        log.info("file put aside", metadata: ["file": "\(storePath)"])
+    }
+}

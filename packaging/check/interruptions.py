@@ -92,6 +92,6 @@ def check(machine: Any, root: str, say: Callable[[str], None]) -> None:
     change_keys(machine, say)
     machine.run("systemctl", "stop", "hokmd")
     machine.run("systemctl", "stop", "hokmd-server@*")
-    assert Path(root, "var/lib/hokmd/rooms.db").exists(), "the store is not where a purge deletes it"
+    assert Path(root, "var/lib/hokmd/store.db").exists(), "the store is not where a purge deletes it"
     machine.run("find", "/var/lib/hokmd", "-mindepth", "1", "-delete")
     machine.configure(dry_run="true")

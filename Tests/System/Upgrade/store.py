@@ -3,12 +3,14 @@
 import asyncio
 import json
 import re
+import subprocess
+from pathlib import Path
 from typing import Any
 
 from support.keys import write_secret
 from support.nodes import BareNode, Node, agree, cluster
 from support.player import Player
-from support.waiting import wait
+from support.waiting import PATIENCE, wait
 
 WITHOUT_STORE = ("0.1.0", "0.2.0")
 ORDER = {"seats": [{"user": "u1"}, *[{"bot": "easy"}] * 3], "join_within": "10m", "ref": {"stake": 50}}
@@ -18,6 +20,11 @@ def site_flags(folder: str) -> list[str]:
     """The options with which a node accepts orders."""
     write_secret(f"{folder}/keys.json", json.dumps({"keys": [{"kty": "oct", "k": "BQUF" * 11}]}))
     return ["--auth", "optional", "--auth-keys-file", f"{folder}/keys.json"]
+
+
+def downgrade(program: str, node: BareNode) -> None:
+    """Prepares the cluster of a node, which runs today's program, for an earlier release."""
+    subprocess.check_output([program, "downgrade", "--admin", node.admin_address, "--wait", str(PATIENCE)])
 
 
 def order(node: BareNode, name: str) -> None:
@@ -50,35 +57,6 @@ def outcome(node: BareNode, table: dict[str, Any]) -> str:
     return wait(f"an answer for room {table['room']}", answer, pause=0.2, details=lambda: node.text()[-2000:])
 
 
-def check_kept(folder: str, program: str, released: str) -> None:
-    """A release with a store and today's program each read all that the other has stored."""
-    node = BareNode(folder, "a1", "all")
-    tables: list[dict[str, Any]] = []
-    matches: dict[str, Any] = {}
-
-    def match(name: str) -> list[Any]:
-        answer = wait(f"an answer for {name}", lambda: node.get(f"/v1/matches/{name}"))
-        return [answer.get(field) for field in ("room", "state", "ref", "result")]
-
-    with cluster(program, folder, [node]):
-        node.flags = ["--dry-run", "--key-file", "cluster.key", "--state-dir", "state", *site_flags(folder)]
-        for number, binary in enumerate((released, program, released, program)):
-            node.start(binary)
-            wait("the node is ready", node.is_ready)
-            for table in tables:
-                assert outcome(node, table) == "joined", f"start {number} has lost a room"
-                assert ask(node, ("resume", {"token": table["token"], "version": 0}))["type"] == "joined"
-            assert {name: match(name) for name in matches} == matches, f"start {number} has changed a match"
-            tables.append(open_table(node))
-            waiting, ended = f"waiting-{number}", f"ended-{number}"
-            for name in waiting, ended:
-                order(node, name)
-            cancel(node, ended)
-            matches |= {name: match(name) for name in (waiting, ended)}
-            assert "waiting" in matches[waiting] and "ended" in matches[ended], matches
-            node.stop()
-
-
 def check_ignored(folder: str, program: str, released: str) -> None:
     """A release without a store ignores it, and no old room returns with the next upgrade."""
     node = BareNode(folder, "a1", "all", flags=["--dry-run", "--key-file", "cluster.key", "--state-dir", "state"])
@@ -94,6 +72,7 @@ def check_ignored(folder: str, program: str, released: str) -> None:
         old = open_table(node)
         run(program)
         assert outcome(node, old) == "joined", "the room was not stored"
+        downgrade(program, node)
         run(released)
         assert ask(node, ("watch", {"room": old["room"]}))["type"] == "error"
         open_table(node)
@@ -121,12 +100,15 @@ def check_cluster(folder: str, program: str, released: str) -> None:
         for node in nodes:
             node.start(program)
         wait("all are ready", lambda: agree(nodes))
+        assert not [*Path(folder).glob("*/rooms.db*"), *Path(folder).glob("*/results.db*")], "old files exist"
         ending, lasting = open_table(balancer), open_table(balancer)
+        downgrade(program, servers[0])
         replace_servers(released)
         joined = ask(balancer, ("resume", {"token": ending["token"], "version": 0}), ("leave", {}))
         assert joined["type"] == "joined", joined
         wait("the room ends", lambda: outcome(balancer, ending) == "no_such_room")
         replace_servers(program)
+        wait("the store is in use", lambda: not balancer.get("/v1/status")["migration"])
         for node in reversed(nodes):
             node.stop()
         for node in nodes:

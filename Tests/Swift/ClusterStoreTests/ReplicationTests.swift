@@ -94,6 +94,101 @@ import Testing
         #expect(stage.nodes[2].disk.contents.entries["m1"] != nil)
     }
 
+    @Test func `two disks that are rolled back below the floor wait for the third`() {
+        let stage = StoreStage(seed: 1)
+        stage.run(for: 1_000)
+        let backup = stage.nodes[0].disk.contents
+        stage.post("m1")
+        stage.run(for: 1_000)
+        stage.restart(stage.nodes[1])
+        stage.run(for: 2_000)
+        (stage.nodes[0].disk.contents, stage.nodes[1].disk.contents) = (backup, backup)
+        for node in stage.nodes { stage.restart(node) }
+        stage.nodes[2].asleepUntil = stage.now + 20_000
+        stage.run(for: 19_000)
+        #expect(stage.nodes.allSatisfy { $0.machine.status.servingView == nil })
+        stage.run(for: 5_000)
+        #expect(stage.nodes.contains { $0.machine.status.servingView != nil })
+        #expect(
+            stage.replicas.allSatisfy { stage.node($0.node).disk.contents.entries["m1"] != nil })
+    }
+
+    @Test(arguments: [2, 3], [false, true])
+    func `damaged replicas go on only if no other disk has data`(listed: Int, restarts: Bool) {
+        let stage = StoreStage(seed: 1)
+        stage.run(for: 1_000)
+        stage.post("m1")
+        stage.run(for: 1_000)
+        stage.choose(Array(stage.replicas.prefix(listed)))
+        for node in stage.nodes.prefix(listed) {
+            node.disk.contents.damage(stamp: node.id.rawValue) { _ in false }
+            if restarts { stage.restart(node) }
+        }
+        stage.run(for: 10_000)
+        #expect(stage.nodes.contains { $0.machine.status.servingView != nil } == (listed == 3))
+        // The voters refuse a recovery while a replica is current.
+        #expect(stage.replicas.allSatisfy { $0.state == (listed == 3 ? .current : .restarted) })
+    }
+
+    @Test func `a recovery continues from the newest disk, although the voters have listed others`()
+    {
+        let stage = StoreStage(seed: 1)
+        stage.run(for: 1_000)
+        stage.post("m1")
+        stage.run(for: 1_000)
+        for node in stage.nodes.prefix(2) { node.disk.contents = .init() }
+        for node in stage.nodes { stage.restart(node) }
+        stage.choose(
+            [0, 1, 3].map { .init(node: stage.nodes[$0].id, instance: 2, state: .founding) })
+        stage.run(for: 5_000)
+        #expect(
+            stage.replicas.allSatisfy {
+                $0.state == .current && stage.node($0.node).disk.contents.entries["m1"] != nil
+            })
+    }
+
+    @Test func `first batches that have never committed are no sign of a rollback`() throws {
+        let stage = StoreStage(seed: 1)
+        stage.run(for: 1_000)
+        for _ in 0..<3 {
+            stage.choose(stage.replicas)
+            let base = try #require(stage.nodes[2].disk.contents.state.position)
+            var next = base
+            (next.view, next.number) = (stage.view.number, base.number + 1)
+            try stage.nodes[2].disk.write(
+                [StoreBatch(base: base, position: next, rows: [])], keepsLog: true)
+        }
+        stage.choose(Array(stage.replicas.prefix(2)))
+        for node in stage.nodes { stage.restart(node) }
+        stage.run(for: 5_000)
+        #expect(stage.nodes.contains { $0.machine.status.servingView != nil })
+    }
+
+    @Test(arguments: [1, 2])
+    func `forgotten disks keep the minimum up only if one was listed`(listed: Int) {
+        let stage = StoreStage(seed: 1)
+        let list = StoreView(replicas: Array(stage.replicas.prefix(listed)), minimum: 2)
+        let choice = ReplicaChoice(list, in: stage.view, StoreRoster()) { _ in true }
+        let next = choice.next(synced: [list.replicas[0].node: 1], blocking: []) { _ in false }
+        #expect(next?.minimum == listed)
+    }
+
+    @Test func `a store that begins anew has no pause from the clock of the former one`() {
+        let stage = StoreStage(seed: 1)
+        stage.siteAnswer = .failed(reason: "down", retryAfter: nil)
+        stage.run(for: 30_000)
+        stage.post("m1")
+        stage.run(for: 1_000)
+        stage.siteAnswer = .accepted
+        stage.choose(
+            stage.replicas.map { .init(node: $0.node, instance: 1, state: .founding) },
+            floor: stage.view.number + 1)
+        stage.run(for: 2_000)
+        stage.post("m2")
+        stage.run(for: 2_000)
+        #expect(stage.delivered == ["m2"])
+    }
+
     @Test func `empty disks do not found the store again`() {
         let stage = StoreStage(seed: 1)
         stage.run(for: 1_000)

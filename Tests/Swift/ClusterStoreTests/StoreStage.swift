@@ -28,6 +28,7 @@ final class StoreStage {
     var random: SplitMix64
     /// Whether frames are lost and repeated.
     var isLossy = false
+    var siteAnswer = DeliveryOutcome.accepted
     private(set) var now: Milliseconds = 0
     private(set) var view: View!
     /// The result of each match that a client or the site has seen.
@@ -62,15 +63,17 @@ final class StoreStage {
         if view != nil { choose(replicas) }
     }
 
-    func choose(_ replicas: [StoreView.Replica]) {
+    func choose(_ replicas: [StoreView.Replica], floor: UInt64 = 0) {
         let renewed = replicas.map {
             node($0.node).instance == $0.instance
                 ? $0 : .init(node: $0.node, instance: node($0.node).instance, state: .restarted)
         }
+        var store = StoreView(replicas: renewed, minimum: 2, departed: [])
+        store.floor = max(floor, view?.store?.floor ?? 0)
         let next = View(
             number: (view?.number ?? 0) + 1, lineage: GossipLimits.lineageMin, servers: [],
             voters: Voters([]),
-            store: StoreView(replicas: renewed, minimum: 2, departed: []))
+            store: store)
         view = next
         for node in nodes { learn(next, on: node) }
     }
@@ -166,13 +169,15 @@ final class StoreStage {
                 (
                     nodes.randomElement(using: &random)!,
                     { [unowned self] in
-                        if request.view == view.number { choose(request.replicas) }
+                        if request.view == view.number {
+                            choose(request.replicas, floor: request.floor)
+                        }
                     }
                 ))
         case .deliver(let entry):
             see(entry)
-            delivered.insert(entry.key)
-            own.machine.delivered(entry.key, .accepted, now: now)
+            if siteAnswer == .accepted { delivered.insert(entry.key) }
+            own.machine.delivered(entry.key, siteAnswer, now: now)
         case .answered(let number, let reply): reply.map(checks[Int(number)])
         case .link, .fetchView: break
         }

@@ -115,6 +115,8 @@ struct StoreMachine {
         var header = stored
         if proposal.base?.stamp != proposal.position.stamp {
             clockOffset = header.time - now
+            // The clock of a recovered or newly entered store may be hours behind the former one.
+            deliveries.resume()
             header.scheduleLead += RetrySchedule.delays.upperBound + Self.unwrittenTimeMax
         }
         header.time = max(header.time, now + clockOffset)

@@ -26,7 +26,9 @@ struct Backup {
         guard call.lineage == newest.lineage, call.view >= newest.view else { return }
         newest.view = call.view
         guard let present = running?.caller else {
-            let keepsLog = turn.roster.nodes.contains { $0 != turn.own.id && $1.hasDisk }
+            let keepsLog = turn.roster.nodes.contains {
+                $0 != turn.own.id && $1.hasDisk || $1.needsKeepers
+            }
             return running = (turn.run(.serve(call, keepsLog: keepsLog)), caller)
         }
         if present.call.ticket == call.ticket, present.node == caller.node {

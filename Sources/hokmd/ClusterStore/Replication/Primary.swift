@@ -30,7 +30,7 @@ struct Primary {
         case resigning
     }
 
-    private(set) var replicas: ReplicaSet
+    var replicas: ReplicaSet
     private var phase = Phase.settling
     /// When the phase began.
     private(set) var since: Milliseconds
@@ -160,11 +160,15 @@ struct Primary {
             let newest = Settlement.newest(
                 of: replicas.list, in: view, answers: answers, roster: turn.roster,
                 after: turn.now - since)
-        else { return }
+        else {
+            if since + Follower.patience <= turn.now { replicas.distrustBrokenDisks(in: &turn) }
+            return
+        }
         guard newest == turn.own.id else { return replicas.yield(to: newest, in: &turn) }
         let base = answers[newest]?.position
-        guard base?.isRelated(to: view.lineage) ?? true else {
-            let start = StorePosition(lineage: view.lineage, view: 0, number: 0, stamp: 0)
+        let floor = replicas.list.floor
+        guard base.map({ $0.isRelated(to: view.lineage) && $0.view >= floor }) ?? true else {
+            let start = StorePosition(lineage: view.lineage, view: floor, number: 0, stamp: 0)
             return replicas.replaceOwnDisk(at: start, in: &turn)
         }
         prepare([], [], after: base, in: &turn)

@@ -18,6 +18,9 @@ struct ReplicaChoice {
         let staying = disks.filter { !roster.isLeaving($0) }
         if roster.machineCount(of: staying.filter(roster.isPresent)) >= 3 {
             minimum = 2
+        } else if listed.count < list.minimum, roster.machineCount(of: disks) < 3 {
+            // The other disks were never listed, and gossip has forgotten them. No operator could name them.
+            minimum = 1
         } else {
             // Only a decision lowers the number. A machine that has failed still counts.
             minimum = staying != disks && roster.machineCount(of: staying) < 3 ? 1 : list.minimum

@@ -147,18 +147,48 @@ struct ReplicaSet {
         {
             next.replicas =
                 next.replicas.prefix(StoreView.replicasMax - 1) + [
-                    .init(node: node, instance: peer.instance, state: .restarted)
+                    .init(
+                        node: node, instance: peer.instance,
+                        state: list.replicas[0].state == .founding ? .founding : .restarted)
                 ]
         }
         next.promote(node)
         request(next, in: &turn)
     }
 
-    private mutating func request(_ next: StoreView, in turn: inout StoreTurn) {
+    /// Asks for a view in which no replica that has lost data is `current`. The voters would refuse
+    /// `hokmd recover` otherwise.
+    mutating func distrustBrokenDisks(in turn: inout StoreTurn) {
+        var next = list
+        for (index, replica) in list.replicas.enumerated() where replica.state == .current {
+            guard let disk = answers[replica.node], disk.isDamaged || disk.position == nil else {
+                continue
+            }
+            next.replicas[index].state = .restarted
+        }
+        if next != list { request(next, in: &turn) }
+    }
+
+    /// Asks for a view with the same replicas.
+    mutating func requestView(endingMigration: Bool, in turn: inout StoreTurn) {
+        request(list, endsMigration: endingMigration, in: &turn)
+    }
+
+    private mutating func request(
+        _ next: StoreView, endsMigration: Bool = false, in turn: inout StoreTurn
+    ) {
         guard requested == nil, turn.seesMajority else { return }
         requested = next
-        turn.effects.append(
-            .request(
-                ReplicaRequest(view: view.number, replicas: next.replicas, minimum: next.minimum)))
+        var request = ReplicaRequest(
+            view: view.number, replicas: next.replicas, minimum: next.minimum)
+        // From now on, a replica without a batch of this view has been rolled back.
+        let allHaveView = next.replicas.allSatisfy { replica in
+            answers[replica.node]?.position.map {
+                ($0.lineage, $0.view) == (view.lineage, view.number)
+            } == true
+        }
+        request.floor = batch != nil && allHaveView ? view.number : next.floor
+        request.endsMigration = endsMigration
+        turn.effects.append(.request(request))
     }
 }

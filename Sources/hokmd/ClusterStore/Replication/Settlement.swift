@@ -5,19 +5,20 @@ internal import Gossip
 /// Decides from which disk a new primary continues.
 ///
 /// Each listed replica has all commits, unless its disk was damaged or rolled back. A rollback needs
-/// a restart, and shows only beside another disk. So these answers are enough:
+/// a restart, and shows only beside another disk or by the view's `floor`. So these answers are enough:
 ///
 /// | intact disks | enough |
 /// |---|---|
 /// | one whose process has synced a batch | yes |
 /// | two | yes |
 /// | one | if all others have answered or are declared gone |
-/// | none, but a damaged one | the same |
+/// | none, but a damaged one | if all other disks of the cluster are empty or declared gone |
 /// | none | only while the store is founded |
 ///
-/// Except in the first case, an unlisted disk may prove that all listed ones were rolled back. The
-/// store then waits for `hokmd recover`. A disk that is only one batch ahead proves nothing, since that
-/// batch may never have committed, and the store continues from it.
+/// Except in the first case, the unlisted disks are asked too, since the floor misses a rollback within
+/// the last views. One of them may be ahead by batches that have never committed: one for each view. The
+/// store then continues from it, which is right in either case. A greater lead proves that all listed
+/// disks were rolled back, and the store waits for `hokmd recover`. That continues from the newest disk.
 enum Settlement {
     /// A founder whose disk does not answer must not keep the store from starting.
     static let foundersAwaitedMax: Milliseconds = 5_000
@@ -35,9 +36,19 @@ enum Settlement {
         guard waited >= Follower.patience || !silent.contains(where: roster.isPresent) else {
             return nil
         }
-        let filled = list.replicas.filter {
-            answers[$0.node]?.position?.isRelated(to: lineage) == true
+        func position(of node: NodeID) -> StorePosition? {
+            answers[node]?.position.flatMap {
+                $0.isRelated(to: lineage) && $0.view >= list.floor ? $0 : nil
+            }
         }
+        func newest(among nodes: [NodeID]) -> NodeID? {
+            let filled = nodes.filter { position(of: $0) != nil }
+            let intact = filled.filter { answers[$0]?.isDamaged == false }
+            return (intact.isEmpty ? filled : intact).min {
+                position(of: $0)?.isNewer(than: position(of: $1)) == true
+            }
+        }
+        let filled = list.replicas.filter { position(of: $0.node) != nil }
         let intact = filled.filter { answers[$0.node]?.isDamaged == false }
         let isFounding = list.replicas.allSatisfy { $0.state == .founding }
         let isEnough =
@@ -45,32 +56,39 @@ enum Settlement {
             ? waited >= foundersAwaitedMax
             : intact.count >= 2 || intact.contains { $0.state == .current }
         guard isEnough || silent.isEmpty else { return nil }
+        if intact.isEmpty, !isFounding {
+            let others = roster.disks(in: view).filter { node in
+                !filled.contains { $0.node == node }
+            }
+            let mayKnowBetter = others.contains { node in
+                answers[node].map { $0.position?.isRelated(to: lineage) == true }
+                    ?? (roster.isPresent(node) || !roster.isLeaving(node))
+            }
+            guard !mayKnowBetter else { return nil }
+        }
         // What a current primary lacks has never committed, so it need not yield to an excluded server.
         let own = intact.first { $0 == list.replicas[0] && $0.state == .current }
-        let eligible = (intact.isEmpty ? filled : intact).filter {
+        let eligible = filled.filter {
             own == nil || $0 == own || !roster.isExcluded($0.node, from: view)
+        }.map(\.node)
+        guard !intact.contains(where: { $0.state == .current }) else {
+            return newest(among: eligible)
         }
-        let newest = eligible.map(\.node).min {
-            answers[$0]?.position?.isNewer(than: answers[$1]?.position) == true
+        let unlisted = roster.disks(in: view).filter {
+            list.replica($0) == nil && roster.isPresent($0)
         }
-        if let position = newest.flatMap({ answers[$0]?.position }), !isFounding,
-            !intact.contains(where: { $0.state == .current })
-        {
-            let unlisted = roster.disks(in: view).filter {
-                list.replica($0) == nil && roster.isPresent($0)
-            }
-            guard waited >= Follower.patience || unlisted.allSatisfy({ answers[$0] != nil }) else {
-                return nil
-            }
-            let ahead = unlisted.filter {
-                answers[$0]?.position.map { $0.lineage == lineage && $0.isNewer(than: position) }
-                    == true
-            }
-            guard ahead.allSatisfy({ answers[$0]?.position?.number == position.number + 1 }) else {
-                return nil
-            }
-            if let node = ahead.first(where: { answers[$0]?.isDamaged == false }) { return node }
+        guard waited >= Follower.patience || unlisted.allSatisfy({ answers[$0] != nil }) else {
+            return nil
         }
-        return newest ?? list.replicas.first { isFounding && answers[$0.node] != nil }?.node
+        if !isFounding {
+            guard let listed = newest(among: eligible).flatMap(position) else { return nil }
+            let isRolledBack = unlisted.compactMap(position).contains {
+                $0.isNewer(than: listed) && $0.number > listed.number
+                    && $0.number - listed.number - 1 > $0.view - min($0.view, listed.view)
+            }
+            guard !isRolledBack else { return nil }
+        }
+        return newest(among: eligible + unlisted)
+            ?? list.replicas.first { answers[$0.node] != nil }?.node
     }
 }

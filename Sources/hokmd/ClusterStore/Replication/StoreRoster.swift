@@ -11,6 +11,8 @@ public struct StoreRoster: Equatable, Sendable {
         let isDraining: Bool
         let hasDisk: Bool
         let hasWebhook: Bool
+        /// A migration reads the log, as a disk does that catches up.
+        let needsKeepers: Bool
         /// Its region, zone and machine.
         let domains: [String]
     }
@@ -30,8 +32,10 @@ public struct StoreRoster: Equatable, Sendable {
     ) {
         nodes[id] = Node(
             instance: instance, status: status, lineage: metadata.lineage,
-            isServer: metadata.modes.contains(.server), isDraining: metadata.state == .draining,
+            isServer: metadata.modes.contains(.server) && metadata.capabilities.contains(.store),
+            isDraining: metadata.state == .draining,
             hasDisk: metadata.hasStoreDisk, hasWebhook: metadata.deliversResults,
+            needsKeepers: metadata.needsKeepers,
             domains: [
                 metadata.region, metadata.location.name,
                 FailureDomain.machine.name(of: metadata) ?? "\(id)",

@@ -16,6 +16,8 @@ struct ViewHistory {
     private(set) var missingSince: Milliseconds?
     /// Until when other servers may still send the missing views; nil if they have had the time.
     private(set) var awaitedUntil: Milliseconds?
+    /// The newest view that has been awaited. An old gap may never close, and each new one needs its time.
+    private var awaitedView: UInt64 = 0
 
     init(wasSingleNode: Bool) {
         self.wasSingleNode = wasSingleNode
@@ -47,8 +49,8 @@ struct ViewHistory {
             awaitedUntil = nil
             return
         }
-        guard missingSince == nil else { return }
-        missingSince = now
+        guard missingSince == nil || missing.upperBound > awaitedView else { return }
+        (missingSince, awaitedView) = (missingSince ?? now, missing.upperBound)
         awaitedUntil = now + RoomSettings.historyAwaitedMax
     }
 

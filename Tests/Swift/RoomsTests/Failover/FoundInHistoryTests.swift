@@ -39,6 +39,20 @@ import Testing
         }!
     }
 
+    @Test func `a skipped view is awaited although older ones are missing for good`() {
+        var (map, history) = (ServerMap(), ViewHistory(wasSingleNode: false))
+        for (number, isAwaited) in [(3, true), (4, false), (6, true)] as [(UInt64, Bool)] {
+            let now = Milliseconds(number) * 10_000
+            _ = history.endWait(now: now)
+            map.learn(
+                View(
+                    number: number, lineage: GossipLimits.lineageMin, servers: [],
+                    voters: Voters([])))
+            history.updateMissing(in: map, now: now)
+            #expect((history.awaitedUntil != nil) == isAwaited)
+        }
+    }
+
     @Test func `a server that joined after a room's holders had left does not deny the room`() {
         let stage = ClusterStage.hosting(code, servers: 4)
         let pair = stage.gatewayMap.holders(of: code)

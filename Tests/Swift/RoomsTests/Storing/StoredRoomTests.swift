@@ -201,6 +201,7 @@ import Testing
         store.endsLeases = true
         stage.agree(on: [third])
         stage.preferredOwner = third
+        stage.players = [.init(session: SessionID(0))]
         stage.attach(0, .watch)
         #expect(stage.players[0].refusal == .unavailable)
         stage.wait(RoomSettings.newestCopyWaitMax)

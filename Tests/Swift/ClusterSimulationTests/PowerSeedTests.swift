@@ -21,9 +21,9 @@ import Testing
 
     /// Each bug has a short seed that finds it.
     @Test(
-        arguments: [(.storedBeforeWrite, 7), (.checkpointPassedAsExact, 3)]
+        arguments: [(.writeNotSynced, 1), (.checkpointPassedAsExact, 13)]
             as [(InjectedClusterBug, UInt64)])
-    func `an injected bug of keepers is found`(bug: InjectedClusterBug, seed: UInt64) {
+    func `an injected bug of the store is found`(bug: InjectedClusterBug, seed: UInt64) {
         let given = TestSeed.given ?? 1
         let first = given == 1 ? seed : given
         #expect(ClusterRun.search(for: bug, in: first..<first + 100) != nil)

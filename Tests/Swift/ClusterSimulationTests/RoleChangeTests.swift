@@ -11,6 +11,7 @@ import Testing
         var world = World(seed: 1)
         world.makeActors = { [NodeActor(on: $0, clients: clients, changesRoles: true)] }
         world.attach(clients)
+        clients.store.apply(to: &world)
         world.start(world.addNode(founders: 1))
         world.run(for: .seconds(5))
         world.act(clients.faultsEnded(now: world.now))

@@ -47,7 +47,7 @@ package struct BrokenPathRun {
 
     /// - Parameter hidesLinks: injects a bug: the nodes announce no broken links.
     package init(
-        seed: UInt64, hidesLinks: Bool = false, usesStore: Bool = false,
+        seed: UInt64, hidesLinks: Bool = false,
         reader: ((String) -> Void)? = nil
     ) {
         random = Randomness(seed: seed)
@@ -61,8 +61,8 @@ package struct BrokenPathRun {
         world.announcesBrokenLinks = !hidesLinks
         world.makeActors = { [NodeActor(on: $0, clients: clients)] }
         world.attach(clients)
-        if usesStore { clients.store = StoreRun(clients, seed: seed, faults: []) }
-        clients.store?.apply(to: &world)
+        clients.store = StoreRun(clients, seed: seed, faults: [])
+        clients.store.apply(to: &world)
         // The players of a node in mode `all` that dials no server have to go elsewhere.
         let isCombined = fault != .closedEgress && random.chance(0.3)
         let modes: [Metadata.Modes] =

@@ -55,12 +55,12 @@ package struct ClusterRun: FaultRun {
         seed: UInt64, minutes: Double = 1, interval: Duration? = nil,
         durability: Durability? = nil, scales: Bool = false,
         hasFriends: Bool = false, hasSite: Bool = false, hasCipher: Bool = false,
-        usesStore: Bool = false,
         bug: InjectedClusterBug = .none,
         variesPlacement: Bool = false, regions: Regions? = nil, reader: ((String) -> Void)? = nil
     ) {
         var random = Randomness(seed: seed)
         let hasSite = hasSite || bug.isOfSite
+        let hasDisks = seed % 8 != 5 || hasSite || scales || bug.isOfScalers || durability != nil
         let clients = SimulatedPlayers(
             seed: random.next(), tables: random.pick(1...4),
             areFriends: hasFriends || bug.isOfFriends, hasSite: hasSite,
@@ -69,9 +69,8 @@ package struct ClusterRun: FaultRun {
                 ?? (seed % 8 == 7 && !hasSite ? .off : seed % 8 == 6 ? .move : .auto),
             reader: reader)
         self.clients = clients
-        if usesStore {
-            clients.store = StoreRun(clients, seed: seed, faults: DiskFaults.Kind.allCases)
-        }
+        clients.storage.hasDisks = hasDisks
+        clients.store = StoreRun(clients, seed: seed, faults: DiskFaults.Kind.allCases)
         let cloud =
             scales || bug.isOfScalers
             ? Cloud(seed: random.next(), bug: bug) { clients.roomCount(at: $0) } : nil
@@ -94,24 +93,23 @@ package struct ClusterRun: FaultRun {
                 if seed % 2 == 1 { Machines(seed: seed).apply(to: &world) }
             }
             world.attach(clients, site: site, hasCipher: hasCipher)
-            if let store = clients.store {
-                store.apply(
-                    to: &world, sharesMachines: !variesPlacement && regions == nil, cloud: cloud)
-            } else if let cloud {
-                world.control { cloud.control(&$0, haveFaultsEnded: clients.faultsEndedAt != nil) }
-            }
+            world.hasDurableDisks = hasDisks
+            clients.store.apply(
+                to: &world, sharesMachines: !variesPlacement && regions == nil, cloud: cloud)
         }
     }
 
     /// Returns the first of these seeds that reveals an injected bug.
     package static func search(
-        for bug: InjectedClusterBug, in seeds: some Sequence<UInt64>, minutes: Double = 1,
-        usesStore: Bool = false
+        for bug: InjectedClusterBug, in seeds: some Sequence<UInt64>, minutes: Double = 1
     ) -> (seed: UInt64, finding: Violation)? {
-        if usesStore || bug.isOfStorage || bug.isOfSite {
+        if bug.isOfMigration {
+            return BugSearch.first(in: seeds) { MigrationRun(seed: $0, bug: $1 ? bug : .none) }
+        }
+        if bug.isOfStorage || bug.isOfSite {
             return BugSearch.first(in: seeds) { seed, hasBug in
                 PowerRun(
-                    seed: seed, minutes: minutes, hasSite: bug.isOfSite, usesStore: usesStore,
+                    seed: seed, minutes: minutes, hasSite: bug.isOfSite,
                     bug: hasBug ? bug : .none)
             }
         }
@@ -130,7 +128,7 @@ package struct ClusterRun: FaultRun {
     package mutating func injectFaults() { run.injectFaults() }
 
     package mutating func recover() {
-        if let store = clients.store { run.check(store.faults.end) }
+        run.check(clients.store.faults.end)
         run.recover()
         if let site { run.check(site.settle) }
         recovered = run.outcome
@@ -148,7 +146,8 @@ package struct ClusterRun: FaultRun {
             run: outcome, players: clients.statistics, singleFaults: singleFaults,
             faultDuration: min(run.plan.faultDuration, outcome.simulated),
             framesChecked: clients.oracle.deck.checked, scaling: cloud?.statistics,
-            site: site?.counts ?? [:], store: clients.store?.counts ?? [:],
-            setup: "durability=\(clients.storage.durability)", violation: run.world.violation)
+            site: site?.counts ?? [:], store: clients.store.counts,
+            setup: "durability=\(clients.storage.durability) disks=\(clients.storage.hasDisks)",
+            violation: run.world.violation)
     }
 }

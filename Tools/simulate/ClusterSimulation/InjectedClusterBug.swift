@@ -69,37 +69,25 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
 
     // Bugs in the storing of rooms, which need `PowerRun`.
 
-    /// A keeper confirms a batch before it is on disk.
-    case storedBeforeWrite
     /// A checkpoint is restored as if it had every move.
     case checkpointPassedAsExact
-    /// A keeper stores only the first checkpoint of an epoch, and so misses the ends of hands.
-    case checkpointDropped
-    /// A keeper does not store the records of a server that stops.
-    case finalRecordDropped
-    /// A keeper keeps the record of a room that has ended.
+    /// The store keeps the record of a room that has ended.
     case removalIgnored
-    /// A keeper starts without the contents of its store.
+    /// A replica starts without the contents of its file.
     case storeNotRead
-    /// A keeper takes a failed server for one that has ended.
+    /// A server takes a failed server for one that has ended.
     case endForged
     /// A server renews its lease without a majority.
     case leaseIgnored
 
-    // Bugs of orders and results, which the files in `Site` inject.
+    // Bugs of orders and results, which need a site.
 
-    /// A ledger answers before its commit is on disk.
-    case answeredBeforeCommit
     /// A failed request to the site counts as accepted.
     case failureIgnored
     /// Each request to the site has the present time in its body.
     case timestampRenewed
-    /// A ledger answers that it has no such entry.
+    /// The store answers that it has no such entry.
     case entryNotFound
-    /// A ledger starts without the contents of its file.
-    case ledgerNotRead
-    /// No ledger asks whether the rooms of open orders are lost.
-    case ordersNotChecked
     /// All orders of one ID have the same digest.
     case bodyNotCompared
     /// Every player counts as the first user of the order.
@@ -122,20 +110,22 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
     /// The ID of a pruned result can be used again.
     case prunedIDForgotten
 
-    /// The bugs that runs with the store must find.
-    package static let ofStore: [Self] =
-        onlyOfStore + [
-            .checkpointPassedAsExact, .removalIgnored, .storeNotRead, .endForged, .leaseIgnored,
-            .failureIgnored, .timestampRenewed, .entryNotFound,
-        ]
-    package static let onlyOfStore: [Self] = [
-        .writeNotSynced, .resultShownBeforeCommit, .primaryCommitsAlone, .refillLosesRooms,
-        .laterSavesIgnored, .exactPassedAsCheckpoint, .prunedIDForgotten,
-    ]
+    // Bugs of a migration, which need `MigrationRun`.
+    /// The store gets no rooms from a migration.
+    case roomsNotImported
+    /// The store gets no entries from the ledgers.
+    case entriesNotImported
+    /// The ledgers get no entries from the store.
+    case entriesNotExported
+
+    var isOfMigration: Bool {
+        [.roomsNotImported, .entriesNotImported, .entriesNotExported].contains(self)
+    }
 
     var isOfStorage: Bool {
         [
-            .storedBeforeWrite, .checkpointPassedAsExact, .checkpointDropped, .finalRecordDropped,
+            .writeNotSynced, .refillLosesRooms, .laterSavesIgnored, .exactPassedAsCheckpoint,
+            .checkpointPassedAsExact,
             .removalIgnored, .storeNotRead, .endForged, .leaseIgnored,
         ].contains(self)
     }

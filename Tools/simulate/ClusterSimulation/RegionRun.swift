@@ -39,6 +39,7 @@ package struct RegionRun {
         world.keptStatuses = [.suspect, .failed]
         world.makeActors = { [NodeActor(on: $0, clients: clients)] }
         regions.apply(to: &world)
+        clients.store.apply(to: &world, sharesMachines: false)
         if !hasLocalPlayers { world.attach(clients) }
         let count = 3 * regions.count
         for index in 0..<count {

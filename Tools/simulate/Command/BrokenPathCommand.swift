@@ -6,7 +6,6 @@ import Simulation
 /// prints for each kind of fault how long players waited.
 struct BrokenPathCommand {
     let seeds: Range<UInt64>
-    let usesStore: Bool
     let isTraced: Bool
 
     func run() throws {
@@ -14,7 +13,7 @@ struct BrokenPathCommand {
         var failed = 0
         for seed in seeds {
             var run = BrokenPathRun(
-                seed: seed, usesStore: usesStore, reader: isTraced ? { print($0) } : nil)
+                seed: seed, reader: isTraced ? { print($0) } : nil)
             let outcome = run.simulate()
             waits[outcome.fault, default: Measurements()].add(outcome.wait)
             guard let violation = outcome.violation else { continue }

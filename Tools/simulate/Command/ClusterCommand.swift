@@ -18,7 +18,7 @@ struct ClusterCommand {
     let hasFriends: Bool
     let hasSite: Bool
     let hasCipher: Bool
-    let usesStore: Bool
+    let migrates: Bool
     let variesPlacement: Bool
     let bug: InjectedClusterBug
     let isTraced: Bool
@@ -60,8 +60,8 @@ struct ClusterCommand {
             fflush(nil)
         }
         if hasFriends { print("received=" + Self.text(received)) }
-        if hasSite { print("site=" + Self.text(situations)) }
-        if usesStore { print("store=" + Self.text(store)) }
+        if hasSite || migrates { print("site=" + Self.text(situations)) }
+        print("store=" + Self.text(store))
         let took = Cores.seconds - start
         print(
             """
@@ -78,34 +78,35 @@ struct ClusterCommand {
 
     private func simulate(_ seed: UInt64) -> ClusterRun.Outcome {
         let reader: ((String) -> Void)? = isTraced ? { print($0) } : nil
+        if migrates {
+            var run = MigrationRun(
+                seed: seed, minutes: minutes, durability: durability, hasFriends: hasFriends,
+                bug: bug, reader: reader)
+            return run.simulate()
+        }
         if cutsPower {
             var run = PowerRun(
                 seed: seed, minutes: minutes, durability: durability, hasFriends: hasFriends,
-                hasSite: hasSite, usesStore: usesStore, bug: bug, reader: reader)
+                hasSite: hasSite, bug: bug, reader: reader)
             return run.simulate()
         }
         var run = ClusterRun(
             seed: seed, minutes: minutes, interval: interval, durability: durability,
             scales: scales, hasFriends: hasFriends, hasSite: hasSite, hasCipher: hasCipher,
-            usesStore: usesStore,
             bug: bug, variesPlacement: variesPlacement, regions: regions, reader: reader)
         return run.simulate()
     }
 
     private func findBugs() throws {
         var missed = 0
-        let others = InjectedClusterBug.allCases.filter {
-            !InjectedClusterBug.onlyOfStore.contains($0)
-        }
-        for each in usesStore ? InjectedClusterBug.ofStore : others where each != .none {
+        for each in InjectedClusterBug.allCases where each != .none {
             if bug != .none, bug != each { continue }
             let start = Cores.seconds
-            // Few seeds lose an ordered room. The offset leads from the first seed of CI to one that does.
-            let seeds = sequence(first: each == .ordersNotChecked ? first + 67 : first) {
+            let seeds = sequence(first: first) {
                 Cores.seconds - start < Self.searchSecondsMax ? $0 + 1 : nil
             }
             let found = ClusterRun.search(
-                for: each, in: seeds, minutes: minutes, usesStore: usesStore)
+                for: each, in: seeds, minutes: minutes)
             let took = Self.text(Cores.seconds - start)
             if found == nil { missed += 1 }
             print(

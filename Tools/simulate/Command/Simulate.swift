@@ -31,7 +31,9 @@ struct Simulate: ParsableCommand {
     @Option(help: "Stop after so many seconds, whatever is left.")
     var seconds: Int?
 
-    @Option(name: [.long, .customLong("mistake")], help: "Inject this bug.")
+    @Option(
+        name: [.long, .customLong("mistake")],
+        help: "Inject this bug; with --find-bugs, 'list' names them.")
     var bug: String?
 
     @Option(help: "Measure one scenario instead; 'list' names them.")
@@ -64,11 +66,8 @@ struct Simulate: ParsableCommand {
     @Flag(help: "With --cluster: a site that orders matches for its users, and receives results.")
     var site = false
 
-    @Flag(
-        help:
-            "With --cluster, --broken-paths or --find-bugs: the store instead of keepers and ledgers."
-    )
-    var store = false
+    @Flag(help: "With --cluster: from the keepers to the store and back, with a site and faults.")
+    var migration = false
 
     @Flag(help: "With --cluster: random regions, and servers that become canaries or stand by.")
     var placement = false
@@ -96,18 +95,18 @@ struct Simulate: ParsableCommand {
         if let durability, Durability(rawValue: durability) == nil {
             throw ValidationError("unknown durability '\(durability)'; expected auto, move or off")
         }
-        guard !site || durability != Durability.off.rawValue else {
-            throw ValidationError("--site needs stores; omit --durability off")
+        guard !(site || migration) || durability != Durability.off.rawValue else {
+            throw ValidationError("a site needs stored rooms; omit --durability off")
         }
-        guard !store || cluster || brokenPaths || findBugs else {
-            throw ValidationError("--store needs --cluster, --broken-paths or --find-bugs")
+        guard !migration || cluster && !power else {
+            throw ValidationError("--migration needs --cluster, and excludes --power")
         }
         guard !placement || roundTrip == nil else {
             throw ValidationError("--placement draws regions of its own; omit --round-trip")
         }
-        guard !power || !(scaling || placement || cipher || roundTrip != nil) else {
+        guard !(power || migration) || !(scaling || placement || cipher || roundTrip != nil) else {
             throw ValidationError(
-                "--power draws its own nodes; omit --scaling, --placement, --cipher and --round-trip"
+                "--power and --migration draw their own nodes; omit --scaling, --placement, --cipher and --round-trip"
             )
         }
     }
@@ -118,7 +117,11 @@ struct Simulate: ParsableCommand {
             let first = seed ?? UInt64.random(in: 1...(1 << 40))
             let range = first..<first + (seeds ?? (trace ? 1 : 100))
             if restarts { return try RestartCommand(seeds: range, isTraced: trace).run() }
-            return try BrokenPathCommand(seeds: range, usesStore: store, isTraced: trace).run()
+            return try BrokenPathCommand(seeds: range, isTraced: trace).run()
+        }
+        if findBugs, bug == "list" {
+            return print(
+                InjectedClusterBug.allCases.dropFirst().map(\.rawValue).joined(separator: "\n"))
         }
         if cluster || findBugs {
             try ClusterCommand(
@@ -126,7 +129,7 @@ struct Simulate: ParsableCommand {
                 minutes: minutes, interval: interval > 0 ? .seconds(interval) : nil,
                 cutsPower: power, durability: durability.flatMap(Durability.init), scales: scaling,
                 hasFriends: friends, hasSite: site,
-                hasCipher: cipher, usesStore: store, variesPlacement: placement,
+                hasCipher: cipher, migrates: migration, variesPlacement: placement,
                 bug: chosenBug(or: InjectedClusterBug.none), isTraced: trace, regions: regions
             ).run(findsBugs: findBugs)
             return

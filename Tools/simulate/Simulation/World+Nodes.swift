@@ -44,7 +44,8 @@ extension World {
 
     /// As in the product, the id of a launched server's disk shows that its promises end with it.
     private mutating func newDiskID(isLaunched: Bool) -> UInt64 {
-        isLaunched ? VoterID.newDisk(isVolatile: true, using: &random) : random.next() | 1
+        isLaunched || !hasDurableDisks
+            ? VoterID.newDisk(isVolatile: true, using: &random) : random.next() | 1
     }
 
     /// Adds a server like one that a scaler launches.
@@ -113,7 +114,8 @@ extension World {
         configuration.timing = timing
         if bug != .ignoredMachines { configuration.metadata.machine = machineOfNode(index) }
         configuration.metadata.isSpot = isSpotNode(index)
-        if usesStore { configuration.metadata.capabilities = [.ours, .store] }
+        if usesStore { configuration.metadata.capabilities = .ours }
+        configuration.metadata.holdsKeepers = node.holdsKeepers
         configuration.metadata.deliversResults = deliversResults && node.hasStateDirectory
         let local = local(index)
         var viewing = ViewMachine.Configuration(id: node.id, founders: node.founders)

@@ -45,6 +45,8 @@ package struct World {
     package var deliversResults = false
     /// Whether the nodes announce the store.
     package var usesStore = false
+    /// If false, no node offers a disk to the store. Votes still outlive a restart, so that any faults fit.
+    package var hasDurableDisks = true
     /// The zone of the node with an index, unless `addNode` is given one.
     package var zoneOfNode: (Int) -> String = { "z\($0 % 3)" }
     /// The machine of the node with an index; empty for a node that is alone on an unnamed one.

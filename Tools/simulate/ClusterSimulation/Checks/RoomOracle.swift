@@ -45,7 +45,7 @@ final class RoomOracle {
         var safe: (epoch: UInt64, holders: [ServerInstance])?
     }
 
-    /// The rooms that were restored without their latest state, for a reason that `RestoreOracle` has
+    /// The rooms that were restored without their latest state, for a reason that `RoomPromise` has
     /// accepted.
     private var excused: Set<UInt64> = []
     private(set) var fault: (Violation.Invariant, String)?

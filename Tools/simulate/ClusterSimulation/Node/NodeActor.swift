@@ -9,7 +9,7 @@ internal import PlayerProtocol
 internal import Rooms
 package import Simulation
 
-/// Simulates the parts of a node above gossip and views: a keeper, and rooms, a gateway or both, and
+/// Simulates the parts of a node above gossip and views: its disk, and rooms, a gateway or both, and
 /// their connections.
 package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thread runs a world.
     private let clients: SimulatedPlayers
@@ -20,9 +20,10 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     private var own: NodeID { instance.id }
     private(set) var rooms: RoomsActor?
     private(set) var gateway: GatewayActor?
-    private var disk: (any DiskActor)?
-    private var keeper: KeeperActor? { disk as? KeeperActor }
-    private var store: StoreActor? { disk as? StoreActor }
+    private var keeper: KeeperActor?
+    private var store: StoreActor?
+    /// Both of these, as far as the node has them.
+    private var disks: [any DiskActor] = []
     private var stop = NodeStop.notBegun
     private var links = NodeLinks(own: NodeID(rawValue: 0), instance: 0, purposes: [])
     private var effects: [ActorEffect] = []
@@ -45,7 +46,8 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         var next = min(links.nextDeadline, reportAt, roleChanges?.nextDeadline ?? .never)
         if let gateway { next = min(next, gateway.nextDeadline) }
         if let deadline = rooms?.nextDeadline { next = min(next, Instant(milliseconds: deadline)) }
-        return min(next, disk?.nextDeadline ?? .never, stop.deadline)
+        return min(
+            next, store?.nextDeadline ?? .never, keeper?.nextDeadline ?? .never, stop.deadline)
     }
 
     /// Whether the server's role will change again. The last change follows the end of the faults.
@@ -74,7 +76,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             links.wake(now: now, using: &generator)
             gateway?.wake(now: now)
             rooms?.wake(now: time)
-            disk?.wake(now: now)
+            for disk in disks { disk.wake(now: now) }
             if reportAt <= now {
                 reportAt = .never
                 rooms?.reportLoad(now: time)
@@ -84,7 +86,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             guard let rooms, rooms.parksAtOnce else { break }
             rooms.park(now: time)
             gateway?.drain(over: .zero, now: now)
-        case .ended(let nodes): disk?.recordEnd(of: nodes, now: now)
+        case .ended(let nodes): for disk in disks { disk.recordEnd(of: nodes, now: now) }
         case .view(let view): install(view, now: now)
         case .member(let member): update(member, now: now, using: &generator)
         case .keyring(let keyring):
@@ -124,7 +126,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         add(links.takeEffects())
         if let gateway { add(gateway.takeEffects()) }
         // A request may lead to a view at once, whose frames must follow those of this step.
-        if clients.store != nil { add(store?.takeRequests() ?? []) }
+        if let store { add(store.takeRequests()) }
         nextDeadline = stop == .done ? .never : deadline
         defer { effects = [] }
         return effects
@@ -136,7 +138,8 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
 
     private func start(_ member: Gossip.Member, now: Instant, using generator: inout Randomness) {
         instance = ServerInstance(id: member.id, instance: member.incarnation.instance)
-        var purposes: [LinkPurpose] = [.keeper]
+        let hasKeeper = clients.storage.keeperFiles != nil
+        var purposes: [LinkPurpose] = hasKeeper ? [.store, .keeper] : [.store]
         if member.metadata.modes.contains(.server) {
             rooms = RoomsActor(
                 instance: instance, wasSingleNode: clients.wasSingleNode(index),
@@ -150,13 +153,11 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             purposes.append(.gateway)
         }
         links = NodeLinks(own: own, instance: instance.instance, purposes: purposes)
-        if let run = clients.store {
-            disk = run.open(at: node, as: instance, links: links, rooms: rooms)
-        } else {
-            let store = clients.storage.open(at: node, now: clients.now, seed: generator.next())
-            disk = KeeperActor(
-                on: instance, store: store, links: links, rooms: rooms, clients: clients)
+        store = clients.store.open(at: node, as: instance, links: links, rooms: rooms)
+        if hasKeeper {
+            keeper = KeeperActor(instance, on: node, links: links, rooms: rooms, clients: clients)
         }
+        disks = ([store, keeper] as [(any DiskActor)?]).compactMap { $0 }
         if let rooms, let gateway {
             rooms.register(Self.local)
             gateway.linkUp(own, now: now)
@@ -167,7 +168,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
     private func update(_ member: Gossip.Member, now: Instant, using generator: inout Randomness) {
         let time = now.milliseconds
         rooms?.update(member, now: time)
-        disk?.update(member, now: now)
+        for disk in disks { disk.update(member, now: now) }
         guard member.id == own else {
             links.updateMember(member, now: now, using: &generator)
             if let forged = rooms?.bugs.forgedView(without: member, after: rooms?.manager.map.view)
@@ -193,7 +194,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
         clients.oracle.learned(view, by: instance)
         clients.site?.installed(view, at: node)
         rooms?.install(view, now: now.milliseconds)
-        disk?.install(view, now: now)
+        for disk in disks { disk.install(view, now: now) }
         gateway?.install(view, now: now)
         if rooms == nil { effects.append(.ready) }
     }
@@ -211,12 +212,14 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             stop = .storing
             clients.oracle.ended(node: index)
             // The store needs the parked server, which relays its messages.
-            if clients.store == nil {
-                (rooms, reportAt) = (nil, .never)
-                links.stopAllButKeeper(now: now, using: &generator)
-            }
-            disk?.beginStop(now: now)
-        case .storing where disk?.hasStopped ?? true:
+            store?.beginStop(now: now)
+        case .storing where store?.hasStopped ?? true:
+            stop = .keeping
+            guard let keeper else { break }
+            (rooms, reportAt, store, disks) = (nil, .never, nil, [keeper])
+            links.stopAllButKeeper(now: now, using: &generator)
+            keeper.beginStop(now: now)
+        case .keeping where keeper?.hasStopped ?? true:
             stop = .done
             clients.stopped(index)
         default: return false
@@ -226,7 +229,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
 
     // MARK: Effects
 
-    /// Passes effects between the links, the rooms, the keeper and the gateway until none is left.
+    /// Passes effects between the links, the rooms, the disk and the gateway until none is left.
     private func finishStep(now: Instant, using generator: inout Randomness) {
         repeat {
             performRoomEffects(now: now, using: &generator)
@@ -236,7 +239,8 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
                     performRoomEffects(now: now, using: &generator)
                 }
             }
-        } while disk?.performEffects(into: &effects, now: now, using: &generator) == true
+        } while store?.performEffects(into: &effects, now: now, using: &generator) == true
+            || keeper?.performEffects(into: &effects, now: now, using: &generator) == true
             || flushGateway(now: now)
     }
 
@@ -307,12 +311,17 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
 
     // MARK: Links
 
+    private func disk(of link: NodeLinks.Route) -> (any DiskActor)? {
+        link.purpose == .store ? store : keeper
+    }
+
     private func handle(_ event: NodeLinks.Event, now: Instant) {
         let time = now.milliseconds
         switch event {
-        case .up(let link) where link.isOfOwnKeeper:
-            disk?.linkUp(link.serverLink.id, to: link.serverLink.peer, now: now)
-        case .down(let link) where link.isOfOwnKeeper: disk?.linkDown(link.serverLink.id, now: now)
+        case .up(let link) where link.isOfOwnDisk:
+            disk(of: link)?.linkUp(link.serverLink.id, to: link.serverLink.peer, now: now)
+        case .down(let link) where link.isOfOwnDisk:
+            disk(of: link)?.linkDown(link.serverLink.id, now: now)
         case .up(let link):
             // A lobby considers a server full from the loss of a link until its next report.
             if link.purpose == .node { reportedLoad = nil }
@@ -343,7 +352,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             return
         }
         do throws(WireError) {
-            if link.isOfOwnKeeper {
+            if link.isOfOwnDisk {
                 let id = link.serverLink.id
                 if type == .store {
                     store?.receive(try FrameBatch(decoding: payload), on: id, now: now)
@@ -360,25 +369,4 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             clients.oracle.expect(false, .rest, "a node received a malformed frame: \(error)")
         }
     }
-}
-
-extension NodeLinks.Route {
-    fileprivate var isOfOwnGateway: Bool { isDialled && purpose == .gateway }
-    fileprivate var isOfOwnKeeper: Bool { isDialled && purpose == .keeper }
-
-    fileprivate var serverLink: ServerLink {
-        ServerLink(
-            id: LinkID(UInt64(id.number)), peer: ServerInstance(id: node, instance: instance),
-            purpose: purpose, direction: isDialled ? .dialled : .accepted)
-    }
-}
-
-extension WorldLinkID {
-    init(_ link: LinkID) { self.init(number: Int(link.rawValue)) }
-}
-
-extension Instant {
-    init(milliseconds: Milliseconds) { self.init(nanoseconds: milliseconds * 1_000_000) }
-
-    var milliseconds: Milliseconds { nanoseconds / 1_000_000 }
 }

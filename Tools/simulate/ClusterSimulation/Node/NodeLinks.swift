@@ -70,8 +70,8 @@ final class NodeLinks {
     private let own: NodeID
     private let listeningHub: Hub
     private let diallingHubs: [Hub]
-    /// The servers that the node's keeper links to, and what is needed to dial them.
-    private var keptServers: Set<NodeID> = []
+    /// The servers that the node's keeper and store link to, and what is needed to dial them.
+    private var keptServers: [LinkPurpose: Set<NodeID>] = [:]
     private var members: [NodeID: Member] = [:]
     private var sockets: [WorldLinkID: Connection] = [:]
     /// The connections that are not established yet, oldest first.
@@ -82,7 +82,7 @@ final class NodeLinks {
     private(set) var events: [Event] = []
     private(set) var nextDeadline = Instant.never
 
-    /// - Parameter purposes: the node dials every server once for each of these, but as a keeper
+    /// - Parameter purposes: the node dials every server once for each of these, but for a disk
     ///   only those of `keepLinks`.
     init(own: NodeID, instance: UInt64, purposes: [LinkPurpose]) {
         self.own = own
@@ -127,7 +127,8 @@ final class NodeLinks {
         members[member.id] = member
         for hub in diallingHubs {
             let isWanted =
-                !hub.isStopped && (hub.purpose != .keeper || keptServers.contains(member.id))
+                !hub.isStopped
+                && (!hub.purpose.isOfDisk || keptServers[hub.purpose]?.contains(member.id) == true)
             let changes = hub.registry.updateMember(
                 member.id, instance: member.incarnation.instance, status: member.status,
                 modes: isWanted ? member.metadata.modes : [], address: member.address, now: now)
@@ -135,9 +136,12 @@ final class NodeLinks {
         }
     }
 
-    func keepLinks(to servers: Set<NodeID>, now: Instant, using generator: inout Randomness) {
-        let changed = servers.symmetricDifference(keptServers).sorted()
-        keptServers = servers
+    func keepLinks(
+        _ purpose: LinkPurpose, to servers: Set<NodeID>, now: Instant,
+        using generator: inout Randomness
+    ) {
+        let changed = servers.symmetricDifference(keptServers[purpose] ?? []).sorted()
+        keptServers[purpose] = servers
         for member in changed.compactMap({ members[$0] }) {
             updateMember(member, now: now, using: &generator)
         }
@@ -257,8 +261,8 @@ final class NodeLinks {
             case .close(let id, let ending):
                 guard let connection = hub.connections[id] else { continue }
                 end(connection, ending, now: now, using: &generator)
-            // No view depends on the links of a scaler or a keeper.
-            case .report where hub.purpose == .scaler || hub.purpose == .keeper: break
+            // No view depends on the links of a scaler or a disk.
+            case .report where hub.purpose == .scaler || hub.purpose.isOfDisk: break
             case .report(let links):
                 hub.brokenLinks = links
                 let lists = diallingHubs.map(\.brokenLinks)
@@ -269,7 +273,7 @@ final class NodeLinks {
     }
 
     private func pass(_ hint: GossipHint?, of hub: Hub) {
-        guard hub.purpose != .keeper else { return }
+        guard !hub.purpose.isOfDisk else { return }
         switch hint {
         case .alive(let node): effects.append(.confirmAlive(node))
         case .fetchView(let number, let node): effects.append(.newerView(number, at: node))

@@ -6,10 +6,12 @@ enum NodeStop: Equatable {
     case closingSockets
     /// Other servers take the rooms over.
     case draining(until: Instant)
-    /// The keepers store the rooms that are left.
+    /// The rooms that are left are stored.
     case parking(until: Instant)
-    /// The node's own keeper waits for other servers that stop.
+    /// The node's replica waits for another disk, or for other servers that stop.
     case storing
+    /// The node's keeper does the latter.
+    case keeping
     case done
 
     static let parkTimeMax = Duration.seconds(3)
@@ -19,7 +21,7 @@ enum NodeStop: Equatable {
     var deadline: Instant {
         switch self {
         case .draining(let until), .parking(let until): until
-        case .notBegun, .closingSockets, .storing, .done: .never
+        case .notBegun, .closingSockets, .storing, .keeping, .done: .never
         }
     }
 }

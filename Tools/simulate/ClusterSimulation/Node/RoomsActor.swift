@@ -23,9 +23,7 @@ final class RoomsActor {
     private var regions: [NodeID: String] = [:]
     private var roster = KeeperRoster()
     private var seesMajority = true
-    let watch: StorageWatch
-    /// Takes the place of `watch` in a run with the store.
-    private let storeWatch: ServerWatch?
+    private let watch: ServerWatch
     /// The newest version of each room that was sent since the oracle last checked the rooms.
     private var shown: [UInt64: UInt64] = [:]
     /// Whether the server had an effect since the oracle last checked its rooms.
@@ -39,10 +37,8 @@ final class RoomsActor {
     ) {
         self.clients = clients
         bugs = RoomBugs(clients.bug, instance: instance)
-        watch = StorageWatch(clients)
-        storeWatch = clients.store.map(ServerWatch.init)
+        watch = ServerWatch(in: clients.store)
         var settings = RoomSettings()
-        settings.usesStore = clients.store != nil
         settings.durability = clients.storage.durability
         settings.reportsResults = hasWebhook
         settings.capacity = clients.capacity
@@ -79,6 +75,7 @@ final class RoomsActor {
     var isDrained: Bool { manager.isDrained(hasOtherServer: hasOtherServer) || manager.isParked }
     /// Whether a stop stores the rooms before it closes the players' sockets.
     var parksAtOnce: Bool { !hasOtherServer && !server.storageStatus.keepers.isEmpty }
+    var storageStatus: StorageStatus { read { $0.storageStatus } }
     var hasParked: Bool { server.hasParked }
 
     /// The change of the node's metadata for a `ready` effect.
@@ -133,7 +130,7 @@ final class RoomsActor {
 
     func install(_ view: View, now: Milliseconds) {
         guard !bugs.ignoresViews else { return }
-        storeWatch?.startWaiting(now: now)
+        watch.installed(view, now: now)
         updateCluster(views: [clients.bug.passingToServer(view)], now: now)
         for peer in bugs.serversWithForgedOffers(in: view) {
             run {
@@ -159,15 +156,13 @@ final class RoomsActor {
 
     func linkUp(_ link: ServerLink, now: Milliseconds) {
         clients.reader?("\(id): link up: \(link)")
-        watch.linkUp(link)
         for lost in bugs.linkUp(link) { run { $0.linkDown(lost, now: now) } }
         run { $0.linkUp(link, now: now) }
     }
 
     func linkDown(_ link: ServerLink, now: Milliseconds) {
         clients.reader?("\(id): link down: \(link)")
-        watch.linkDown(link)
-        storeWatch?.linkDown(link.id, now: now)
+        if link.purpose == .store { watch.linkDown(link.id, now: now) }
         if !bugs.hideLoss(of: link) { run { $0.linkDown(link, now: now) } }
     }
 
@@ -196,14 +191,12 @@ final class RoomsActor {
             clients.reader?(
                 "\(id) receives \(batch.frames.map(\.summary)) from keeper \(link.peer.id), view \(batch.view)"
             )
-            watch.received(batch, on: link.id)
             needsCheck = true
         case .store(let batch):
-            clients.store?.trace(batch, "the server \(id) receives from \(link.peer.id)")
-            storeWatch?.received(batch, now: now)
+            clients.store.trace(batch, "the server \(id) receives from \(link.peer.id)")
+            watch.received(batch, now: now)
             needsCheck = true
         case .ledger(let batch):
-            watch.received(batch, on: link.id)
             clients.reader?(
                 "\(id) receives \(batch.frames.map(\.summary)) from ledger \(link.peer.id)")
         default: break
@@ -249,16 +242,12 @@ final class RoomsActor {
             return .sendToPeer(bugs.sending(batch), peer, on: link)
         case .sendToKeeper(let batch, let link):
             clients.reader?("\(id) sends \(batch.frames.map(\.summary)) to keeper link \(link)")
-            watch.sent(batch, on: link)
             needsCheck = true
             return effect
         case .sendToStore(let batch, let link):
-            clients.store?.trace(batch, "the server \(id) sends on link \(link.rawValue)")
-            storeWatch?.sent(batch, on: link, now: now)
+            clients.store.trace(batch, "the server \(id) sends on link \(link.rawValue)")
+            watch.sent(batch, on: link, now: now)
             needsCheck = true
-            return effect
-        case .sendToLedger(let batch, _):
-            watch.sent(batch)
             return effect
         case .committed, .installedView, .failedOver:
             needsCheck = true
@@ -276,11 +265,12 @@ final class RoomsActor {
         let rooms = read { $0.manager.roomStatuses }
         let hasTakenOver = takeovers > checkedTakeovers
         let restored = read {
-            storeWatch?.update(rooms, shown: shown, of: $0.manager, now: now)
-                ?? watch.update(rooms, shown: shown, of: $0.manager, storage: $0.storageStatus)
+            watch.update(rooms, shown: shown, of: $0.manager, now: now)
         }
         shown.removeAll(keepingCapacity: true)
-        for room in restored where clients.isExcused(room) { clients.oracle.excuse(room) }
+        for room in restored where clients.store.rooms.isExcused(room) {
+            clients.oracle.excuse(room)
+        }
         // A server that is cut off may take one room over while it still holds an outdated other
         // one, for which it can commit nothing.
         clients.oracle.check(rooms, at: server.instance) { room in

@@ -17,7 +17,7 @@ package struct PlayerStatistics: Equatable, Sendable {
     /// Rooms that continued from a store, and those among them whose hand was dealt anew.
     package var restored = 0
     package var dealtAnew = 0
-    /// Restored rooms that lack what players had seen while no keeper was within reach.
+    /// Rooms that have gone back or are lost within the two limits of the store's promise.
     package private(set) var excused = 0
 
     /// At tables of level 2: how often the players received each type of message and event.

@@ -146,7 +146,7 @@ final class PlayerTable {
         _ condition: Bool, _ invariant: Violation.Invariant, _ text: @autoclosure () -> String
     ) {
         guard !condition else { return }
-        if instances.contains(where: clients.isExcused) {
+        if instances.contains(where: clients.store.rooms.isExcused) {
             ending = ending ?? "an older state"
         } else {
             clients.expect(false, invariant, text())
@@ -156,7 +156,7 @@ final class PlayerTable {
     private var instances: [UInt64] { roomCode.map(clients.oracle.instances) ?? [] }
 
     /// Whether a restore has made the room's sessions start again.
-    var hasJumped: Bool { instances.contains(where: clients.hasJumped) }
+    var hasJumped: Bool { instances.contains(where: clients.store.rooms.hasJumped) }
 
     // MARK: Rooms that ended
 
@@ -189,9 +189,10 @@ final class PlayerTable {
         guard !isOver, let roomCode, !mayBeDeserted else { return }
         let text = "table \(number): \(roomCode) ended with \(how), although"
         expect(mayBeLost, .acknowledgedStays, "\(text) a holder is alive")
-        expect(!clients.isStored(roomCode), .stored, "\(text) it is stored")
         clients.record(.lost)
-        clients.store?.rooms.lost(instances)
+        let isExcused = clients.store.rooms.excusesLoss(
+            of: instances, isRunning: clients.isRunning(roomCode))
+        clients.expect(isExcused, .stored, "\(text) no limit of the promise applies")
     }
 
     private func concludeIfOver(now: Instant) {

@@ -12,10 +12,9 @@ package import Simulation
 /// for what the players and servers send and receive.
 package final class SimulatedPlayers: ExternalClients {
     let oracle: RoomOracle
-    private(set) lazy var restores = RestoreOracle(self)
-    let storage: Stores
-    /// Nil in a run with keepers and ledgers.
-    var store: StoreRun?
+    let storage: StorageConditions
+    /// A run with faults of disks replaces it before any node starts.
+    lazy var store = StoreRun(self, seed: 0, faults: [])
     /// The world owns the site, if the run has one.
     weak var site: SimulatedSite?
     let bug: InjectedClusterBug
@@ -31,6 +30,7 @@ package final class SimulatedPlayers: ExternalClients {
     let disconnectDelays: ClosedRange<Int>?
     /// Whether players give up their seats after the match, so that its room ends at once.
     var leavesTables = false
+    var startsMatches = true
     var generator: Randomness
     private var tables: [PlayerTable] = []
     private var playerOf: [SocketID: PlayerActor] = [:]
@@ -75,7 +75,7 @@ package final class SimulatedPlayers: ExternalClients {
     ) {
         generator = Randomness(seed: seed)
         self.bug = bug
-        storage = Stores(durability)
+        storage = StorageConditions(durability)
         self.areFriends = areFriends
         self.reader = reader
         let drawnReplicas = generator.chance(0.2) ? 3 : 2
@@ -111,8 +111,9 @@ package final class SimulatedPlayers: ExternalClients {
 
     package func ended(node: Int, now: Instant) {
         if gatewayNodes.contains(node) { areSeatsUnknown = true }
-        store?.ended(node: node, now: now)
-        storage.close(at: node, isCrash: runningNodes[node] != nil, now: now)
+        store.ended(node: node, now: now)
+        storage.keeperFiles?[node]?.close()
+        if runningNodes[node] != nil { storage.lastCrash = now }
         runningNodes[node] = nil
         oracle.ended(node: node)
     }
@@ -160,7 +161,14 @@ package final class SimulatedPlayers: ExternalClients {
             }
     }
 
-    var servers: [RoomsActor] { runningNodes.values.compactMap(\.actor.rooms) }
+    /// Whether a room with this code must return from the disks.
+    func isStored(_ code: RoomCode) -> Bool {
+        oracle.instances(of: code).contains(where: store.rooms.mustReturn)
+    }
+
+    var storageStatuses: [StorageStatus] {
+        runningNodes.values.compactMap(\.actor.rooms?.storageStatus)
+    }
 
     /// Seconds since 1970.
     var wallClock: UInt64 { 1_700_000_000 + UInt64(now.nanoseconds / 1_000_000_000) }
@@ -213,7 +221,7 @@ package final class SimulatedPlayers: ExternalClients {
         for index in tables.indices.reversed() where tables[index].isConcluded {
             statistics.matches += 1
             tables.remove(at: index)
-            if faultsEndedAt == nil { addTable() }
+            if faultsEndedAt == nil, startsMatches { addTable() }
         }
         if fault == nil { fault = oracle.fault }
         defer { effects = [] }
@@ -296,7 +304,7 @@ package final class SimulatedPlayers: ExternalClients {
             return "n\(index) still waits for its last role"
         }
         guard canServe else { return nil }
-        if let problem = store?.remainingProblem(in: world) { return problem }
+        if let problem = store.remainingProblem(in: world) { return problem }
         if areFriends { now = world.now }
         let hasWaited = faultsEndedAt.map { $0.advanced(by: Self.lostRoomWaitMax) <= now } ?? false
         for table in tables {

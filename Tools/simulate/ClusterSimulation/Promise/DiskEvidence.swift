@@ -22,6 +22,8 @@ final class DiskEvidence {
         let entry: LedgerEntry
         let result: JSONValue?
         let writtenAt: Instant
+        /// Whether a ledger had it first.
+        let isOfLedger: Bool
         var machines: Set<String> = []
     }
 
@@ -34,6 +36,7 @@ final class DiskEvidence {
     private(set) var hasLostCommits = false
     /// The contents of disks before their faults.
     private var wrecks: [MemoryStorage.Contents] = []
+    private var retiredCount = 0
     /// Since when three machines have had working disks, and since when a commit needs two of them.
     private var threeMachinesSince = Instant.never
     private var needsTwoSince = Instant.never
@@ -43,18 +46,21 @@ final class DiskEvidence {
 
     init(in run: StoreRun) { self.run = run }
 
-    func written(to file: SimulatedReplica) {
-        for (key, stored) in file.contents.entries {
-            let entry = stored.entry
+    func written(_ entries: some Sequence<LedgerEntry>, on machine: String, byLedger: Bool = false)
+    {
+        for entry in entries {
+            let key = entry.key
             guard entry.isOrder || entry.isResult, !entry.isPruned else { continue }
             if facts[key]?.contains(where: { entry.isSame(as: $0.entry) }) != true {
                 let result = entry.isResult ? try? JSONValue.parse(entry.data) : nil
                 facts[key, default: []].append(
-                    Fact(entry: entry, result: result, writtenAt: run.clients.now))
+                    Fact(
+                        entry: entry, result: result, writtenAt: run.clients.now,
+                        isOfLedger: byLedger))
             }
             for index in facts[key]?.indices ?? 0..<0
             where (facts[key]?[index].entry).map(entry.covers) == true {
-                facts[key]?[index].machines.insert(file.machine)
+                facts[key]?[index].machines.insert(machine)
             }
         }
     }
@@ -68,6 +74,11 @@ final class DiskEvidence {
 
     /// Failures never lower the number of machines that a commit needs. Clean stops do.
     func observe(_ world: World) {
+        // A retired disk no longer makes up for the faults of others.
+        let retired = run.files.count(where: \.isRetired)
+        if exchange(&retiredCount, with: retired) < retired {
+            for wreck in wrecks { recordLosses(of: wreck) }
+        }
         let isStopping = run.files.contains { $0.node.isAlive && $0.node.lifecycle != .staying }
         if isStopping { (threeMachinesSince, needsTwoSince) = (.never, .never) }
         guard needsTwoSince == .never, !isStopping else { return }

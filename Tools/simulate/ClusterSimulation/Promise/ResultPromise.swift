@@ -6,7 +6,7 @@ internal import Simulation
 
 /// Checks the store's promise for matches: an answered order and a result that a player saw are on
 /// disks, a match has one result, and the site gets it. Only `Limit.disksLost` excuses a match.
-final class ResultPromise: ResultJudge {
+final class ResultPromise {
     private unowned let run: StoreRun
     /// The sightings for which the site has not taken a result yet, each with the keys that fit it.
     private var owed: [(sighting: Sighting, keys: [String])] = []
@@ -17,6 +17,7 @@ final class ResultPromise: ResultJudge {
     private var excused: Set<String> = []
     /// The rooms of the answered orders, by the IDs of their matches.
     private(set) var orderedRooms: [String: RoomCode] = [:]
+    /// Called with each result that leaves the cluster.
     var inspect: (JSONValue) -> Void = { _ in }
 
     init(in run: StoreRun) { self.run = run }
@@ -43,6 +44,7 @@ final class ResultPromise: ResultJudge {
         run.sizes.entries < StoreRun.plentyBytes && hasResult(id)
     }
 
+    /// Describes an end that a player saw and the site has not got; nil if there is none.
     var missingResult: String? {
         owed.first { !$0.keys.contains(where: isExcused) }.map { sighting, keys in
             let other = keys.first.flatMap { results[$0] }
@@ -78,15 +80,18 @@ final class ResultPromise: ResultJudge {
         owed.append((sighting, keys))
     }
 
+    /// Handles a result in a webhook or in the answer to a request.
     func reported(_ result: JSONValue) {
         let match = result["id"]?.string ?? ""
         let room = result["room"]?.string.flatMap { RoomCode($0) }
         let first = results[match] ?? result
         expect(first == result, of: match, "the site gets \(result) after \(first)")
         if results.updateValue(first, forKey: match) == nil {
-            expectOnDisks(
-                run.disks.facts[match]?.filter { $0.result == result } ?? [],
-                "the site gets \(result)")
+            let facts = run.disks.facts[match]?.filter { $0.result == result } ?? []
+            // A ledger posts a result as soon as its own disk has it.
+            if !facts.contains(where: \.isOfLedger) {
+                expectOnDisks(facts, "the site gets \(result)")
+            }
             expectNoOtherMatch(than: match, in: result["room"])
         }
         if result["reason"] == "lost" {

@@ -43,7 +43,9 @@ final class RoomPromise {
     private unowned let run: StoreRun
     private var rooms: [UInt64: Room] = [:]
     private var clients: SimulatedPlayers { run.clients }
-    private var durability: Durability { clients.storage.durability }
+    private var durability: Durability {
+        clients.storage.hasDisks ? clients.storage.durability : .off
+    }
 
     init(in run: StoreRun) { self.run = run }
 
@@ -103,6 +105,12 @@ final class RoomPromise {
         clients.storage.happened(.endOfRoom)
     }
 
+    /// The last frames of a room wait for no keeper.
+    func isEndingOnKeepers(_ instance: UInt64) {
+        isEnding(instance)
+        rooms[instance]?.latest = nil
+    }
+
     func ended(_ instance: UInt64) {
         rooms[instance]?.stage = .ended
         clients.storage.happened(.endOfRoom)
@@ -154,15 +162,23 @@ final class RoomPromise {
         return run.faults.calmSince < latest.at ? "is not exact after clean stops" : nil
     }
 
-    /// Counts the excuse for rooms whose players were told that they are gone.
-    func lost(_ instances: [UInt64]) {
-        for instance in instances where durability != .off {
-            guard var room = rooms[instance], room.stage == .running, !mustReturn(instance) else {
-                continue
+    /// Whether one of the two limits explains that players were told that their room is gone. A room that
+    /// has played on may go back and lack their seats, but may vanish only if it was never stored.
+    func excusesLoss(of instances: [UInt64], isRunning: Bool) -> Bool {
+        durability == .off
+            || instances.allSatisfy { instance in
+                guard var room = rooms[instance] else { return true }
+                defer { rooms[instance] = room }
+                if run.disks.lostRooms.contains(room.code) {
+                    excuse(&room, by: .disksLost)
+                } else if room.hasPlayedOn, room.owed == nil {
+                    excuse(&room, by: .playedOn)
+                } else {
+                    return !room.excuses.isEmpty
+                        && (isRunning || room.owed == nil || room.stage != .running)
+                }
+                return true
             }
-            excuse(&room, by: run.disks.lostRooms.contains(room.code) ? .disksLost : .playedOn)
-            rooms[instance] = room
-        }
     }
 
     // MARK: Questions

@@ -68,8 +68,6 @@ final class OrderedMatch: SocketOwner {
     }
 
     private func add(_ action: Action, in milliseconds: ClosedRange<Int>) {
-        // A request finds a lost room too, and would hide this bug.
-        guard room == nil || site.players.bug != .ordersNotChecked else { return }
         requests.append(Request(action: action, at: site.moment(in: milliseconds)))
     }
 
@@ -167,7 +165,7 @@ final class OrderedMatch: SocketOwner {
         case _ where !site.isCalm && site.random.chance(0.15):
             site.count("answer_lost")
             return retry(index, in: 0...8_000)
-        case .created where request.followsAnswer && site.players.store != nil:
+        case .created where request.followsAnswer:
             expect(false, "the answered order is created again")
         case .created(let json), .found(let json):
             accepted(request.action, (try? JSONValue.parse(json)) ?? .null)
@@ -185,7 +183,7 @@ final class OrderedMatch: SocketOwner {
             if room == nil { return retry(index, in: 500...2_000) }
         case .notFound:
             expect(
-                !request.followsAnswer || site.ledgers.isExposed(id),
+                !request.followsAnswer,
                 "\(request.action) does not find the answered order")
         }
         site.close(socket)

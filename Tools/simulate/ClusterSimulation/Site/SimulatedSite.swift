@@ -17,9 +17,7 @@ protocol SocketOwner: AnyObject {
 /// on to the guests of `SimulatedPlayers`.
 final class SimulatedSite: ExternalClients {
     let players: SimulatedPlayers
-    let oracle: any ResultJudge
-    /// The oracle of a run without the store.
-    let ledgers: ResultOracle
+    let oracle: ResultPromise
     let endpoint: WebhookEndpoint
     var random: Randomness
     /// How often each situation has occurred.
@@ -44,8 +42,7 @@ final class SimulatedSite: ExternalClients {
     private static let settleTimeMax = Duration.seconds(1_500)
 
     init(beside players: SimulatedPlayers, seed: UInt64) {
-        (self.players, ledgers) = (players, ResultOracle(players))
-        oracle = players.store?.results ?? ledgers
+        (self.players, oracle) = (players, players.store.results)
         random = Randomness(seed: seed)
         endpoint = WebhookEndpoint(oracle, players: players, seed: random.next())
         pauseMax = [1_500, 4_000, 10_000][random.pick(0...2)]
@@ -82,35 +79,9 @@ final class SimulatedSite: ExternalClients {
         Rendezvous(view).owner(of: PlacementKey(code: room.number)).flatMap { nodes[$0] }
     }
 
-    /// A node with a new disk begins without entries, or with those of a backup.
-    func openFile(at node: SimulatedNode) -> SimulatedLedgerFile {
-        let former = ledgers.files.last { $0.node === node }
-        if let former, !former.isDestroyed { return former }
-        let backup = random.chance(0.5) ? former?.backup : nil
-        let file = SimulatedLedgerFile(
-            on: node, identity: random.next() | 1, contents: backup ?? .init())
-        ledgers.files.append(file)
-        ledgers.committed(Array(file.contents.entries.values), to: file)
-        return file
-    }
-
-    func finishCommit(of file: SimulatedLedgerFile) {
-        guard let contents = file.unfinished else { return }
-        let changed = contents.entries.values.filter { file.contents.entries[$0.key] != $0 }
-        ledgers.committed(changed, to: file)
-        (file.contents, file.unfinished) = (contents, nil)
-        if random.chance(0.1) { file.backup = contents }
-        players.storage.happened(.write)
-    }
-
     func ended(node: Int, now: Instant) {
         players.ended(node: node, now: now)
         views[node] = nil
-        guard let file = ledgers.files.last(where: { $0.node.index == node }) else { return }
-        if random.chance(0.5) { finishCommit(of: file) }
-        file.unfinished = nil
-        // A node that drains may finish that after the faults.
-        if isCalm, file.node.lifecycle == .staying { file.staysDown = true }
     }
 
     // MARK: Sockets
@@ -172,7 +143,7 @@ final class SimulatedSite: ExternalClients {
         if orderAt <= now {
             orderAt = isCalm ? .never : moment(in: 0...pauseMax)
             let open = matches.filter { !oracle.hasResult($0.id) }
-            if !isCalm, open.count < Self.openMatchesMax {
+            if !isCalm, players.startsMatches, open.count < Self.openMatchesMax {
                 // Codes have 30 bits, so the site pretends that two IDs have one hash.
                 let other = random.chance(0.2) ? open.randomElement(using: &random) : nil
                 matches.append(OrderedMatch(matches.count + 1, site: self, firstCode: other?.room))
@@ -210,7 +181,6 @@ final class SimulatedSite: ExternalClients {
             }
             world.fail(missingResult.map { (.results, $0) })
         }
-        if players.store == nil { counts["excused"] = ledgers.excusedCount }
     }
 }
 
@@ -218,8 +188,8 @@ extension InjectedClusterBug {
     /// Whether the bug needs a site.
     var isOfSite: Bool {
         switch self {
-        case .answeredBeforeCommit, .failureIgnored, .timestampRenewed, .entryNotFound,
-            .ledgerNotRead, .ordersNotChecked, .bodyNotCompared, .userNotChecked,
+        case .failureIgnored, .timestampRenewed, .entryNotFound,
+            .bodyNotCompared, .userNotChecked,
             .resultShownBeforeCommit, .prunedIDForgotten, .primaryCommitsAlone:
             true
         default: false

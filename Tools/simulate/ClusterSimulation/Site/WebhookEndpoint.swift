@@ -15,7 +15,7 @@ final class WebhookEndpoint {
         case unreachableForSome
     }
 
-    private let oracle: any ResultJudge
+    private let oracle: ResultPromise
     private unowned let players: SimulatedPlayers
     private var random: Randomness
     private var condition = Condition.healthy
@@ -25,7 +25,7 @@ final class WebhookEndpoint {
     /// The product's limit for a request.
     private static let timeMax = Duration.seconds(15)
 
-    init(_ oracle: any ResultJudge, players: SimulatedPlayers, seed: UInt64) {
+    init(_ oracle: ResultPromise, players: SimulatedPlayers, seed: UInt64) {
         (self.oracle, self.players, random) = (oracle, players, Randomness(seed: seed))
         faultShare = [0, 0.3, 0.6, 0.9][random.pick(0...3)]
     }

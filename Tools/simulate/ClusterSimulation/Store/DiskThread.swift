@@ -83,6 +83,6 @@ final class DiskThread {
         }
         file.contents = storage.contents
         if random.chance(0.1) { file.backup = file.contents }
-        run.disks.written(to: file)
+        run.disks.written(file.contents.entries.values.lazy.map(\.entry), on: file.machine)
     }
 }

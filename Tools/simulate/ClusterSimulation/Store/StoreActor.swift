@@ -144,7 +144,7 @@ final class StoreActor: DiskActor {
                 run.trace("the store of n\(node.index) requests \(brief(request))")
                 requests.append(.requestReplicas(request))
             case .link(let servers):
-                links.keepLinks(to: servers, now: now, using: &generator)
+                links.keepLinks(.store, to: servers, now: now, using: &generator)
                 linkLocally(servers.contains(node.id), now: now)
             case .fetchView(let number, let node): effects.append(.newerView(number, at: node))
             case .answered(_, let reply): if reply != nil { run.committed() }
@@ -177,7 +177,7 @@ final class StoreActor: DiskActor {
     }
 
     private var localLink: ServerLink {
-        ServerLink(id: .local, peer: cluster.own, purpose: .keeper, direction: .accepted)
+        ServerLink(id: .local, peer: cluster.own, purpose: .store, direction: .accepted)
     }
 
     private func linkLocally(_ isLinked: Bool, now: Instant) {

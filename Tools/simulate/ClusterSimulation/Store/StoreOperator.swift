@@ -9,7 +9,8 @@ internal import Simulation
 ///
 /// | state | command |
 /// |---|---|
-/// | no running replica has data | `recover` |
+/// | no running replica has data since the view's floor | `recover` |
+/// | those that have are damaged, and there is another disk | `recover` |
 /// | all replicas have restarted, and an unlisted disk is ahead of them | `recover` |
 /// | a replica is gone, and a single restarted one has data | `forget` |
 /// | fewer machines run than a commit needs | `forget` |
@@ -30,7 +31,7 @@ final class StoreOperator {
 
     func remainingProblem(in world: World) -> String? {
         let running = run.files.filter { $0.actor != nil }
-        guard !running.isEmpty else { return nil }
+        guard !running.isEmpty, world.viewCheck.latest?.usesStore != false else { return nil }
         guard committedAt > run.clients.storage.lastCrash,
             committedAt.duration(to: world.now) < Self.patience * 2
         else {
@@ -48,7 +49,7 @@ final class StoreOperator {
         run.probe()
         let since = max(committedAt, actedAt, run.clients.faultsEndedAt ?? .origin)
         guard since.duration(to: world.now) >= Self.patience,
-            let list = world.viewCheck.latest?.store
+            world.viewCheck.latest?.usesStore == true, let list = world.viewCheck.latest?.store
         else { return }
         actedAt = world.now
         act(on: list, in: &world)
@@ -58,7 +59,9 @@ final class StoreOperator {
         let running = run.files.filter { $0.actor != nil }
         let listed = run.files.filter { file in list.replicas.contains { $0.node == file.node.id } }
         let absent = listed.filter { $0.actor == nil }
-        let filled = listed.filter { $0.actor != nil && $0.contents.state.position != nil }
+        let filled = listed.filter {
+            $0.actor != nil && $0.contents.state.position != nil && $0.contents.rank.0 >= list.floor
+        }
         let intact = filled.filter { !$0.contents.state.isDamaged }.map(\.node.id)
         let isSure =
             list.replicas.allSatisfy { $0.state == .founding }
@@ -68,7 +71,7 @@ final class StoreOperator {
             !listed.contains { $0 === other }
                 && sources.allSatisfy { $0.contents.rank < other.contents.rank }
         }
-        let lacksData = !isSure && (filled.isEmpty || isOutdated)
+        let lacksData = !isSure && (intact.isEmpty && filled.count < run.files.count || isOutdated)
         let canSettle = isSure || !lacksData && (absent.isEmpty || intact.count >= 2)
         guard let console = running.first?.node.index,
             !canSettle || Set(running.map(\.machine)).count < list.minimum

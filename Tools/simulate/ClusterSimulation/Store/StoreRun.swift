@@ -6,13 +6,13 @@ internal import Ledger
 internal import Link
 internal import Simulation
 
-/// What `--store` adds to a run: the nodes' files, their faults, the operator, and the oracle.
+/// The store in a run: the nodes' files, their faults, the operator, and the oracle.
 final class StoreRun {
     /// The players own this object.
     unowned let clients: SimulatedPlayers
     var random: Randomness
     /// In bytes. A small log causes refills, and little space for entries causes pruning.
-    let sizes: (log: Int, entries: Int)
+    var sizes: (log: Int, entries: Int)
     private(set) var files: [SimulatedReplica] = []
     private(set) var counts = [Limit.playedOn.rawValue: 0, Limit.disksLost.rawValue: 0]
 
@@ -24,7 +24,7 @@ final class StoreRun {
 
     private let faultKinds: [DiskFaults.Kind]
     private let seed: UInt64
-    private var machineOfNode: (Int) -> String = { _ in "" }
+    private(set) var machineOfNode: (Int) -> String = { _ in "" }
     /// What the next primary that serves is to submit.
     private var commands: [StoreCommand] = []
     private var commandCount: UInt64 = 0

@@ -37,6 +37,6 @@ extension World {
         let durable = nodes.filter {
             $0.isUp && $0.lifecycle == .staying && $0.hasStateDirectory && !$0.isLaunched
         }
-        return Set(durable.map { machineOfNode($0.index) }).count >= 3
+        return hasDurableDisks && Set(durable.map { machineOfNode($0.index) }).count >= 3
     }
 }

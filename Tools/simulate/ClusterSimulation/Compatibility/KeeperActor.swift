@@ -6,14 +6,13 @@ internal import Link
 internal import Rooms
 internal import Simulation
 
-/// Drives the product's `Keeper` on a simulated node, with its store, its ledger and its links to the servers.
+/// Drives the product's `Keeper` on a simulated node, with its files, its ledger and its links to the servers.
 final class KeeperActor: DiskActor {
     private var keeper: Keeper
-    private let store: SimulatedStore?
+    private let files: KeeperFiles?
     private let ledger: LedgerActor?
     private let links: NodeLinks
     private let clients: SimulatedPlayers
-    private let bugs: StorageBugs
     private var own: ServerInstance
     private var view: View?
     private var roster = KeeperRoster()
@@ -25,15 +24,18 @@ final class KeeperActor: DiskActor {
     private var keeperDeadline = Instant.never
 
     init(
-        on own: ServerInstance, store: SimulatedStore?, links: NodeLinks, rooms: RoomsActor?,
+        _ own: ServerInstance, on node: SimulatedNode, links: NodeLinks, rooms: RoomsActor?,
         clients: SimulatedPlayers
     ) {
-        (self.own, self.store, self.links, self.rooms) = (own, store, links, rooms)
-        (self.clients, bugs) = (clients, StorageBugs(clients.bug))
-        keeper = Keeper(node: own.id, hasDisk: store != nil)
-        ledger = clients.site.flatMap { site in store.map { LedgerActor(beside: $0, site: site) } }
-        clients.restores.stoppedKeepers.remove(own.id)
-        guard let file = store?.file, clients.bug != .storeNotRead else { return }
+        (self.own, self.links, self.rooms, self.clients) = (own, links, rooms, clients)
+        let files =
+            node.hasStateDirectory
+            ? clients.storage.keeperFiles?[node.index] ?? KeeperFiles(of: node, in: clients.store)
+            : nil
+        clients.storage.keeperFiles?[node.index] = files
+        (self.files, keeper) = (files, Keeper(node: own.id, hasDisk: files != nil))
+        ledger = clients.site.flatMap { site in files.map { LedgerActor(on: $0, site: site) } }
+        guard let file = files?.rooms else { return }
         do {
             keeper = try Keeper(node: own.id, header: file.header, records: file.records)
         } catch {
@@ -52,13 +54,10 @@ final class KeeperActor: DiskActor {
     // MARK: Events
 
     func wake(now: Instant) {
-        if let store, writtenAt <= now {
-            let hasSucceeded = store.finishWrite()
-            clients.reader?("\(own.id): the write has \(hasSucceeded ? "succeeded" : "failed")")
-            writtenAt = store.isWriting ? now.advanced(by: store.drawWriteTime()) : .never
-            if clients.bug != .storedBeforeWrite {
-                run { $0.written(hasSucceeded: hasSucceeded, now: now.milliseconds) }
-            }
+        if writtenAt <= now {
+            files?.finishWrite()
+            writtenAt = .never
+            run { $0.written(hasSucceeded: true, now: now.milliseconds) }
         }
         if keeperDeadline <= now { run { $0.advance(to: now.milliseconds) } }
     }
@@ -67,9 +66,6 @@ final class KeeperActor: DiskActor {
         let instance = member.incarnation.instance
         roster.update(member.id, instance: instance, member.status, member.metadata)
         updateCluster(now: now)
-        if clients.bug == .endForged, member.status == .failed {
-            recordEnd(of: [member.id], now: now)
-        }
         guard member.id == own.id, instance > own.instance else { return }
         own = ServerInstance(id: own.id, instance: instance)
         guard isLinkedLocally else { return }
@@ -106,15 +102,12 @@ final class KeeperActor: DiskActor {
     }
 
     func receive(_ batch: FrameBatch<FeedFrame>, on link: LinkID, now: Instant) {
-        let batch = bugs.receiving(batch)
         run { $0.receive(batch, on: link, now: now.milliseconds) }
     }
 
     /// Call this when the node's server has ended.
     func beginStop(now: Instant) {
         linkLocally(false, now: now)
-        store?.keptSince = .never
-        clients.restores.stoppedKeepers.insert(own.id)
         run { $0.beginStop(now: now.milliseconds) }
     }
 
@@ -134,9 +127,10 @@ final class KeeperActor: DiskActor {
             case .send(let batch, let link): links.send(.keeper, batch, on: WorldLinkID(link))
             case .write(let write): begin(write, now: now)
             case .link(let servers):
-                links.keepLinks(to: servers, now: now, using: &generator)
+                links.keepLinks(.keeper, to: servers, now: now, using: &generator)
                 linkLocally(servers.contains(own.id), now: now)
             case .fetchView(let number, let node): effects.append(.newerView(number, at: node))
+            case .putFileAside: files?.putRoomsAside()
             case .discardedForeignRooms: break
             }
         }
@@ -160,14 +154,10 @@ final class KeeperActor: DiskActor {
     }
 
     private func begin(_ write: KeeperWrite, now: Instant) {
-        guard let store else { preconditionFailure("a keeper without a disk must not write") }
+        guard let files else { preconditionFailure("a keeper without a disk must not write") }
         clients.reader?("\(own.id) writes \(write.records.count) records")
         clients.storage.happened(.write)
-        if !store.isWriting { writtenAt = now.advanced(by: store.drawWriteTime()) }
-        store.add(write)
-        if clients.bug == .storedBeforeWrite {
-            keeper.written(hasSucceeded: true, now: now.milliseconds)
-        }
+        (files.write, writtenAt) = (write, now.advanced(by: files.drawWriteTime()))
     }
 
     private var localLink: ServerLink {
@@ -184,34 +174,6 @@ final class KeeperActor: DiskActor {
         } else {
             rooms?.linkDown(localLink, now: now.milliseconds)
             linkDown(.local, now: now)
-        }
-    }
-}
-
-/// Injects bugs into the storing of rooms, by changing the frames that a keeper receives.
-private final class StorageBugs {
-    private let bug: InjectedClusterBug
-    /// The epoch of each room's latest record.
-    private var epochs: [RoomCode: UInt64] = [:]
-
-    init(_ bug: InjectedClusterBug) { self.bug = bug }
-
-    func receiving(_ batch: FrameBatch<FeedFrame>) -> FrameBatch<FeedFrame> {
-        guard bug.isOfStorage else { return batch }
-        return FrameBatch(view: batch.view, frames: batch.frames.compactMap(receiving))
-    }
-
-    private func receiving(_ frame: FeedFrame) -> FeedFrame? {
-        switch (bug, frame) {
-        case (.removalIgnored, .remove): return nil
-        case (.finalRecordDropped, .put(let stored)) where stored.kind == .final: return nil
-        case (.checkpointPassedAsExact, .put(var stored)) where stored.kind == .checkpoint:
-            stored.kind = .exact
-            return .put(stored)
-        case (.checkpointDropped, .put(let stored)) where stored.kind == .checkpoint:
-            let isFirst = epochs.updateValue(stored.epoch, forKey: stored.room) != stored.epoch
-            return isFirst ? frame : nil
-        default: return frame
         }
     }
 }

@@ -27,17 +27,17 @@ package struct PowerRun: FaultRun {
         case longCut
         /// Stores are full or slow during the next outage.
         case badStores
-        /// With the store: new nodes replace all that have a disk, or a machine is lost for good.
+        /// New nodes replace all that have a disk, or a machine is lost for good.
         case replacement, machineLoss
     }
 
-    private var world: World
-    private var random: Randomness
-    private let clients: SimulatedPlayers
+    var world: World
+    var random: Randomness
+    let clients: SimulatedPlayers
     private let site: SimulatedSite?
     private let layout: Layout
     private var outages = FaultMix<Outage>()
-    private var done: [String: Int] = [:]
+    var done: [String: Int] = [:]
     /// Injects the faults of `ClusterRun` too, in some runs.
     private var injector: Injector?
     /// The nodes that are down, and that the end of an outage does not start.
@@ -45,7 +45,7 @@ package struct PowerRun: FaultRun {
     private let seed: UInt64
     private let outageCount: Int
     private var injected: [FaultKind: Int] = [:]
-    private var faultDuration = Duration.zero
+    var faultDuration = Duration.zero
     private var agreedAfter: Duration?
 
     /// Links and views are in order this long after a fault.
@@ -53,10 +53,12 @@ package struct PowerRun: FaultRun {
     /// A stored room is back after the lease of its servers and the time for their views.
     private static let restoreTimeMax = Duration.seconds(200)
 
-    /// - Parameter durability: nil for the seed's own.
+    /// - Parameters:
+    ///   - durability: nil for the seed's own.
+    ///   - startsOnKeepers: for `MigrationRun`, which injects all faults itself.
     package init(
         seed: UInt64, minutes: Double = 1, durability: Durability? = nil, hasFriends: Bool = false,
-        hasSite: Bool = false, usesStore: Bool = false,
+        hasSite: Bool = false, startsOnKeepers: Bool = false,
         bug: InjectedClusterBug = .none, reader: ((String) -> Void)? = nil
     ) {
         var random = Randomness(seed: seed)
@@ -74,25 +76,25 @@ package struct PowerRun: FaultRun {
         (self.seed, self.clients) = (seed, clients)
         world = World(seed: random.next())
         world.trace.reader = reader
-        if usesStore {
-            // Without other faults, the oracle can demand more of the outages.
-            let faults = random.chance(0.4) ? DiskFaults.Kind.ofOneDisk : []
-            clients.store = StoreRun(clients, seed: seed, faults: faults)
-            clients.store?.apply(to: &world)
+        // Without other faults, the oracle can demand more of the outages.
+        let faults = random.chance(0.4) && !startsOnKeepers ? DiskFaults.Kind.ofOneDisk : []
+        clients.store = StoreRun(clients, seed: seed, faults: faults)
+        clients.store.apply(to: &world)
+        if startsOnKeepers {
+            // Ledgers do not keep the ID of a pruned result.
+            (clients.storage.keeperFiles, clients.store.sizes.entries) = ([:], StoreRun.plentyBytes)
         }
         world.makeActors = { [NodeActor(on: $0, clients: clients)] }
         site = hasSite ? SimulatedSite(beside: clients, seed: ~seed) : nil
         world.attach(clients, site: site)
         layout = Layout.allCases[random.pick(0...Layout.allCases.count - 1)]
-        // The store has more kinds of outages, which must not make the others rarer.
-        outageCount = max(1, Int(minutes * Double(random.pick(1...4)))) + (usesStore ? 1 : 0)
+        outageCount = max(1, Int(minutes * Double(random.pick(1...4)))) + 1
         outages.add(.powerCutOfAll, weight: 1)
-        for outage in Outage.allCases
-        where usesStore || ![.replacement, .machineLoss].contains(outage) {
+        for outage in Outage.allCases {
             outages.add(
                 outage, weight: outage == .longCut ? 2 : 4, timesOneOf: [0, 1, 4], using: &random)
         }
-        if random.chance(0.3) {
+        if random.chance(0.3), !startsOnKeepers {
             // The lease assumes that steady clocks do not jump.
             let plan = FaultPlan(
                 nodesMax: 5, minutes: minutes, interval: .seconds(5), without: [.clockJump],
@@ -104,6 +106,10 @@ package struct PowerRun: FaultRun {
         }
         self.random = random
         addNodes()
+        for index in world.nodes.indices {
+            world.holdKeepers(startsOnKeepers && world.nodes[index].hasStateDirectory, at: index)
+            world.start(index)
+        }
     }
 
     private mutating func addNodes() {
@@ -125,7 +131,6 @@ package struct PowerRun: FaultRun {
         if layout != .singleNode, layout != .peers {
             for _ in 0..<random.pick(1...4) { _ = addServerWithoutDisk() }
         }
-        for index in world.nodes.indices { world.start(index) }
     }
 
     private mutating func addServerWithoutDisk() -> Int {
@@ -139,6 +144,10 @@ package struct PowerRun: FaultRun {
     package mutating func simulate() -> ClusterRun.Outcome {
         let start = world.now
         execute()
+        return outcome(since: start)
+    }
+
+    func outcome(since start: Instant) -> ClusterRun.Outcome {
         let run = SeedRun.Outcome(
             of: world, seed: seed, injected: injected, since: start, agreedAfter: agreedAfter)
         let outages = done.map { "\($0):\($1)" }.sorted().joined(separator: ",")
@@ -146,7 +155,7 @@ package struct PowerRun: FaultRun {
             run: run, players: clients.statistics,
             singleFaults: done.values.reduce(run.injectedCount, +), faultDuration: faultDuration,
             framesChecked: clients.oracle.deck.checked, scaling: nil, site: site?.counts ?? [:],
-            store: clients.store?.counts ?? [:],
+            store: clients.store.counts,
             setup: "durability=\(clients.storage.durability) layout=\(layout) outages=\(outages)",
             violation: world.violation)
     }
@@ -169,18 +178,16 @@ package struct PowerRun: FaultRun {
 
     private mutating func recoverRooms() {
         pass(0...3_000)
-        clients.store?.faults.end(in: &world)
+        clients.store.faults.end(in: &world)
         injector?.endFaults(&world)
         injector = nil
         let calm = world.now.advanced(by: Self.calmAfter)
         clients.storage.calmSince = min(clients.storage.calmSince, calm)
         pass(13_000...13_000)
         world.act(world.externalClients?.faultsEnded(now: world.now) ?? [])
-        // Launched servers may vote beside a balancer without a disk, and all these votes can be lost.
-        guard
-            layout != .scalers || world.nodes.contains(where: { $0.isUp && $0.views.seesMajority })
-        else { return }
-        guard world.isSurvivable, !waitForRooms(atMost: Self.restoreTimeMax) else { return }
+        guard hasMajority, world.isSurvivable, !waitForRooms(atMost: Self.restoreTimeMax) else {
+            return
+        }
         if let room = clients.storedRoomThatIsMissing, world.disagreement == nil {
             world.fail((.stored, "\(room) is stored, and is not restored"))
         }
@@ -188,6 +195,11 @@ package struct PowerRun: FaultRun {
             return
         }
         world.fail(world.remainingProblem.map { (.agreement, $0) })
+    }
+
+    /// Launched servers may vote beside a balancer without a disk, and all these votes can be lost.
+    var hasMajority: Bool {
+        layout != .scalers || world.nodes.contains { $0.isUp && $0.views.seesMajority }
     }
 
     /// Returns whether the cluster agrees, and all tables play or have ended.
@@ -203,7 +215,7 @@ package struct PowerRun: FaultRun {
     // MARK: Time
 
     /// Runs for a random number of milliseconds, or until the step after which the condition holds.
-    private mutating func pass(
+    mutating func pass(
         _ time: ClosedRange<Int>, until isReached: (World) -> Bool = { _ in false }
     ) {
         let end = world.now.advanced(by: .milliseconds(random.pick(time)))
@@ -214,13 +226,13 @@ package struct PowerRun: FaultRun {
         }
     }
 
-    private mutating func pass(stepsMax: Int) {
+    mutating func pass(stepsMax: Int) {
         let last = world.trace.steps + random.pick(0...stepsMax)
         pass(1_000...1_000) { $0.trace.steps >= last }
     }
 
     /// Runs up to a random step at or soon after such a moment.
-    private mutating func approach(_ moment: Stores.Moment?) {
+    private mutating func approach(_ moment: StorageConditions.Moment?) {
         clients.storage.awaited = moment
         pass(15_000...15_000) { [clients] _ in clients.storage.awaited == nil }
         pass(stepsMax: [0, 5, 40, 300][random.pick(0...3)])
@@ -228,7 +240,7 @@ package struct PowerRun: FaultRun {
 
     // MARK: Outages
 
-    private var running: [Int] { world.nodes.filter(\.isAlive).map(\.index) }
+    var running: [Int] { world.nodes.filter(\.isAlive).map(\.index) }
 
     private mutating func inject(_ outage: Outage) {
         guard finding == nil else { return }
@@ -254,7 +266,7 @@ package struct PowerRun: FaultRun {
         case .longCut: disturb { $0.cutOffHolders() }
         case .badStores: disturb { $0.spoilStores() }
         case .replacement, .machineLoss:
-            guard let faults = clients.store?.faults else { return }
+            let faults = clients.store.faults
             faults.inject(outage == .replacement ? .replacement : .machineLoss, in: &world)
             pass(120_000...120_000) { _ in !faults.replacement.isRunning }
             faults.replacement.cancel()
@@ -266,7 +278,7 @@ package struct PowerRun: FaultRun {
     }
 
     /// The holders of a room, the nodes without a disk or with one, or any nodes.
-    private mutating func drawNodes() -> [Int] {
+    mutating func drawNodes() -> [Int] {
         switch random.pick(0...3) {
         case 0: holders()
         case 1: running.filter { !world.nodes[$0].hasStateDirectory }
@@ -281,7 +293,7 @@ package struct PowerRun: FaultRun {
     }
 
     private mutating func cutPower(ofAll: Bool) {
-        approach(([nil] + Stores.Moment.allCases.filter { $0 != .restore })[random.pick(0...3)])
+        approach([nil, .write, .endOfHand, .endOfRoom][random.pick(0...3)])
         repeat {
             let nodes = ofAll ? running : drawNodes()
             // A killed process closes its sockets.
@@ -298,7 +310,7 @@ package struct PowerRun: FaultRun {
         } while finding == nil
     }
 
-    private mutating func stop(_ nodes: [Int]) {
+    mutating func stop(_ nodes: [Int]) {
         let gapMax = [0, 5, 50, 500, 4_000][random.pick(0...4)]
         for index in nodes.shuffled(using: &random) {
             world.terminate(index)
@@ -314,13 +326,13 @@ package struct PowerRun: FaultRun {
 
     /// Starts nodes in a random order. Most servers without a disk return under another name, and an
     /// operator or a provisioner usually confirms that the former ones have ended.
-    private mutating func start(_ nodes: [Int]) {
+    mutating func start(_ nodes: [Int]) {
         let gapMax = [0, 50, 500, 4_000][random.pick(0...3)]
         let (keepsNames, isConfirmed) = (random.chance(0.3), random.chance(0.8))
         var ended: [Int] = []
         for index in nodes.shuffled(using: &random)
         where !world.nodes[index].isAlive && !absent.contains(index)
-            && clients.store?.isDiscarded(index) != true
+            && !clients.store.isDiscarded(index)
         {
             if world.nodes[index].isLaunched, !keepsNames {
                 world.abandon(index)
@@ -337,7 +349,7 @@ package struct PowerRun: FaultRun {
         world.confirmEnd(of: ended, at: witness.index)
     }
 
-    /// Injects a fault that may keep servers from their keepers.
+    /// Injects a fault that may keep servers from the store.
     private mutating func disturb(_ fault: (inout PowerRun) -> Void) {
         clients.storage.calmSince = .never
         fault(&self)
@@ -361,17 +373,9 @@ package struct PowerRun: FaultRun {
     }
 
     private mutating func spoilStores() {
-        let stores = world.nodes.compactMap { clients.storage[$0.id] }.filter { _ in
-            random.chance(0.7)
-        }
-        for store in stores {
-            store.isFull = random.chance(0.5)
-            if !store.isFull { store.syncTime = .milliseconds(400)...(.seconds(4)) }
-        }
-        clients.store?.faults.spoilMost()
+        clients.store.faults.spoilMost()
         pass(0...15_000)
         if random.chance(0.5) { injectShortOutage() }
-        clients.store?.faults.repairAll()
-        for store in stores { (store.isFull, store.syncTime) = (false, clients.storage.syncTime) }
+        clients.store.faults.repairAll()
     }
 }

@@ -119,6 +119,7 @@ import Testing
         stage.run(for: 1_000)
         stage.post("m1")
         stage.run(for: 1_000)
+        if listed == 2, restarts { stage.unknown = stage.nodes[2].id }
         stage.choose(Array(stage.replicas.prefix(listed)))
         for node in stage.nodes.prefix(listed) {
             node.disk.contents.damage(stamp: node.id.rawValue) { _ in false }

@@ -47,6 +47,8 @@ final class StoreStage {
         choose(nodes.prefix(3).map { .init(node: $0.id, instance: 1, state: .founding) })
     }
 
+    /// Gossip has no record of this node.
+    var unknown: NodeID?
     var replicas: [StoreView.Replica] { view.store!.replicas }
     func node(_ id: NodeID) -> Node { nodes[Int(id.rawValue) - 1] }
     func chance(_ oneIn: UInt64) -> Bool { random.next() % oneIn == 0 }
@@ -92,7 +94,7 @@ final class StoreStage {
                             lineage: next.lineage)
                     )
                     metadata.capabilities.insert(.store)
-                    for each in nodes {
+                    for each in nodes where each.id != unknown {
                         roster.update(each.id, instance: each.instance, .alive, metadata)
                     }
                     node.view = next.number

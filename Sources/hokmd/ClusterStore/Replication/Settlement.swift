@@ -64,7 +64,9 @@ enum Settlement {
                 answers[node].map { $0.position?.isRelated(to: lineage) == true }
                     ?? (roster.isPresent(node) || !roster.isLeaving(node))
             }
-            guard !mayKnowBetter else { return nil }
+            // The store has had a third disk, which gossip may not know after a restart.
+            let hasUnknownDisk = list.minimum > 1 && filled.count < StoreView.replicasMax
+            guard !mayKnowBetter, !hasUnknownDisk else { return nil }
         }
         // What a current primary lacks has never committed, so it need not yield to an excluded server.
         let own = intact.first { $0 == list.replicas[0] && $0.state == .current }

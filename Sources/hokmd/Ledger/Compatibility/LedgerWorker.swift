@@ -84,7 +84,9 @@ struct LedgerWorker {
     /// Nil once the store has all entries.
     var idleTime: Milliseconds? {
         guard !isPruning else { return 0 }
-        guard hasKeepers || totals.bytes > 0 || totals.isFull || machine.nextDeadline != nil else { return nil }
+        guard hasKeepers || totals.bytes > 0 || totals.isFull || machine.nextDeadline != nil else {
+            return nil
+        }
         return min(max(0, (machine.nextDeadline ?? .max) - storage.now), 1_000)
     }
 

@@ -145,6 +145,24 @@ private struct Cluster {
         #expect(cluster.hasMigrated && stage.table != nil)
     }
 
+    @Test(arguments: directions)
+    func `a stop just before the decision is exact`(direction: StorePhase) {
+        let cluster = Cluster(before: direction)
+        let stage = cluster.stage
+        stage.seatFour()
+        stage.play(3)
+        let before = stage.table?.snapshot(at: 0)
+        cluster.store.holdsDecision = true
+        cluster.migrate()
+        for node in stage.nodes { node.server?.park(now: stage.now) }
+        stage.wait(50)
+        cluster.store.holdsDecision = false
+        stage.wait(200)
+        #expect(cluster.hasMigrated && stage.nodes.allSatisfy { $0.server?.hasParked != false })
+        stage.restartAll()
+        #expect(stage.table?.snapshot(at: 0) == before)
+    }
+
     @Test func `a disk that hangs in the pause holds games up only for a while`() {
         let cluster = Cluster(before: .entering)
         let stage = cluster.stage

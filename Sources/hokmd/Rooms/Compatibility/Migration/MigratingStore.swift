@@ -19,6 +19,10 @@ final class MigratingStore: RoomStore {
     /// The site's open queries, which the other side must answer after a migration.
     private var lookUps: [UInt64: String] = [:]
     private var isParking = false
+    /// When a stop no longer waits for the end of a pause. Only then is it known which side needs the
+    /// exact records.
+    @exclusivity(unchecked) private var parkAt = Milliseconds.max
+    private static let decisionAwaitedMax: Milliseconds = 500
 
     init(_ settings: RoomSettings) {
         (store, keepers) = (StoreClient(settings), KeeperClient(settings))
@@ -85,7 +89,7 @@ final class MigratingStore: RoomStore {
 
     /// `.max` if nothing is due.
     func deadline(after now: Milliseconds) -> Milliseconds {
-        let next = min(store.deadline(after: now), max(migration.deadline, max(now, 0)))
+        let next = min(store.deadline(after: now), parkAt, max(migration.deadline, max(now, 0)))
         return usesStore ? next : min(next, keepers.deadline(after: now))
     }
 
@@ -94,6 +98,7 @@ final class MigratingStore: RoomStore {
         if applied.usesStore != usesStore || applied.isPaused && !migration.isPaused {
             resume(&manager)
         }
+        if parkAt <= manager.turn.now || parkAt != .max && !migration.isPaused { park(&manager) }
         store.advance(&manager)
         if !usesStore { keepers.advance(&manager) }
     }
@@ -149,13 +154,15 @@ final class MigratingStore: RoomStore {
 
     /// Stores all rooms exactly, and stops them for good.
     func park(_ manager: inout RoomManager) {
-        isParking = true
+        let waits = !exchange(&isParking, with: true) && migration.isPaused
+        parkAt = waits ? manager.turn.now + Self.decisionAwaitedMax : .max
+        guard !waits else { return }
         usesStore ? store.park(&manager) : keepers.park(&manager)
     }
 
     /// Whether that is done, or can't be.
     func hasParked(_ manager: RoomManager) -> Bool {
-        usesStore ? store.hasParked(manager) : keepers.hasParked(manager)
+        parkAt == .max && (usesStore ? store.hasParked(manager) : keepers.hasParked(manager))
     }
 
     // MARK: Rooms

@@ -9,8 +9,9 @@ final class ReplicatedRoom {
     let code: RoomCode
     var room: Room
     var replication: RoomReplication
-    var storage = RoomStorage()
-    var saves = RoomSaves()
+    // These never call back into this class, and checks for that would cost each move time.
+    @exclusivity(unchecked) var storage = RoomStorage()
+    @exclusivity(unchecked) var saves = RoomSaves()
     /// Whether the room has ended or left this server.
     var hasStopped = false
     /// Whether the players were told that the room is paused.

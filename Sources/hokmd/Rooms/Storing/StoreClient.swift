@@ -219,6 +219,7 @@ final class StoreClient: RoomStore {
     }
 
     func endTurn(_ manager: inout RoomManager) {
+        guard hasReplicas else { return }
         if connection.session == nil { saver.skipTurn() }
         while let (command, save) = saver.popSave(in: manager.turn) {
             connection.send(command, for: .save(save), now: manager.turn.now)

@@ -96,6 +96,10 @@ struct StoreMachine {
         }
         guard !proposal.isFirst else { return prepared }
         prepared.idleTime = max(0, upkeepAt - now)
+        // A request may end while the store is not in use. Its event would never be sent again.
+        for each in proposal.outcomes {
+            deliveries.finish(each.key, each.outcome, now: header.scheduleTime)
+        }
         if !events.isEmpty, proposal.view.usesStore {
             prepared.due = try deliver(after: proposal.outcomes, now: header.scheduleTime)
             for key in transaction.posted { deliveries.add(key) }
@@ -149,7 +153,6 @@ struct StoreMachine {
     private mutating func deliver(after outcomes: [BatchProposal.Outcome], now: Milliseconds)
         throws(LedgerFailure) -> [LedgerEntry]
     {
-        for each in outcomes { deliveries.finish(each.key, each.outcome, now: now) }
         let source = CommittedEvents(contents: contents, finished: Set(outcomes.map(\.key)))
         let due = try deliveries.start(in: source, now: now)
         for entry in due { deliveries.sent(entry.key) }

@@ -1,0 +1,36 @@
+import Gossip
+import Ledger
+import Testing
+
+@testable import ClusterStore
+
+@Suite struct StoreMachineTests {
+    @Test func `a request that fails while the store is not in use is repeated`() throws {
+        let disk = MemoryStorage()
+        var machine = StoreMachine(disk, events: [.alarm])
+        func due(
+            _ phase: StorePhase = .inUse, _ commands: [StoreCommand] = [],
+            outcomes: [BatchProposal.Outcome] = [], now: Int64 = 0
+        ) throws -> [LedgerEntry] {
+            var store = StoreView()
+            store.phase = phase
+            let base = try disk.state().position
+            let proposal = BatchProposal(
+                view: View(number: 1, lineage: 1, servers: [], voters: Voters([]), store: store),
+                base: base,
+                position: StorePosition(
+                    lineage: 1, view: 1, number: (base?.number ?? 0) + 1, stamp: 1),
+                commands: commands, outcomes: outcomes, hasWebhook: true)
+            let prepared = try machine.prepare(proposal, now: now)
+            if let batch = prepared.batch { try disk.write([batch], keepsLog: false) }
+            return prepared.due
+        }
+        let event = LedgerEntry(.alarm, origin: "a", time: 1, data: [])
+        let failure = BatchProposal.Outcome(
+            key: event.key, outcome: .failed(reason: "500", retryAfter: nil))
+        #expect(try due(.inUse, [.post(event)]).isEmpty)
+        #expect(try due() == [event])
+        #expect(try due(.entering, outcomes: [failure]).isEmpty)
+        #expect(try due(now: 10_000) == [event])
+    }
+}

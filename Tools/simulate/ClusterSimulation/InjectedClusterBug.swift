@@ -45,7 +45,7 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
 
     /// An instance is ended instead of drained.
     case endedInsteadOfDrained
-    /// A draining server counts as one without rooms.
+    /// A draining or unreachable server counts as one without rooms.
     case emptinessAssumed
     /// Every scaler that sees a majority acts, and ignores the states of the others.
     case everyScalerActs

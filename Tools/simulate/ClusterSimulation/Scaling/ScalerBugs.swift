@@ -13,7 +13,8 @@ extension InjectedClusterBug {
         var cluster = cluster
         switch self {
         case .emptinessAssumed:
-            for index in cluster.servers.indices where cluster.servers[index].state == .draining {
+            for index in cluster.servers.indices
+            where [.draining, .failed].contains(cluster.servers[index].state) {
                 (cluster.servers[index].rooms, cluster.servers[index].isInView) = (0, false)
                 // Otherwise the scaler waits, and the drain is over by then.
                 cluster.servers[index].state = .left

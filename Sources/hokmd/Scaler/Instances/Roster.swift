@@ -315,8 +315,7 @@ struct Roster: Sendable {
             case .stopping:
                 actions.advance(
                     ScalerAction.ID(.terminate, name), reason: instance.reason,
-                    repeats: context.settings.outcomeWithin,
-                    maySend: member?.isSafeToEnd ?? !instance.mayBeJoining(at: context.now),
+                    repeats: context.settings.outcomeWithin, maySend: member?.isSafeToEnd ?? true,
                     evidence, &context)
             }
         }

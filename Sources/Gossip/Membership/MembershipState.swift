@@ -74,15 +74,16 @@ package struct MembershipState: Sendable {
         return refused
     }
 
-    /// The table position of a live member that uses the sender's name at another address; nil if
+    /// The table position of a present member that uses the sender's name at another address; nil if
     /// there is none.
     ///
     /// The sender has to wait until that member has been found failed. If it were admitted at once,
-    /// each of the two nodes would start newer and newer instances to replace the other.
+    /// each of the two nodes would start newer and newer instances to replace the other. A suspicion
+    /// is not enough: one late answer would cost a healthy member its name.
     func holder(of source: PacketSource, at address: Address?) -> Int? {
         guard let position = table.position(of: source.id) else { return nil }
         let member = table.entries[position].member
-        return member.status == .alive && member.incarnation.instance != source.instance
+        return member.status.isPresent && member.incarnation.instance != source.instance
             && member.address != address ? position : nil
     }
 

@@ -61,7 +61,7 @@ extension SWIM {
         }
         let moves = record.address != known.address
         let isSameInstance = record.incarnation.instance == known.incarnation.instance
-        if moves, source == record.id, known.status == .alive, !isSameInstance {
+        if moves, source == record.id, known.status.isPresent, !isSameInstance {
             // This node considers another instance with that name alive at a different address.
             // Probe that one first.
             if let address = node.peers[source]?.proven {

@@ -127,6 +127,8 @@ struct FailureDetector: Sendable {
     }
 
     private mutating func startProbe(_ position: Int, isHinted: Bool, node: inout MembershipState) {
+        // A probe into another region lasts several periods, so they pile up in an outage.
+        guard probes.count < GossipLimits.probesMax else { return }
         node.counters.probes += 1
         probes.append(Probe(of: position, isHinted: isHinted, awareness: awareness, node: &node))
         stepProbe(probes.count - 1, node: &node)

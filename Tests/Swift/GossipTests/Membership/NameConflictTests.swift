@@ -78,6 +78,35 @@ import Testing
         #expect(network.nodes[5].machine.table[name]?.member.address == Network.address(6))
     }
 
+    /// Regression: a copy of a busy node took its name, and the original ended.
+    @Test(arguments: 1...Rounds.share(of: UInt64(5)))
+    func `a suspected member keeps its name`(seed: UInt64) {
+        var network = Network(seed: seed)
+        for index in 0..<2 { network.start(index) }
+        network.run(for: .seconds(2))
+        network.nodes[1].isUp = false
+        for _ in 0..<200 where network.nodes[0].machine.table[name]?.member.status == .alive {
+            network.run(for: .milliseconds(10))
+        }
+        network.start(2, name: "n1", life: 2)
+        network.run(for: .milliseconds(400))
+        #expect(network.nodes[0].machine.table[name]?.member.status == .suspect)
+        network.nodes[1].isUp = true
+        network.run(for: .seconds(5))
+        #expect(hasLostName(network.nodes[2]) && !hasLostName(network.nodes[1]))
+        #expect(network.nodes[0].machine.table[name]?.member.address == Network.address(1))
+    }
+
+    @Test func `the probes of many disputed members stay within their limit`() {
+        var network = Network(seed: 1)
+        let count = GossipLimits.probesMax + 3
+        for index in 0..<count { network.start(index) }
+        network.run(for: .seconds(2))
+        var (detector, node) = (network.nodes[0].machine.detector, network.nodes[0].machine.node)
+        for position in 1..<count { detector.probeUnlessProbing(position, node: &node) }
+        #expect(detector.probes.count == GossipLimits.probesMax)
+    }
+
     @Test func `a member ignores a name conflict report that answers none of its pings`() {
         var network = Network(seed: 7)
         for index in 0..<3 { network.start(index) }

@@ -94,6 +94,20 @@ import Testing
         #expect(stage.nodes[2].disk.contents.entries["m1"] != nil)
     }
 
+    @Test func `a damaged disk shows that the intact one was rolled back`() {
+        let stage = StoreStage(seed: 1)
+        stage.run(for: 1_000)
+        let backup = stage.nodes[0].disk.contents
+        stage.post("m1")
+        stage.run(for: 1_000)
+        (stage.nodes[0].disk.contents, stage.nodes[1].disk.contents) = (backup, .init())
+        stage.nodes[2].disk.contents.damage(stamp: 1) { _ in true }
+        for node in stage.nodes { stage.restart(node) }
+        stage.run(for: 20_000)
+        #expect(stage.nodes.allSatisfy { $0.machine.status.servingView == nil })
+        #expect(stage.nodes[2].disk.contents.entries["m1"] != nil)
+    }
+
     @Test func `two disks that are rolled back below the floor wait for the third`() {
         let stage = StoreStage(seed: 1)
         stage.run(for: 1_000)
@@ -113,22 +127,22 @@ import Testing
             stage.replicas.allSatisfy { stage.node($0.node).disk.contents.entries["m1"] != nil })
     }
 
-    @Test(arguments: [2, 3], [false, true])
-    func `damaged replicas go on only if no other disk has data`(listed: Int, restarts: Bool) {
+    @Test(arguments: [1, 2, 3], [false, true])
+    func `the damaged replicas of a cluster wait for the operator`(listed: Int, restarts: Bool) {
         let stage = StoreStage(seed: 1)
         stage.run(for: 1_000)
         stage.post("m1")
         stage.run(for: 1_000)
-        if listed == 2, restarts { stage.unknown = stage.nodes[2].id }
+        if restarts { stage.unknown = stage.nodes.dropFirst(listed).map(\.id) }
         stage.choose(Array(stage.replicas.prefix(listed)))
         for node in stage.nodes.prefix(listed) {
             node.disk.contents.damage(stamp: node.id.rawValue) { _ in false }
             if restarts { stage.restart(node) }
         }
         stage.run(for: 10_000)
-        #expect(stage.nodes.contains { $0.machine.status.servingView != nil } == (listed == 3))
+        #expect(stage.nodes.allSatisfy { $0.machine.status.servingView == nil })
         // The voters refuse a recovery while a replica is current.
-        #expect(stage.replicas.allSatisfy { $0.state == (listed == 3 ? .current : .restarted) })
+        #expect(stage.replicas.allSatisfy { $0.state == .restarted })
     }
 
     @Test func `a recovery continues from the newest disk, although the voters have listed others`()

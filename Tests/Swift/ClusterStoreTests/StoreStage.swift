@@ -47,8 +47,8 @@ final class StoreStage {
         choose(nodes.prefix(3).map { .init(node: $0.id, instance: 1, state: .founding) })
     }
 
-    /// Gossip has no record of this node.
-    var unknown: NodeID?
+    /// Gossip has no record of these nodes.
+    var unknown: [NodeID] = []
     var replicas: [StoreView.Replica] { view.store!.replicas }
     func node(_ id: NodeID) -> Node { nodes[Int(id.rawValue) - 1] }
     func chance(_ oneIn: UInt64) -> Bool { random.next() % oneIn == 0 }
@@ -72,6 +72,7 @@ final class StoreStage {
         }
         var store = StoreView(replicas: renewed, minimum: 2, departed: [])
         store.floor = max(floor, view?.store?.floor ?? 0)
+        if view?.store?.hasHadBackups == true { store.hasHadBackups = true }
         let next = View(
             number: (view?.number ?? 0) + 1, lineage: GossipLimits.lineageMin, servers: [],
             voters: Voters([]),
@@ -94,7 +95,7 @@ final class StoreStage {
                             lineage: next.lineage)
                     )
                     metadata.capabilities.insert(.store)
-                    for each in nodes where each.id != unknown {
+                    for each in nodes where !unknown.contains(each.id) {
                         roster.update(each.id, instance: each.instance, .alive, metadata)
                     }
                     node.view = next.number

@@ -37,6 +37,7 @@ struct ReplicaPlan {
         case .recovery(_, let lost): (next, floor) = (recovered(without: lost), 0)
         }
         next.floor = floor
+        if view.store?.hasHadBackups == true { next.hasHadBackups = true }
         return next
     }
 

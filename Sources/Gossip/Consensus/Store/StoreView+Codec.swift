@@ -6,6 +6,7 @@ extension StoreView {
         writer.count(minimum)
         departed.encode(into: &writer)
         writer.varint(floor)
+        writer.count(hasHadBackups ? 1 : 0)
         writer.byte(phase.rawValue)
     }
 
@@ -15,6 +16,7 @@ extension StoreView {
         minimum = try reader.count(max: Self.minimumMax)
         departed = try [Departed](from: &reader)
         floor = try reader.varint()
+        hasHadBackups = try reader.count(max: 1) == 1
         guard let phase = StorePhase(rawValue: try reader.byte()) else { throw .badValue }
         self.phase = phase
         guard isWellFormed else { throw .badValue }

@@ -55,12 +55,15 @@ public struct StoreView: Equatable, Sendable {
     public var departed: [Departed]
     /// A disk whose last batch is of an earlier view does not have this store, or not all of it.
     public var floor: UInt64 = 0
+    /// Whether any view has listed a second disk. Gossip forgets the absent ones at a restart.
+    public var hasHadBackups: Bool
     public var phase = StorePhase.inUse
 
     public init(replicas: [Replica] = [], minimum: Int = 1, departed: [Departed] = []) {
         self.replicas = replicas
         self.minimum = minimum
         self.departed = departed
+        hasHadBackups = replicas.count > 1
     }
 
     /// Whether all limits hold, and no entry is listed twice.

@@ -22,8 +22,9 @@ enum StoreStop: Equatable {
 
     mutating func advance(in view: View?, _ primary: Primary?, in turn: inout StoreTurn) {
         guard self != .running, self != .over else { return }
-        // Without a server, no message reaches another disk.
-        guard let view, view.usesStore, let list = view.store, list.replica(turn.own.id) != nil,
+        // Without a server, no message reaches another disk. A recovery may continue from any disk.
+        guard let view, view.usesStore, let list = view.store,
+            list.replica(turn.own.id) != nil || list.replicas.first?.state == .founding,
             !turn.roster.servers(in: view).isEmpty
         else { return self = .over }
         let hasHeir = turn.roster.disks(in: view).contains {

@@ -12,13 +12,14 @@ internal import Gossip
 /// | one whose process has synced a batch | yes |
 /// | two | yes |
 /// | one | if all others have answered or are declared gone |
-/// | none, but a damaged one | if all other disks of the cluster are empty or declared gone |
+/// | none, but a damaged one | only if the store has never had another disk |
 /// | none | only while the store is founded |
 ///
 /// Except in the first case, the unlisted disks are asked too, since the floor misses a rollback within
 /// the last views. One of them may be ahead by batches that have never committed: one for each view. The
-/// store then continues from it, which is right in either case. A greater lead proves that all listed
-/// disks were rolled back, and the store waits for `hokmd recover`. That continues from the newest disk.
+/// store then continues from it, which is right in either case. A greater lead, also of a damaged disk,
+/// proves that all intact replicas were rolled back. The store then waits for `hokmd recover`, which
+/// continues from the newest intact disk.
 enum Settlement {
     /// A founder whose disk does not answer must not keep the store from starting.
     static let foundersAwaitedMax: Milliseconds = 5_000
@@ -56,18 +57,8 @@ enum Settlement {
             ? waited >= foundersAwaitedMax
             : intact.count >= 2 || intact.contains { $0.state == .current }
         guard isEnough || silent.isEmpty else { return nil }
-        if intact.isEmpty, !isFounding {
-            let others = roster.disks(in: view).filter { node in
-                !filled.contains { $0.node == node }
-            }
-            let mayKnowBetter = others.contains { node in
-                answers[node].map { $0.position?.isRelated(to: lineage) == true }
-                    ?? (roster.isPresent(node) || !roster.isLeaving(node))
-            }
-            // The store has had a third disk, which gossip may not know after a restart.
-            let hasUnknownDisk = list.minimum > 1 && filled.count < StoreView.replicasMax
-            guard !mayKnowBetter, !hasUnknownDisk else { return nil }
-        }
+        let hasOtherDisks = list.hasHadBackups || roster.disks(in: view).count > 1
+        guard !intact.isEmpty || isFounding || !hasOtherDisks else { return nil }
         // What a current primary lacks has never committed, so it need not yield to an excluded server.
         let own = intact.first { $0 == list.replicas[0] && $0.state == .current }
         let eligible = filled.filter {
@@ -84,7 +75,7 @@ enum Settlement {
         }
         if !isFounding {
             guard let listed = newest(among: eligible).flatMap(position) else { return nil }
-            let isRolledBack = unlisted.compactMap(position).contains {
+            let isRolledBack = (eligible + unlisted).compactMap(position).contains {
                 $0.isNewer(than: listed) && $0.number > listed.number
                     && $0.number - listed.number - 1 > $0.view - min($0.view, listed.view)
             }

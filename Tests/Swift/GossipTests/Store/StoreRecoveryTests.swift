@@ -33,7 +33,9 @@ import Testing
         let nodes = StoreNodes(replicas: [5, 6], state: .restarted)
         nodes.fail([5])
         #expect(nodes.recover([5], at: 0) == nil)
-        #expect(nodes.store == StoreView(replicas: nodes.list([6], .restarted)))
+        var expected = StoreView(replicas: nodes.list([6], .restarted))
+        expected.hasHadBackups = true
+        #expect(nodes.store == expected)
     }
 
     @Test func `other disks replace replicas that are all back and empty`() {

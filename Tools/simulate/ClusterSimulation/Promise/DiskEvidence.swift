@@ -118,9 +118,9 @@ final class DiskEvidence {
         run.trace(
             "fault: the disk of n\(file.node.index) goes from \(brief(file.contents.state)) to \(brief(contents.state))"
         )
-        let wreck = exchange(&file.contents, with: contents)
-        wrecks.append(wreck)
-        recordLosses(of: wreck)
+        wrecks.append(exchange(&file.contents, with: contents))
+        // A restored backup may become the best disk, which matters for earlier wrecks too.
+        for wreck in wrecks { recordLosses(of: wreck) }
     }
 
     /// Call this when the operator goes on without some disks. Others may have been retired since

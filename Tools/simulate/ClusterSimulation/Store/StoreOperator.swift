@@ -11,7 +11,7 @@ internal import Simulation
 /// |---|---|
 /// | no running replica has data since the view's floor | `recover` |
 /// | those that have are damaged, and there is another disk | `recover` |
-/// | all replicas have restarted, and an unlisted disk is ahead of them | `recover` |
+/// | all intact replicas have restarted, and another disk is ahead of them | `recover` |
 /// | a replica is gone, and a single restarted one has data | `forget` |
 /// | fewer machines run than a commit needs | `forget` |
 ///
@@ -68,10 +68,10 @@ final class StoreOperator {
             || list.replicas.contains { $0.state == .current && intact.contains($0.node) }
         let sources = filled.filter { intact.isEmpty || intact.contains($0.node.id) }
         let isOutdated = running.contains { other in
-            !listed.contains { $0 === other }
-                && sources.allSatisfy { $0.contents.rank < other.contents.rank }
+            sources.allSatisfy { $0.contents.rank < other.contents.rank }
         }
-        let lacksData = !isSure && (intact.isEmpty && filled.count < run.files.count || isOutdated)
+        let lacksData =
+            !isSure && (intact.isEmpty && (filled.isEmpty || run.files.count > 1) || isOutdated)
         let canSettle = isSure || !lacksData && (absent.isEmpty || intact.count >= 2)
         guard let console = running.first?.node.index,
             !canSettle || Set(running.map(\.machine)).count < list.minimum

@@ -10,6 +10,8 @@ struct ClusterStatus {
     var draining: Set<ServerInstance> = []
     /// Without a majority of the voters, the other servers may have installed newer views.
     var seesMajority = true
+    /// The members that do not answer. A suspected voter still counts for `seesMajority`.
+    var silent: Set<NodeID> = []
     /// The linked gateways without `Capabilities.wholeProfiles`.
     var olderGateways: Set<GatewayID> = []
     /// The servers without `Capabilities.tombstones`.
@@ -36,9 +38,12 @@ struct ClusterStatus {
 
     /// Whether this server would know of the room if there were one. A server that missed its own
     /// removal does not: it is not connected to the server that would run the room now. Several
-    /// servers that are cut off together do not either: they see no majority.
+    /// servers that are cut off together do not either: they suspect a majority of the voters
+    /// before that can have removed them.
     func canConfirmAbsence(_ code: RoomCode) -> Bool {
-        seesMajority && map.holders(of: code).allSatisfy { $0 == own || isConnected($0) }
+        seesMajority
+            && (silent.isEmpty || map.view?.voters.isQuorum { !silent.contains($0.node) } == true)
+            && map.holders(of: code).allSatisfy { $0 == own || isConnected($0) }
     }
 
     func isConnected(_ server: ServerInstance) -> Bool { connected.contains(server) }

@@ -238,7 +238,9 @@ public struct RoomManager {
 
     // MARK: Views and takeovers
 
-    mutating func update(seesMajority: Bool) { cluster.seesMajority = seesMajority }
+    mutating func update(seesMajority: Bool, silent: Set<NodeID> = []) {
+        (cluster.seesMajority, cluster.silent) = (seesMajority, silent)
+    }
 
     /// Servers that drain need not keep copies that are possibly stale.
     mutating func update(draining servers: Set<ServerInstance>, now: Milliseconds) {
@@ -253,9 +255,7 @@ public struct RoomManager {
         // A parked server stays in the view while its node hands the store over, and must confirm that
         // it has no offer.
         guard view.number > map.number, !isParked || map.view?.usesStore == true && holdsNothing
-        else {
-            return
-        }
+        else { return }
         turn.advance(to: now)
         let (previous, before) = (map.number, map.servers)
         cluster.install(view, now: turn.now)

@@ -124,7 +124,7 @@ public struct RoomServer {
         store.update(roster, in: manager.map.view)
         (self.balancers, gateways.regions) = (balancers, regions)
         if seesMajority != manager.cluster.seesMajority { store.majorityChanged() }
-        manager.update(seesMajority: seesMajority)
+        manager.update(seesMajority: seesMajority, silent: roster.silent)
         if draining != manager.cluster.draining {
             manager.update(draining: draining, now: now)
             finishTurn(now)

@@ -39,6 +39,8 @@ final class StoreClient: RoomStore {
     private var answers: Deque<StoreAnswer> = []
     private var stop = Stop.running
     private var hasFlushed = false
+    /// The view's servers that have begun to drain. One that has left since will not play on either.
+    private var stopping: Set<ServerInstance> = []
     /// Whether the view, a link or the primary's state has changed.
     private var needsReview = false
     private var hasReplicas = false
@@ -192,7 +194,8 @@ final class StoreClient: RoomStore {
         }
         guard !manager.isParked, manager.map.view?.usesStore == true else { return }
         var policy = RoomSaver.Policy(isActive: true, isLeaseOver: lease.isOver(at: now))
-        let allDrain = manager.map.servers.allSatisfy(manager.cluster.draining.contains)
+        stopping = stopping.union(manager.cluster.draining).filter(manager.map.contains)
+        let allDrain = stopping.count == manager.map.servers.count
         policy.isStopping = allDrain || stop != .running || connection.primary.isStopping
         policy.playsOn =
             connection.isStalled && settings.durability == .auto && !policy.isLeaseOver

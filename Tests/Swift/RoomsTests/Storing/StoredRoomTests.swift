@@ -110,6 +110,58 @@ import Testing
         expect(before, isExact: true)
     }
 
+    @Test func `a record stays exact when another stopping server has left`() {
+        let (disks, _) = stage.found()
+        play()
+        let spare = stage.add(hasDisk: false)
+        stage.draining = [spare.instance]
+        stage.agree()
+        stage.draining = Set(stage.nodes.filter(\.isServer).map(\.instance))
+        for _ in 0..<2 {
+            stage.announce()
+            stage.wait(100)
+            #expect(store.disks[disks[0].id]?.contents.rooms[stage.code]?.isExact == true)
+            stage.draining.remove(spare.instance)
+        }
+    }
+
+    @Test func `a server that suspects the voters denies no room`() {
+        stage.add(hasDisk: false, isServer: false)
+        stage.add(hasDisk: false)
+        stage.agree()
+        stage.players = [.init(session: SessionID(0))]
+        for (status, answer) in [
+            (MemberStatus.suspect, ErrorCode.unavailable), (.alive, .noSuchRoom),
+        ] {
+            stage.voters[0].status = status
+            stage.announce()
+            stage.attach(0, .watch)
+            #expect(stage.players[0].refusal == answer)
+        }
+    }
+
+    @Test func `an unlisted disk does not stop while a recovery may need it`() {
+        let (disks, _) = stage.found()
+        stage.agree()
+        var machine = StoreNode(disks[1].instance, stamp: 1)
+        let before = stage.view!
+        var roster = StoreRoster()
+        for node in stage.nodes {
+            var metadata = Metadata(modes: .server, disk: node.disk, lineage: stage.lineage)
+            metadata.capabilities = .ours
+            roster.update(node.id, instance: node.number, .alive, metadata)
+        }
+        for (step, state) in zip([UInt64(1), 2], [StoreView.Replica.State.founding, .current]) {
+            let view = View(
+                number: before.number + step, lineage: before.lineage, servers: before.servers,
+                voters: before.voters,
+                store: StoreView(replicas: [.init(node: disks[0].id, instance: 1, state: state)]))
+            machine.update(view: view, roster: roster, seesMajority: true, now: stage.now)
+            machine.beginStop(now: stage.now)
+            #expect(machine.hasStopped == (state == .current))
+        }
+    }
+
     @Test func `servers that have stopped hold up no restore, although gossip forgets them`() {
         let (disks, servers) = stage.found(disks: 1)
         let before = play()

@@ -49,6 +49,9 @@ public struct KeeperRoster: Equatable, Sendable {
             machine: metadata.machine, readsStoreViews: metadata.capabilities.contains(.store))
     }
 
+    /// The members that are suspected, or have failed or left.
+    var silent: Set<NodeID> { Set(nodes.filter { $1.status != .alive }.keys) }
+
     /// The nodes that must be linked to the servers as keepers. Empty if no node has a disk.
     public func keepers(in view: View) -> Set<NodeID> {
         guard view.hasKeepers else { return [] }

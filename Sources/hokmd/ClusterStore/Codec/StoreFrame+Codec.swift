@@ -63,6 +63,7 @@ extension StoreCommand: WireValue {
         case .giveUp(let key): writer.put(case: 8, key)
         case .barrier: writer.byte(9)
         case .migration(let command): writer.put(case: 10, command)
+        case .adopt(let entry): writer.put(case: 11, entry)
         }
     }
 
@@ -80,6 +81,7 @@ extension StoreCommand: WireValue {
         case 8: self = try .giveUp(reader.next())
         case 9: self = .barrier
         case 10: self = try .migration(reader.next())
+        case 11: self = try .adopt(reader.next())
         default: throw .badValue
         }
     }

@@ -1,13 +1,11 @@
 package import Core
 public import Game
-internal import Gossip
 public import Ledger
 
 /// A command that moves data between the store and the files of release 0.3.0. Each can be repeated.
 public enum MigrationCommand: Equatable, Sendable {
     /// Replaces or deletes a room, while the store is not in use.
     case room(RoomCode, SavedRoom?)
-    case entry(LedgerEntry)
     /// Reads the entries that have changed since the cursor, and further ones, as a refill does.
     case export(ExportCursor)
 }
@@ -36,22 +34,11 @@ public struct ExportedPage: Equatable, Sendable {
     }
 }
 
-extension LedgerEntry {
-    /// While the ledgers are in use, their rule decides between two entries. Afterwards a ledger that
-    /// returns can only add to the store.
-    func isImported(over stored: LedgerEntry?, in view: View) -> Bool {
-        guard let stored else { return true }
-        return replaces(stored)
-            && (!view.usesStore || webhookID == stored.webhookID && !contradicts(stored))
-    }
-}
-
 extension MigrationCommand: WireValue {
     package func write(to writer: inout WireWriter) {
         switch self {
         case .room(let code, let room): writer.put(case: 0, code, room)
-        case .entry(let entry): writer.put(case: 1, entry)
-        case .export(let cursor): writer.put(case: 2, cursor.draft)
+        case .export(let cursor): writer.put(case: 1, cursor.draft)
         }
     }
 
@@ -59,8 +46,7 @@ extension MigrationCommand: WireValue {
     package init(from reader: inout WireReader) throws(WireError) {
         switch try reader.byte() {
         case 0: self = try .room(reader.next(), reader.next())
-        case 1: self = try .entry(reader.next())
-        case 2:
+        case 1:
             var cursor = ExportCursor()
             cursor.draft = try ReplicaProgress.Draft?(from: &reader)
             self = .export(cursor)

@@ -24,6 +24,8 @@ public enum StoreCommand: Equatable, Sendable {
     /// Has an event sent again: before the backlog, or after it.
     case resend(String, isFirst: Bool)
     case giveUp(String)
+    /// Takes an entry over from another store, or from a ledger.
+    case adopt(LedgerEntry)
     /// Does nothing. Its answer proves that all earlier batches have committed.
     case barrier
 
@@ -34,7 +36,8 @@ public enum StoreCommand: Equatable, Sendable {
         switch self {
         case .save(_, let room, let event): room.isExact || event != nil
         case .remove(_, _, let event): event != nil
-        case .load, .list, .stopped, .lookUp, .post, .resend, .giveUp, .barrier, .migration: true
+        case .load, .list, .stopped, .lookUp, .post, .resend, .giveUp, .adopt, .barrier, .migration:
+            true
         }
     }
 }

@@ -1,7 +1,7 @@
 internal import Core
 internal import Game
 internal import Gossip
-internal import Ledger
+package import Ledger
 internal import Link
 
 /// The store's state machine: it turns the commands of one batch into changed rows. It writes
@@ -62,7 +62,7 @@ struct Transaction {
             guard try event(key)?.entry.isDelivered == false else { return .refused }
             try record(.accepted, of: key)
         case .migration(.room(let code, let room)): put(.room(code, room))
-        case .migration(.entry(let new)):
+        case .adopt(let new):
             guard new.isImported(over: try entry(new.key)?.entry, in: view) else { break }
             let due = new.isOrder || new.isDelivered ? nil : header.scheduleTime
             put(.entry(new.key, StoredEntry(new, storedAt: header.time, due: due)))
@@ -166,6 +166,23 @@ struct Transaction {
             }
         }
         return owned?[server] ?? []
+    }
+}
+
+extension LedgerEntry {
+    /// Whether this order is so old that the store may have had its result, and forgotten the ID.
+    ///
+    /// - Parameter seconds: since 1970.
+    package func isExpiredOrder(at seconds: UInt64) -> Bool {
+        isOrder && time + UInt64(Transaction.keptTime / 1_000) - 86_400 < seconds
+    }
+
+    /// While the ledgers are in use, their rule decides between two entries. Afterwards an entry from
+    /// elsewhere can only add to the store.
+    fileprivate func isImported(over stored: LedgerEntry?, in view: View) -> Bool {
+        guard let stored else { return true }
+        return replaces(stored)
+            && (!view.usesStore || webhookID == stored.webhookID && !contradicts(stored))
     }
 }
 

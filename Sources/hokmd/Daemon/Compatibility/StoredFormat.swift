@@ -34,21 +34,19 @@ struct StoredFormat: Sendable {
             try await StoredRoomsCheck(settings: settings, keyring: keyring, folder: folder)
                 .run(log: log)
         }
-        if let view, view.store == nil, hasStoreFile, !isStoreLocked(settings, keyring) {
+        if let view, view.store == nil, hasStoreFile {
             let file = ReplicaFile(
                 folder: folder, sizeMax: settings.site.resultsSize.bytes, keyring: keyring)
-            _ = try? file.retire(unlessOf: view.lineage)
+            let isFree = !isLocked(file)
+            if isFree { _ = try? file.retire(unlessOf: view.lineage) }
             file.close()
-            putStoreAside(log: log)
+            if isFree { putStoreAside(log: log) }
         }
         return try ReplicaCheck(settings: settings, keyring: keyring, folder: folder).run()
     }
 
     /// A process that has the file open has a newer view.
-    private func isStoreLocked(_ settings: Settings, _ keyring: Keyring) -> Bool {
-        let file = ReplicaFile(
-            folder: folder, sizeMax: settings.site.resultsSize.bytes, keyring: keyring)
-        defer { file.close() }
+    private func isLocked(_ file: ReplicaFile) -> Bool {
         do throws(StoreProblem) { try file.open() } catch { return error == .locked }
         return false
     }

@@ -25,8 +25,6 @@ final class ForeignResults: Sendable {
     private let lineage = Mutex<UInt64?>(nil)
 
     private static let retrySeconds: UInt32 = 1
-    /// The store keeps the ID of a match for 30 days. An older order may have had its result.
-    private static let orderSecondsMax: Int64 = 29 * 86_400
 
     init(_ disk: StoreThread, _ queries: NodeQueries, log: Logger) {
         (self.disk, self.queries, self.log) = (disk, queries, log)
@@ -47,7 +45,7 @@ final class ForeignResults: Sendable {
         // A migration to the keepers could miss them.
         guard let entries = decode(page), let view = queries.gossip.snapshot.view, !view.hasKeepers,
             let store = queries.node.store,
-            (try? await store.submit(entries.map { .migration(.entry($0)) }, in: view.number))
+            (try? await store.submit(entries.map { .adopt($0) }, in: view.number))
                 != nil
         else { return .refused(.unavailable, "\(queries.node.name) can't store the entries") }
         return .json(Array("{}".utf8))
@@ -67,9 +65,9 @@ final class ForeignResults: Sendable {
         var count = 0
         do {
             try ForeignFile.exportAll(in: disk.meter.results.folder) { page in
-                let oldest = NodeClock.now.earliest - Self.orderSecondsMax
+                let now = UInt64(clamping: NodeClock.now.earliest)
                 var writer = WireWriter()
-                page.filter { !$0.isOrder || $0.time >= oldest }.write(to: &writer)
+                page.filter { !$0.isExpiredOrder(at: now) }.write(to: &writer)
                 while !send(.adopt(writer.bytes)) { sleep(Self.retrySeconds) }
                 count += page.count
             }

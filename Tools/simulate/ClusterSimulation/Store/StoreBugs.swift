@@ -39,7 +39,7 @@ extension InjectedClusterBug {
         switch (self, frame) {
         case (.removalIgnored, .command(let number, .remove(_, _, nil))),
             (.roomsNotImported, .command(let number, .migration(.room))),
-            (.entriesNotImported, .command(let number, .migration(.entry))):
+            (.entriesNotImported, .command(let number, .adopt)):
             return .command(number, .barrier)
         case (.laterSavesIgnored, .command(let number, .save(let code, let room, let entry))):
             var first = stored?.rooms[code] ?? room

@@ -35,8 +35,6 @@ struct ResultTransfer {
     private static let readTimeMax: Milliseconds = 3_000
     /// A source is read again and again, so that little is left to copy in the pause.
     private static let readInterval: Milliseconds = 1_000
-    /// The store keeps the ID of a match for 30 days. An older order may have had its result.
-    private static let orderSecondsMax: UInt64 = 29 * 86_400
 
     init(_ store: StoreClient, _ keepers: KeeperClient) {
         (self.store, self.keepers) = (store, keepers)
@@ -71,10 +69,8 @@ struct ResultTransfer {
             case .readingLedger(let node, _) = step
         else { return }
         let (now, seconds) = (turn.now, turn.tokens.earliest)
-        if view.usesStore {
-            entries.removeAll { $0.isOrder && $0.time + Self.orderSecondsMax < seconds }
-        }
-        for entry in entries { store.send(forMigration: .migration(.entry(entry)), now: now) }
+        if view.usesStore { entries.removeAll { $0.isExpiredOrder(at: seconds) } }
+        for entry in entries { store.send(forMigration: .adopt(entry), now: now) }
         step = .importing(node, through: through, isLast: isLast, commands: entries.count)
     }
 

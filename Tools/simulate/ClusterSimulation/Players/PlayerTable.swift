@@ -19,6 +19,7 @@ final class PlayerTable {
     /// The error code with which the server told the players that the room no longer exists.
     private(set) var ending: String?
     private(set) var isConcluded = false
+    private var overSince = Instant.never
     /// The tickets of the spectators in line by their names, and those that a host has sent `admit`.
     var tickets: [String: Int] = [:]
     var admittedTickets: Set<Int> = []
@@ -198,6 +199,7 @@ final class PlayerTable {
     private func concludeIfOver(now: Instant) {
         guard !isConcluded else { return }
         guard ending != nil || isOver else { return }
+        overSince = min(overSince, now)
         guard players.allSatisfy({ $0.isQuiet || ending != nil }) else { return }
         guard ending != nil || laggingPlayer == nil else { return }
         isConcluded = true
@@ -227,9 +229,11 @@ final class PlayerTable {
                 return "table \(number), \(code ?? "-"): \(text)"
             }
         }
-        return laggingPlayer.flatMap { player in
-            isOver ? "table \(number), \(code ?? "-"): player \(player.viewer) misses the end" : nil
-        }
+        // The last frames may still be on their way to another region.
+        guard isOver, let player = laggingPlayer,
+            overSince == .never || overSince.duration(to: clients.now) > .seconds(1)
+        else { return nil }
+        return "table \(number), \(code ?? "-"): player \(player.viewer) misses the end"
     }
 }
 

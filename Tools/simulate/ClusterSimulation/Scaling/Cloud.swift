@@ -240,8 +240,10 @@ final class Cloud {
     }
 
     private func answerCalls(in world: inout World) {
-        let due = calls.filter { $0.at <= now }
-        calls.removeAll { $0.at <= now }
+        // No server may start later, while the other checks expect the cluster to be at rest.
+        let end = isPaused ? .never : now
+        let due = calls.filter { $0.at <= end }
+        calls.removeAll { $0.at <= end }
         for call in due {
             var reportsSuccess = call.result.reportsSuccess
             if call.result.works {

@@ -121,6 +121,7 @@ final class DiskFaults {
             else { return }
             for index in lost {
                 world.abandon(index, isMachineUp: false)
+                world.loseDisk(index)
                 if !world.nodes[index].isLaunched || !world.nodes[index].hasStateDirectory {
                     after(1_000...20_000, .replace(world.nodes[index]), in: world)
                 }

@@ -52,12 +52,14 @@ extension World {
 
     /// Whether the cluster can agree again with the remaining disks of its voters. `canLose` can be
     /// wrong, because a view that was proposed before a loss may be chosen after it. Abandoned
-    /// nodes count as intact here, because the cluster must not depend on them.
+    /// nodes count as intact, because the cluster must not depend on them, unless a voter's state
+    /// directory is destroyed too.
     package var isSurvivable: Bool {
-        let intact = Set(
-            nodes.filter { !$0.hasGone || $0.isAbandoned }
-                .map { VoterID(node: $0.id, disk: $0.disk.id) })
-        return viewCheck.latest?.voters.isQuorum(intact.contains) ?? true
+        guard let voters = viewCheck.latest?.voters else { return true }
+        let disks = nodes.map { VoterID(node: $0.id, disk: $0.disk.id) }
+        let hasAllDirectories = voters.members.allSatisfy { $0.isVolatile || disks.contains($0) }
+        let intact = nodes.filter { !$0.hasGone || $0.isAbandoned && hasAllDirectories }
+        return voters.isQuorum { voter in intact.contains { disks[$0.index] == voter } }
     }
 
     /// Whether a voter of the latest view stays that no scaler launched. The last one that leaves

@@ -109,8 +109,9 @@ example: dependencies
 	$(STEP) --idle Examples/check
 
 # Plays MATCHES ordered matches, by default 5,000, on the store through random faults. It is too long for CI.
+# With FROM, the package of the release before, the nodes are upgraded meanwhile.
 store-soak: test-dependencies $(if $(BINARY),,debug) FORCE
-	Tests/System/BadDays/soak $(MATCHES)
+	Tests/System/BadDays/soak $(or $(MATCHES),5000) $(FROM)
 
 # Runs the commands of the documents.
 check-docs: test-dependencies debug

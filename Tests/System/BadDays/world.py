@@ -32,6 +32,7 @@ class SiteNode(BareNode):
     def __init__(self, world, name, settings):
         super().__init__(world.folder, name, "all")
         self.state = world.folder / name
+        self.program = BINARY
         self.settings = {
             "dry-run": "true", "name": name, "state-dir": self.state, "key-file": "cluster.key", "bot-think": 0,
             "auth-keys-file": "keys.json", "auth": "optional", "webhook-secret-file": "webhook.secret",
@@ -43,7 +44,7 @@ class SiteNode(BareNode):
         return [f"--{name}={value}" for name, value in settings.items() if value is not None]
 
     def run(self):
-        self.start(BINARY).wait_until("it is ready", self.is_ready)
+        self.start(self.program).wait_until("it is ready", self.is_ready)
         return self
 
     def refusal(self, settings=None):
@@ -145,7 +146,7 @@ class World:
             node.settings["bootstrap-expect"] = len(self.nodes)
             if node is not self.nodes[0]:
                 node.settings["join"] = self.nodes[0].address("gossip")
-            node.start(BINARY)
+            node.start(node.program)
         wait("all nodes are ready", lambda: agree(self.nodes))
 
     def mount_small_disk(self, node):

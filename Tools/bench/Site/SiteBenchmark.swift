@@ -10,7 +10,7 @@ struct SiteBenchmark: AsyncParsableCommand {
         commandName: "site", abstract: "Measures orders and the delivery of results.")
 
     enum Scenario: String, CaseIterable, ExpressibleByArgument {
-        case orders, latency, backlog
+        case orders, latency, backlog, refill
     }
 
     @Argument(help: "What to measure, each in a new cluster.")
@@ -28,7 +28,9 @@ struct SiteBenchmark: AsyncParsableCommand {
     @Option(help: "The number of matches of `latency`.", transform: positiveCount)
     var matches: Int = 1_000
 
-    @Option(help: "The number of undelivered results of `backlog`.", transform: positiveCount)
+    @Option(
+        help: "The number of undelivered results of `backlog` and `refill`.",
+        transform: positiveCount)
     var results: Int = 100_000
 
     private static let tables = 50
@@ -49,6 +51,7 @@ struct SiteBenchmark: AsyncParsableCommand {
                 case .orders: try await measureOrders(office)
                 case .latency: try await measureLatency(office, fleet)
                 case .backlog: try await measureBacklog(office, fleet)
+                case .refill: try await measureRefill(office, fleet)
                 }
             } catch {
                 printLine(fleet.tail(30))
@@ -93,21 +96,52 @@ struct SiteBenchmark: AsyncParsableCommand {
             "\(times.count) results, \(rate) a second")
     }
 
-    /// The results are those of cancelled matches, which need no players.
-    private func measureBacklog(_ office: SiteOffice, _ fleet: Fleet) async throws {
-        func cancel(_ numbers: Range<Int>) async throws {
-            _ = try await concurrently(numbers, width: Self.width) {
-                try await office.order("m\($0)")
-                try await office.ask("DELETE", "/v1/matches/m\($0)")
-            }
+    /// Makes results without players.
+    private func cancel(_ numbers: Range<Int>, at office: SiteOffice) async throws {
+        _ = try await concurrently(numbers, width: Self.width) {
+            try await office.order("m\($0)")
+            try await office.ask("DELETE", "/v1/matches/m\($0)")
         }
+    }
+
+    /// Adds a replica while matches are played one after the other.
+    private func measureRefill(_ office: SiteOffice, _ fleet: Fleet) async throws {
+        try await office.endpoint.goDown()
+        try await cancel(0..<results, at: office)
+        var options = SimulatedClients.Options()
+        options.think = .milliseconds(1)...(.milliseconds(5))
+        let players = try await SimulatedClients(options)
+        try await players.setEndpoints(of: fleet.balancers)
+        let start = NIODeadline.now()
+        // A disk on a machine of its own gets a place even beside three others.
+        let new = try await fleet.start(.all, flags: ["--machine", "other"])
+        let before = try fleet.running.map(Self.residentMegabytes)
+        var (most, played) = (before, 0)
+        while !new.hasLogged("store replicas", new.name) {
+            guard .now() < start + .minutes(10) else { throw ConditionNotMet(what: "a replica") }
+            _ = try await office.play("\(played)", on: players)
+            most = try zip(most, fleet.running).map { max($0, try Self.residentMegabytes(of: $1)) }
+            played += 1
+        }
+        let seconds = Double((NIODeadline.now() - start).nanoseconds) / 1e9
+        let problems = try await players.abort().problems
+        guard problems.isEmpty else { throw ConditionNotMet(what: "no problem: \(problems)") }
+        printLine(
+            "refill: \(results) results in \(twoDecimals(seconds)) s, beside \(played) matches")
+        for (node, (before, most)) in zip(fleet.running, zip(before, most)) {
+            printLine(
+                "refill: \(node.name) grew from \(twoDecimals(before)) to \(twoDecimals(most)) MB")
+        }
+    }
+
+    private func measureBacklog(_ office: SiteOffice, _ fleet: Fleet) async throws {
         // Delivered results come first, so that the buffers for such a load exist already.
         let delivered = min(results, 1_000)
-        try await cancel(0..<delivered)
+        try await cancel(0..<delivered, at: office)
         try await Self.waitForResults(delivered, at: office.endpoint)
         let before = try fleet.running.map(Self.residentMegabytes)
         try await office.endpoint.goDown()
-        try await cancel(delivered..<delivered + results)
+        try await cancel(delivered..<delivered + results, at: office)
         for (node, before) in zip(fleet.running, before) {
             let after = try Self.residentMegabytes(of: node)
             printLine(

@@ -22,8 +22,9 @@ def connect(scheme: str, port: int, path: str) -> Client:
 
 class Node(BareNode):
     def __init__(self, cluster: "Cluster", name: str, mode: str, flags: Sequence[object]) -> None:
+        common = [str(flag).replace("{name}", name) for flag in cluster.flags]
         super().__init__(cluster.workspace.folder, name, mode, cluster.servers[0] if cluster.servers else None,
-                         ["--key-file", "cluster.key", "--echo", *flags, *cluster.flags], patience=PATIENCE_SECONDS)
+                         ["--key-file", "cluster.key", "--echo", *flags, *common], patience=PATIENCE_SECONDS)
         self.cluster = cluster
         self.start(cluster.program)
 
@@ -34,7 +35,10 @@ class Node(BareNode):
 class Cluster:
     def __init__(self, workspace: Workspace, program: Path, flags: Sequence[object] = (),
                  start: Callable[..., Process] | None = None) -> None:
-        """`flags` are for all nodes. `start` replaces `Workspace.start`, to run the nodes under a tool."""
+        """`flags` are for all nodes, with `{name}` for a node's name.
+
+        `start` replaces `Workspace.start`, to run the nodes under a tool.
+        """
         self.workspace, self.program, self.flags = workspace, program, flags
         self.start = start or workspace.start
         self.servers: list[Node] = []

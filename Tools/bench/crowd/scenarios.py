@@ -63,9 +63,11 @@ def fast_tables(workspace: Workspace, program: Path, tool: Path) -> Figures:
                       for rank in ("p50", "p99")}
 
 
-def failover(workspace: Workspace, program: Path, tool: Path, players: int) -> Figures:
+def failover(workspace: Workspace, program: Path, tool: Path, players: int, durability: str | None) -> Figures:
     """Kills one of four servers. Fails if a move is lost, a socket closes or another node is declared failed."""
-    cluster = start_cluster(workspace, program, 4, -(-players // PLAYERS_PER_BALANCER), flags=["--loops", 1])
+    disks = ["--state-dir", "{name}", "--durability", durability] if durability else []
+    title = f"{players:,} players" + (f", `{durability}`" if durability else "")
+    cluster = start_cluster(workspace, program, 4, -(-players // PLAYERS_PER_BALANCER), flags=["--loops", 1, *disks])
     crowd = Crowd(workspace, tool, cluster.balancers, players, think="10s", ramp_seconds=players / ARRIVALS_PER_SECOND)
     crowd.wait_for_seats(cluster.servers)
     time.sleep(SETTLING_SECONDS)
@@ -77,10 +79,10 @@ def failover(workspace: Workspace, program: Path, tool: Path, players: int) -> F
     crowd.require_success()
     if false_failures(cluster, cluster.servers[-1]):
         raise Failure("a healthy node was declared failed")
-    return {f"{players:,} players: cores of all nodes": cores, f"{players:,} players: their memory, MB": memory / 1e6,
-            f"{players:,} players: p99 of a move, ms":
+    return {f"{title}: cores of all nodes": cores, f"{title}: their memory, MB": memory / 1e6,
+            f"{title}: p99 of a move, ms":
                 statistics.median(crowd.samples("p99_ms", killed_at - MEASURED_SECONDS, killed_at)),
-            f"{players:,} players: longest wait in the failover, ms":
+            f"{title}: longest wait in the failover, ms":
                 max(crowd.samples("max_ms", killed_at, crowd.age()))}
 
 

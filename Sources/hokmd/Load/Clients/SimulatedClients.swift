@@ -168,7 +168,11 @@ package final class SimulatedClients: Sendable {
         try await waitUntilIdle("the last states", within: time)
         do {
             try await until("the last frames", within: Self.lastFramesMax) {
-                try await withPool { $0.tables.allSatisfy(\.isShown) }
+                // Turns go on timing out, so in a crowd some frame is always on its way.
+                try await withPool { pool in
+                    for table in pool.tables where table.isShown { table.conclude() }
+                    return pool.tables.allSatisfy(\.isConcluded)
+                }
             }
         } catch is ConditionNotMet {
             // `conclude` reports each player who did not get a frame as a fault.

@@ -22,7 +22,7 @@ final class SimulatedTable: CustomStringConvertible {
     private var movesSent: [(move: SeatMove, at: NIODeadline)] = []
     private static let movesSentMax = 12
     private var generator: SplitMix64
-    private var isConcluded = false
+    private(set) var isConcluded = false
     private var acknowledgedMoves = 0
     /// nil if the first player creates the room.
     private var order: (table: OrderedTable, done: EventLoopPromise<OrderedTable>)?

@@ -108,6 +108,26 @@ import Testing
         #expect(stage.nodes[2].disk.contents.entries["m1"] != nil)
     }
 
+    @Test func `a rollback shows if a removed disk has more, also within one view`() {
+        let stage = StoreStage(seed: 1)
+        stage.nodes[3].asleepUntil = .max
+        stage.run(for: 3_000)
+        let backup = stage.nodes[0].disk.contents
+        stage.post("m1")
+        stage.run(for: 1_000)
+        stage.nodes[2].asleepUntil = .max
+        stage.post("m2")
+        stage.run(for: 3_000)
+        #expect(stage.replicas.count == 2)
+        #expect(stage.view.store?.floor.view == backup.state.position?.view)
+        for node in stage.nodes.prefix(2) {
+            node.disk.contents = backup
+            stage.restart(node)
+        }
+        stage.run(for: 10_000)
+        #expect(stage.nodes.prefix(2).allSatisfy { $0.machine.status.servingView == nil })
+    }
+
     @Test func `two disks that are rolled back below the floor wait for the third`() {
         let stage = StoreStage(seed: 1)
         stage.run(for: 1_000)
@@ -197,7 +217,7 @@ import Testing
         stage.siteAnswer = .accepted
         stage.choose(
             stage.replicas.map { .init(node: $0.node, instance: 1, state: .founding) },
-            floor: stage.view.number + 1)
+            floor: .init(view: stage.view.number + 1))
         stage.run(for: 2_000)
         stage.post("m2")
         stage.run(for: 2_000)

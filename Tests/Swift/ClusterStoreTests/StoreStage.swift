@@ -65,13 +65,13 @@ final class StoreStage {
         if view != nil { choose(replicas) }
     }
 
-    func choose(_ replicas: [StoreView.Replica], floor: UInt64 = 0) {
+    func choose(_ replicas: [StoreView.Replica], floor: StoreView.Floor = .init()) {
         let renewed = replicas.map {
             node($0.node).instance == $0.instance
                 ? $0 : .init(node: $0.node, instance: node($0.node).instance, state: .restarted)
         }
         var store = StoreView(replicas: renewed, minimum: 2, departed: [])
-        store.floor = max(floor, view?.store?.floor ?? 0)
+        store.floor = max(floor, view?.store?.floor ?? .init())
         if view?.store?.hasHadBackups == true { store.hasHadBackups = true }
         let next = View(
             number: (view?.number ?? 0) + 1, lineage: GossipLimits.lineageMin, servers: [],

@@ -43,6 +43,6 @@ extension World {
         let replicas = store.replicas.map { "\(name($0.node))/\($0.instance % 10_000) \($0.state)" }
         let departed = store.departed.map { name($0.node) }
         return " replicas=\(replicas) minimum=\(store.minimum) departed=\(departed)"
-            + " floor=\(store.floor) \(store.phase)"
+            + " floor=\(store.floor.view).\(store.floor.number) \(store.phase)"
     }
 }

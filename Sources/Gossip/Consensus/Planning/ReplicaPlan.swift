@@ -28,13 +28,14 @@ struct ReplicaPlan {
 
     func next(with change: StoreChange?) -> StoreView {
         // Disks may still have a store that the cluster has left earlier.
-        var (next, floor) = (view.store ?? StoreView(), view.store?.floor ?? view.number + 1)
+        var floor = view.store?.floor ?? StoreView.Floor(view: view.number + 1)
+        var next = view.store ?? StoreView()
         switch change {
         case nil: next = adjusted(listed, minimum: next.minimum)
         case .replicas(let request):
             next = adjusted(request.replicas, minimum: request.minimum)
             floor = max(floor, request.floor)
-        case .recovery(_, let lost): (next, floor) = (recovered(without: lost), 0)
+        case .recovery(_, let lost): (next, floor) = (recovered(without: lost), StoreView.Floor())
         }
         next.floor = floor
         if view.store?.hasHadBackups == true { next.hasHadBackups = true }

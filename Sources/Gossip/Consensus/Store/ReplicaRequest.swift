@@ -8,7 +8,7 @@ public struct ReplicaRequest: Equatable, Sendable {
     public var replicas: [StoreView.Replica]
     public var minimum: Int
     /// Raises `StoreView.floor`.
-    public var floor: UInt64 = 0
+    public var floor = StoreView.Floor()
     /// Whether all servers have paused in this view, and have copied everything (`StorePhase`).
     public var endsMigration = false
 

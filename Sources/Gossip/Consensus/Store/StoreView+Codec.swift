@@ -5,7 +5,8 @@ extension StoreView {
         replicas.encode(into: &writer)
         writer.count(minimum)
         departed.encode(into: &writer)
-        writer.varint(floor)
+        writer.varint(floor.view)
+        writer.varint(floor.number)
         writer.count(hasHadBackups ? 1 : 0)
         writer.byte(phase.rawValue)
     }
@@ -15,7 +16,7 @@ extension StoreView {
         replicas = try [Replica](from: &reader)
         minimum = try reader.count(max: Self.minimumMax)
         departed = try [Departed](from: &reader)
-        floor = try reader.varint()
+        floor = try StoreView.Floor(view: reader.varint(), number: reader.varint())
         hasHadBackups = try reader.count(max: 1) == 1
         guard let phase = StorePhase(rawValue: try reader.byte()) else { throw .badValue }
         self.phase = phase
@@ -28,7 +29,8 @@ extension ReplicaRequest {
         writer.varint(view)
         replicas.encode(into: &writer)
         writer.count(minimum)
-        writer.varint(floor)
+        writer.varint(floor.view)
+        writer.varint(floor.number)
         writer.count(endsMigration ? 1 : 0)
     }
 
@@ -37,7 +39,7 @@ extension ReplicaRequest {
         view = try reader.varint()
         replicas = try [StoreView.Replica](from: &reader)
         minimum = try reader.count(max: StoreView.minimumMax)
-        floor = try reader.varint()
+        floor = try StoreView.Floor(view: reader.varint(), number: reader.varint())
         endsMigration = try reader.count(max: 1) == 1
         guard isWellFormed else { throw .badValue }
     }

@@ -40,6 +40,20 @@ public struct StoreView: Equatable, Sendable {
         }
     }
 
+    /// A batch that all listed replicas have synced.
+    public struct Floor: Comparable, Sendable {
+        public var view: UInt64
+        public var number: UInt64
+
+        public init(view: UInt64 = 0, number: UInt64 = 0) {
+            (self.view, self.number) = (view, number)
+        }
+
+        public static func < (one: Floor, other: Floor) -> Bool {
+            (one.view, one.number) < (other.view, other.number)
+        }
+    }
+
     /// Replicas in a view: after the loss of one, a commit still reaches two disks.
     public static let replicasMax = 3
     /// Departed servers in a view: all servers of the largest cluster, in 8 KB.
@@ -53,8 +67,8 @@ public struct StoreView: Equatable, Sendable {
     public var minimum: Int
     /// The oldest comes first.
     public var departed: [Departed]
-    /// A disk whose last batch is of an earlier view does not have this store, or not all of it.
-    public var floor: UInt64 = 0
+    /// A disk whose last batch is an earlier one does not have this store, or not all of it.
+    public var floor = Floor()
     /// Whether any view has listed a second disk. Gossip forgets the absent ones at a restart.
     public var hasHadBackups: Bool
     public var phase = StorePhase.inUse

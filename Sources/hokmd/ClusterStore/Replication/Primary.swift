@@ -167,8 +167,9 @@ struct Primary {
         guard newest == turn.own.id else { return replicas.yield(to: newest, in: &turn) }
         let base = answers[newest]?.position
         let floor = replicas.list.floor
-        guard base.map({ $0.isRelated(to: view.lineage) && $0.view >= floor }) ?? true else {
-            let start = StorePosition(lineage: view.lineage, view: floor, number: 0, stamp: 0)
+        guard base.map({ $0.reaches(floor, in: view.lineage) }) ?? true else {
+            let start = StorePosition(
+                lineage: view.lineage, view: floor.view, number: floor.number, stamp: 0)
             return replicas.replaceOwnDisk(at: start, in: &turn)
         }
         prepare([], [], after: base, in: &turn)

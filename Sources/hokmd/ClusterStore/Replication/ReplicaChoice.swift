@@ -67,7 +67,10 @@ struct ReplicaChoice {
         next.promote(leaders.first { roster.nodes[$0]?.hasWebhook == true } ?? leaders.first ?? own)
         // A replica that still works stays until all others have their places.
         let isComplete = !desired.isEmpty && able.count == desired.count
-        let backups = next.replicas.dropFirst().map(\.node).reversed()
+        // Only the next primary removes this one. That shows that it has not died since its last batch.
+        let backups = next.replicas.dropFirst().map(\.node).reversed().filter {
+            $0 != own || blocking.contains(own) || next.replicas.count > StoreView.replicasMax
+        }
         for node in backups.filter(blocking.contains) + backups.filter({ !desired.contains($0) })
         where blocking.contains(node) || isComplete || next.replicas.count > StoreView.replicasMax {
             let rest = next.replicas.filter { $0.node != node }

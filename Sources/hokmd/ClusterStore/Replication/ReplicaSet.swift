@@ -181,13 +181,12 @@ struct ReplicaSet {
         requested = next
         var request = ReplicaRequest(
             view: view.number, replicas: next.replicas, minimum: next.minimum)
-        // From now on, a replica without a batch of this view has been rolled back.
-        let allHaveView = next.replicas.allSatisfy { replica in
-            answers[replica.node]?.position.map {
-                ($0.lineage, $0.view) == (view.lineage, view.number)
-            } == true
+        // From now on, a replica that lacks what they all have has been rolled back.
+        let numbers = next.replicas.compactMap { answers[$0.node]?.position }
+            .filter { ($0.lineage, $0.view) == (view.lineage, view.number) }.map(\.number)
+        if batch != nil, numbers.count == next.replicas.count, let number = numbers.min() {
+            request.floor = StoreView.Floor(view: view.number, number: number)
         }
-        request.floor = batch != nil && allHaveView ? view.number : next.floor
         request.endsMigration = endsMigration
         turn.effects.append(.request(request))
     }

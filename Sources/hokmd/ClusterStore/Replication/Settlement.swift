@@ -15,8 +15,8 @@ internal import Gossip
 /// | none, but a damaged one | only if the store has never had another disk |
 /// | none | only while the store is founded |
 ///
-/// Except in the first case, the unlisted disks are asked too, since the floor misses a rollback within
-/// the last views. One of them may be ahead by batches that have never committed: one for each view. The
+/// Except in the first case, the unlisted disks are asked too, since the floor misses a rollback of the
+/// latest batches. One of them may be ahead by batches that have never committed: one for each view. The
 /// store then continues from it, which is right in either case. A greater lead, also of a damaged disk,
 /// proves that all intact replicas were rolled back. The store then waits for `hokmd recover`, which
 /// continues from the newest intact disk.
@@ -39,7 +39,7 @@ enum Settlement {
         }
         func position(of node: NodeID) -> StorePosition? {
             answers[node]?.position.flatMap {
-                $0.isRelated(to: lineage) && $0.view >= list.floor ? $0 : nil
+                $0.reaches(list.floor, in: lineage) ? $0 : nil
             }
         }
         func newest(among nodes: [NodeID]) -> NodeID? {

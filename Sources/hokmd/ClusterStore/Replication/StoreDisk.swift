@@ -144,6 +144,10 @@ public struct StoreDisk {
 extension StorePosition {
     /// Whether the batch belongs to this cluster, also across recoveries.
     func isRelated(to other: UInt64) -> Bool { Lineage.areRelated(lineage, other) }
+
+    func reaches(_ floor: StoreView.Floor, in lineage: UInt64) -> Bool {
+        isRelated(to: lineage) && StoreView.Floor(view: view, number: number) >= floor
+    }
 }
 
 extension Lineage {

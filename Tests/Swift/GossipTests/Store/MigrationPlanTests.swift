@@ -23,7 +23,7 @@ import Testing
     @Test func `only the primary's request changes the side in use`() {
         let nodes = mixed()
         set(nodes) { $0.capabilities = .ours }
-        #expect(nodes.store.phase == .entering && nodes.store.floor == nodes.view.number)
+        #expect(nodes.store.phase == .entering && nodes.store.floor.view == nodes.view.number)
         endMigration(nodes)
         #expect(nodes.store.phase == .inUse)
         set(nodes) { $0.holdsKeepers = true }

@@ -77,7 +77,7 @@ final class StageStore {
         }
         guard let phase else { return nil }
         list.phase = phase
-        if let view, view.store == nil { list.floor = view.number + 1 }
+        if let view, view.store == nil { list.floor.view = view.number + 1 }
         if list.replicas.isEmpty {
             list.replicas = stage.nodes.filter { machines[$0.id] != nil }.prefix(3).map {
                 .init(node: $0.id, instance: $0.number, state: .founding)

@@ -162,6 +162,17 @@ import Testing
         }
     }
 
+    @Test func `a primary that drains does not leave the store to a disk that has just died`() {
+        let (disks, _) = stage.found(disks: 2)
+        play()
+        stage.kill(disks[1])
+        disks[1].status = .alive
+        stage.draining = [disks[0].instance]
+        stage.announce()
+        stage.wait(100)
+        #expect(store.listed.contains(disks[0].id))
+    }
+
     @Test func `servers that have stopped hold up no restore, although gossip forgets them`() {
         let (disks, servers) = stage.found(disks: 1)
         let before = play()

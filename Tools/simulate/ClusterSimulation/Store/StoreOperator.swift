@@ -60,7 +60,8 @@ final class StoreOperator {
         let listed = run.files.filter { file in list.replicas.contains { $0.node == file.node.id } }
         let absent = listed.filter { $0.actor == nil }
         let filled = listed.filter {
-            $0.actor != nil && $0.contents.state.position != nil && $0.contents.rank.0 >= list.floor
+            $0.actor != nil && $0.contents.state.position != nil
+                && $0.contents.rank >= (list.floor.view, list.floor.number)
         }
         let intact = filled.filter { !$0.contents.state.isDamaged }.map(\.node.id)
         let isSure =

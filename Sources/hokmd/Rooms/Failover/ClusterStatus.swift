@@ -54,6 +54,7 @@ struct ClusterStatus {
         lostAt[server] = nil
         if hasAnnouncedView { turn.send(.replicated, to: server) }
         requestMissingViews(from: server, in: &turn)
+        history.restartWait(now: turn.now)
     }
 
     mutating func disconnect(_ server: ServerInstance, now: Milliseconds) {

@@ -54,6 +54,11 @@ struct ViewHistory {
         awaitedUntil = now + RoomSettings.historyAwaitedMax
     }
 
+    /// Gives a server that has only now been asked the time to send the missing views.
+    mutating func restartWait(now: Milliseconds) {
+        if missingSince != nil { awaitedUntil = now + RoomSettings.historyAwaitedMax }
+    }
+
     /// Ends the wait for missing views when every server that has them would have sent them.
     ///
     /// - Returns: whether the wait ended just now.

@@ -53,6 +53,22 @@ import Testing
         }
     }
 
+    @Test func `a server whose link comes late has the time to send a missing view`() {
+        let stage = ClusterStage(servers: 2)
+        let (own, other) = (stage.instances[0], stage.instances[1])
+        stage.disconnect(own, other)
+        agree(stage, on: serving([own, other]), at: [other])
+        agree(stage, on: serving([own, other]), at: [own, other])
+        stage.runUntilIdle(2 * RoomSettings.historyAwaitedMax)
+        var waits: [Bool] = []
+        stage.act(own) { manager in
+            waits.append(manager.cluster.history.awaitedUntil != nil)
+            manager.reached(other, now: stage.now)
+            waits.append(manager.cluster.history.awaitedUntil != nil)
+        }
+        #expect(waits == [false, true])
+    }
+
     @Test func `a server that joined after a room's holders had left does not deny the room`() {
         let stage = ClusterStage.hosting(code, servers: 4)
         let pair = stage.gatewayMap.holders(of: code)

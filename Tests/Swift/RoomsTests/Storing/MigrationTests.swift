@@ -95,6 +95,22 @@ private struct Cluster {
         }
     }
 
+    @Test func `a server that misses the decision for the keepers keeps its rooms`() {
+        let cluster = Cluster(before: .leaving, servers: 1)
+        let (stage, store) = (cluster.stage, cluster.store)
+        stage.startOrdered()
+        stage.play(3)
+        let before = stage.table?.snapshot(at: 0)
+        store.holdsDecision = true
+        cluster.migrate()
+        (stage.isolated, store.phase) = ([stage.owner.id], nil)
+        stage.agree()
+        stage.isolated = []
+        stage.agree()
+        stage.wait(12_000)
+        #expect(before != nil && stage.table?.snapshot(at: 0) == before)
+    }
+
     @Test(arguments: directions, [false, true])
     func `a last card in the pause waits for the decision`(direction: StorePhase, isCalledOff: Bool)
     {

@@ -12,7 +12,7 @@ struct RoomStorage {
     /// The batch with the first record of the epoch, until it is confirmed.
     private var firstOfEpoch: UInt64?
     /// The batch with the latest record.
-    private(set) var latestBatch: UInt64?
+    var latestBatch: UInt64?
     /// Since when a revision has waited for a disk.
     private(set) var pendingSince: Milliseconds?
 

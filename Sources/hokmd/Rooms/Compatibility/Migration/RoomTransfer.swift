@@ -27,7 +27,9 @@ enum RoomTransfer {
         keepers.feed.setWriter(manager.instance, lineage: view.lineage)
         _ = keepers.feed.review(now: manager.turn.now)
         let records = Self.records(of: manager).compactMap { running, saved in
-            keepers.feed.record(
+            // This server may miss the deciding view. The room then stops, and its copy stands for the record.
+            running.storage.latestBatch = keepers.feed.sequence
+            return keepers.feed.record(
                 saved.isExact ? .exact : .checkpoint, of: running.code,
                 epoch: running.replication.epoch, revision: saved.revision, savedAt: saved.savedAt,
                 saved.record)

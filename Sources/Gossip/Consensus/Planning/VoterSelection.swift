@@ -85,6 +85,12 @@ struct VoterSelection {
         }
         // Keep voters that will be needed again as soon as a new member is stable.
         let kept = min(staying.count, accepted, Voters.count(among: accepted + unstable.count))
+        // Another voter may count that member as stable already, and the two would undo each other's views.
+        if kept == staying.count, kept > Voters.count(among: accepted),
+            unstable.contains(where: { evidence.stableFrom($0.node) > now })
+        {
+            return staying
+        }
         return best(max(kept, Voters.count(among: accepted)), of: candidates, after: view)
     }
 

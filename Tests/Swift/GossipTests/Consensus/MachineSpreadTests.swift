@@ -153,4 +153,20 @@ import Testing
             #expect(Set(predicted.keys) == cluster.withBothCopies(.machine), "\(nodes)")
         }
     }
+
+    /// Regression: two voters that disagreed about a newcomer's stability chose 20 views a second.
+    @Test func `a fourth voter stays while a fifth is about to become stable`() throws {
+        var cluster = Cluster("s1@A s2@A s3@B s4@C")
+        let four = cluster.evidence.present.map { VoterID(node: $0.id, disk: 1) }
+        var metadata = try #require(cluster.voters.first).metadata
+        metadata.machine = "D"
+        let fifth = Member(
+            name: "s5", address: Network.address(1), incarnation: Incarnation(instance: 1),
+            status: .alive, metadata: metadata)
+        cluster.evidence.update(fifth, receivedAt: cluster.now, now: cluster.now)
+        let view = View(
+            number: 99, lineage: cluster.view.lineage, servers: [], voters: Voters(four))
+        let selection = VoterSelection(evidence: cluster.evidence, now: cluster.now)
+        #expect(selection.step(after: view, of: cluster.evidence.present) == nil)
+    }
 }

@@ -36,6 +36,21 @@ struct ViewPlan {
             if case .recovery(_, let lost) = change, lost.contains($0.node) { return true }
             return evidence.hasEnded($0.node, instance: $0.instance)
         }
+        // After a recovery, lost nodes may have other views with the same numbers.
+        if case .recovery = change {
+            store.serverChanges = []
+        } else {
+            store.serverChanges = view.store?.serverChanges ?? []
+        }
+        if servers != view.servers {
+            store.serverChanges =
+                store.serverChanges.suffix(StoreView.serverChangesMax - 1) + [view.number + 1]
+        }
+        store.stopping = servers.filter { server in
+            server.state == .draining
+                && (view.store?.stopping.contains(server.id) == true
+                    || evidence.member(server.id)?.metadata.state == .draining)
+        }.map(\.id)
         return store
     }
 
@@ -49,7 +64,7 @@ struct ViewPlan {
         var servers = founders.compactMap { newServer($0, state: .serving) }
         CopyZones(evidence: evidence).assign(to: &servers)
         var store = FoundingReplicas.store(among: founders)
-        if servers.isEmpty { store.phase = .unused }
+        if servers.isEmpty { store.phase = .unused } else { store.serverChanges = [1] }
         return View(
             number: 1, lineage: lineage, servers: Array(servers.prefix(GossipLimits.serversMax)),
             voters: Voters(voters), store: hasStore ? store : nil)
@@ -69,6 +84,9 @@ struct ViewPlan {
 
     private func servers(after view: View, of present: [Member]) -> [View.Server] {
         let excluded = evidence.excludedServers(after: view)
+        func isStopping(_ server: View.Server) -> Bool {
+            server.state == .draining && view.store?.stopping.contains(server.id) == true
+        }
         var servers = view.servers.filter {
             !evidence.isGone($0, from: view, now: now) && !excluded.contains($0.id)
         }.map { server in
@@ -77,7 +95,7 @@ struct ViewPlan {
             if let member, member.incarnation.instance == server.instance {
                 switch member.metadata.state {
                 case .draining: next.state = .draining
-                case .ready: next.state = .serving
+                case .ready: if !isStopping(server) { next.state = .serving }
                 case .warming: if server.state == .serving { next.state = .draining }
                 case .joining: break
                 }
@@ -105,7 +123,8 @@ struct ViewPlan {
         // If no server is serving, no server has rooms to copy, so the warming servers can serve at
         // once. Servers on standby take over too.
         if !servers.contains(where: { $0.state == .serving }) {
-            for index in servers.indices where isSpare(servers[index]) {
+            for index in servers.indices
+            where isSpare(servers[index]) && !isStopping(servers[index]) {
                 servers[index].state = .serving
             }
         }

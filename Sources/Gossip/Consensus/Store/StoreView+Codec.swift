@@ -9,6 +9,10 @@ extension StoreView {
         writer.varint(floor.number)
         writer.count(hasHadBackups ? 1 : 0)
         writer.byte(phase.rawValue)
+        writer.count(serverChanges.count)
+        for number in serverChanges { writer.varint(number) }
+        writer.count(stopping.count)
+        for id in stopping { writer.fixed(id.rawValue) }
     }
 
     @_lifetime(reader: copy reader)
@@ -20,6 +24,12 @@ extension StoreView {
         hasHadBackups = try reader.count(max: 1) == 1
         guard let phase = StorePhase(rawValue: try reader.byte()) else { throw .badValue }
         self.phase = phase
+        for _ in 0..<(try reader.count(max: Self.serverChangesMax)) {
+            serverChanges.append(try reader.varint())
+        }
+        for _ in 0..<(try reader.count(max: GossipLimits.serversMax)) {
+            stopping.append(NodeID(rawValue: try reader.fixed()))
+        }
         guard isWellFormed else { throw .badValue }
     }
 }

@@ -58,6 +58,8 @@ public struct StoreView: Equatable, Sendable {
     public static let replicasMax = 3
     /// Departed servers in a view: all servers of the largest cluster, in 8 KB.
     static let departedMax = GossipLimits.serversMax
+    /// Entries of `serverChanges`: a server that skips views needs only the latest ones.
+    static let serverChangesMax = 8
     /// The highest `minimum`.
     static let minimumMax = 2
 
@@ -72,6 +74,12 @@ public struct StoreView: Equatable, Sendable {
     /// Whether any view has listed a second disk. Gossip forgets the absent ones at a restart.
     public var hasHadBackups: Bool
     public var phase = StorePhase.inUse
+    /// The numbers of the latest views that changed the servers, in ascending order. Most views change
+    /// only replicas or voters, so a server can derive a skipped one from its neighbour.
+    public var serverChanges: [UInt64] = []
+    /// The draining servers that will stop, in ascending order. Unlike a server on standby, they must not
+    /// serve again, although the next proposer may not have received their records yet.
+    public var stopping: [NodeID] = []
 
     public init(replicas: [Replica] = [], minimum: Int = 1, departed: [Departed] = []) {
         self.replicas = replicas
@@ -85,5 +93,15 @@ public struct StoreView: Equatable, Sendable {
         replicas.count <= Self.replicasMax && Set(replicas.map(\.node)).count == replicas.count
             && (1...Self.minimumMax).contains(minimum)
             && departed.count <= Self.departedMax && Set(departed).count == departed.count
+            && serverChanges.count <= Self.serverChangesMax
+            && zip(serverChanges, serverChanges.dropFirst()).allSatisfy(<)
+            && stopping.count <= GossipLimits.serversMax
+            && zip(stopping, stopping.dropFirst()).allSatisfy(<)
+    }
+
+    /// Whether two views up to this one are known to have the same servers.
+    public func hasSameServers(in one: UInt64, as other: UInt64) -> Bool {
+        let change = serverChanges.last { $0 <= one }
+        return change != nil && change == serverChanges.last { $0 <= other }
     }
 }

@@ -40,8 +40,25 @@ public struct ServerMap {
     public var view: View? { entries.last?.view }
     public var number: UInt64 { view?.number ?? 0 }
 
-    /// Adds a newer view, or an older one that this node missed.
+    /// Adds a newer view, or an older one that this node missed, and the missing views that had the
+    /// same servers as a known one. No other server may have those.
     mutating func learn(_ view: View) {
+        add(view)
+        guard missing != nil, let store = self.view?.store else { return }
+        for number in remembered where !entries.contains(where: { $0.view.number == number }) {
+            guard
+                let twin = entries.first(where: {
+                    store.hasSameServers(in: number, as: $0.view.number)
+                })?.view
+            else { continue }
+            add(
+                View(
+                    number: number, lineage: twin.lineage, servers: twin.servers,
+                    voters: twin.voters))
+        }
+    }
+
+    private mutating func add(_ view: View) {
         guard let index = entries.firstIndex(where: { $0.view.number >= view.number }) else {
             return insert(view, at: entries.endIndex)
         }

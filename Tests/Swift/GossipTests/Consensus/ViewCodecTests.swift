@@ -45,7 +45,8 @@ import Testing
 
     @Test func `a view with a store keeps format 4`() throws {
         let golden = try File.read("\(Checkout.fixtures)/Formats/view-4", bytesMax: 1_024)
-        var writer = WireWriter(reserving: 128)
+        var (store, writer) = (store, WireWriter(reserving: 128))
+        (store.serverChanges, store.stopping) = ([4, 8], [NodeID(rawValue: 3)])
         withStore(store).encode(into: &writer)
         #expect(writer.bytes == golden)
         var reader = WireReader(golden.span.bytes)

@@ -12,7 +12,7 @@ struct Takeovers {
     private var queue: [RoomCode] = []
     /// False only if no takeover has a possibly stale copy.
     private var mayHaveStale = false
-    /// `possiblyStaleSince` of the previous view. The views of the store must not prolong that wait.
+    /// `possiblyStaleSince` of earlier views. The views of the store must not prolong that wait.
     private var staleBefore: [RoomCode: Milliseconds] = [:]
     /// Servers that have offered all their copies in the current view.
     private var completedOffers: Set<ServerInstance> = []
@@ -45,7 +45,9 @@ struct Takeovers {
     /// Ends all takeovers without a result, and returns the frames that waited.
     mutating func interrupt() -> [(room: RoomCode, waiting: Takeover.WaitingFrame)] {
         var next = Takeovers(settings, store: store)
-        if store.copiesEnds { next.staleBefore = pending.compactMapValues(\.possiblyStaleSince) }
+        for (code, takeover) in pending where store.copiesEnds {
+            next.staleBefore[code] = takeover.possiblyStaleSince ?? staleBefore[code]
+        }
         defer { self = next }
         return sortedCodes.flatMap { code in (pending[code]?.waiting ?? []).map { (code, $0) } }
     }

@@ -21,7 +21,7 @@ public struct RoomManager {
     private var reception: Reception
     private var deferred = DeferredFrames()
     private let store: any RoomStore
-    /// Whether the server has stopped its rooms for good. It then ignores players and other servers.
+    /// Whether the server has stopped its rooms for good. It then only sends tombstones, for takeovers.
     public private(set) var isParked = false
 
     /// - Parameters:
@@ -163,7 +163,7 @@ public struct RoomManager {
         _ frame: PeerFrame, from peer: ServerInstance, view: UInt64, now: Milliseconds
     ) {
         turn.advance(to: now)
-        guard !isParked else { return }
+        if isParked { guard case .tombstoneRequested = frame else { return } }
         switch frame {
         case .copy(let copy):
             let (room, epoch, revision) = (copy.room, copy.epoch, copy.revision)
@@ -210,6 +210,8 @@ public struct RoomManager {
             decideTakeover(of: room)
         case .viewsRequested(let first, let last):
             cluster.send(map.views(from: first, through: last), to: peer, in: &turn)
+            // The other views may still be on their way here.
+            if view > map.number { _ = deferred.add(frame, from: peer, view: view) }
         case .views(let views):
             cluster.learn(views, from: peer, in: &turn)
             decideTakeovers()
@@ -252,8 +254,7 @@ public struct RoomManager {
     /// Installs a newer view. Rooms whose owner changes stop, and their copies are offered to the
     /// new owner. This server takes over the rooms that the view assigns to it.
     mutating func install(_ view: View, now: Milliseconds) {
-        // A parked server stays in the view while its node hands the store over, and must confirm that
-        // it has no offer.
+        // A parked server stays listed while its node hands the store over, and must confirm its offers.
         guard view.number > map.number, !isParked || map.view?.usesStore == true && holdsNothing
         else { return }
         turn.advance(to: now)
@@ -378,8 +379,7 @@ public struct RoomManager {
             now: Instant(nanoseconds: now * 1_000_000))
     }
 
-    /// Reports the free seats of every room that waits for players again, for a lobby that
-    /// may not know them.
+    /// Reports the free seats of every waiting room again, for a lobby that may not know them.
     mutating func announceVacancies() {
         for running in rooms.sorted(where: { $0.room.announcedVacancy?.hasSeats == true }) {
             guard let vacancy = running.room.announcedVacancy else { continue }

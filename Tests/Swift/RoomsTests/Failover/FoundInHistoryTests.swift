@@ -53,6 +53,45 @@ import Testing
         }
     }
 
+    @Test func `a skipped view that changed no server is derived from its neighbour`() {
+        var (map, store) = (ServerMap(), StoreView())
+        store.serverChanges = [1, 3, 5]
+        for (number, id) in [(1, 1), (6, 2)] as [(UInt64, UInt64)] {
+            map.learn(
+                View(
+                    number: number, lineage: GossipLimits.lineageMin,
+                    servers: [.init(id: NodeID(rawValue: id), instance: 1)], voters: Voters([]),
+                    store: store))
+        }
+        let owners = (1...6).map { map.holders(of: code, in: $0)?.first?.id.rawValue }
+        #expect(owners == [1, 1, nil, nil, 2, 2])
+    }
+
+    @Test func `a server sends a requested view that reaches it after the request`() {
+        let stage = ClusterStage(servers: 2)
+        let (own, other) = (stage.instances[0], stage.instances[1])
+        stage.agree(on: serving([own, other]))
+        let skipped = stage.view
+        agree(stage, on: serving([own, other]), at: [own])
+        stage.act(other) { $0.install(skipped, now: stage.now) }
+        stage.install(at: other)
+        stage.runUntilIdle(200)
+        #expect(stage.servers[own]?.manager.map.missing == nil)
+    }
+
+    @Test func `a parked server still sends its tombstones`() {
+        let stage = ClusterStage(servers: 2)
+        let (own, other) = (stage.instances[0], stage.instances[1])
+        var answers = 0
+        stage.act(own) { manager in
+            manager.park(now: stage.now)
+            manager.receive(
+                .tombstoneRequested(code), from: other, view: stage.view.number, now: stage.now)
+            for case .peer(other, .tombstone(code, _)) in manager.turn.effects { answers += 1 }
+        }
+        #expect(answers == 1)
+    }
+
     @Test func `a server whose link comes late has the time to send a missing view`() {
         let stage = ClusterStage(servers: 2)
         let (own, other) = (stage.instances[0], stage.instances[1])

@@ -121,8 +121,8 @@ struct VoterSelection {
         }
         let spread = spreadVoters(size, of: ranking(possible, for: size, after: view), after: view)
         if spread?.contains(where: { $0.node == id }) == true { return true }
-        // While another voter is missing, this server may be needed to replace it.
-        return isVoter && view.voters.members.contains { !evidence.isPresent($0.node) }
+        // While another voter is missing or has lost its disk, this server may be needed to replace it.
+        return isVoter && !view.voters.members.allSatisfy(PlannedStop(evidence: evidence).canVote)
     }
 
     /// Whether the other nodes can reach a member, as far as its record shows. They can't reach a

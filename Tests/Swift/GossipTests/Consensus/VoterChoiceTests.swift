@@ -210,6 +210,14 @@ import Testing
         #expect(!isWanted())
     }
 
+    @Test func `a launched server keeps its vote while another voter has lost its disk`() {
+        var observer = Observer(["b1", "b2", "auto-1"])
+        observer.record("b2", disk: 2, isNewLife: true)
+        observer.record("b3")
+        let selection = VoterSelection(evidence: observer.evidence, now: observer.now)
+        #expect(selection.needsLaunchedVoter(NodeID(name: "auto-1"), in: observer.view))
+    }
+
     @Test func `only a server with a scaler's name was launched`() {
         let names = ["auto-1", "auto-20", "auto-", "auto-01", "auto-x", "auto1", "s1"]
         #expect(names.filter(LaunchedServer.isName) == ["auto-1", "auto-20"])

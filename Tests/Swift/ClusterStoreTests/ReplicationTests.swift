@@ -108,6 +108,82 @@ import Testing
         #expect(stage.nodes[2].disk.contents.entries["m1"] != nil)
     }
 
+    @Test func `a damaged disk shows a rollback, however many views lie between them`() {
+        let stage = StoreStage(seed: 1)
+        stage.run(for: 1_000)
+        let backup = stage.nodes[0].disk.contents
+        for _ in 0..<10 { stage.choose(stage.replicas) }
+        stage.run(for: 1_000)
+        stage.post("m1")
+        stage.run(for: 1_000)
+        (stage.nodes[0].disk.contents, stage.nodes[1].disk.contents) = (backup, .init())
+        stage.nodes[2].disk.contents.damage(stamp: 1) { _ in true }
+        for node in stage.nodes { stage.restart(node) }
+        stage.run(for: 20_000)
+        #expect(stage.nodes.allSatisfy { $0.machine.status.servingView == nil })
+    }
+
+    @Test func `two restarted disks that do not confirm each other wait for the third`() {
+        let stage = StoreStage(seed: 1)
+        var backups: [MemoryStorage.Contents] = []
+        for key in ["m1", "m2", "m3", "m4"] {
+            stage.run(for: 1_000)
+            backups.append(stage.nodes[0].disk.contents)
+            stage.post(key)
+        }
+        stage.run(for: 1_000)
+        (stage.nodes[0].disk.contents, stage.nodes[1].disk.contents) = (backups[0], backups[3])
+        for node in stage.nodes { stage.restart(node) }
+        stage.nodes[2].asleepUntil = stage.now + 20_000
+        stage.run(for: 19_000)
+        #expect(stage.nodes.allSatisfy { $0.machine.status.servingView == nil })
+        stage.run(for: 5_000)
+        #expect(
+            stage.replicas.allSatisfy { stage.node($0.node).disk.contents.entries["m4"] != nil })
+    }
+
+    @Test(arguments: [false, true])
+    func `rolled-back replicas wait for a slow unlisted disk`(isOneEmpty: Bool) {
+        let stage = StoreStage(seed: 1)
+        stage.run(for: 1_000)
+        let backup = stage.nodes[0].disk.contents
+        stage.post("m1")
+        stage.run(for: 1_000)
+        stage.choose(Array(stage.replicas.prefix(2)))
+        (stage.nodes[0].disk.contents, stage.nodes[1].disk.contents) = (
+            backup, isOneEmpty ? .init() : backup
+        )
+        for node in stage.nodes { stage.restart(node) }
+        stage.nodes[2].asleepUntil = stage.now + (isOneEmpty ? 15_000 : 3_000)
+        stage.run(for: 2_000)
+        #expect(stage.nodes[0].machine.status.awaited == [stage.nodes[2].id])
+        stage.run(for: 18_000)
+        #expect(stage.nodes.allSatisfy { $0.machine.status.servingView == nil })
+    }
+
+    @Test func `a replica may leave a list whose disks are all on one machine`() {
+        let stage = StoreStage(seed: 1)
+        stage.run(for: 1_000)
+        var roster = StoreRoster()
+        // The last two nodes have failed before their disks had caught up.
+        for (index, machine) in ["a", "a", "a", "b", "c"].enumerated() {
+            var metadata = Metadata(
+                modes: .balancer, state: index == 2 ? .draining : .ready, disk: 1,
+                lineage: stage.view.lineage)
+            (metadata.machine, metadata.capabilities) = (machine, .ours)
+            roster.update(
+                NodeID(rawValue: UInt64(index + 1)), instance: 1, index < 3 ? .alive : .failed,
+                metadata)
+        }
+        let ids = stage.nodes.prefix(3).map(\.id)
+        let list = StoreView(
+            replicas: ids.map { .init(node: $0, instance: 1, state: .current) }, minimum: 2)
+        let next = ReplicaChoice(list, in: stage.view, roster) { _ in true }.next(
+            synced: Dictionary(uniqueKeysWithValues: ids.map { ($0, 1) }), blocking: []
+        ) { _ in false }
+        #expect(next?.replicas.map(\.node) == Array(ids.prefix(2)) && next?.minimum == 2)
+    }
+
     @Test func `a rollback shows if a removed disk has more, also within one view`() {
         let stage = StoreStage(seed: 1)
         stage.nodes[3].asleepUntil = .max

@@ -42,7 +42,7 @@ public struct StoreNode {
         guard let primary else { return status }
         status.servingView = primary.isServing ? turn.view : nil
         status.stalledFor = primary.isServing && primary.isIdle ? 0 : turn.now - primary.since
-        (status.awaited, status.learners) = (primary.replicas.missing, primary.replicas.learners)
+        (status.awaited, status.learners) = (primary.replicas.awaited, primary.replicas.learners)
         return status
     }
 

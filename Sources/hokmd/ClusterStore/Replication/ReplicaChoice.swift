@@ -74,7 +74,10 @@ struct ReplicaChoice {
         for node in backups.filter(blocking.contains) + backups.filter({ !desired.contains($0) })
         where blocking.contains(node) || isComplete || next.replicas.count > StoreView.replicasMax {
             let rest = next.replicas.filter { $0.node != node }
-            if roster.machineCount(of: rest.map(\.node).filter { synced[$0] != nil }) >= minimum {
+            let working = rest.map(\.node).filter { synced[$0] != nil }
+            // The disks of other machines may have failed before they had caught up.
+            let machines = min(minimum, roster.machineCount(of: next.replicas.map(\.node)))
+            if working.count >= minimum, roster.machineCount(of: working) >= machines {
                 next.replicas = rest
             }
         }

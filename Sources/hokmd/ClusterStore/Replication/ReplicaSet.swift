@@ -33,6 +33,10 @@ struct ReplicaSet {
 
     /// The replicas that the present round waits for.
     var missing: [NodeID] { followers.filter { isAwaited($0) && !hasConfirmed($0) }.map(\.peer.id) }
+    /// The disks that hold the store up. A settlement asks the unlisted ones too.
+    var awaited: [NodeID] {
+        batch == nil ? followers.filter { $0.progress == nil }.map(\.peer.id) : missing
+    }
     /// The unlisted disks that are catching up.
     var learners: [NodeID] { followers.map(\.peer.id).filter { list.replica($0) == nil } }
 

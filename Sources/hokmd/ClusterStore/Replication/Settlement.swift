@@ -10,19 +10,21 @@ internal import Gossip
 /// | intact disks | enough |
 /// |---|---|
 /// | one whose process has synced a batch | yes |
-/// | two | yes |
+/// | two, at most one batch apart | yes |
+/// | two that are further apart | as for one, since the older one may be rolled back |
 /// | one | if all others have answered or are declared gone |
 /// | none, but a damaged one | only if the store has never had another disk |
 /// | none | only while the store is founded |
 ///
 /// Except in the first case, the unlisted disks are asked too, since the floor misses a rollback of the
 /// latest batches. One of them may be ahead by batches that have never committed: one for each view. The
-/// store then continues from it, which is right in either case. A greater lead, also of a damaged disk,
-/// proves that all intact replicas were rolled back. The store then waits for `hokmd recover`, which
-/// continues from the newest intact disk.
+/// store then continues from it, which is right in either case. A greater lead proves that all intact
+/// replicas were rolled back. The store can't continue from a damaged disk, so that one may lead by only
+/// one batch. Otherwise the store waits for `hokmd recover`, which continues from the newest intact disk.
 enum Settlement {
-    /// A founder whose disk does not answer must not keep the store from starting.
-    static let foundersAwaitedMax: Milliseconds = 5_000
+    /// A founder or an unlisted disk that does not answer must not keep the store from starting. After a
+    /// restart, the links to it take longer than a call.
+    static let othersAwaitedMax: Milliseconds = 5_000
 
     /// The node with the newest disk, of equal ones the first; nil if the primary has to wait.
     static func newest(
@@ -52,10 +54,12 @@ enum Settlement {
         let filled = list.replicas.filter { position(of: $0.node) != nil }
         let intact = filled.filter { answers[$0.node]?.isDamaged == false }
         let isFounding = list.replicas.allSatisfy { $0.state == .founding }
+        let numbers = intact.compactMap { position(of: $0.node)?.number }.sorted(by: >)
+        let isConfirmed = numbers.count >= 2 && numbers[0] - numbers[1] <= 1
         let isEnough =
             isFounding
-            ? waited >= foundersAwaitedMax
-            : intact.count >= 2 || intact.contains { $0.state == .current }
+            ? waited >= othersAwaitedMax
+            : isConfirmed || intact.contains { $0.state == .current }
         guard isEnough || silent.isEmpty else { return nil }
         let hasOtherDisks = list.hasHadBackups || roster.disks(in: view).count > 1
         guard !intact.isEmpty || isFounding || !hasOtherDisks else { return nil }
@@ -70,14 +74,19 @@ enum Settlement {
         let unlisted = roster.disks(in: view).filter {
             list.replica($0) == nil && roster.isPresent($0)
         }
-        guard waited >= Follower.patience || unlisted.allSatisfy({ answers[$0] != nil }) else {
-            return nil
-        }
+        // If the other replicas have lost data, the remaining one may have too.
+        let isInDoubt = !isConfirmed && list.replicas.count > 1
+        let patience = isFounding ? Follower.patience : isInDoubt ? .max : othersAwaitedMax
+        guard waited >= patience || unlisted.allSatisfy({ answers[$0] != nil }) else { return nil }
         if !isFounding {
             guard let listed = newest(among: eligible).flatMap(position) else { return nil }
-            let isRolledBack = (eligible + unlisted).compactMap(position).contains {
-                $0.isNewer(than: listed) && $0.number > listed.number
-                    && $0.number - listed.number - 1 > $0.view - min($0.view, listed.view)
+            let isRolledBack = (eligible + unlisted).contains { node in
+                guard let other = position(of: node), other.isNewer(than: listed),
+                    other.number > listed.number
+                else { return false }
+                let views = other.view - min(other.view, listed.view)
+                return other.number - listed.number - 1
+                    > (answers[node]?.isDamaged == true ? 0 : views)
             }
             guard !isRolledBack else { return nil }
         }

@@ -69,6 +69,11 @@ public struct Router {
 
     public func isReachable(_ node: NodeID) -> Bool { reachable.contains(node) }
 
+    /// Whether the owners of a server's rooms wait for its copies. They don't if the view lacks it.
+    func handsRoomsOver(_ node: NodeID) -> Bool {
+        isReachable(node) && placement.view?.server(node) != nil
+    }
+
     /// Stores the latest load report of a server.
     public mutating func record(_ load: NodeReport.Load, of node: NodeID) {
         placement.update(load, of: node)

@@ -72,7 +72,7 @@ extension SessionMachine {
                 return refused(.roomFull, attaching, now: now, router: router, effects: &effects)
             }
             if node != nil, let former = attaching.attempt.mayHaveBeenAppliedBy,
-                !router.isReachable(former),
+                !router.handsRoomsOver(former),
                 requestAnotherRoom(attaching, router, now: now, effects: &effects)
             {
                 return
@@ -95,12 +95,11 @@ extension SessionMachine {
         }
     }
 
-    /// Asks for another new room if the server that was asked first is out of reach.
+    /// Asks for another new room if the server that was asked first is out of reach, or has left the view.
     ///
     /// That server may have created the room and may still run it. Creating it again under the same
     /// code would give two rooms of one code. For `create`, a new code is derived from the old one,
-    /// which no player has seen. For `quick`, the lobby assigns another room. (A server that is
-    /// still reachable passes the room to the owner that the view names.)
+    /// which no player has seen. For `quick`, the lobby assigns another room.
     ///
     /// - Returns: `false` if the request is for a room that already existed.
     private mutating func requestAnotherRoom(

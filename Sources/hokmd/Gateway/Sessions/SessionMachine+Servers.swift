@@ -55,6 +55,8 @@ extension SessionMachine {
         var attaching = attaching
         switch frame {
         case .attached(_, let attached, let message):
+            // The same server may still answer for an earlier room, whose seat was withdrawn.
+            guard attached.room == attaching.room else { return }
             effects.append(.countAnswer(refusal: nil))
             if attached.level > 1 { effects.append(.watchPresence) }
             if let message { effects.append(.send(message)) }

@@ -19,10 +19,10 @@ import Testing
         #expect(bench.down(node) == [])
         #expect(bench.up(node) == [.to(node, frame)])
         let other = node == anna ? berta : anna
-        #expect(bench.install(view(2, [other])) == [.to(other, frame)])
+        #expect(bench.install(view(2, [anna, berta], draining: [node])) == [.to(other, frame)])
         // The first owner's answer comes too late.
-        let attached = Attached(
-            room: bench.room, seat: Seat(0), roomInstance: 7, version: 1)
+        let room = try #require(asked(first)).room
+        let attached = Attached(room: room, seat: Seat(0), roomInstance: 7, version: 1)
         #expect(bench.server(node, .attached(bench.id, attached, message: [1])) == [])
         #expect(
             bench.server(
@@ -32,15 +32,31 @@ import Testing
 
     /// Found by cluster seed 8803046: a server had created the room and was cut off, another server
     /// created the room again under the same code, and each sent new players to its own.
-    @Test func `a room that an unreachable server may have created gets another code`() throws {
+    /// No owner waits for the copies of a server outside of the view, even if the gateway reaches it.
+    @Test(arguments: [false, true])
+    func `a room that a removed server may have created gets another code`(isReachable: Bool) throws
+    {
         var bench = TableBench()
         let first = try #require(asked(bench.player(#"{"type":"create","id":1,"name":"Ana"}"#)))
         #expect(bench.down(first.node) == [])
+        if isReachable { _ = bench.up(first.node) }
         let other = first.node == anna ? berta : anna
         let events = bench.install(view(2, [other]))
         #expect(events.first == .to(other, .withdraw(bench.id, first.room)))
         let second = try #require(asked(events.suffix(1)))
         #expect(second.node == other && second.room != first.room && events.count == 2)
+    }
+
+    @Test func `a late answer for a withdrawn room gives no seat`() throws {
+        var bench = TableBench()
+        let first = try #require(asked(bench.player(#"{"type":"create","id":1,"name":"Ana"}"#)))
+        _ = bench.down(first.node)
+        let other = first.node == anna ? berta : anna
+        let second = try #require(asked(bench.install(view(2, [other])).suffix(1)))
+        for (room, events) in [(first.room, []), (second.room, [TableBench.Event.send([1])])] {
+            let attached = Attached(room: room, seat: Seat(0), roomInstance: 7, version: 1)
+            #expect(bench.server(other, .attached(bench.id, attached, message: [1])) == events)
+        }
     }
 
     /// The server that was cut off may bring the room back, to its owner in any later view.

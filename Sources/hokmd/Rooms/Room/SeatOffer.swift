@@ -21,7 +21,7 @@ struct SeatOffer: Equatable {
         guard room.options.houseRules.isStandard, room.bans.removed.isEmpty else { return }
         if room.position.isWaiting {
             freeSeats = room.position.freeSeats.count
-        } else if Self.reachesNextDeal(room) {
+        } else if Self.reachesNextDeal(room), room.bans.knowsAllFormerSeats {
             let open = Seat.all.count { room.position.seats[$0.index]?.isOpen == true }
             lateSeats = max(0, open - room.spectators.line(room.audience).count)
         }

@@ -99,6 +99,28 @@ extension TableClient {
         #expect(open.admit(visitor) == "not_allowed" && !visitor.hasSeenCards)
     }
 
+    @Test func `a host who admits a removed player is not told of a removal`() {
+        let stage = match()
+        let friend = stage.watch(key: 77)
+        stage.sit(friend, on: west)
+        stage.room.state.bans.addRemoved(stage.room.state.spectators[friend.session]?.key ?? 0)
+        #expect(stage.admit(friend) == "stale" && !friend.hasSeenCards)
+    }
+
+    @Test func `a crowd of visitors does not free a former player for another seat`() {
+        let stage = match()
+        let key = stage[1].profile.key
+        stage.send(stage[1], .leave)
+        for _ in 0..<SeatBans.entriesMax {
+            let visitor = stage.watch()
+            stage.sit(visitor, on: west)
+            stage.admit(visitor)
+            stage.send(visitor, .leave)
+        }
+        #expect(stage.sit(stage.watch(key: key), on: west) == "seats_locked")
+        #expect(stage.sit(stage.watch(), on: west) == "seats_locked")
+    }
+
     @Test func `an admitted spectator gets the top of the stock`() {
         let stage = TableStage(players: 1, thinking: 1_000) { $0.houseRules.players = 2 }
         stage.ask(stage[0], .start)

@@ -73,7 +73,8 @@ enum WaitingLine {
             )
         else { throw .stale }
         guard let seat = seat(for: spectator, in: room) else { throw .seatTaken }
-        if let refusal = room.refusal(of: spectator.key) { throw refusal }
+        // The refusal concerns the spectator. The host's client would take `removed` for its own removal.
+        guard room.refusal(of: spectator.key) == nil else { throw .stale }
         give(seat, fromLineTo: spectator, isAdmitted: true, in: &room)
     }
 
@@ -113,6 +114,7 @@ enum WaitingLine {
         guard room.position.isRunning else { return room.position.openSeats }
         guard room.options.hasStandIn else { return [] }
         let seen = seatsSeen(by: key, in: room)
+        guard !seen.isEmpty || room.bans.knowsAllFormerSeats else { return [] }
         return room.position.openSeats.filter { seat in seen.allSatisfy { $0 == seat } }
     }
 

@@ -12,6 +12,9 @@ struct SeatBans {
     /// Each list keeps its latest entries: more than an evening needs, and few bytes in a record.
     static let entriesMax = 32
 
+    /// If not, an unknown key may be that of a player who has seen the cards of a seat.
+    var knowsAllFormerSeats: Bool { formerSeats.count < Self.entriesMax }
+
     mutating func addRemoved(_ key: UInt64) {
         removed = removed.suffix(Self.entriesMax - 1) + [key]
     }

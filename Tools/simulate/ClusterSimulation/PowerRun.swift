@@ -313,6 +313,11 @@ package struct PowerRun: FaultRun {
     mutating func stop(_ nodes: [Int]) {
         let gapMax = [0, 5, 50, 500, 4_000][random.pick(0...4)]
         for index in nodes.shuffled(using: &random) {
+            while finding == nil, injector?.hasShortLivedNode(in: world) == true,
+                !world.hasStayingVoter(besides: index)
+            {
+                pass(100...100)
+            }
             world.terminate(index)
             pass(0...gapMax)
         }

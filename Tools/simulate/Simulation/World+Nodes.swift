@@ -333,7 +333,12 @@ extension World {
     }
 
     mutating func meetSeeds(_ index: Int) {
-        nodes[index].swim.meet(seeds, now: local(index))
+        // A scaler passes its own address to the servers that it launches.
+        let scaler =
+            hasScaler && nodes[index].isLaunched
+            ? nodes.first { $0.isUp && $0.modes.contains(.scaler) } : nil
+        let addresses = seeds + [scaler?.address].compactMap { $0 }.filter { !seeds.contains($0) }
+        nodes[index].swim.meet(addresses, now: local(index))
     }
 
     /// Makes this node run a key operation, as if an operator had requested it.

@@ -18,6 +18,8 @@ struct DeckOracle {
         /// ended, and those drawn to choose the first hakem.
         let open: CardSet
         let hakem: Seat?
+        /// The hands that have ended since the state before. A frame of an earlier version may be of these.
+        let endedHands: Range<Int>
         /// Whether no session has received this state. After a takeover, the new owner may reach a
         /// different one.
         var isUnsent = false
@@ -104,7 +106,9 @@ struct DeckOracle {
             MatchState(
                 version: version, hand: position.handNumber,
                 isTrumpNamed: position.hand?.trump != nil, isOver: isOver, open: open,
-                hakem: position.hakem))
+                hakem: position.hakem,
+                endedHands: min(
+                    max(1, before?.hand ?? 0), position.handNumber)..<position.handNumber))
         matches[instance] = match
     }
 
@@ -129,7 +133,12 @@ struct DeckOracle {
         if !shown.isEmpty {
             for session in audience {
                 let seat = seats[RoomOracle.Recipient(server: server, session: session)]
-                let secret = shown.subtracting(match.known(to: seat, at: state))
+                var secret = shown.subtracting(match.known(to: seat, at: state))
+                if version < state.version || state.isUnsent {
+                    for hand in state.endedHands {
+                        secret = secret.subtracting(match.known(to: seat, ofEnded: hand, at: state))
+                    }
+                }
                 if let card = secret.lowest {
                     return "\(seat.map { "seat \($0.index)" } ?? "a spectator") is told of \(card)"
                 }
@@ -197,6 +206,15 @@ extension DeckOracle.Match {
         guard let seat, let deal = deals[state.hand] else { return state.open }
         if state.isTrumpNamed || state.isOver { return state.open.union(deal.hands[seat.index]) }
         return seat == state.hakem ? state.open.union(deal.first) : state.open
+    }
+
+    /// The table keeps only the plays of the latest hand that has ended. Those of an earlier one may
+    /// have been any cards, and its seed is public by now.
+    fileprivate func known(to seat: Seat?, ofEnded hand: Int, at state: DeckOracle.MatchState)
+        -> CardSet
+    {
+        guard hand == state.hand - 1, !state.isOver, let deal = deals[hand] else { return .full }
+        return seat.map { deal.hands[$0.index] } ?? CardSet()
     }
 }
 

@@ -184,6 +184,7 @@ package final class NodeActor: SimulatedActor, @unchecked Sendable {  // One thr
             links.adoptNewerInstance(instance.instance, now: now, using: &generator)
         }
         if member.metadata.state == .draining {
+            if store != nil { clients.store.disks.allowOneMachine() }
             if gateway?.isDraining == false { gateway?.drain(over: .seconds(2), now: now) }
         }
     }

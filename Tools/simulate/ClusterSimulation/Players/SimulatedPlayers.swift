@@ -303,8 +303,9 @@ package final class SimulatedPlayers: ExternalClients {
         if let index = runningNodes.filter(\.value.actor.awaitsRole).keys.min() {
             return "n\(index) still waits for its last role"
         }
+        let hasServer = runningNodes.values.contains { $0.actor.rooms != nil }
+        if hasServer, let problem = store.remainingProblem(in: world) { return problem }
         guard canServe else { return nil }
-        if let problem = store.remainingProblem(in: world) { return problem }
         if areFriends { now = world.now }
         let hasWaited = faultsEndedAt.map { $0.advanced(by: Self.lostRoomWaitMax) <= now } ?? false
         for table in tables {

@@ -68,9 +68,15 @@ final class DiskEvidence {
     /// Describes why none of these facts may be shown yet; nil if one may.
     func weakness(of facts: [Fact]) -> String? {
         guard !facts.isEmpty else { return "no disk has it" }
-        return facts.contains { $0.machines.count >= 2 || $0.writtenAt < needsTwoSince }
+        // The ledgers of release 0.3.0 count only the disks that they reach.
+        return facts.contains {
+            $0.machines.count >= 2 || $0.writtenAt < needsTwoSince || $0.isOfLedger
+        }
             ? nil : "only one machine of three has it"
     }
+
+    /// Call this when a node with a disk begins to stop, or the operator gives disks up.
+    func allowOneMachine() { (threeMachinesSince, needsTwoSince) = (.never, .never) }
 
     /// Failures never lower the number of machines that a commit needs. Clean stops do.
     func observe(_ world: World) {
@@ -80,7 +86,7 @@ final class DiskEvidence {
             for wreck in wrecks { recordLosses(of: wreck) }
         }
         let isStopping = run.files.contains { $0.node.isAlive && $0.node.lifecycle != .staying }
-        if isStopping { (threeMachinesSince, needsTwoSince) = (.never, .never) }
+        if isStopping { allowOneMachine() }
         guard needsTwoSince == .never, !isStopping else { return }
         let running = run.files.filter { $0.node.isUp }
         let work = running.allSatisfy {
@@ -126,7 +132,7 @@ final class DiskEvidence {
     /// Call this when the operator goes on without some disks. Others may have been retired since
     /// their faults.
     func reviewLosses() {
-        (threeMachinesSince, needsTwoSince) = (.never, .never)
+        allowOneMachine()
         for wreck in wrecks { recordLosses(of: wreck) }
     }
 

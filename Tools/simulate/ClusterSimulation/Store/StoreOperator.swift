@@ -12,8 +12,8 @@ internal import Simulation
 /// | no running replica has data since the view's floor | `recover` |
 /// | those that have are damaged, and there is another disk | `recover` |
 /// | all intact replicas have restarted, and another disk is ahead of them | `recover` |
-/// | a replica is gone, and a single restarted one has data | `forget` |
-/// | fewer machines run than a commit needs | `forget` |
+/// | a replica is gone, and no two restarted ones confirm each other | `forget` |
+/// | fewer machines run than a commit needs, or would after a replica's drain | `forget` |
 ///
 /// If one of the absent replicas has only been retired, the operator starts it again instead.
 final class StoreOperator {
@@ -32,7 +32,7 @@ final class StoreOperator {
     func remainingProblem(in world: World) -> String? {
         let running = run.files.filter { $0.actor != nil }
         guard !running.isEmpty, world.viewCheck.latest?.usesStore != false else { return nil }
-        guard committedAt > run.clients.storage.lastCrash,
+        guard committedAt > run.faults.nodeChangedAt,
             committedAt.duration(to: world.now) < Self.patience * 2
         else {
             let states = running.map {
@@ -47,7 +47,10 @@ final class StoreOperator {
         guard probeAt <= world.now else { return }
         probeAt = world.now.advanced(by: Self.probeInterval)
         run.probe()
-        let since = max(committedAt, actedAt, run.clients.faultsEndedAt ?? .origin)
+        // A replica that drains stays while the store needs it, so commits go on.
+        let isDraining = run.files.contains { $0.actor != nil && $0.node.lifecycle != .staying }
+        let since = max(
+            isDraining ? .origin : committedAt, actedAt, run.clients.faultsEndedAt ?? .origin)
         guard since.duration(to: world.now) >= Self.patience,
             world.viewCheck.latest?.usesStore == true, let list = world.viewCheck.latest?.store
         else { return }
@@ -73,9 +76,12 @@ final class StoreOperator {
         }
         let lacksData =
             !isSure && (intact.isEmpty && (filled.isEmpty || run.files.count > 1) || isOutdated)
-        let canSettle = isSure || !lacksData && (absent.isEmpty || intact.count >= 2)
+        let numbers = sources.map(\.contents.rank.1).sorted(by: >)
+        let isConfirmed = intact.count >= 2 && numbers[0] - numbers[1] <= 1
+        let canSettle = isSure || !lacksData && (absent.isEmpty || isConfirmed)
+        let staying = running.filter { $0.node.lifecycle == .staying }
         guard let console = running.first?.node.index,
-            !canSettle || Set(running.map(\.machine)).count < list.minimum
+            !canSettle || Set(staying.map(\.machine)).count < list.minimum
         else { return }
         if let discarded = absent.first(where: \.isDiscarded) {
             world.fail(

@@ -62,6 +62,9 @@ extension World {
         if mustSurviveMachineLoss, let most = votes.values.max(), 2 * most >= voters.count {
             return "one machine has \(most) of \(voters.count) votes"
         }
+        if voters.count % 2 == 1, latest.voters.casting != nil {
+            return "a voter of view \(latest.number) still has the casting vote"
+        }
         // Five voters can't be spread over every layout of machines.
         if voters.count == 3, votes.count == 3 { return nil }
         let launched = live.count(where: \.isLaunched)

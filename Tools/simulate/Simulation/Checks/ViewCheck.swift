@@ -19,7 +19,8 @@ package struct ViewCheck: Sendable {
         documents[view.number] = view
         for (one, other) in [(view.number &- 1, view.number), (view.number, view.number + 1)] {
             guard let before = documents[one], let after = documents[other] else { continue }
-            if !before.voters.quorumsIntersect(after.voters) {
+            // `hokmd recover` begins another lineage, because no quorum is left.
+            if before.lineage == after.lineage, !before.voters.quorumsIntersect(after.voters) {
                 return (
                     .quorumsIntersect,
                     "views \(one) and \(other) have quorums that do not intersect"

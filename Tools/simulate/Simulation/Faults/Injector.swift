@@ -227,10 +227,15 @@ package struct Injector {
         return true
     }
 
+    /// Whether a newcomer is about to crash for good. The last voter must not stop then, since it may
+    /// give that node its vote.
+    package func hasShortLivedNode(in world: World) -> Bool {
+        shortLived.contains { world.nodes[$0].isAlive }
+    }
+
     private mutating func stopAll(in world: inout World) -> Bool {
-        // The last voter may give its vote to a newcomer, so none may be about to crash for good.
         guard world.externalClients == nil, world.viewCheck.latest != nil, !isStopping,
-            !shortLived.contains(where: { world.nodes[$0].isAlive })
+            !hasShortLivedNode(in: world)
         else { return false }
         let spread = random.pick(0...1) * random.pick(1...3_000)
         for index in world.nodes.indices { after(0...spread, .terminate(index), in: world) }
@@ -280,8 +285,7 @@ package struct Injector {
                         $0.index != index && $0.lifecycle == .staying && !$0.isLaunched
                             && !shortLived.contains($0.index) && $0.views.installed != nil
                     }),
-                world.hasStayingVoter(besides: index)
-                    || !shortLived.contains(where: { world.nodes[$0].isAlive }),
+                world.hasStayingVoter(besides: index) || !hasShortLivedNode(in: world),
                 kind == .drain || world.decidesNothing(index)
             else { return false }
             if kind == .drain { world.drain(index) } else { world.leave(index) }

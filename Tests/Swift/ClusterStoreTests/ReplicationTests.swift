@@ -94,10 +94,13 @@ import Testing
         #expect(stage.nodes[2].disk.contents.entries["m1"] != nil)
     }
 
-    @Test func `a damaged disk shows that the intact one was rolled back`() {
+    @Test(arguments: [0, 10])
+    func `a damaged disk shows that the intact one was rolled back`(viewsBetween: Int) {
         let stage = StoreStage(seed: 1)
         stage.run(for: 1_000)
         let backup = stage.nodes[0].disk.contents
+        for _ in 0..<viewsBetween { stage.choose(stage.replicas) }
+        if viewsBetween > 0 { stage.run(for: 1_000) }
         stage.post("m1")
         stage.run(for: 1_000)
         (stage.nodes[0].disk.contents, stage.nodes[1].disk.contents) = (backup, .init())
@@ -106,21 +109,6 @@ import Testing
         stage.run(for: 20_000)
         #expect(stage.nodes.allSatisfy { $0.machine.status.servingView == nil })
         #expect(stage.nodes[2].disk.contents.entries["m1"] != nil)
-    }
-
-    @Test func `a damaged disk shows a rollback, however many views lie between them`() {
-        let stage = StoreStage(seed: 1)
-        stage.run(for: 1_000)
-        let backup = stage.nodes[0].disk.contents
-        for _ in 0..<10 { stage.choose(stage.replicas) }
-        stage.run(for: 1_000)
-        stage.post("m1")
-        stage.run(for: 1_000)
-        (stage.nodes[0].disk.contents, stage.nodes[1].disk.contents) = (backup, .init())
-        stage.nodes[2].disk.contents.damage(stamp: 1) { _ in true }
-        for node in stage.nodes { stage.restart(node) }
-        stage.run(for: 20_000)
-        #expect(stage.nodes.allSatisfy { $0.machine.status.servingView == nil })
     }
 
     @Test func `two restarted disks that do not confirm each other wait for the third`() {

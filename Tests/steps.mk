@@ -10,7 +10,8 @@ STEP = @Tests/step $@ $(if $(filter $@,$(ALONE)),--alone) $(if $(filter $@,$(CAL
 # Packages of earlier releases, for the tests of upgrades. A release without one is built from its commit.
 RELEASED_PACKAGES ?= $(wildcard ../*/released/*/hokmd_*.deb)
 
-.PHONY: test build-tests test-steps browser-tests conformance example check-docs upgrades optimised ci FORCE
+.PHONY: test build-tests test-steps browser-tests conformance example check-docs upgrades long-tests \
+	brief-engines optimised ci FORCE
 FORCE:
 
 # MARK: make test
@@ -79,7 +80,7 @@ site-packages: FORCE
 browser/basics: FORCE
 	$(STEP) Tests/System/Browser/run files linked unloaded words units languages back_again restarted
 
-# MARK: Long tests of the debug program
+# MARK: Long tests
 
 BROWSER = browser/dashboard $(addprefix browser/,$(or $(shell Tests/System/Browser/run --list-groups),\
 	$(error the browser tests list no group)))
@@ -136,9 +137,30 @@ upgrade/rollouts: FORCE
 upgrade/handover: released-packages FORCE
 	$(STEP) --own-network Tests/System/Handover/run $(UPGRADED) $(RELEASES)
 
+# What CI has no time for on a slow machine: all rounds of the random unit tests, the fuzzers, the models, all
+# scenarios in a browser, and the image in real engines.
+long-tests: build-tests model-dependencies
+	@ROUNDS=all $(MAKE) $(AT_ONCE) --jobs=2 unit/computing unit/waiting fuzz/fixed-inputs model/store
+	@$(MAKE) --no-print-directory browser-tests deb
+	@BINARY=$(abspath $(PROGRAM)) $(MAKE) --no-print-directory engines/brief
+# For so few inputs, optimising the fuzzers takes much longer than it saves.
+fuzz/fixed-inputs: FORCE
+	$(STEP) --idle $(MAKE) fuzz FUZZ_CONFIGURATION=debug FUZZ_SANITIZER=none RUNS=20000
+model/store: FORCE
+	$(STEP) --idle $(MAKE) check-model
+engines/brief: FORCE
+	$(STEP) $(MAKE) brief-engines
+
+# The quicker part of `make check-engines`.
+brief-engines: engines-dependencies
+	packaging/make-image $(ARTIFACT).deb
+	$(MAKE) --jobs=1 -o image check-image check-kubernetes
+	Tests/System/Engines/compose/run $(IMAGE) --brief
+	Tests/System/Engines/ecs/lint $(abspath $(PROGRAM))
+
 # MARK: The stages of .ci/run
 
-.PHONY: ci-debug ci-optimised ci-engines
+.PHONY: ci-debug ci-optimised
 
 ci:
 	@.ci/run
@@ -147,24 +169,18 @@ build/optimised: FORCE
 	$(STEP) --idle $(MAKE) optimised
 optimised: deb
 	$(BUILD_RELEASE) $(SIMULATE)
-# For so few inputs, optimising the fuzzers takes much longer than it saves.
-fuzz/fixed-inputs: FORCE
-	$(STEP) --idle $(MAKE) fuzz FUZZ_CONFIGURATION=debug FUZZ_SANITIZER=none RUNS=20000
 lint/api: FORCE
 	$(STEP) $(CHECK_API)
 lint/faults: FORCE
 	$(STEP) --idle Tests/System/Lint/run
-model/store: FORCE
-	$(STEP) --idle $(MAKE) check-model
 
-# The fuzzers are built beside the other steps, which mostly wait.
 ci-debug:
-	@$(MAKE) $(AT_ONCE) --jobs=2 fuzz/fixed-inputs model/store lint/api lint/faults $(CONFORMANCE) example
+	@$(MAKE) $(AT_ONCE) --jobs=2 lint/api lint/faults $(CONFORMANCE) example
 
 # Fixed seeds and counts, so that the result depends neither on the commit's name nor on the machine's speed.
 ci-optimised: released-packages
 	@BINARY=$(abspath $(PROGRAM)) $(MAKE) $(AT_ONCE) --jobs=6 -o released-packages SIMULATE_SECONDS=0 \
-		engines/brief package/bookworm simulation/clusters simulation/gossip $(UPGRADES) \
+		package/bookworm simulation/clusters simulation/gossip $(UPGRADES) \
 		end-to-end/Partitions cost/budgets crowd/overload end-to-end/Failover
 crowd/overload: FORCE
 	$(STEP) --own-network Tests/System/Crowd/run $(PROGRAM)
@@ -174,12 +190,3 @@ cost/budgets: FORCE
 	$(STEP) --own-network Tools/bench/cluster/budgets $(PROGRAM)
 package/bookworm: FORCE
 	$(STEP) $(MAKE) -o deb check-package SUITES=bookworm
-engines/brief: FORCE
-	$(STEP) $(MAKE) ci-engines
-
-# The part of `make check-engines` that CI has time for.
-ci-engines: engines-dependencies
-	packaging/make-image $(ARTIFACT).deb
-	$(MAKE) --jobs=1 -o image check-image check-kubernetes
-	Tests/System/Engines/compose/run $(IMAGE) --brief
-	Tests/System/Engines/ecs/lint $(abspath $(PROGRAM))

@@ -167,7 +167,7 @@ extension SessionTable {
         for effect in sessionEffects {
             switch effect {
             case .toServer(let node, let frame):
-                if case .attach(_, _, let room, _, _) = frame { withdrawals.forget(id, room) }
+                if case .attach(_, _, let room, _, _) = frame { withdrawals.attaches(id, to: room) }
                 send(frame, to: node)
             case .withdraw(let room):
                 if let (node, frame) = withdrawals.add(id, room, router) { send(frame, to: node) }

@@ -17,6 +17,8 @@ struct Withdrawals {
         var until: Instant?
         /// The server to which the withdrawal was last sent, and the view at that time.
         var lastSent: (node: NodeID, view: UInt64)?
+        /// Whether the session's latest request is for this room again.
+        var isSuspended = false
     }
 
     /// The entries, oldest first.
@@ -36,9 +38,12 @@ struct Withdrawals {
         return sendIfDue(entries.count - 1, router)
     }
 
-    /// Removes a withdrawal because the session asks for a seat in this room again.
-    mutating func forget(_ session: SessionID, _ room: RoomCode) {
-        entries.removeAll { $0.session == session && $0.room == room }
+    /// Suspends a withdrawal while the session asks for that room again. If the session is refused
+    /// and asks for another one, the former seat may still return.
+    mutating func attaches(_ session: SessionID, to room: RoomCode) {
+        for index in entries.indices where entries[index].session == session {
+            entries[index].isSuspended = entries[index].room == room
+        }
     }
 
     /// Marks everything that was sent to this node as unsent, because its link was lost.
@@ -64,7 +69,8 @@ struct Withdrawals {
         _ index: Int, _ router: Router
     ) -> (node: NodeID, frame: GatewayFrame)? {
         let entry = entries[index]
-        guard case .open(let node) = router.route(to: entry.room), let view = router.viewNumber,
+        guard !entry.isSuspended, case .open(let node) = router.route(to: entry.room),
+            let view = router.viewNumber,
             entry.lastSent?.node != node || entry.lastSent?.view != view
         else { return nil }
         entries[index].lastSent = (node, view)

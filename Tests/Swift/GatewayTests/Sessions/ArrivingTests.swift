@@ -238,6 +238,21 @@ import Testing
                 == [.to(lobby, .withdraw(bench.id, room)), seek(bench, lobby, id: 4)])
     }
 
+    @Test func `a seat stays withdrawn if the lobby assigns its room again in vain`() {
+        let host = lobby == anna ? berta : anna
+        let (room, next) = (TableBench.code(of: host), TableBench.code(of: lobby))
+        var bench = TableBench()
+        _ = bench.player(#"{"type":"quick","id":4,"name":"Ana"}"#)
+        _ = bench.server(lobby, .matched(bench.id, room, isNew: true))
+        _ = bench.install(view(2, [lobby]))
+        _ = bench.server(lobby, .matched(bench.id, room, isNew: false))
+        let withdrawal = TableBench.Event.to(lobby, .withdraw(bench.id, room))
+        #expect(!bench.install(view(3, [lobby])).contains(withdrawal))
+        _ = bench.server(lobby, .refused(bench.id, .roomFull))
+        _ = bench.server(lobby, .matched(bench.id, next, isNew: true))
+        #expect(bench.install(view(4, [lobby])).contains(withdrawal))
+    }
+
     /// Found by cluster seed 2000009241: another player had opened this table at the server that
     /// was out of reach.
     @Test func `a late player does not open a new table again after its owner changed`() {

@@ -95,8 +95,9 @@ package struct BrokenPathRun {
             if wait > waitMax { world.fail((.progress, "a player has waited for \(wait)")) }
             if latestView > restingView { world.fail((.progress, "the views do not come to rest")) }
         }
-        if let newcomer, let view = world.installations.last?.view,
-            view.nodes.contains(world.nodes[newcomer].id)
+        // Its disk may be a replica, since the servers relay for it.
+        if let id = newcomer.map({ world.nodes[$0].id }), let view = world.installations.last?.view,
+            view.server(id) != nil || view.voters.contains(id)
         {
             world.fail((.progress, "the view has the new server"))
         }

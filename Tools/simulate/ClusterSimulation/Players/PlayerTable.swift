@@ -191,8 +191,10 @@ final class PlayerTable {
         let text = "table \(number): \(roomCode) ended with \(how), although"
         expect(mayBeLost, .acknowledgedStays, "\(text) a holder is alive")
         clients.record(.lost)
+        // The room's server may have crashed while its answer was on the way.
+        let hasJustCrashed = clients.storage.lastCrash.duration(to: clients.now) < .seconds(1)
         let isExcused = clients.store.rooms.excusesLoss(
-            of: instances, isRunning: clients.isRunning(roomCode))
+            of: instances, isRunning: clients.isRunning(roomCode) || hasJustCrashed)
         clients.expect(isExcused, .stored, "\(text) no limit of the promise applies")
     }
 

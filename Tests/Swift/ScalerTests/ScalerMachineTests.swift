@@ -84,6 +84,19 @@ import Testing
         #expect(fixture.takeActions() == ["terminate:auto-4"], "auto-3 is in the view")
     }
 
+    @Test func `a server that runs although its launch was refused is not ended while it joins`()
+        throws
+    {
+        var fixture = ScalerFixture(try testPolicy())
+        fixture.answer = .refused("timeout")
+        fixture.turn()
+        fixture.answer = .accepted()
+        fixture.provisioned["auto-1"] = fixture.now
+        fixture.serve("auto-1", rooms: 2)
+        fixture.run(3)
+        #expect(fixture.takeActions().filter { $0.hasPrefix("terminate") } == ["terminate:auto-2"])
+    }
+
     @Test func `a launch that does not become ready is cancelled, with growing backoff`() throws {
         var fixture = ScalerFixture(try testPolicy())
         fixture.becomesReady = false

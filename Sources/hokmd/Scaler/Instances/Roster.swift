@@ -315,7 +315,8 @@ struct Roster: Sendable {
             case .stopping:
                 actions.advance(
                     ScalerAction.ID(.terminate, name), reason: instance.reason,
-                    repeats: context.settings.outcomeWithin, maySend: member?.isSafeToEnd ?? true,
+                    repeats: context.settings.outcomeWithin,
+                    maySend: member?.isSafeToEnd ?? !instance.mayBeJoining(at: context.now),
                     evidence, &context)
             }
         }

@@ -73,20 +73,22 @@ struct PlannedStop {
     /// usual step is as good, or if there is no such path.
     ///
     /// With durable a, b, c and launched x, y, the usual step after a failure of c is {a, b, x, y}.
-    /// A power cut would end that view's quorum for good. This path first gives a the casting vote.
+    /// A power cut would end that view's quorum for good. This path first gives a the casting vote,
+    /// and a keeps it until c is back among the voters.
     func step(
         from voters: Voters, towards target: [VoterID], adding added: VoterID?,
         isGone: (VoterID) -> Bool
     ) -> Voters? {
         let removed = voters.members.filter { !target.contains($0) }
-        guard !removed.isEmpty, !voters.members.allSatisfy(mayReturn), voters.isQuorum(mayReturn),
+        guard !removed.isEmpty || added != nil, !voters.members.allSatisfy(mayReturn),
+            voters.isQuorum(mayReturn),
             Voters(target).isQuorum(isDurable)
         else { return nil }
         let byDisk = removed.filter { !mayReturn($0) } + removed.filter(mayReturn)
         let gone = byDisk.filter(isGone)
         let order =
             gone.filter { !canVote($0) } + gone.filter(canVote) + byDisk.filter { !isGone($0) }
-        for voter in order {
+        for voter in order.isEmpty ? [nil] : order.map(Optional.some) {
             let next = voters.step(
                 adding: added, removing: voter,
                 avoiding: { id in !target.contains { $0.node == id && isDurable($0) } },

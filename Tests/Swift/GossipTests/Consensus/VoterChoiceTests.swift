@@ -307,6 +307,24 @@ import Testing
         #expect(observer.names == ids(name))
     }
 
+    @Test(arguments: ["b1", "b2"])
+    func `the durable voters keep their casting vote until another one has joined them`(
+        casting: String
+    ) {
+        var observer = Observer(["b1", "b2", "b3", "s1", "s2"])
+        for name in ["s1", "s2"] { observer.record(name, disk: .max) }
+        observer.pass(.seconds(10))
+        observer.view = View(
+            number: 99, lineage: 1 << 40, servers: [],
+            voters: Voters(
+                observer.view.voters.members.filter { $0.node != NodeID(name: "b3") },
+                casting: NodeID(name: casting)))
+        for voters in observer.applyPlans() {
+            #expect(voters.isQuorum { !$0.isVolatile }, "\(voters)")
+        }
+        #expect(observer.names == ids("b1", "b2", "b3", "s1", "s2"))
+    }
+
     @Test func `a jump of the clock makes no new node stable`() {
         var random = Randomness(seed: 1)
         var machine = ViewMachine(

@@ -26,12 +26,7 @@ enum TakeoverDecision {
         ownTombstone: @autoclosure () -> Tombstone, in cluster: ClusterStatus
     ) {
         let (own, map) = (cluster.own, cluster.map)
-        let ownCopyIsNewest =
-            ownCopy.map { Self.isNewest($0, takeovers, at: own, in: map) } ?? false
-        guard ownCopyIsNewest || takeovers.hasAllOffers(in: map, at: own) else {
-            self = .wait
-            return
-        }
+        let hasAllOffers = takeovers.hasAllOffers(in: map, at: own)
         // Sorted, because equal inputs must give equal effects.
         let candidates =
             takeover.offers.sorted { $0.key < $1.key }.map(\.value) + (ownCopy.map { [$0] } ?? [])
@@ -41,25 +36,29 @@ enum TakeoverDecision {
             ($0.epoch, $0.revision, $0.validated) < ($1.epoch, $1.revision, $1.validated)
         }
         guard let best else {
-            self = .noCopy
+            self = hasAllOffers ? .noCopy : .wait
             return
         }
-        guard !ownCopyIsNewest else {
+        if let ownCopy, Self.isNewest(ownCopy, takeovers, at: own, in: map) {
             self = .takeOver(best)
             return
         }
-        let silent = Self.holders(since: best, in: map).filter {
-            map.contains($0) && ($0 == own ? ownCopy : takeover.offers[$0]) == nil
+        // The other servers matter only if these can't vouch for the copy.
+        let holders = Self.holders(since: best, in: map).filter(map.contains)
+        guard holders.allSatisfy({ $0 == own || takeovers.hasAllOffers(of: $0) }) else {
+            self = .wait
+            return
         }
+        let silent = holders.filter { ($0 == own ? ownCopy : takeover.offers[$0]) == nil }
         var tombstones = takeover.tombstones
         if silent.contains(own) { tombstones[own] = ownTombstone() }
         let unanswered = silent.subtracting(tombstones.keys).subtracting(cluster.olderServers)
         if tombstones.values.contains(where: { $0.obsoleteThrough >= max(best.epoch, 1) }) {
-            self = .obsolete(epoch: best.epoch)
+            self = hasAllOffers ? .obsolete(epoch: best.epoch) : .wait
         } else if !unanswered.isEmpty {
             self = .ask(unanswered)
         } else if Self.isPossiblyStale(best, tombstones, in: map) {
-            self = .possiblyStale(best)
+            self = hasAllOffers ? .possiblyStale(best) : .wait
         } else {
             self = .takeOver(best)
         }

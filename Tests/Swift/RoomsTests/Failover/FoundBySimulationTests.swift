@@ -57,6 +57,23 @@ import Testing
         #expect(stage.oracle.faults == [])
     }
 
+    @Test func `a takeover does not wait for a server that never held the room`() throws {
+        let stage = stage(servers: 5)
+        let pair = stage.gatewayMap.holders(of: code)
+        stage.agree(
+            on: stage.instances.filter { !pair.contains($0) }.map {
+                .init(id: $0.id, instance: $0.instance)
+            }
+                + pair.map { .init(id: $0.id, instance: $0.instance, state: .draining) })
+        stage.installAtGateway()
+        let next = stage.gatewayMap.holders(of: code)
+        stage.kill(try #require(stage.instances.first { !(pair + next).contains($0) }))
+        for instance in stage.instances { stage.install(at: instance) }
+        stage.runUntilIdle(200)
+        #expect(stage.servers[next[0]]?.manager.rooms[code] != nil)
+        #expect(pair.allSatisfy { stage.servers[$0]?.manager.holdsNothing == true })
+    }
+
     @Test func `of two equal copies the one that was validated last counts`() {
         let stage = ClusterStage(servers: 5)
         // The holders in these views are gone later.

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <malloc.h>
 #include <sched.h>
 #include <sys/auxv.h>
 #include <sys/mman.h>
@@ -13,6 +14,8 @@
 #include <sys/sysinfo.h>
 #include <sys/timex.h>
 #include <unistd.h>
+
+void hokmd_trim_heap(void) { malloc_trim(0); }
 
 int hokmd_forbid_dumps(void) {
     const struct rlimit none = {0, 0};

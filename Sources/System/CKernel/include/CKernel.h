@@ -11,6 +11,9 @@ int hokmd_forbid_dumps(void);
    the kernel agrees. */
 int hokmd_hide_memory(void);
 
+/* Returns the free pages of the heap to the kernel. */
+void hokmd_trim_heap(void);
+
 /* The machine's memory; 0 when that cannot be known. */
 double hokmd_memory_bytes(void);
 

@@ -1,11 +1,13 @@
+import CKernel
 import Glibc
 
-/// The symbol tables, constants and code of the program and its libraries. The start touches
-/// megabytes of them that a running node never needs again.
+/// The memory that the start touches and a running node never needs again: megabytes of symbol tables,
+/// constants and code of the program and its libraries, and the heap that the start has freed.
 enum StartupPages {
-    /// Removes these pages from the process's resident set. They stay in the page cache, where the
-    /// kernel can reclaim them early, and are mapped again if they are read.
+    /// Removes these pages from the process's resident set. Those of files stay in the page cache, where
+    /// the kernel can reclaim them early, and are mapped again if they are read.
     static func release() {
+        hokmd_trim_heap()
         guard let maps = try? TextFile.read("/proc/self/maps") else { return }
         // Each line has addresses, permissions, offset, device and inode.
         let lines = String(decoding: maps, as: UTF8.self).split(separator: "\n")

@@ -87,7 +87,7 @@ extension World {
                 continue
             }
             for side in 0...1 {
-                let wait = network.streaming(0)
+                let wait = closingDelay()
                 eventQueue.add(.link(.closed(id, side: side)), at: now.advanced(by: wait))
             }
         }
@@ -109,11 +109,17 @@ extension World {
             let isNotified = isMachineUp && !network.isBlocked(index, other)
             let wait =
                 isNotified
-                ? network.streaming(0, over: network.distance(index, other)) : linkTimeout
+                ? closingDelay(over: network.distance(index, other)) : linkTimeout
             eventQueue.add(
                 .link(.closed(id, side: 1 - side)),
                 at: max(link.lastArrival[1 - side], now.advanced(by: wait)))
         }
+    }
+
+    /// When the other side notices a link's end. If the notice is lost repeatedly, its pings time out first.
+    private mutating func closingDelay(over distance: Duration = .zero) -> Duration {
+        let delay = network.streaming(0, over: distance)
+        return linksArePinged ? min(delay, linkTimeout) : delay
     }
 
     private mutating func open(_ end: LinkEnd, to id: NodeID) {
@@ -165,7 +171,7 @@ extension World {
         guard let (link, side) = links.open(id, for: end) else { return }
         links.close(id, side: side)
         let distance = network.distance(link.ends[0].node, link.ends[1].node)
-        let wait = network.streaming(0, over: distance)
+        let wait = closingDelay(over: distance)
         eventQueue.add(
             .link(.closed(id, side: 1 - side)),
             at: max(link.lastArrival[1 - side], now.advanced(by: wait)))

@@ -64,6 +64,17 @@ import Testing
         #expect(Set(stage.nodes[3].disk.contents.entries.keys).isSuperset(of: stage.seen.keys))
     }
 
+    /// Restarts all nodes, of which the third is late.
+    private func expectWaitForThird(_ stage: StoreStage, keeping key: String) {
+        for node in stage.nodes { stage.restart(node) }
+        stage.nodes[2].asleepUntil = stage.now + 20_000
+        stage.run(for: 19_000)
+        #expect(!stage.isServing)
+        stage.run(for: 5_000)
+        #expect(stage.isServing)
+        #expect(stage.replicas.allSatisfy { stage.node($0.node).disk.contents.entries[key] != nil })
+    }
+
     @Test func `an emptied and a rolled-back disk wait for the third`() {
         let stage = StoreStage(seed: 1)
         stage.run(for: 1_000)
@@ -71,13 +82,7 @@ import Testing
         stage.post("m1")
         stage.run(for: 1_000)
         (stage.nodes[0].disk.contents, stage.nodes[1].disk.contents) = (backup, .init())
-        for node in stage.nodes { stage.restart(node) }
-        stage.nodes[2].asleepUntil = stage.now + 20_000
-        stage.run(for: 19_000)
-        #expect(stage.nodes.allSatisfy { $0.machine.status.servingView == nil })
-        stage.run(for: 5_000)
-        #expect(
-            stage.replicas.allSatisfy { stage.node($0.node).disk.contents.entries["m1"] != nil })
+        expectWaitForThird(stage, keeping: "m1")
     }
 
     @Test func `rolled-back replicas do not overwrite a newer unlisted disk`() {
@@ -90,7 +95,7 @@ import Testing
         (stage.nodes[0].disk.contents, stage.nodes[1].disk.contents) = (backup, backup)
         for node in stage.nodes { stage.restart(node) }
         stage.run(for: 20_000)
-        #expect(stage.nodes.allSatisfy { $0.machine.status.servingView == nil })
+        #expect(!stage.isServing)
         #expect(stage.nodes[2].disk.contents.entries["m1"] != nil)
     }
 
@@ -107,7 +112,7 @@ import Testing
         stage.nodes[2].disk.contents.damage(stamp: 1) { _ in true }
         for node in stage.nodes { stage.restart(node) }
         stage.run(for: 20_000)
-        #expect(stage.nodes.allSatisfy { $0.machine.status.servingView == nil })
+        #expect(!stage.isServing)
         #expect(stage.nodes[2].disk.contents.entries["m1"] != nil)
     }
 
@@ -121,13 +126,7 @@ import Testing
         }
         stage.run(for: 1_000)
         (stage.nodes[0].disk.contents, stage.nodes[1].disk.contents) = (backups[0], backups[3])
-        for node in stage.nodes { stage.restart(node) }
-        stage.nodes[2].asleepUntil = stage.now + 20_000
-        stage.run(for: 19_000)
-        #expect(stage.nodes.allSatisfy { $0.machine.status.servingView == nil })
-        stage.run(for: 5_000)
-        #expect(
-            stage.replicas.allSatisfy { stage.node($0.node).disk.contents.entries["m4"] != nil })
+        expectWaitForThird(stage, keeping: "m4")
     }
 
     @Test(arguments: [false, true])
@@ -146,7 +145,29 @@ import Testing
         stage.run(for: 2_000)
         #expect(stage.nodes[0].machine.status.awaited == [stage.nodes[2].id])
         stage.run(for: 18_000)
-        #expect(stage.nodes.allSatisfy { $0.machine.status.servingView == nil })
+        #expect(!stage.isServing)
+    }
+
+    @Test(arguments: [false, true])
+    func `a restarted replica without a second one waits for an absent disk until it is forgotten`(
+        isOnlyVoter: Bool
+    ) {
+        let stage = StoreStage(seed: 1)
+        stage.run(for: 1_000)
+        let (only, absent) = (stage.nodes[0], stage.nodes[2])
+        absent.asleepUntil = .max
+        if isOnlyVoter {
+            (stage.unknown, stage.voters) = ([absent.id], [only.id, absent.id])
+        } else {
+            stage.failed = [absent.id]
+        }
+        stage.choose([.init(node: only.id, instance: 1, state: .current)])
+        stage.restart(only)
+        stage.run(for: 20_000)
+        #expect(!stage.isServing && only.machine.status.awaited == [absent.id])
+        only.machine.dismiss(absent.id, now: stage.now)
+        stage.run(for: 3_000)
+        #expect(stage.isServing)
     }
 
     @Test func `a replica may leave a list whose disks are all on one machine`() {
@@ -201,14 +222,7 @@ import Testing
         stage.restart(stage.nodes[1])
         stage.run(for: 2_000)
         (stage.nodes[0].disk.contents, stage.nodes[1].disk.contents) = (backup, backup)
-        for node in stage.nodes { stage.restart(node) }
-        stage.nodes[2].asleepUntil = stage.now + 20_000
-        stage.run(for: 19_000)
-        #expect(stage.nodes.allSatisfy { $0.machine.status.servingView == nil })
-        stage.run(for: 5_000)
-        #expect(stage.nodes.contains { $0.machine.status.servingView != nil })
-        #expect(
-            stage.replicas.allSatisfy { stage.node($0.node).disk.contents.entries["m1"] != nil })
+        expectWaitForThird(stage, keeping: "m1")
     }
 
     @Test(arguments: [1, 2, 3], [false, true])
@@ -224,7 +238,7 @@ import Testing
             if restarts { stage.restart(node) }
         }
         stage.run(for: 10_000)
-        #expect(stage.nodes.allSatisfy { $0.machine.status.servingView == nil })
+        #expect(!stage.isServing)
         // The voters refuse a recovery while a replica is current.
         #expect(stage.replicas.allSatisfy { $0.state == .restarted })
     }
@@ -260,7 +274,7 @@ import Testing
         stage.choose(Array(stage.replicas.prefix(2)))
         for node in stage.nodes { stage.restart(node) }
         stage.run(for: 5_000)
-        #expect(stage.nodes.contains { $0.machine.status.servingView != nil })
+        #expect(stage.isServing)
     }
 
     @Test(arguments: [1, 2])

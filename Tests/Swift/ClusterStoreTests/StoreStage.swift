@@ -49,6 +49,10 @@ final class StoreStage {
 
     /// Gossip has no record of these nodes.
     var unknown: [NodeID] = []
+    /// Gossip has declared these nodes failed.
+    var failed: [NodeID] = []
+    var voters: [NodeID] = []
+    var isServing: Bool { nodes.contains { $0.machine.status.servingView != nil } }
     var replicas: [StoreView.Replica] { view.store!.replicas }
     func node(_ id: NodeID) -> Node { nodes[Int(id.rawValue) - 1] }
     func chance(_ oneIn: UInt64) -> Bool { random.next() % oneIn == 0 }
@@ -72,10 +76,10 @@ final class StoreStage {
         }
         var store = StoreView(replicas: renewed, minimum: 2, departed: [])
         store.floor = max(floor, view?.store?.floor ?? .init())
-        if view?.store?.hasHadBackups == true { store.hasHadBackups = true }
+        if view?.store?.hasHadTwoDisks == true { store.hasHadTwoDisks = true }
         let next = View(
             number: (view?.number ?? 0) + 1, lineage: GossipLimits.lineageMin, servers: [],
-            voters: Voters([]),
+            voters: Voters(voters.map { VoterID(node: $0, disk: 1) }),
             store: store)
         view = next
         for node in nodes { learn(next, on: node) }
@@ -96,7 +100,9 @@ final class StoreStage {
                     )
                     metadata.capabilities.insert(.store)
                     for each in nodes where !unknown.contains(each.id) {
-                        roster.update(each.id, instance: each.instance, .alive, metadata)
+                        roster.update(
+                            each.id, instance: each.instance,
+                            failed.contains(each.id) ? .failed : .alive, metadata)
                     }
                     node.view = next.number
                     node.machine.update(view: next, roster: roster, seesMajority: true, now: now)
@@ -170,7 +176,7 @@ final class StoreStage {
         case .request(let request):
             pool.append(
                 (
-                    nodes.randomElement(using: &random)!,
+                    nodes.filter { $0.asleepUntil < .max }.randomElement(using: &random)!,
                     { [unowned self] in
                         if request.view == view.number {
                             choose(request.replicas, floor: request.floor)

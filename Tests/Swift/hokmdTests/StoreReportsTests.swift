@@ -60,6 +60,8 @@ import Testing
         status.stalledFor = 5_000
         #expect(summary() == "The store waits for b: slow or failing disk, or no link.")
         #expect(summary(failed: "b") == nil)
+        status.awaited = [NodeID(name: "c")]
+        #expect(summary(failed: "c") == "The store waits for c: may have newer data.")
         status.awaited = []
         #expect(summary() == "The store waits for a, b: too few working disks with its data.")
     }

@@ -38,7 +38,8 @@ struct ReplicaPlan {
         case .recovery(_, let lost): (next, floor) = (recovered(without: lost), StoreView.Floor())
         }
         next.floor = floor
-        if view.store?.hasHadBackups == true { next.hasHadBackups = true }
+        let disks = next.replicas.map(\.node) + members.filter(\.metadata.hasStoreDisk).map(\.id)
+        next.hasHadTwoDisks = view.store?.hasHadTwoDisks == true || Set(disks).count > 1
         return next
     }
 

@@ -7,7 +7,7 @@ extension StoreView {
         departed.encode(into: &writer)
         writer.varint(floor.view)
         writer.varint(floor.number)
-        writer.count(hasHadBackups ? 1 : 0)
+        writer.count(hasHadTwoDisks ? 1 : 0)
         writer.byte(phase.rawValue)
         writer.count(serverChanges.count)
         for number in serverChanges { writer.varint(number) }
@@ -21,7 +21,7 @@ extension StoreView {
         minimum = try reader.count(max: Self.minimumMax)
         departed = try [Departed](from: &reader)
         floor = try StoreView.Floor(view: reader.varint(), number: reader.varint())
-        hasHadBackups = try reader.count(max: 1) == 1
+        hasHadTwoDisks = try reader.count(max: 1) == 1
         guard let phase = StorePhase(rawValue: try reader.byte()) else { throw .badValue }
         self.phase = phase
         for _ in 0..<(try reader.count(max: Self.serverChangesMax)) {

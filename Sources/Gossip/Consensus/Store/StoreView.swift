@@ -71,8 +71,9 @@ public struct StoreView: Equatable, Sendable {
     public var departed: [Departed]
     /// A disk whose last batch is an earlier one does not have this store, or not all of it.
     public var floor = Floor()
-    /// Whether any view has listed a second disk. Gossip forgets the absent ones at a restart.
-    public var hasHadBackups: Bool
+    /// Whether the cluster has had a second disk. Gossip forgets the absent ones at a restart, so the
+    /// primary copies nothing to an unlisted disk before a view has recorded this.
+    public var hasHadTwoDisks: Bool
     public var phase = StorePhase.inUse
     /// The numbers of the latest views that changed the servers, in ascending order. Most views change
     /// only replicas or voters, so a server can derive a skipped one from its neighbour.
@@ -85,7 +86,7 @@ public struct StoreView: Equatable, Sendable {
         self.replicas = replicas
         self.minimum = minimum
         self.departed = departed
-        hasHadBackups = replicas.count > 1
+        hasHadTwoDisks = replicas.count > 1
     }
 
     /// Whether all limits hold, and no entry is listed twice.

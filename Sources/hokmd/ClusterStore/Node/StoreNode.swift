@@ -42,7 +42,7 @@ public struct StoreNode {
         guard let primary else { return status }
         status.servingView = primary.isServing ? turn.view : nil
         status.stalledFor = primary.isServing && primary.isIdle ? 0 : turn.now - primary.since
-        (status.awaited, status.learners) = (primary.replicas.awaited, primary.replicas.learners)
+        (status.awaited, status.learners) = (primary.awaited(in: turn), primary.replicas.learners)
         return status
     }
 
@@ -78,7 +78,9 @@ public struct StoreNode {
         view newer: View?, roster: StoreRoster, seesMajority: Bool, now: Milliseconds
     ) {
         let dismissed = turn.roster.dismissed.filter {
-            !roster.isPresent($0) && (roster.nodes[$0] != nil || newer?.store?.replica($0) != nil)
+            !roster.isPresent($0)
+                && (roster.nodes[$0] != nil || newer?.store?.replica($0) != nil
+                    || newer?.voters.contains($0) == true)
         }
         (turn.now, turn.roster, turn.seesMajority) = (now, roster, seesMajority)
         turn.roster.dismissed = dismissed

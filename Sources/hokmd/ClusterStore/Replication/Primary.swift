@@ -66,6 +66,12 @@ struct Primary {
         return min(next, reviewAt, replicas.deadline ?? .max)
     }
 
+    /// The disks that hold the store up.
+    func awaited(in turn: StoreTurn) -> [NodeID] {
+        replicas.batch == nil
+            ? replicas.settlement(turn.roster).awaited(after: turn.now - since) : replicas.missing
+    }
+
     // MARK: Events
 
     mutating func add(_ request: Request) {
@@ -157,9 +163,7 @@ struct Primary {
     private mutating func settle(in turn: inout StoreTurn) {
         let (answers, view) = (replicas.answers, replicas.view)
         guard notBefore <= turn.now,
-            let newest = Settlement.newest(
-                of: replicas.list, in: view, answers: answers, roster: turn.roster,
-                after: turn.now - since)
+            let newest = replicas.settlement(turn.roster).newest(after: turn.now - since)
         else {
             if since + Follower.patience <= turn.now { replicas.distrustBrokenDisks(in: &turn) }
             return

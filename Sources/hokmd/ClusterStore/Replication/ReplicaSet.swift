@@ -31,12 +31,12 @@ struct ReplicaSet {
         followers.reduce(into: [:]) { $0[$1.peer.id] = $1.progress?.disk }
     }
 
+    func settlement(_ roster: StoreRoster) -> Settlement {
+        Settlement(list: list, view: view, answers: answers, roster: roster)
+    }
+
     /// The replicas that the present round waits for.
     var missing: [NodeID] { followers.filter { isAwaited($0) && !hasConfirmed($0) }.map(\.peer.id) }
-    /// The disks that hold the store up. A settlement asks the unlisted ones too.
-    var awaited: [NodeID] {
-        batch == nil ? followers.filter { $0.progress == nil }.map(\.peer.id) : missing
-    }
     /// The unlisted disks that are catching up.
     var learners: [NodeID] { followers.map(\.peer.id).filter { list.replica($0) == nil } }
 
@@ -119,7 +119,8 @@ struct ReplicaSet {
         func isAvoided(_ node: NodeID) -> Bool { turn.health.hasFailed(peer(node)) }
         choice = ReplicaChoice(list, in: view, roster) { [list] node in
             list.replica(node) == nil
-                ? !isAvoided(node) && turn.links.reaches(node) : !blocking.contains(node)
+                ? list.hasHadTwoDisks && !isAvoided(node) && turn.links.reaches(node)
+                : !blocking.contains(node)
         }
         follow(choice.desired)
         guard missing.allSatisfy(blocking.contains) else { return }

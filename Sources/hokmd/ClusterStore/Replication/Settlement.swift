@@ -5,92 +5,122 @@ internal import Gossip
 /// Decides from which disk a new primary continues.
 ///
 /// Each listed replica has all commits, unless its disk was damaged or rolled back. A rollback needs
-/// a restart, and shows only beside another disk or by the view's `floor`. So these answers are enough:
+/// a restart, and shows only beside another disk or by the view's `floor`. So the less the listed disks
+/// prove, the more disks the primary waits for:
 ///
-/// | intact disks | enough |
-/// |---|---|
-/// | one whose process has synced a batch | yes |
-/// | two, at most one batch apart | yes |
-/// | two that are further apart | as for one, since the older one may be rolled back |
-/// | one | if all others have answered or are declared gone |
-/// | none, but a damaged one | only if the store has never had another disk |
-/// | none | only while the store is founded |
+/// | intact listed disks | absent replicas | unlisted disks |
+/// |---|---|---|
+/// | one whose process has synced a batch | not awaited | not asked |
+/// | two, at most one batch apart | not awaited | the present ones, for `othersAwaitedMax` |
+/// | any other case | until they are declared gone | all known ones, until they are declared gone |
+/// | any, while the store is founded | for `othersAwaitedMax` | the present ones, for a call's time |
 ///
-/// Except in the first case, the unlisted disks are asked too, since the floor misses a rollback of the
-/// latest batches. One of them may be ahead by batches that have never committed: one for each view. The
-/// store then continues from it, which is right in either case. A greater lead proves that all intact
-/// replicas were rolled back. The store can't continue from a damaged disk, so that one may lead by only
-/// one batch. Otherwise the store waits for `hokmd recover`, which continues from the newest intact disk.
-enum Settlement {
+/// An unlisted disk may be ahead by batches that have never committed: one for each view. The store then
+/// continues from it, which is right in either case. A greater lead proves that all intact replicas were
+/// rolled back. The store continues from a damaged disk only if the cluster has never had another one, so
+/// such a disk may lead by only one batch. Otherwise the store waits for `hokmd recover`, which continues from
+/// the newest intact disk.
+struct Settlement {
+    /// What the answers of the listed replicas prove about a rollback.
+    private enum Proof {
+        case current
+        case confirmed
+        case none
+        case founding
+    }
+
+    let list: StoreView
+    let view: View
+    let answers: [NodeID: DiskState]
+    let roster: StoreRoster
+
     /// A founder or an unlisted disk that does not answer must not keep the store from starting. After a
     /// restart, the links to it take longer than a call.
     static let othersAwaitedMax: Milliseconds = 5_000
 
+    /// The nodes whose answers the primary still waits for.
+    func awaited(after waited: Milliseconds) -> [NodeID] {
+        let proof = proof
+        let patience: (listed: Milliseconds, unlisted: Milliseconds) =
+            switch proof {
+            case .current: (0, 0)
+            case .confirmed: (0, Self.othersAwaitedMax)
+            case .none: (.max, .max)
+            case .founding: (Self.othersAwaitedMax, Follower.patience)
+            }
+        let replicas = list.replicas.map(\.node).filter {
+            // A present replica that is one batch ahead would otherwise need a refill.
+            !roster.dismissed.contains($0)
+                && waited < max(patience.listed, roster.isPresent($0) ? Follower.patience : 0)
+        }
+        let others = unlisted.filter {
+            waited < patience.unlisted
+                && (roster.isPresent($0) || proof == .none && !roster.isLeaving($0))
+        }
+        return (replicas + others).filter { answers[$0] == nil }
+    }
+
     /// The node with the newest disk, of equal ones the first; nil if the primary has to wait.
-    static func newest(
-        of list: StoreView, in view: View, answers: [NodeID: DiskState], roster: StoreRoster,
-        after waited: Milliseconds
-    ) -> NodeID? {
-        let lineage = view.lineage
-        let silent = list.replicas.map(\.node).filter {
-            answers[$0] == nil && !roster.dismissed.contains($0)
+    func newest(after waited: Milliseconds) -> NodeID? {
+        guard awaited(after: waited).isEmpty else { return nil }
+        let listed = list.replicas.map(\.node)
+        let all = listed + unlisted.filter(roster.isPresent)
+        switch proof {
+        case .current:
+            // What a current primary lacks has never committed, so it need not yield to an excluded server.
+            let isOwnCurrent = intact.first == list.replicas[0] && intact[0].state == .current
+            return newest(
+                among: listed.filter {
+                    !isOwnCurrent || $0 == listed[0] || !roster.isExcluded($0, from: view)
+                })
+        case .confirmed, .none:
+            guard !intact.isEmpty || !list.hasHadTwoDisks && unlisted.isEmpty,
+                let best = newest(among: listed).flatMap(position),
+                !all.contains(where: { showsRollback($0, of: best) })
+            else { return nil }
+            return newest(among: all)
+        case .founding: return newest(among: all) ?? listed.first { answers[$0] != nil }
         }
-        // A replica that is one batch ahead would otherwise need a refill.
-        guard waited >= Follower.patience || !silent.contains(where: roster.isPresent) else {
-            return nil
-        }
-        func position(of node: NodeID) -> StorePosition? {
-            answers[node]?.position.flatMap {
-                $0.reaches(list.floor, in: lineage) ? $0 : nil
-            }
-        }
-        func newest(among nodes: [NodeID]) -> NodeID? {
-            let filled = nodes.filter { position(of: $0) != nil }
-            let intact = filled.filter { answers[$0]?.isDamaged == false }
-            return (intact.isEmpty ? filled : intact).min {
-                position(of: $0)?.isNewer(than: position(of: $1)) == true
-            }
-        }
-        let filled = list.replicas.filter { position(of: $0.node) != nil }
-        let intact = filled.filter { answers[$0.node]?.isDamaged == false }
-        let isFounding = list.replicas.allSatisfy { $0.state == .founding }
+    }
+
+    private var proof: Proof {
+        if list.replicas.allSatisfy({ $0.state == .founding }) { return .founding }
+        if intact.contains(where: { $0.state == .current }) { return .current }
         let numbers = intact.compactMap { position(of: $0.node)?.number }.sorted(by: >)
-        let isConfirmed = numbers.count >= 2 && numbers[0] - numbers[1] <= 1
-        let isEnough =
-            isFounding
-            ? waited >= othersAwaitedMax
-            : isConfirmed || intact.contains { $0.state == .current }
-        guard isEnough || silent.isEmpty else { return nil }
-        let hasOtherDisks = list.hasHadBackups || roster.disks(in: view).count > 1
-        guard !intact.isEmpty || isFounding || !hasOtherDisks else { return nil }
-        // What a current primary lacks has never committed, so it need not yield to an excluded server.
-        let own = intact.first { $0 == list.replicas[0] && $0.state == .current }
-        let eligible = filled.filter {
-            own == nil || $0 == own || !roster.isExcluded($0.node, from: view)
-        }.map(\.node)
-        guard !intact.contains(where: { $0.state == .current }) else {
-            return newest(among: eligible)
+        return numbers.count >= 2 && numbers[0] - numbers[1] <= 1 ? .confirmed : .none
+    }
+
+    private var intact: [StoreView.Replica] {
+        list.replicas.filter { position(of: $0.node) != nil && isIntact($0.node) }
+    }
+
+    /// Gossip forgets absent nodes at a restart, but the view still names those that vote.
+    private var unlisted: [NodeID] {
+        let voters = view.voters.members.filter { !$0.isVolatile && roster.nodes[$0.node] == nil }
+        return (roster.disks(in: view) + voters.map(\.node)).filter { list.replica($0) == nil }
+    }
+
+    private func isIntact(_ node: NodeID) -> Bool { answers[node]?.isDamaged == false }
+
+    /// Nil for a disk that has not answered, is empty, or lacks the floor.
+    private func position(of node: NodeID) -> StorePosition? {
+        answers[node]?.position.flatMap { $0.reaches(list.floor, in: view.lineage) ? $0 : nil }
+    }
+
+    /// A damaged disk counts only if none is intact.
+    private func newest(among nodes: [NodeID]) -> NodeID? {
+        let filled = nodes.filter { position(of: $0) != nil }
+        return (filled.contains(where: isIntact) ? filled.filter(isIntact) : filled).min {
+            position(of: $0)?.isNewer(than: position(of: $1)) == true
         }
-        let unlisted = roster.disks(in: view).filter {
-            list.replica($0) == nil && roster.isPresent($0)
-        }
-        // If the other replicas have lost data, the remaining one may have too.
-        let isInDoubt = !isConfirmed && list.replicas.count > 1
-        let patience = isFounding ? Follower.patience : isInDoubt ? .max : othersAwaitedMax
-        guard waited >= patience || unlisted.allSatisfy({ answers[$0] != nil }) else { return nil }
-        if !isFounding {
-            guard let listed = newest(among: eligible).flatMap(position) else { return nil }
-            let isRolledBack = (eligible + unlisted).contains { node in
-                guard let other = position(of: node), other.isNewer(than: listed),
-                    other.number > listed.number
-                else { return false }
-                let views = other.view - min(other.view, listed.view)
-                return other.number - listed.number - 1
-                    > (answers[node]?.isDamaged == true ? 0 : views)
-            }
-            guard !isRolledBack else { return nil }
-        }
-        return newest(among: eligible + unlisted)
-            ?? list.replicas.first { answers[$0.node] != nil }?.node
+    }
+
+    /// Whether this node's disk leads by more than batches that have never committed.
+    private func showsRollback(_ node: NodeID, of listed: StorePosition) -> Bool {
+        guard let other = position(of: node), other.isNewer(than: listed),
+            other.number > listed.number
+        else { return false }
+        let views = other.view - min(other.view, listed.view)
+        return other.number - listed.number - 1 > (isIntact(node) ? views : 0)
     }
 }

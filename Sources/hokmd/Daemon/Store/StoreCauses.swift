@@ -11,6 +11,8 @@ struct StoreCauses {
 
     private static let recovery =
         "Add a node with a state-dir or, if these disks have lost their data, run `hokmd recover --lost NODES`."
+    private static let forgetting =
+        "Start these nodes or, if they are gone for good, run `hokmd forget NODES`."
 
     /// A commit needs every listed replica, so each node detects this, also without a primary.
     var ofCluster: AlarmTracker.Cause? {
@@ -22,12 +24,17 @@ struct StoreCauses {
         guard let status, .milliseconds(status.stalledFor) >= StoreMeter.slowWriteMin else {
             return nil
         }
-        let present = status.awaited.filter { !absent.contains($0) }
-        guard !present.isEmpty || absent.isEmpty else { return nil }
+        let awaited = status.awaited.filter { !absent.contains($0) }
+        guard !awaited.isEmpty || absent.isEmpty else { return nil }
+        let away = awaited.filter { snapshot[$0]?.status.isPresent != true }
         var cause =
-            present.isEmpty
-            ? cause(snapshot.replicas, "too few working disks with its data", todo: Self.recovery)
-            : cause(present, "slow or failing disk, or no link")
+            if awaited.isEmpty {
+                cause(snapshot.replicas, "too few working disks with its data", todo: Self.recovery)
+            } else if away.isEmpty {
+                cause(awaited, "slow or failing disk, or no link")
+            } else {
+                cause(away, "may have newer data", todo: Self.forgetting)
+            }
         cause.age = .milliseconds(status.stalledFor)
         return cause
     }

@@ -27,6 +27,14 @@ import Testing
         #expect(StoreNodes(replicas: nil) { $1.machine = "m\($0 % 2)" }.store.minimum == 1)
     }
 
+    @Test func `a view records a second disk before the primary lists it`() {
+        let nodes = StoreNodes(replicas: [5]) { if $0 != 5 { $1.disk = .max } }
+        #expect(!nodes.store.hasHadTwoDisks)
+        nodes.change([8]) { $0.metadata.disk = 1 }
+        nodes.pass(.seconds(1))
+        #expect(nodes.replicas == [5] && nodes.store.hasHadTwoDisks)
+    }
+
     @Test func `the first disk founds the store, and only another disk replaces it`() {
         let nodes = StoreNodes(replicas: nil) { $1.disk = .max }
         #expect(nodes.replicas.isEmpty)

@@ -34,7 +34,7 @@ import Testing
         nodes.fail([5])
         #expect(nodes.recover([5], at: 0) == nil)
         var expected = StoreView(replicas: nodes.list([6], .restarted))
-        expected.hasHadBackups = true
+        expected.hasHadTwoDisks = true
         #expect(nodes.store == expected)
     }
 

@@ -76,7 +76,7 @@ final class StageStore {
             if request.endsMigration, !holdsDecision { phase = phase == .entering ? .inUse : nil }
         }
         guard let phase else { return nil }
-        list.phase = phase
+        (list.phase, list.hasHadTwoDisks) = (phase, disks.count > 1)
         if let view, view.store == nil { list.floor.view = view.number + 1 }
         if list.replicas.isEmpty {
             list.replicas = stage.nodes.filter { machines[$0.id] != nil }.prefix(3).map {

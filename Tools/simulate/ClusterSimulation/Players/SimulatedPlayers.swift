@@ -280,10 +280,8 @@ package final class SimulatedPlayers: ExternalClients {
 
     /// Whether at least one server and one open gateway are running. Without them no player can be
     /// served.
-    var canServe: Bool {
-        runningNodes.values.contains { $0.actor.rooms != nil }
-            && runningNodes.keys.contains { isOpen($0) }
-    }
+    var canServe: Bool { hasServer && runningNodes.keys.contains { isOpen($0) } }
+    private var hasServer: Bool { runningNodes.values.contains { $0.actor.rooms != nil } }
 
     var waitsForRoom: Bool { canServe && tables.contains(where: \.waitsForMissingRoom) }
 
@@ -303,7 +301,6 @@ package final class SimulatedPlayers: ExternalClients {
         if let index = runningNodes.filter(\.value.actor.awaitsRole).keys.min() {
             return "n\(index) still waits for its last role"
         }
-        let hasServer = runningNodes.values.contains { $0.actor.rooms != nil }
         if hasServer, let problem = store.remainingProblem(in: world) { return problem }
         guard canServe else { return nil }
         if areFriends { now = world.now }

@@ -88,10 +88,7 @@ final class ResultPromise {
         expect(first == result, of: match, "the site gets \(result) after \(first)")
         if results.updateValue(first, forKey: match) == nil {
             let facts = run.disks.facts[match]?.filter { $0.result == result } ?? []
-            // A ledger posts a result as soon as its own disk has it.
-            if !facts.contains(where: \.isOfLedger) {
-                expectOnDisks(facts, "the site gets \(result)")
-            }
+            expectOnDisks(facts, "the site gets \(result)")
             expectNoOtherMatch(than: match, in: result["room"])
         }
         if result["reason"] == "lost" {

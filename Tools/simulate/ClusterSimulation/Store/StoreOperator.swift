@@ -12,7 +12,7 @@ internal import Simulation
 /// | no running replica has data since the view's floor | `recover` |
 /// | those that have are damaged, and there is another disk | `recover` |
 /// | all intact replicas have restarted, and another disk is ahead of them | `recover` |
-/// | a replica is gone, and no two restarted ones confirm each other | `forget` |
+/// | a disk is gone, and no two restarted replicas confirm each other | `forget` |
 /// | fewer machines run than a commit needs, or would after a replica's drain | `forget` |
 ///
 /// If one of the absent replicas has only been retired, the operator starts it again instead.
@@ -78,7 +78,10 @@ final class StoreOperator {
             !isSure && (intact.isEmpty && (filled.isEmpty || run.files.count > 1) || isOutdated)
         let numbers = sources.map(\.contents.rank.1).sorted(by: >)
         let isConfirmed = intact.count >= 2 && numbers[0] - numbers[1] <= 1
-        let canSettle = isSure || !lacksData && (absent.isEmpty || isConfirmed)
+        let others = run.files.filter { file in
+            file.actor == nil && !file.isDiscarded && !listed.contains { $0 === file }
+        }
+        let canSettle = isSure || !lacksData && (absent.isEmpty && others.isEmpty || isConfirmed)
         let staying = running.filter { $0.node.lifecycle == .staying }
         guard let console = running.first?.node.index,
             !canSettle || Set(staying.map(\.machine)).count < list.minimum
@@ -100,7 +103,10 @@ final class StoreOperator {
         } else {
             run.count("operator_forget")
             run.disks.reviewLosses()
-            for file in run.files where file.isDestroyed { world.forget(file.node.index) }
+            for file in run.files where file.isDestroyed || others.contains(where: { $0 === file })
+            {
+                world.forget(file.node.index)
+            }
         }
     }
 }

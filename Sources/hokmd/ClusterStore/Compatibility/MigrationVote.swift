@@ -37,7 +37,11 @@ struct MigrationVote {
                 turn.links.send(.migration(reached), on: server.link)
             }
         }
-        return announced == .done ? true : pauseEnd <= turn.now ? false : nil
+        guard announced != .done else { return true }
+        // A server that stops never finishes its part. Those that have finished must leave their pause, to
+        // store their rooms exactly.
+        let isFutile = announced >= .ready && view.servers.contains { turn.roster.isLeaving($0.id) }
+        return isFutile || pauseEnd <= turn.now ? false : nil
     }
 }
 

@@ -179,10 +179,9 @@ private struct Cluster {
         #expect(stage.table?.snapshot(at: 0) == before)
     }
 
-    @Test func `a disk that hangs in the pause holds games up only for a while`() {
-        let cluster = Cluster(before: .entering)
+    /// The first server then can't finish its part, but the others do.
+    private func migrateUntilDiskHangs(_ cluster: Cluster) {
         let stage = cluster.stage
-        stage.seatFour()
         stage.onRound = {
             guard cluster.store.disks.values.contains(where: { !$0.contents.rooms.isEmpty }) else {
                 return
@@ -191,6 +190,25 @@ private struct Cluster {
         }
         cluster.migrate()
         stage.onRound = {}
+    }
+
+    @Test func `a stop of all servers ends the pause at once`() {
+        let cluster = Cluster(before: .entering)
+        let stage = cluster.stage
+        stage.seatFour()
+        migrateUntilDiskHangs(cluster)
+        let paused = stage.view?.number
+        stage.draining = Set(stage.nodes.map(\.instance))
+        cluster.store.announce()
+        stage.wait(200)
+        #expect(stage.view?.number != paused && !cluster.hasMigrated)
+    }
+
+    @Test func `a disk that hangs in the pause holds games up only for a while`() {
+        let cluster = Cluster(before: .entering)
+        let stage = cluster.stage
+        stage.seatFour()
+        migrateUntilDiskHangs(cluster)
         stage.play()
         #expect(!stage.isShown)
         stage.wait(MigrationStep.pauseMax + 500)

@@ -109,6 +109,14 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
     case exactPassedAsCheckpoint
     /// The ID of a pruned result can be used again.
     case prunedIDForgotten
+    /// A full disk acknowledges the batches that it drops.
+    case fullDiskAgrees
+    /// A replica that has restarted counts as current, even below the floor.
+    case restartedDiskTrusted
+    /// A replica's drain ends before another disk has its place.
+    case drainEndsAtOnce
+    /// One machine of three is enough for a commit.
+    case oneMachineCommits
 
     // Bugs of a migration, which need `MigrationRun`.
     /// The store gets no rooms from a migration.
@@ -126,7 +134,8 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
         [
             .writeNotSynced, .refillLosesRooms, .laterSavesIgnored, .exactPassedAsCheckpoint,
             .checkpointPassedAsExact,
-            .removalIgnored, .storeNotRead, .endForged, .leaseIgnored,
+            .fullDiskAgrees, .drainEndsAtOnce, .removalIgnored, .storeNotRead, .endForged,
+            .leaseIgnored,
         ].contains(self)
     }
 }

@@ -190,7 +190,7 @@ extension InjectedClusterBug {
         switch self {
         case .failureIgnored, .timestampRenewed, .entryNotFound,
             .bodyNotCompared, .userNotChecked,
-            .resultShownBeforeCommit, .prunedIDForgotten, .primaryCommitsAlone:
+            .resultShownBeforeCommit, .prunedIDForgotten, .primaryCommitsAlone, .oneMachineCommits:
             true
         default: false
         }

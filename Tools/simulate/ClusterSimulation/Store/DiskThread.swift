@@ -65,7 +65,8 @@ final class DiskThread {
 
     private func perform(_ job: DiskJob, now: Instant) -> DiskResult {
         let isFull = file.condition == .full || file.node.disk.isBroken
-        storage.writeFailure = isFull ? LedgerFailure("the disk is full") : nil
+        let isDropped = isFull && run.clients.bug == .fullDiskAgrees
+        storage.writeFailure = isFull && !isDropped ? LedgerFailure("the disk is full") : nil
         if file.condition == .flaky, random.chance(0.3) {
             if job.isWrite, random.chance(0.5) { _ = disk.run(job, now: now.milliseconds) }
             storage.readFailure = LedgerFailure("input/output error")
@@ -73,7 +74,7 @@ final class DiskThread {
         let result = disk.run(job, now: now.milliseconds)
         storage.readFailure = nil
         run.trace("the disk of n\(file.node.index): \(brief(job)) -> \(brief(result))")
-        if storage.contents.state != file.contents.state { recordWrite() }
+        if storage.contents.state != file.contents.state, !isDropped { recordWrite() }
         return result
     }
 

@@ -76,9 +76,8 @@ final class StoreActor: DiskActor {
 
     func update(_ member: Gossip.Member, now: Instant) {
         let instance = member.incarnation.instance
-        var member = member
-        if bug == .primaryCommitsAlone, member.id != node.id { member.metadata.disk = 0 }
-        cluster.roster.update(member.id, instance: instance, member.status, member.metadata)
+        let metadata = bug.passingToStore(member.metadata, isOwn: member.id == node.id)
+        cluster.roster.update(member.id, instance: instance, member.status, metadata)
         updateCluster(now: now)
         guard member.id == node.id, instance > cluster.own.instance else { return }
         cluster.own = ServerInstance(id: node.id, instance: instance)
@@ -120,7 +119,7 @@ final class StoreActor: DiskActor {
 
     func beginStop(now: Instant) {
         run.trace("the store of n\(node.index) begins its stop")
-        stopDeadline = now.advanced(by: Self.stopTimeMax)
+        stopDeadline = now.advanced(by: bug == .drainEndsAtOnce ? .zero : Self.stopTimeMax)
         change { $0.beginStop(now: now.milliseconds) }
     }
 

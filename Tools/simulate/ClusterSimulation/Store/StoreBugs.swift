@@ -12,8 +12,26 @@ extension InjectedClusterBug {
     }
 
     func passingToStore(_ view: View) -> View {
-        guard self == .primaryCommitsAlone else { return view }
-        return view.changingStore { ($0.replicas, $0.minimum) = (Array($0.replicas.prefix(1)), 1) }
+        switch self {
+        case .primaryCommitsAlone:
+            view.changingStore { ($0.replicas, $0.minimum) = (Array($0.replicas.prefix(1)), 1) }
+        case .restartedDiskTrusted:
+            view.changingStore { store in
+                store.floor = StoreView.Floor()
+                for index in store.replicas.indices where store.replicas[index].state == .restarted
+                {
+                    store.replicas[index].state = .current
+                }
+            }
+        default: view
+        }
+    }
+
+    func passingToStore(_ metadata: Metadata, isOwn: Bool) -> Metadata {
+        var metadata = metadata
+        if self == .primaryCommitsAlone, !isOwn { metadata.disk = 0 }
+        if self == .oneMachineCommits { metadata.machine = "one" }
+        return metadata
     }
 
     /// The replies that a server gets as soon as its commands have arrived.

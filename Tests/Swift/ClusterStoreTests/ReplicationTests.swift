@@ -170,6 +170,22 @@ import Testing
         #expect(stage.isServing)
     }
 
+    @Test func `two disks with the same rollback wait for a third that gossip does not know yet`() {
+        let stage = StoreStage(seed: 1)
+        stage.run(for: 1_000)
+        let backup = stage.nodes[0].disk.contents
+        stage.post("m1")
+        stage.run(for: 1_000)
+        (stage.nodes[0].disk.contents, stage.nodes[1].disk.contents) = (backup, backup)
+        stage.unknown = [stage.nodes[2].id]
+        for node in stage.nodes { stage.restart(node) }
+        stage.nodes[2].asleepUntil = stage.now + 2_000
+        stage.run(for: 10_000)
+        #expect(stage.isServing)
+        #expect(
+            stage.replicas.allSatisfy { stage.node($0.node).disk.contents.entries["m1"] != nil })
+    }
+
     @Test func `a replica may leave a list whose disks are all on one machine`() {
         let stage = StoreStage(seed: 1)
         stage.run(for: 1_000)

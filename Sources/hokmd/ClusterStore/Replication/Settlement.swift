@@ -11,7 +11,7 @@ internal import Gossip
 /// | intact listed disks | absent replicas | unlisted disks |
 /// |---|---|---|
 /// | one whose process has synced a batch | not awaited | not asked |
-/// | two, at most one batch apart | not awaited | the present ones, for `othersAwaitedMax` |
+/// | two, at most one batch apart | for `othersAwaitedMax` | the present ones, as long |
 /// | any other case | until they are declared gone | all known ones, until they are declared gone |
 /// | any, while the store is founded | for `othersAwaitedMax` | the present ones, for a call's time |
 ///
@@ -34,8 +34,8 @@ struct Settlement {
     let answers: [NodeID: DiskState]
     let roster: StoreRoster
 
-    /// A founder or an unlisted disk that does not answer must not keep the store from starting. After a
-    /// restart, the links to it take longer than a call.
+    /// A machine that does not return must not keep the store from starting. After a restart, gossip and
+    /// the links take longer than a call to reach those that do.
     static let othersAwaitedMax: Milliseconds = 5_000
 
     /// The nodes whose answers the primary still waits for.
@@ -44,7 +44,7 @@ struct Settlement {
         let patience: (listed: Milliseconds, unlisted: Milliseconds) =
             switch proof {
             case .current: (0, 0)
-            case .confirmed: (0, Self.othersAwaitedMax)
+            case .confirmed: (Self.othersAwaitedMax, Self.othersAwaitedMax)
             case .none: (.max, .max)
             case .founding: (Self.othersAwaitedMax, Follower.patience)
             }

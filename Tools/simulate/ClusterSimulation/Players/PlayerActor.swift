@@ -307,7 +307,9 @@ final class PlayerActor {
         guard let code = table.roomCode else { return false }
         // The shortest hand has seven tricks, of three cards with house rules.
         let hand = friend == nil ? 28 : 21
-        return Int(clients.oracle.newest(of: code)) >= table.referee.version(of: viewer) + hand
+        // A room whose players are all cut off plays on unseen.
+        let newest = max(clients.oracle.newest(of: code), clients.runningVersion(of: code) ?? 0)
+        return Int(newest) >= table.referee.version(of: viewer) + hand
     }
 
     // MARK: Moves

@@ -380,10 +380,13 @@ package final class SimulatedPlayers: ExternalClients {
     }
 
     /// Whether any running server has a room with this code.
-    func isRunning(_ code: RoomCode) -> Bool {
-        runningNodes.values.contains { running in
-            running.actor.rooms?.manager.roomStatuses.contains { $0.code == code } ?? false
-        }
+    func isRunning(_ code: RoomCode) -> Bool { runningVersion(of: code) != nil }
+
+    /// The highest version with which a server runs the room.
+    func runningVersion(of code: RoomCode) -> UInt64? {
+        runningNodes.values.compactMap { running in
+            running.actor.rooms?.manager.roomStatuses.first { $0.code == code }?.version
+        }.max()
     }
 }
 

@@ -186,6 +186,20 @@ import Testing
             stage.replicas.allSatisfy { stage.node($0.node).disk.contents.entries["m1"] != nil })
     }
 
+    @Test func `the primary lets the voters remove a failed server before it changes the list`() {
+        let stage = StoreStage(seed: 1)
+        stage.run(for: 3_000)
+        let dead = stage.replicas[2].node
+        (stage.failed, stage.servers) = ([dead], [.init(id: dead, instance: 1)])
+        stage.node(dead).asleepUntil = .max
+        stage.choose(stage.replicas)
+        let number = stage.view.number
+        stage.run(for: 500)
+        #expect(stage.view.number == number)
+        stage.run(for: 3_000)
+        #expect(stage.isServing && !stage.replicas.contains { $0.node == dead })
+    }
+
     @Test func `a replica may leave a list whose disks are all on one machine`() {
         let stage = StoreStage(seed: 1)
         stage.run(for: 1_000)

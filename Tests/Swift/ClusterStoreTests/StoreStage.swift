@@ -52,6 +52,7 @@ final class StoreStage {
     /// Gossip has declared these nodes failed.
     var failed: [NodeID] = []
     var voters: [NodeID] = []
+    var servers: [View.Server] = []
     var isServing: Bool { nodes.contains { $0.machine.status.servingView != nil } }
     var replicas: [StoreView.Replica] { view.store!.replicas }
     func node(_ id: NodeID) -> Node { nodes[Int(id.rawValue) - 1] }
@@ -78,7 +79,7 @@ final class StoreStage {
         store.floor = max(floor, view?.store?.floor ?? .init())
         if view?.store?.hasHadTwoDisks == true { store.hasHadTwoDisks = true }
         let next = View(
-            number: (view?.number ?? 0) + 1, lineage: GossipLimits.lineageMin, servers: [],
+            number: (view?.number ?? 0) + 1, lineage: GossipLimits.lineageMin, servers: servers,
             voters: Voters(voters.map { VoterID(node: $0, disk: 1) }),
             store: store)
         view = next

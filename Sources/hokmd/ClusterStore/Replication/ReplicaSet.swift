@@ -123,7 +123,11 @@ struct ReplicaSet {
                 : !blocking.contains(node)
         }
         follow(choice.desired)
-        guard missing.allSatisfy(blocking.contains) else { return }
+        // The voters remove a failed server in a moment. A view before that one would delay its rooms.
+        let isFailoverDue = list.replicas.contains {
+            roster.nodes[$0.node]?.status == .failed && view.server($0.node) != nil
+        }
+        guard missing.allSatisfy(blocking.contains), isLate || !isFailoverDue else { return }
         let synced = followers.filter { isSynced($0) && !blocking.contains($0.peer.id) }
         let instances = Dictionary(
             uniqueKeysWithValues: synced.map { ($0.peer.id, $0.peer.instance) })

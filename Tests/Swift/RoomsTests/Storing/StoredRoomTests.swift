@@ -251,6 +251,8 @@ import Testing
         stage.resume(0)
         #expect(stage.players[0].refusal == .unavailable)
         stage.restart(disks[1], disks[2])
+        // Two restarted replicas wait this long for the third.
+        stage.wait(5_000)
         stage.resume(0)
         #expect(stage.players[0].refusal == nil && stage.table != nil)
     }

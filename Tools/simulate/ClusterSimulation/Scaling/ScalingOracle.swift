@@ -82,9 +82,11 @@ final class ScalingOracle {
         expect(
             (policy.limits.min...policy.limits.max).contains(decision.target),
             "\(scaler.name): a target of \(decision.target)")
-        guard let since = scaler.actingSince, decision.target != decision.current else { return }
+        // An adopted server may raise the count above the limit, which no hold delays.
+        let current = min(decision.current, policy.limits.max)
+        guard let since = scaler.actingSince, decision.target != current else { return }
         let key = ObjectIdentifier(scaler)
-        guard decision.target < decision.current else {
+        guard decision.target < current else {
             lastOut[key] = (decision.time, since)
             return
         }

@@ -13,14 +13,6 @@ public struct Router {
         /// This server is the owner, but this event loop has no link to it now.
         case broken(NodeID)
         case open(NodeID)
-
-        /// The owner, whether it is reachable or not.
-        var node: NodeID? {
-            switch self {
-            case .unknown: nil
-            case .broken(let node), .open(let node): node
-            }
-        }
     }
 
     /// The region of this gateway, where new rooms are placed; empty if it has none.
@@ -81,6 +73,12 @@ public struct Router {
 
     public func route(to room: RoomCode) -> Route {
         route(PlacementKey(code: room.number))
+    }
+
+    /// The process that owns a room, whether it is reachable or not.
+    func owner(of room: RoomCode) -> ServerInstance? {
+        placement.owner(of: PlacementKey(code: room.number)).flatMap { placement.view?.server($0) }
+            .map { ServerInstance(id: $0.id, instance: $0.instance) }
     }
 
     public var routeToLobby: Route { route(Self.lobbyKey) }

@@ -18,7 +18,7 @@ extension SessionMachine {
         state = .attaching(
             AttachRequest(
                 room: room, attach: attach, reply: reply, attempt: ConnectAttempt(since: now),
-                firstOwner: router.route(to: room).node, position: position))
+                firstOwner: router.owner(of: room), position: position))
         rerouted(router, now: now, effects: &effects)
     }
 
@@ -56,32 +56,8 @@ extension SessionMachine {
         _ router: Router, isNewView: Bool = false, now: Instant, effects: inout [SessionEffect]
     ) {
         switch state {
-        case .attaching(var attaching):
-            let route = router.route(to: attaching.room)
-            if case .quick(let name, isNew: true) = attaching.attach,
-                route.node != attaching.firstOwner
-            {
-                // The owner has changed since the lobby assigned this new room. Another player of
-                // the same match may have created it on the earlier owner, so this one must join
-                // and not create it.
-                attaching.attach = .quick(name: name, isNew: false)
-            }
-            let node = attaching.attempt.follow(route, isNewView: isNewView, now: now)
-            if case .matched = attaching.attach, route.node != attaching.firstOwner {
-                // As above, but this request would create the room.
-                return refused(.roomFull, attaching, now: now, router: router, effects: &effects)
-            }
-            if node != nil, let former = attaching.attempt.mayHaveBeenAppliedBy,
-                !router.handsRoomsOver(former),
-                requestAnotherRoom(attaching, router, now: now, effects: &effects)
-            {
-                return
-            }
-            state = .attaching(attaching)
-            guard let node else { return }
-            let frame = GatewayFrame.attach(
-                id, id: attaching.reply.id, attaching.room, attaching.attach, profile)
-            effects.append(.toServer(node, frame))
+        case .attaching(let attaching):
+            requestPlace(attaching, router, isNewView: isNewView, now: now, effects: &effects)
         case .queued(var queued):
             queued.reroute(id, router, isNewView: isNewView, now: now, effects: &effects)
             state = .queued(queued)
@@ -95,31 +71,46 @@ extension SessionMachine {
         }
     }
 
-    /// Asks for another new room if the server that was asked first is out of reach, or has left the view.
+    /// Sends the request for a place to the room's owner, if it is reachable and was not asked yet.
     ///
-    /// That server may have created the room and may still run it. Creating it again under the same
-    /// code would give two rooms of one code. For `create`, a new code is derived from the old one,
-    /// which no player has seen. For `quick`, the lobby assigns another room.
-    ///
-    /// - Returns: `false` if the request is for a room that already existed.
-    private mutating func requestAnotherRoom(
-        _ attaching: AttachRequest, _ router: Router, now: Instant,
+    /// A server opens a new room without a look at the store. So a request that may have opened a room
+    /// is never repeated under that code: the first room may still run, or return from a disk.
+    private mutating func requestPlace(
+        _ attaching: AttachRequest, _ router: Router, isNewView: Bool, now: Instant,
         effects: inout [SessionEffect]
-    ) -> Bool {
+    ) {
+        var attaching = attaching
+        let route = router.route(to: attaching.room)
+        let node = attaching.attempt.follow(route, isNewView: isNewView, now: now)
+        let isRepeated = node != nil && attaching.attempt.mayHaveBeenApplied
+        // Another player of the same table may have opened it on the earlier owner.
+        let hasNewOwner = router.owner(of: attaching.room) != attaching.firstOwner
         switch attaching.attach {
-        case .create:
+        case .create where isRepeated:
+            // No player has seen the former code.
             effects.append(.withdraw(attaching.room))
-            var attaching = attaching
             var codes = Randomness(seed: id.rawValue ^ UInt64(attaching.room.number))
-            attaching.room = .random(using: &codes)
+            var placing = router
+            attaching.room = placing.placeNewRoom(using: &codes)
             attaching.attempt.askAgain()
-            state = .attaching(attaching)
-            rerouted(router, now: now, effects: &effects)
-        case .quick, .matched:
-            refused(.roomFull, attaching, now: now, router: router, effects: &effects)
-        case .join, .watch, .resume, .rejoin: return false
+            return requestPlace(attaching, router, isNewView: false, now: now, effects: &effects)
+        case .quick(let name, isNew: true) where isRepeated || hasNewOwner:
+            attaching.attach = .quick(name: name, isNew: false)
+        case .matched where hasNewOwner:
+            return refused(.roomFull, attaching, now: now, router: router, effects: &effects)
+        case .create, .quick, .matched, .join, .watch, .resume, .rejoin: break
         }
-        return true
+        if node != nil, attaching.attach.isFromLobby,
+            let former = attaching.attempt.mayHaveBeenAppliedBy, !router.handsRoomsOver(former)
+        {
+            // That server may still run the room, so the lobby assigns another one.
+            return refused(.roomFull, attaching, now: now, router: router, effects: &effects)
+        }
+        state = .attaching(attaching)
+        guard let node else { return }
+        let frame = GatewayFrame.attach(
+            id, id: attaching.reply.id, attaching.room, attaching.attach, profile)
+        effects.append(.toServer(node, frame))
     }
 
     /// Starts to rejoin a room whose server this session has lost.

@@ -102,9 +102,7 @@ extension SessionMachine {
         }
         // A server that was asked earlier may have given the player a seat in this room. Release
         // it.
-        if attaching.attempt.mayHaveBeenAppliedBy != nil || attaching.attempt.wasMoved {
-            effects.append(.withdraw(attaching.room))
-        }
+        if attaching.attempt.mayHaveBeenApplied { effects.append(.withdraw(attaching.room)) }
         // Another player took the seat in the meantime. Ask the lobby for another one.
         reading.resume(effects: &effects)
         seek(

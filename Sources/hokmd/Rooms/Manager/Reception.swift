@@ -179,11 +179,12 @@ struct Reception {
 }
 
 extension Attach {
-    var opensRoom: Bool {
+    /// Whether the request opens a room even while the store can't be read. A pool's match has a stake.
+    var needsNoStore: Bool {
         switch self {
-        case .create, .matched: true
+        case .create: true
         case .quick(_, let isNew): isNew
-        case .join, .resume, .watch, .rejoin: false
+        case .matched, .join, .resume, .watch, .rejoin: false
         }
     }
 }

@@ -114,7 +114,7 @@ public struct RoomManager {
         switch frame {
         case .attach(let session, let id, let code, let attach, let profile):
             guard cluster.isOwner(of: code) else { return turn.send(.moved(session), to: gateway) }
-            guard isResponsible(for: code, isNew: attach.opensRoom) else {
+            guard isResponsible(for: code, isNew: attach.needsNoStore) else {
                 return takeovers.enqueue(frame, from: gateway, for: code, in: &turn)
             }
             var arrival = Arrival(gateway: gateway, session: session, id: id, profile: profile)

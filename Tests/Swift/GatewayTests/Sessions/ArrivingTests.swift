@@ -9,25 +9,39 @@ import Testing
 
 /// Tests that a gateway repeats the requests that had no answer when their server failed.
 @Suite struct ArrivingTests {
-    @Test func `a room that is being created keeps its code when its owner changes`() throws {
+    /// Found by cluster seed 987031423386: the server had stored the room, and restarted.
+    @Test(arguments: [false, true])
+    func `an unanswered create is never repeated under its code`(isMoved: Bool) throws {
         var bench = TableBench()
-        let first = bench.player(#"{"type":"create","id":1,"name":"Ana"}"#)
-        guard case .to(let node, let frame) = try #require(first.first) else {
-            Issue.record("\(first)")
-            return
-        }
-        #expect(bench.down(node) == [])
-        #expect(bench.up(node) == [.to(node, frame)])
-        let other = node == anna ? berta : anna
-        #expect(bench.install(view(2, [anna, berta], draining: [node])) == [.to(other, frame)])
-        // The first owner's answer comes too late.
-        let room = try #require(asked(first)).room
-        let attached = Attached(room: room, seat: Seat(0), roomInstance: 7, version: 1)
-        #expect(bench.server(node, .attached(bench.id, attached, message: [1])) == [])
+        let first = try #require(asked(bench.player(#"{"type":"create","id":1,"name":"Ana"}"#)))
         #expect(
-            bench.server(
-                other, .attached(bench.id, attached, message: [1]),
-                .attached(bench.id, attached, message: [1])) == [.send([1])])
+            (isMoved ? bench.server(first.node, .moved(bench.id)) : bench.down(first.node)) == [])
+        let events = isMoved ? bench.after(.seconds(1)) : bench.up(first.node)
+        #expect(events.first == .to(first.node, .withdraw(bench.id, first.room)))
+        let second = try #require(asked(events.suffix(1)))
+        #expect(second.room != first.room && events.count == 2)
+    }
+
+    @Test func `an unanswered request for a new quick table is repeated as one for a seat`() {
+        let host = lobby == anna ? berta : anna
+        let room = TableBench.code(of: host)
+        var bench = TableBench()
+        _ = bench.player(#"{"type":"quick","id":4,"name":"Ana"}"#)
+        _ = bench.server(lobby, .matched(bench.id, room, isNew: true))
+        #expect(bench.down(host) == [])
+        let attach = Attach.quick(name: "Ana", isNew: false)
+        #expect(bench.up(host) == [.to(host, .attach(bench.id, id: 4, room, attach))])
+    }
+
+    @Test func `only the answer of the server that was asked last counts`() throws {
+        var bench = TableBench()
+        let first = try #require(asked(bench.player(#"{"type":"create","id":1,"name":"Ana"}"#)))
+        let events = bench.install(view(2, [anna, berta], draining: [first.node]))
+        let second = try #require(asked(events.suffix(1)))
+        let attached = Attached(room: second.room, seat: Seat(0), roomInstance: 7, version: 1)
+        let answer = RoomFrame.attached(bench.id, attached, message: [1])
+        #expect(bench.server(first.node, answer) == [])
+        #expect(bench.server(second.node, answer, answer) == [.send([1])])
     }
 
     /// Found by cluster seed 8803046: a server had created the room and was cut off, another server

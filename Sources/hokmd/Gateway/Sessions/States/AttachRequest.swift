@@ -10,7 +10,7 @@ struct AttachRequest {
     var reply: SessionState.Reply
     var attempt: ConnectAttempt
     /// The owner of the room when the session first asked for it.
-    var firstOwner: NodeID?
+    var firstOwner: ServerInstance?
     /// The servers that had no free seat for a new room.
     var full: Set<NodeID> = []
     /// The last queue position that the player received, if the lobby assigned this room.
@@ -35,12 +35,11 @@ struct AttachRequest {
         case .create, .join, .quick, .matched:
             // The room keeps the seat that `quick` reserved until it receives an attach or a
             // withdrawal.
-            if asked != nil || attempt.mayHaveBeenAppliedBy != nil || attach.isFromLobby {
+            if asked != nil || attempt.mayHaveBeenApplied || attach.isFromLobby {
                 effects.append(.withdraw(room))
             }
         case .resume, .watch, .rejoin:
             if let asked { effects.append(.toServer(asked, .detach(session, room))) }
         }
     }
-
 }

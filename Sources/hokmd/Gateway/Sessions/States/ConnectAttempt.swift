@@ -27,7 +27,7 @@ struct ConnectAttempt: Equatable {
     private(set) var mayHaveBeenAppliedBy: NodeID?
     /// Whether a server answered `moved`. It may have carried out the request before, and may be
     /// unable to pass the room on until a broken link is back.
-    private(set) var wasMoved = false
+    private var wasMoved = false
 
     /// The pause between a rejection and the next request. It doubles with each rejection.
     static let pauseMin = Duration.milliseconds(50)
@@ -39,6 +39,8 @@ struct ConnectAttempt: Equatable {
     var asked: NodeID? {
         if case .asked(let node) = step { node } else { nil }
     }
+
+    var mayHaveBeenApplied: Bool { mayHaveBeenAppliedBy != nil || wasMoved }
 
     var retryAt: Instant {
         if case .rejected(_, let until) = step { until } else { .never }
@@ -77,7 +79,6 @@ struct ConnectAttempt: Equatable {
 
     /// Starts over with a changed request, which is sent even to a server that was already asked.
     mutating func askAgain() {
-        step = .noRoute
-        mayHaveBeenAppliedBy = nil
+        (step, mayHaveBeenAppliedBy, wasMoved) = (.noRoute, nil, false)
     }
 }

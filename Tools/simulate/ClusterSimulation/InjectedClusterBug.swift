@@ -117,6 +117,14 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
     case drainEndsAtOnce
     /// One machine of three is enough for a commit.
     case oneMachineCommits
+    /// A former primary goes on beside the new one, and the replicas take its batches.
+    case formerPrimaryObeyed
+    /// The primary applies a save of an earlier view, whose sender may no longer own the room.
+    case formerOwnerObeyed
+    /// An unlisted disk reports the primary's position without the batches that it has missed.
+    case listedBeforeCatchingUp
+    /// An unlisted disk becomes the primary while no replica is present.
+    case unlistedDiskPromoted
 
     // Bugs of a migration, which need `MigrationRun`.
     /// The store gets no rooms from a migration.
@@ -135,7 +143,7 @@ package enum InjectedClusterBug: String, CaseIterable, Sendable {
             .writeNotSynced, .refillLosesRooms, .laterSavesIgnored, .exactPassedAsCheckpoint,
             .checkpointPassedAsExact,
             .fullDiskAgrees, .drainEndsAtOnce, .removalIgnored, .storeNotRead, .endForged,
-            .leaseIgnored,
+            .leaseIgnored, .formerOwnerObeyed, .listedBeforeCatchingUp,
         ].contains(self)
     }
 }

@@ -44,7 +44,7 @@ public struct StoreRoster: Equatable, Sendable {
 
     var hasWebhook: Bool { nodes.values.contains(where: \.hasWebhook) }
 
-    func isPresent(_ id: NodeID) -> Bool { nodes[id]?.status.isPresent ?? false }
+    package func isPresent(_ id: NodeID) -> Bool { nodes[id]?.status.isPresent ?? false }
 
     /// Whether the node is stopping or gone by an operator's decision.
     func isLeaving(_ id: NodeID) -> Bool {

@@ -190,7 +190,8 @@ extension InjectedClusterBug {
         switch self {
         case .failureIgnored, .timestampRenewed, .entryNotFound,
             .bodyNotCompared, .userNotChecked,
-            .resultShownBeforeCommit, .prunedIDForgotten, .primaryCommitsAlone, .oneMachineCommits:
+            .resultShownBeforeCommit, .prunedIDForgotten, .primaryCommitsAlone, .oneMachineCommits,
+            .formerPrimaryObeyed, .unlistedDiskPromoted:
             true
         default: false
         }

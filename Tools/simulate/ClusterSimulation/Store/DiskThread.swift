@@ -14,6 +14,8 @@ final class DiskThread {
     private var jobs: [DiskJob] = []
     private var random: Randomness
     private(set) var nextDeadline = Instant.never
+    /// Set by the bug `listedBeforeCatchingUp`.
+    var skipsRooms = false
 
     /// How often a job tests whether its disk still hangs.
     private static let hangStep = Duration.milliseconds(100)
@@ -79,8 +81,9 @@ final class DiskThread {
     }
 
     private func recordWrite() {
-        if run.clients.bug == .refillLosesRooms, file.contents.state.position == nil {
-            storage.dropRooms()
+        let isRefill = file.contents.state.position == nil
+        if run.clients.bug == .refillLosesRooms && isRefill || skipsRooms && !isRefill {
+            storage.restoreRooms(of: file.contents)
         }
         file.contents = storage.contents
         if random.chance(0.1) { file.backup = file.contents }

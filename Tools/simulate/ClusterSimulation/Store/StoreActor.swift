@@ -27,6 +27,7 @@ final class StoreActor: DiskActor {
     private weak var rooms: RoomsActor?
     private var isLinkedLocally = false
     private var posts: [Post] = []
+    private var lateSave = LateSave()
     private var requests: [ActorEffect] = []
     /// Nil while the store may have effects.
     private var storeDeadline: Instant? = .never
@@ -87,8 +88,10 @@ final class StoreActor: DiskActor {
     }
 
     func install(_ view: View, now: Instant) {
-        cluster.view = bug.passingToStore(view)
+        cluster.view = bug.passingToStore(
+            view, after: cluster.view, at: cluster.own, isPresent: cluster.roster.isPresent)
         updateCluster(now: now)
+        thread.skipsRooms = bug == .listedBeforeCatchingUp && !status.isListed
     }
 
     func updateCluster(now: Instant) {
@@ -114,6 +117,9 @@ final class StoreActor: DiskActor {
     func receive(_ batch: FrameBatch<StoreFrame>, on link: LinkID, now: Instant) {
         if let forged = bug.forgedReplies(to: batch) { send(forged, on: link, now: now) }
         let batch = bug.changing(batch, stored: run.file(of: node.index)?.contents)
+        if bug == .formerOwnerObeyed, let late = lateSave.follow(batch, in: status.servingView) {
+            change { $0.submit([(.max, late)], now: now.milliseconds) }
+        }
         change { $0.receive(batch, on: link, now: now.milliseconds) }
     }
 

@@ -11,8 +11,21 @@ extension InjectedClusterBug {
         self == .endForged ? view.changingStore { $0.departed = [] } : view
     }
 
-    func passingToStore(_ view: View) -> View {
+    /// - Parameter former: the view that this node's store had before.
+    func passingToStore(
+        _ view: View, after former: View?, at own: ServerInstance, isPresent: (NodeID) -> Bool
+    ) -> View {
         switch self {
+        case .formerPrimaryObeyed
+        where former?.store?.replicas.first?.node == own.id
+            && view.store?.replicas.first?.node != own.id:
+            view.changingStore { $0.replicas = former?.store?.replicas ?? [] }
+        case .unlistedDiskPromoted
+        where view.store?.replicas.map(\.node).contains(where: isPresent) == false:
+            view.changingStore {
+                $0.replicas = [.init(node: own.id, instance: own.instance, state: .current)]
+                ($0.minimum, $0.floor) = (1, StoreView.Floor())
+            }
         case .primaryCommitsAlone:
             view.changingStore { ($0.replicas, $0.minimum) = (Array($0.replicas.prefix(1)), 1) }
         case .restartedDiskTrusted:
@@ -78,6 +91,21 @@ extension InjectedClusterBug {
     }
 }
 
+/// The bug `formerOwnerObeyed`: it keeps the latest save of a view, as a slow link would.
+struct LateSave {
+    private var kept: (view: UInt64, command: StoreCommand)?
+
+    /// - Returns: the save of an earlier view, once the primary serves in a later one.
+    mutating func follow(_ batch: FrameBatch<StoreFrame>, in servingView: UInt64?) -> StoreCommand?
+    {
+        if let servingView, kept?.view ?? .max < servingView { return kept.take()?.command }
+        for case .command(_, .save(let code, let room, nil)) in batch.frames {
+            kept = (batch.view, .save(code, room, nil))
+        }
+        return nil
+    }
+}
+
 extension View {
     fileprivate func changingStore(_ change: (inout StoreView) -> Void) -> View {
         guard var store else { return self }
@@ -88,10 +116,11 @@ extension View {
 }
 
 extension MemoryStorage {
-    /// Deletes all rooms and keeps the position.
-    func dropRooms() {
+    /// Goes back to earlier rooms and keeps the position.
+    func restoreRooms(of earlier: Contents) {
         guard let position = contents.state.position else { return }
-        let rows = contents.rooms.keys.map { StoreRow.room($0, nil) }
+        let codes = Set(contents.rooms.keys).union(earlier.rooms.keys)
+        let rows = codes.map { StoreRow.room($0, earlier.rooms[$0]) }
         try? write([StoreBatch(base: position, position: position, rows: rows)], keepsLog: false)
     }
 }

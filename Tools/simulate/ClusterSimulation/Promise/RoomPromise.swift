@@ -26,6 +26,8 @@ final class RoomPromise {
 
         let code: RoomCode
         var stage = Stage.running
+        /// The version with which the room ended. A server behind a cut may still send that one later.
+        var lastVersion: UInt64 = 0
         var latest: Shown?
         /// The latest state that the store must have.
         var owed: TableState?
@@ -75,7 +77,8 @@ final class RoomPromise {
             // A session may be sent older versions again.
             guard version > latest.version else { return }
             clients.oracle.expect(
-                room.stage != .ended, .stored, "\(status.code) plays on after its end")
+                room.stage != .ended || version <= room.lastVersion, .stored,
+                "\(status.code) plays on after its end")
             if state.progress != latest.state.progress { clients.storage.happened(.endOfHand) }
             if !areOfOneHistory(version, latest.version), let deal = state.deal {
                 clients.oracle.expect(
@@ -111,7 +114,8 @@ final class RoomPromise {
         rooms[instance]?.latest = nil
     }
 
-    func ended(_ instance: UInt64) {
+    func ended(_ instance: UInt64, at version: UInt64 = 0) {
+        if rooms[instance]?.stage != .ended { rooms[instance]?.lastVersion = version }
         rooms[instance]?.stage = .ended
         clients.storage.happened(.endOfRoom)
     }

@@ -90,10 +90,10 @@ final class ServerWatch {
             && run.faults.mayStopCommits(at: run.clients.now)
         hasWaited = false
         for room in rooms.keys where !statuses.contains(where: { $0.instance == room }) {
-            rooms[room] = nil
+            let version = rooms.removeValue(forKey: room)?.version ?? 0
             guard counters.roomsGivenAway == before.roomsGivenAway else { continue }
             if usesStore == true {
-                run.rooms.ended(room)
+                run.rooms.ended(room, at: version)
             } else {
                 run.rooms.isEndingOnKeepers(room)
                 endedOnKeepers.append(room)

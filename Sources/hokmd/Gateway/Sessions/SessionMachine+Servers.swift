@@ -73,14 +73,12 @@ extension SessionMachine {
             guard let room = router.placeNewRoom(except: attaching.full, using: &generator) else {
                 return refused(code, attaching, now: now, router: router, effects: &effects)
             }
-            attaching.room = room
-            attaching.attempt.askAgain()
+            attaching.startOver(in: room)
             state = .attaching(attaching)
             rerouted(router, now: now, effects: &effects)
         case .codeTaken:
             guard case .create = attaching.attach else { return }
-            attaching.room = router.placeNewRoom(using: &generator)
-            attaching.attempt.askAgain()
+            attaching.startOver(in: router.placeNewRoom(using: &generator))
             state = .attaching(attaching)
             rerouted(router, now: now, effects: &effects)
         case .moved, .lost:

@@ -22,9 +22,11 @@ enum StoreStop: Equatable {
 
     mutating func advance(in view: View?, _ primary: Primary?, in turn: inout StoreTurn) {
         guard self != .running, self != .over else { return }
-        // Without a server, no message reaches another disk. A recovery may continue from any disk.
+        // Without a server, no message reaches another disk. Until a running replica is known to have
+        // every commit, any disk may be the one that shows a rollback, or that a recovery continues from.
         guard let view, view.usesStore, let list = view.store,
-            list.replica(turn.own.id) != nil || list.replicas.first?.state == .founding,
+            list.replica(turn.own.id) != nil
+                || !list.replicas.contains(where: turn.roster.isCurrent),
             !turn.roster.servers(in: view).isEmpty
         else { return self = .over }
         let hasHeir = turn.roster.disks(in: view).contains {

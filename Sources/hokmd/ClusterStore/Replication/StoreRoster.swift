@@ -46,6 +46,12 @@ public struct StoreRoster: Equatable, Sendable {
 
     package func isPresent(_ id: NodeID) -> Bool { nodes[id]?.status.isPresent ?? false }
 
+    /// Whether the process that has synced every commit still runs.
+    func isCurrent(_ replica: StoreView.Replica) -> Bool {
+        replica.state == .current && isPresent(replica.node)
+            && nodes[replica.node]?.instance == replica.instance
+    }
+
     /// Whether the node is stopping or gone by an operator's decision.
     func isLeaving(_ id: NodeID) -> Bool {
         dismissed.contains(id) || nodes[id].map { $0.isDraining || $0.status == .left } ?? false

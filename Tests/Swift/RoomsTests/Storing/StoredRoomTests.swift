@@ -140,7 +140,7 @@ import Testing
         }
     }
 
-    @Test func `an unlisted disk does not stop while a recovery may need it`() {
+    @Test func `an unlisted disk does not stop while it may be the newest`() {
         let (disks, _) = stage.found()
         stage.agree()
         var machine = StoreNode(disks[1].instance, stamp: 1)
@@ -151,11 +151,13 @@ import Testing
             metadata.capabilities = .ours
             roster.update(node.id, instance: node.number, .alive, metadata)
         }
-        for (step, state) in zip([UInt64(1), 2], [StoreView.Replica.State.founding, .current]) {
+        for (step, state) in zip(UInt64(1)..., StoreView.Replica.State.allCases) {
             let view = View(
                 number: before.number + step, lineage: before.lineage, servers: before.servers,
                 voters: before.voters,
-                store: StoreView(replicas: [.init(node: disks[0].id, instance: 1, state: state)]))
+                store: StoreView(replicas: [
+                    .init(node: disks[0].id, instance: disks[0].number, state: state)
+                ]))
             machine.update(view: view, roster: roster, seesMajority: true, now: stage.now)
             machine.beginStop(now: stage.now)
             #expect(machine.hasStopped == (state == .current))

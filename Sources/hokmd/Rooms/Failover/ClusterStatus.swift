@@ -113,5 +113,13 @@ struct ClusterStatus {
         if map.missing != before { requestMissingViews(from: peer, in: &turn) }
     }
 
-    mutating func endWaitForViews(now: Milliseconds) -> Bool { history.endWait(now: now) }
+    /// A server of the view that has no link may have the missing views, and can't send them.
+    mutating func endWaitForViews(now: Milliseconds) -> Bool {
+        guard history.endWait(now: now) else { return false }
+        guard others.allSatisfy(isConnected) else {
+            history.restartWait(now: now)
+            return false
+        }
+        return true
+    }
 }

@@ -103,9 +103,10 @@ import Testing
         stage.act(own) { manager in
             waits.append(manager.cluster.history.awaitedUntil != nil)
             manager.reached(other, now: stage.now)
-            waits.append(manager.cluster.history.awaitedUntil != nil)
+            waits.append(
+                manager.cluster.history.awaitedUntil == stage.now + RoomSettings.historyAwaitedMax)
         }
-        #expect(waits == [false, true])
+        #expect(waits == [true, true])
     }
 
     @Test func `a server that joined after a room's holders had left does not deny the room`() {

@@ -8,6 +8,8 @@ extension View {
     private static let spotFormat: UInt8 = 3
     /// Adds the store at the end. Only views with a store have this format.
     private static let storeFormat: UInt8 = 4
+    /// Adds the store's removed replicas. Only views that have some have this format.
+    private static let removalFormat: UInt8 = 5
     /// The most entries to reserve memory for. A larger count may be invalid input, so arrays then
     /// grow only as entries are read.
     private static let usualMax = 8
@@ -20,7 +22,9 @@ extension View {
 
     /// Writes the view. Equal views have equal bytes: each view has exactly one encoding.
     public func encode(into writer: inout WireWriter) {
-        let format = store == nil ? View.oldestFormat(for: servers) : View.storeFormat
+        let format =
+            store.map { $0.removed.isEmpty ? View.storeFormat : View.removalFormat }
+            ?? View.oldestFormat(for: servers)
         writer.byte(format)
         writer.varint(number)
         writer.fixed(lineage)
@@ -51,7 +55,7 @@ extension View {
     @_lifetime(reader: copy reader)
     public init(from reader: inout WireReader) throws(WireError) {
         let format = try reader.byte()
-        guard (View.format...View.storeFormat).contains(format) else { throw .badValue }
+        guard (View.format...View.removalFormat).contains(format) else { throw .badValue }
         let number = try reader.varint()
         let lineage: UInt64 = try reader.fixed()
         let count = try reader.count(max: GossipLimits.serversMax)
@@ -63,7 +67,7 @@ extension View {
             zones.append(zone)
         }
         let servers = try View.servers(zones: zones, hasFlags: format != View.format, from: &reader)
-        let hasStore = format == View.storeFormat
+        let hasStore = format >= View.storeFormat
         guard hasStore || View.oldestFormat(for: servers) == format else { throw .badValue }
         let voters = try View.voters(from: &reader)
         guard
@@ -74,7 +78,8 @@ extension View {
         self.init(
             number: number, lineage: lineage, servers: servers,
             voters: Voters(voters, casting: casting == 0 ? nil : voters[casting - 1].node),
-            store: hasStore ? try StoreView(from: &reader) : nil)
+            store: hasStore
+                ? try StoreView(from: &reader, hasRemoved: format == View.removalFormat) : nil)
     }
 
     @_lifetime(reader: copy reader)

@@ -88,6 +88,9 @@ public struct View: Equatable, Sendable {
         serversAndVoters.union(store?.replicas.map(\.node) ?? [])
     }
 
+    /// `nodes` and the removed replicas: the nodes that an operator may have to name.
+    public var namedNodes: Set<NodeID> { nodes.union(store?.removed ?? []) }
+
     var serversAndVoters: Set<NodeID> { Set(servers.map(\.id)).union(voters.members.map(\.node)) }
 
     /// The newest instance of a node that the view names as a server, replica or departed server.

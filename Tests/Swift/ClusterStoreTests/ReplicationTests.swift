@@ -148,18 +148,20 @@ import Testing
         #expect(!stage.isServing)
     }
 
-    @Test(arguments: [false, true])
+    enum Source: CaseIterable { case gossip, voters, removedReplicas }
+
+    @Test(arguments: Source.allCases)
     func `a restarted replica without a second one waits for an absent disk until it is forgotten`(
-        isOnlyVoter: Bool
+        knownFrom source: Source
     ) {
         let stage = StoreStage(seed: 1)
         stage.run(for: 1_000)
         let (only, absent) = (stage.nodes[0], stage.nodes[2])
         absent.asleepUntil = .max
-        if isOnlyVoter {
-            (stage.unknown, stage.voters) = ([absent.id], [only.id, absent.id])
-        } else {
-            stage.failed = [absent.id]
+        switch source {
+        case .gossip: stage.failed = [absent.id]
+        case .voters: (stage.unknown, stage.voters) = ([absent.id], [only.id, absent.id])
+        case .removedReplicas: (stage.unknown, stage.removed) = ([absent.id], [absent.id])
         }
         stage.choose([.init(node: only.id, instance: 1, state: .current)])
         stage.restart(only)

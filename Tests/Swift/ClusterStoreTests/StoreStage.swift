@@ -52,6 +52,7 @@ final class StoreStage {
     /// Gossip has declared these nodes failed.
     var failed: [NodeID] = []
     var voters: [NodeID] = []
+    var removed: [NodeID] = []
     var servers: [View.Server] = []
     var isServing: Bool { nodes.contains { $0.machine.status.servingView != nil } }
     var replicas: [StoreView.Replica] { view.store!.replicas }
@@ -76,6 +77,7 @@ final class StoreStage {
                 ? $0 : .init(node: $0.node, instance: node($0.node).instance, state: .restarted)
         }
         var store = StoreView(replicas: renewed, minimum: 2, departed: [])
+        store.removed = removed
         store.floor = max(floor, view?.store?.floor ?? .init())
         if view?.store?.hasHadTwoDisks == true { store.hasHadTwoDisks = true }
         let next = View(

@@ -38,6 +38,11 @@ struct ReplicaPlan {
         case .recovery(_, let lost): (next, floor) = (recovered(without: lost), StoreView.Floor())
         }
         next.floor = floor
+        if let store = view.store, store.floor == floor {
+            let known = store.removed + listed.filter { $0.state != .founding }.map(\.node)
+            next.removed = known.filter { node in !next.replicas.contains { $0.node == node } }
+                .suffix(StoreView.replicasMax)
+        }
         let disks = next.replicas.map(\.node) + members.filter(\.metadata.hasStoreDisk).map(\.id)
         next.hasHadTwoDisks = view.store?.hasHadTwoDisks == true || Set(disks).count > 1
         return next

@@ -13,10 +13,13 @@ extension StoreView {
         for number in serverChanges { writer.varint(number) }
         writer.count(stopping.count)
         for id in stopping { writer.fixed(id.rawValue) }
+        guard !removed.isEmpty else { return }
+        writer.count(removed.count)
+        for id in removed { writer.fixed(id.rawValue) }
     }
 
     @_lifetime(reader: copy reader)
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout WireReader, hasRemoved: Bool) throws(WireError) {
         replicas = try [Replica](from: &reader)
         minimum = try reader.count(max: Self.minimumMax)
         departed = try [Departed](from: &reader)
@@ -30,7 +33,10 @@ extension StoreView {
         for _ in 0..<(try reader.count(max: GossipLimits.serversMax)) {
             stopping.append(NodeID(rawValue: try reader.fixed()))
         }
-        guard isWellFormed else { throw .badValue }
+        for _ in 0..<(hasRemoved ? try reader.count(max: Self.replicasMax) : 0) {
+            removed.append(NodeID(rawValue: try reader.fixed()))
+        }
+        guard isWellFormed, hasRemoved != removed.isEmpty else { throw .badValue }
     }
 }
 

@@ -71,6 +71,9 @@ public struct StoreView: Equatable, Sendable {
     public var departed: [Departed]
     /// A disk whose last batch is an earlier one does not have this store, or not all of it.
     public var floor = Floor()
+    /// The replicas that were removed since the floor last rose, oldest first. Their disks may have later
+    /// batches than the floor, and gossip forgets absent nodes at a restart (as in Kafka's KIP-966).
+    public var removed: [NodeID] = []
     /// Whether the cluster has had a second disk. Gossip forgets the absent ones at a restart, so the
     /// primary copies nothing to an unlisted disk before a view has recorded this.
     public var hasHadTwoDisks: Bool
@@ -93,6 +96,7 @@ public struct StoreView: Equatable, Sendable {
     var isWellFormed: Bool {
         replicas.count <= Self.replicasMax && Set(replicas.map(\.node)).count == replicas.count
             && (1...Self.minimumMax).contains(minimum)
+            && removed.count <= Self.replicasMax && Set(removed).count == removed.count
             && departed.count <= Self.departedMax && Set(departed).count == departed.count
             && serverChanges.count <= Self.serverChangesMax
             && zip(serverChanges, serverChanges.dropFirst()).allSatisfy(<)

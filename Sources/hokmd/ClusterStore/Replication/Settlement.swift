@@ -94,10 +94,11 @@ struct Settlement {
         list.replicas.filter { position(of: $0.node) != nil && isIntact($0.node) }
     }
 
-    /// Gossip forgets absent nodes at a restart, but the view still names those that vote.
+    /// Gossip forgets absent nodes at a restart, but the view still names voters and removed replicas.
     private var unlisted: [NodeID] {
-        let voters = view.voters.members.filter { !$0.isVolatile && roster.nodes[$0.node] == nil }
-        return (roster.disks(in: view) + voters.map(\.node)).filter { list.replica($0) == nil }
+        let named = Set(view.voters.members.filter { !$0.isVolatile }.map(\.node) + list.removed)
+        return (roster.disks(in: view) + named.filter { roster.nodes[$0] == nil }.sorted())
+            .filter { list.replica($0) == nil }
     }
 
     private func isIntact(_ node: NodeID) -> Bool { answers[node]?.isDamaged == false }

@@ -24,7 +24,7 @@ struct NameList {
     func ids(in snapshot: ClusterSnapshot, or others: Set<NodeID> = []) throws(AdminRefusal)
         -> [NodeID]
     {
-        let known = snapshot.missing.union(snapshot.members.map(\.id)).union(others)
+        let known = others.union(snapshot.members.map(\.id)).union(snapshot.view?.namedNodes ?? [])
         return try names.map { name throws(AdminRefusal) in
             let named = NodeID(name: name)
             guard let id = known.first(where: { $0 == named || $0.description == name }) else {

@@ -43,9 +43,11 @@ import Testing
         #expect(try Promises(decoding: empty.encode()) == empty)
     }
 
-    @Test func `a view with a store keeps format 4`() throws {
-        let golden = try File.read("\(Checkout.fixtures)/Formats/view-4", bytesMax: 1_024)
+    @Test(arguments: [(4, []), (5, [NodeID(rawValue: 7)])])
+    func `a view with a store keeps its format`(format: Int, removed: [NodeID]) throws {
+        let golden = try File.read("\(Checkout.fixtures)/Formats/view-\(format)", bytesMax: 1_024)
         var (store, writer) = (store, WireWriter(reserving: 128))
+        store.removed = removed
         (store.serverChanges, store.stopping) = ([4, 8], [NodeID(rawValue: 3)])
         withStore(store).encode(into: &writer)
         #expect(writer.bytes == golden)

@@ -154,6 +154,16 @@ import Testing
         #expect(nodes.replicas != list)
     }
 
+    @Test func `a removed replica is named until the floor rises`() {
+        let nodes = StoreNodes()
+        nodes.fail([7])
+        #expect(nodes.replicas == [5, 6] && nodes.store.removed == [nodes.members[7].id])
+        nodes.request([5, 6])
+        #expect(nodes.store.removed == [nodes.members[7].id])
+        nodes.request([5, 6], floor: .init(view: 99, number: 1))
+        #expect(nodes.store.removed.isEmpty)
+    }
+
     @Test func `a gone replica stays unless current ones are on two machines`() {
         let shared = StoreNodes { if $0 == 5 || $0 == 6 { $1.machine = "m" } }
         shared.fail([7])

@@ -78,10 +78,12 @@ final class StoreNodes {
         pass(.seconds(1))
     }
 
-    func request(_ indices: [Int], minimum: Int = 2, at index: Int = 5) {
-        handle(
-            .replicas(.init(view: view.number, replicas: list(indices), minimum: minimum)),
-            at: index)
+    func request(
+        _ indices: [Int], minimum: Int = 2, floor: StoreView.Floor = .init(), at index: Int = 5
+    ) {
+        var request = ReplicaRequest(view: view.number, replicas: list(indices), minimum: minimum)
+        request.floor = floor
+        handle(.replicas(request), at: index)
     }
 
     func recover(_ lost: [Int], at index: Int = 8) -> RecoveryRefusal? {

@@ -34,14 +34,14 @@ struct StoreLinks {
         }
     }
 
+    /// Whether all rooms are stored exactly. A server that stopped before this view has not taken its rooms
+    /// over, so the others need a view without it.
     func isFlushed(_ view: View) -> Bool {
         let owning: View.Server.State =
             view.servers.contains { $0.state == .serving } ? .serving : .draining
         return view.servers.allSatisfy { owner in
             owner.state != owning
-                || servers.contains {
-                    $0.instance == owner.serverInstance && ($0.hasFlushed || $0.hasStopped)
-                }
+                || servers.contains { $0.instance == owner.serverInstance && $0.hasFlushed }
         }
     }
 

@@ -1,3 +1,4 @@
+import Core
 import Gossip
 import Link
 import Testing

@@ -30,16 +30,17 @@ struct ReplicaPlan {
         // Disks may still have a store that the cluster has left earlier.
         var floor = view.store?.floor ?? StoreView.Floor(view: view.number + 1)
         var next = view.store ?? StoreView()
+        var known = next.removed + listed.filter { $0.state != .founding }.map(\.node)
         switch change {
         case nil: next = adjusted(listed, minimum: next.minimum)
         case .replicas(let request):
             next = adjusted(request.replicas, minimum: request.minimum)
             floor = max(floor, request.floor)
-        case .recovery(_, let lost): (next, floor) = (recovered(without: lost), StoreView.Floor())
+        case .recovery(_, let lost):
+            (next, floor, known) = (recovered(without: lost), StoreView.Floor(), [])
         }
         next.floor = floor
-        if let store = view.store, store.floor == floor {
-            let known = store.removed + listed.filter { $0.state != .founding }.map(\.node)
+        if floor == view.store?.floor {
             next.removed = known.filter { node in !next.replicas.contains { $0.node == node } }
                 .suffix(StoreView.replicasMax)
         }

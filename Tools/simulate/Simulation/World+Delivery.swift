@@ -60,6 +60,8 @@ extension World {
         let addresses = nodes.indices.filter { nodes[$0].isAlive }.map { nodes[$0].address }
         guard let packet = adversary.inject(at: addresses, using: &random) else { return }
         trace.log(now, "attack \(packet.bytes.count) B \(packet.from) → \(packet.to)")
+        // A cookie proves that its address receives packets, also if an attacker receives them there.
+        if let address = packet.intercepted { trafficCheck.knows(address) }
         arrive(packet.bytes, from: packet.from, to: packet.to)
     }
 

@@ -9,6 +9,8 @@ struct Adversary: Sendable {
         var bytes: [UInt8]
         var from: Address
         var to: Address
+        /// The first receiver, if the attacker passes the packet on to another one.
+        var intercepted: Address?
     }
 
     private static let keptMax = 512
@@ -42,7 +44,9 @@ struct Adversary: Sendable {
         sentCount += 1
         switch random.pick(0...5) {
         case 0: break
-        case 1: packet.to = addresses[random.pick(0...addresses.count - 1)]
+        case 1:
+            packet.intercepted = packet.to
+            packet.to = addresses[random.pick(0...addresses.count - 1)]
         case 2: packet.from = Adversary.victim(random.pick(0...3))
         case 3:
             packet.to = addresses[random.pick(0...addresses.count - 1)]

@@ -73,6 +73,8 @@ package struct World {
     var controller: ((inout World) -> Instant)?
     /// Whether the controller replaces the launched servers that have ended.
     var hasScaler = false
+    /// When `canLose` allowed the last faults of the run, and the nodes that stay down since.
+    var finalLoss: (at: Instant, nodes: [NodeID])?
     /// The nodes that have received an order to drain.
     var drainOrders: Set<Int> = []
 

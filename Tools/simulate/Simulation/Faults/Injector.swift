@@ -96,6 +96,7 @@ package struct Injector {
             let down = world.nodes.indices.filter { !world.nodes[$0].isAlive }
             if world.nodes[index].isUp, world.canLose(down + [index], isForGood: true) {
                 world.crash(index, isMachineUp: random.chance(0.5))
+                world.finalLoss = (world.now, (down + [index]).map { world.nodes[$0].id })
             }
         }
     }

@@ -3,6 +3,9 @@ internal import Gossip
 // Prevents faults that no cluster can survive. A run in which a quorum is lost for good would prove
 // nothing.
 extension World {
+    /// No voter can have noticed a death within this time.
+    private static let deathUnknownMax = Duration.milliseconds(300)
+
     /// Whether the cluster can continue without the votes of these nodes' current disks. They are
     /// lost either for good, or until the nodes start again with what they have.
     ///
@@ -56,6 +59,14 @@ extension World {
     /// directory is destroyed too.
     package var isSurvivable: Bool {
         guard let voters = viewCheck.latest?.voters else { return true }
+        // A change of voters that was under way has made several deaths at once too many.
+        if let (at, lost) = finalLoss, lost.count > 1,
+            let chosen = installations.first(where: { $0.view.voters == voters })?.at,
+            (at...at.advanced(by: Self.deathUnknownMax)).contains(chosen),
+            !voters.isQuorum({ !lost.contains($0.node) })
+        {
+            return false
+        }
         let disks = nodes.map { VoterID(node: $0.id, disk: $0.disk.id) }
         let hasAllDirectories = voters.members.allSatisfy { $0.isVolatile || disks.contains($0) }
         let intact = nodes.filter { !$0.hasGone || $0.isAbandoned && hasAllDirectories }

@@ -28,6 +28,8 @@ final class RoomsActor {
     private var shown: [UInt64: UInt64] = [:]
     /// Whether the server had an effect since the oracle last checked its rooms.
     private var needsCheck = false
+    /// The room of each session's latest request.
+    private var requestedRooms: [SessionID: RoomCode] = [:]
     private var checkedTakeovers = 0
     private var checkedRooms: [RoomStatus] = []
 
@@ -168,6 +170,7 @@ final class RoomsActor {
 
     func receive(_ frames: [GatewayFrame], from gateway: GatewayID) {
         clients.reader?("\(id) receives \(frames) from its own gateway")
+        recordRequests(in: frames)
         run {
             $0.receive(bugs.receiving(frames, by: .local(gateway), clients: clients), from: gateway)
         }
@@ -178,6 +181,7 @@ final class RoomsActor {
         switch message {
         case .sessions(var batch):
             clients.reader?("\(id) receives \(batch.frames) from gateway \(link.peer.id)")
+            recordRequests(in: batch.frames)
             batch.frames = bugs.receiving(batch.frames, by: .link(link.id), clients: clients)
             message = .sessions(batch)
         case .peers(let batch):
@@ -204,6 +208,12 @@ final class RoomsActor {
         run { $0.receive(message, on: link.id, from: link.peer.id, now: now) }
     }
 
+    private func recordRequests(in frames: [GatewayFrame]) {
+        for case .attach(let session, _, let room, _, _) in frames {
+            requestedRooms[session] = room
+        }
+    }
+
     func processBacklog(now: Milliseconds) {
         server.setWallClock(clients.wallClock)
         run { $0.processBacklog(now: now) { true } }
@@ -226,6 +236,12 @@ final class RoomsActor {
             batch.frames = bugs.sending(batch.frames, oracle: clients.oracle)
             for frame in batch.frames {
                 clients.reader?("\(id) sends \(frame.summary) to gateway \(route)")
+                // The gateway ignores a late answer of a room that the session has given up.
+                if case .attached(let session, let answer, _) = frame,
+                    requestedRooms[session] != answer.room
+                {
+                    continue
+                }
                 let place = clients.oracle.released(
                     frame, by: server.instance, takeovers: takeovers
                 ) { code in

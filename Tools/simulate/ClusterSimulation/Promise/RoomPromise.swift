@@ -108,10 +108,11 @@ final class RoomPromise {
         clients.storage.happened(.endOfRoom)
     }
 
-    /// The last frames of a room wait for no keeper.
+    /// As in release 0.3.0, neither a room's last frames nor the removal of its copies wait for a keeper.
     func isEndingOnKeepers(_ instance: UInt64) {
         isEnding(instance)
         rooms[instance]?.latest = nil
+        clients.oracle.droppedCopies(of: instance)
     }
 
     func ended(_ instance: UInt64, at version: UInt64 = 0) {

@@ -41,6 +41,11 @@ struct Restoration {
         fork.map { version > $0.version && seat.map($0.seats.contains) != false } ?? false
     }
 
+    mutating func rearrange(_ order: SeatOrder) {
+        guard let seats = fork?.seats else { return }
+        fork?.seats = Set(zip(order.oldSeats, Seat.all).filter { seats.contains($0.0) }.map(\.1))
+    }
+
     /// Far more players than sit down between two records. The count depends on the view, because the
     /// same record may be restored twice.
     static func tokensSkipped(inView view: UInt64) -> UInt32 { 32 * UInt32(1 + view % 64) }

@@ -223,6 +223,7 @@ struct RoomState {
             }
             forgetPlayer(on: seat)
         }
+        restoration.fork?.seats.remove(seat)
         let number = players.add(player, inputs: inputs, on: seat)
         apply(options.seating(name, number: number, picture: picture), by: seat)
         // Another device's token must not get the user a second seat.
@@ -255,6 +256,7 @@ struct RoomState {
             position.freeSeats.contains(former.seat), former.tokens.accepts(tokenSerial)
         else { return nil }
         players.restore(former)
+        restoration.fork?.seats.insert(former.seat)
         apply(
             options.seating(former.name, number: number, picture: former.picture), by: former.seat)
         return former.seat
@@ -264,6 +266,7 @@ struct RoomState {
     mutating func move(_ order: SeatOrder) {
         guard !order.moves.isEmpty else { return }
         players.rearrange(order)
+        restoration.rearrange(order)
         apply(.change(.move(order)))
     }
 }
